@@ -31,6 +31,9 @@
 #include "storage/history.h"
 #include "telemetry/metrics.h"
 
+namespace ez::identity {
+struct Identity;
+}
 namespace ez::models {
 class Gateway;
 }
@@ -67,6 +70,7 @@ struct Services {
   std::filesystem::path data_dir;  // watched for free space by /readyz; shown by /v1/status
   // /readyz says LOG_DISK_FULL below this; the log's own reserve.
   std::uint64_t reserve_bytes = 256ULL << 20;
+  identity::Identity* identity = nullptr;  // null: the endpoints of accounts say so
   // Calls of models; null: those endpoints do not exist here.
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway

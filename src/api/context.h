@@ -63,6 +63,9 @@ struct Context {
   Background renders;      // views as JSON: short tasks
   Background transfers;    // blobs and logs: wait for the disk
   Background model_calls;  // large requests to models that have to be read
+  // Anybody can ask to sign in, so that work has threads of its own. Null without Services::identity.
+  std::unique_ptr<Background> password_checks;
+  std::unique_ptr<Background> provider_calls;
 };
 
 // The right to answer, shared by the callbacks on the way to the answer. When all of them are dropped,
@@ -164,6 +167,7 @@ void add_pause_routes(Router& router, Context& context);
 void add_migrate_routes(Router& router, Context& context);
 void add_schedule_routes(Router& router, Context& context);
 void add_namespace_routes(Router& router, Context& context);
+void add_identity_routes(Router& router, Context& context);
 void add_agent_routes(Router& router, Context& context);
 void add_work_routes(Router& router, Context& context);
 void add_artifact_routes(Router& router, Context& context);

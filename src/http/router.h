@@ -48,6 +48,7 @@ struct Route {
   bool takes_rest =
       false;  // the name at the pattern's end takes all that is left of a path, slashes included
   RefusalForm refusal_form = nullptr;  // null: a problem document
+  bool guarded = false;                // Host and Origin are checked although it needs no permission
 };
 
 class Router {
