@@ -74,7 +74,7 @@ endif()
 
 include(cmake/EzModule.cmake)
 foreach(module base expression protocol orchestration core telemetry security log storage http queue environments
-               identity models agents engine planning messaging rehearsal api cli app)
+               identity secrets models agents engine planning messaging rehearsal api cli app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

@@ -59,6 +59,8 @@ using http::Router;
 using http::Server;
 using http::Stream;
 
+struct SecretServices;
+
 struct Services {
   engine::Engine& engine;
   storage::History& history;
@@ -74,6 +76,7 @@ struct Services {
   // Calls of models; null: those endpoints do not exist here.
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway
+  SecretServices* secrets = nullptr;                                // null: their endpoints say so
   std::string gateway_url = {};  // what agents are told; empty: the address at which they asked for work
   queue::EmbeddedBus* queue = nullptr;  // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;

@@ -63,9 +63,12 @@ struct AgentOptions {
   std::vector<std::string> shown;          // more folders that sandboxes see, read-only; absolute
   std::int64_t capacity = 1;               // of each type
   std::vector<std::string> capabilities;
-  std::string workspaces;    // absolute folder
-  std::string environments;  // likewise, on the same file system
-  std::string sign_ins;      // absolute folder: who is signed in at MCP servers
+  std::string workspaces;                    // absolute folder
+  std::string environments;                  // likewise, on the same file system
+  std::string sign_ins;                      // absolute folder: who is signed in at MCP servers
+  std::vector<std::string> payload_keys;     // files of private keys that open sealed inputs
+  std::vector<std::string> trusted_signers;  // files of public keys
+  std::string opened_payloads;               // absolute folder: which run has used which sealed input
   std::string log_level = "info";
   std::string version;
 };

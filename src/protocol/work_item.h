@@ -44,6 +44,13 @@ struct WorkflowFile {
   std::uint32_t mode = 0644;
 };
 
+// A secret that the task names; its value is fetched apart.
+struct SecretNeed {
+  std::string name;
+  std::string variable;
+  bool as_file = false;  // the variable has the path of a file, not the value
+};
+
 // Who settles what does not merge, of a merge's item.
 struct ResolverNeed {
   std::string agent_type = "exec";
@@ -93,6 +100,8 @@ struct WorkItem {
   OptionalText run_command;
   OptionalText prompt;
   std::vector<std::pair<std::string, std::string>> env;
+  std::vector<SecretNeed> secrets;
+  std::string secrets_key;  // what POST /v1/work/secrets asks for; ends with the lease
   OptionalText verify;
   std::string findings;  // of the attempt before this one; JSON "previous": {"findings"}
   Value inputs;

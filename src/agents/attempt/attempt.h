@@ -31,8 +31,11 @@
 
 namespace ez::agents {
 
+class AttemptSecrets;
 class Environments;
 class McpSignIns;
+class SealedInputs;
+class SecretPort;
 class Services;
 
 inline constexpr std::size_t kMaxEnvironmentBytes =
@@ -50,8 +53,11 @@ struct AttemptPorts {
   const Sandbox& sandbox;
   WorkspaceManager& workspaces;
   ArtifactPort& artifacts;
-  const McpSignIns* mcp_sign_ins = nullptr;  // null: nobody is signed in at MCP servers
-  Environments* environments = nullptr;      // null: workspaces hold the repository alone
+  const McpSignIns* mcp_sign_ins = nullptr;     // null: nobody is signed in at MCP servers
+  Environments* environments = nullptr;         // null: workspaces hold the repository alone
+  SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
+  const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
+  const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none
 };
 
 class Attempt {

@@ -20,6 +20,9 @@
 
 namespace ez::agents {
 
+class MaskedStream;
+class SecretMask;
+
 inline constexpr std::size_t kMaxLogChunk = 64 * 1024;
 
 // The log of one attempt at the control plane. Called from one thread at a time.
@@ -43,6 +46,8 @@ class LogSpool {
   void append(std::string_view bytes);
   // A line of ez itself, marked as such.
   void note(std::string_view text);
+  // From now on secrets are cut out of what is appended. The mask outlives the spool.
+  void mask(const SecretMask& secrets);
 
   // Uploads the rest, at most that long. An error when not everything arrived. Once, at the end.
   [[nodiscard]] Status finish(std::chrono::milliseconds wait);
@@ -50,6 +55,7 @@ class LogSpool {
  private:
   LogSpool(UniqueFd file, LogPort& port);
   void upload();
+  void write(std::string_view bytes);  // with the lock
 
   UniqueFd file_;
   LogPort& port_;
@@ -60,6 +66,7 @@ class LogSpool {
   bool closing_ = false;
   std::chrono::steady_clock::time_point give_up_ = std::chrono::steady_clock::time_point::max();
   Status failure_;
+  std::shared_ptr<MaskedStream> masked_;
   std::thread thread_;
 };
 

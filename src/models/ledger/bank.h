@@ -23,6 +23,7 @@ struct LeaseInfo {
   std::vector<std::string> models;   // patterns that the task allows; empty: all
   std::int64_t limit_microusd = -1;  // what it may still cost; -1: no limit
   bool has_open = false;             // allowances of a gateway that forgot them (before a restart)
+  std::string provider = {};         // the only one that it may call; empty: all
 };
 
 // What calls cost, summed up.

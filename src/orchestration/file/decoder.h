@@ -148,6 +148,8 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out);
 [[nodiscard]] std::optional<std::shared_ptr<const Resolver>> read_resolver(Decoder& decoder,
                                                                            const Fields& fields,
                                                                            const Scope& scope);
+// decode_secrets.cc: after the task's `env` was read.
+void read_secrets(Decoder& decoder, const Fields& fields, Task& task);
 // decode_llm.cc: what only tasks for a model have.
 void read_output_schema(Decoder& decoder, const Fields& fields, Task& task);
 void read_mcp(Decoder& decoder, const Fields& fields, Task& task);

@@ -139,6 +139,12 @@ inline constexpr std::size_t kMaxNamedValues = 200;
 inline constexpr std::uint32_t kDefaultChildren = 100;  // max_parallel of a for_each over sub-workflows
 inline constexpr std::uint32_t kMaxChildren = 1'000;
 
+struct SecretNeed {
+  std::string name;
+  std::string variable;
+  bool as_file = false;  // the variable has the path of a file, not the value
+};
+
 struct Task {
   std::string id;
   std::string name;                         // shown to people; the id when the file gives none
@@ -152,6 +158,7 @@ struct Task {
   std::optional<Template> run;
   std::optional<Template> prompt;
   std::vector<std::pair<std::string, Template>> env;
+  std::vector<SecretNeed> secrets;
   std::optional<Template> verify;
   WorkspaceMode workspace = WorkspaceMode::kNone;
   std::vector<std::string> artifacts;  // globs
