@@ -104,6 +104,10 @@ struct TaskDetail {
   std::string concurrency_key;
   RunId child;           // that it started last
   std::string findings;  // of the last attempt that failed: what the next one has to know
+
+  std::string evidence;        // JSON text: what the checks of the accepted attempt said
+  std::string merge_evidence;  // and that of its merge
+  std::string approved_test;   // the branch with the test that a person approved before the work
 };
 
 inline constexpr std::size_t kMaxInlineBytes = 16 * 1024;

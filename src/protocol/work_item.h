@@ -103,6 +103,7 @@ struct WorkItem {
   std::vector<SecretNeed> secrets;
   std::string secrets_key;  // what POST /v1/work/secrets asks for; ends with the lease
   OptionalText verify;
+  Value checks;          // how the work is judged; null: by `verify` in its own workspace
   std::string findings;  // of the attempt before this one; JSON "previous": {"findings"}
   Value inputs;
   Value item;  // of for_each

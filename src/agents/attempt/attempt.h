@@ -37,6 +37,8 @@ class McpSignIns;
 class SealedInputs;
 class SecretPort;
 class Services;
+class WorkJudge;
+struct Colleagues;
 
 inline constexpr std::size_t kMaxEnvironmentBytes =
     64 * 1024;  // of one variable; the kernel's own bound is 128 KiB
@@ -55,6 +57,7 @@ struct AttemptPorts {
   ArtifactPort& artifacts;
   const McpSignIns* mcp_sign_ins = nullptr;     // null: nobody is signed in at MCP servers
   Environments* environments = nullptr;         // null: workspaces hold the repository alone
+  const Colleagues* colleagues = nullptr;    // null: no other agent can be asked
   SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
   const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
   const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none
@@ -94,6 +97,11 @@ class Attempt {
     std::vector<protocol::ArtifactRef> artifacts;  // of add_artifact()
   };
   [[nodiscard]] Guest work_in(Workspace& place, Body& body);
+  // Before execute(), for an item that only reads: that commit in place of the run's branch.
+  void look_at(std::string commit) { looks_at_ = std::move(commit); }
+  // A check has passed here: the next one of the run may have what it left (workspace.h).
+  void keep_ignored() { WorkspaceManager::keep_ignored(*workspace_); }
+  [[nodiscard]] std::chrono::steady_clock::time_point began() const { return began_; }
   // More that every command of this attempt sees.
   void show(SandboxMount mount) { shown_.push_back(std::move(mount)); }
   void set_variable(std::string name, std::string value) {
@@ -149,6 +157,7 @@ class Attempt {
   void fail(const Error& error);
   [[nodiscard]] Status prepare_and_run(Body& body);
   [[nodiscard]] Status check(Body& body);
+  [[nodiscard]] Status check_protected(Body& body);
   // `verify` once, in the present workspace; with what earlier checks of the run have installed there, and
   // when it fails so, also without. `text` gets the end of what it printed.
   [[nodiscard]] Status run_check(const std::string& script, const std::string& what, std::string& text);
@@ -178,6 +187,8 @@ class Attempt {
   std::optional<Workspace> workspace_;
   protocol::TaskResult result_;
   std::optional<Value> given_output_;
+  std::string looks_at_;
+  std::shared_ptr<WorkJudge> judge_;  // of an item with `checks`
   std::vector<SandboxMount> shown_;
   std::vector<std::pair<std::string, std::string>> variables_;
   std::vector<std::pair<std::string, std::string>> ground_variables_;

@@ -236,6 +236,8 @@ class WorkspaceManager {
   // in the tree; no process of the sandbox may be alive. kWrite only. `overrun`: the limit of the disk was
   // broken. GIT_FAILED, REPOSITORY_BUSY, IO_FAILED, DISK_FULL: nothing was committed, leave() keeps it.
   [[nodiscard]] Result<Commit> commit(Workspace& workspace, const std::string& message, bool overrun = false);
+  // What commit() would make now, as a commit on no branch; the work can go on afterwards.
+  [[nodiscard]] Result<Commit> snapshot(const Workspace& workspace) const;
   // Leaves a workspace whose work could not be committed where it is. The next recover() tries again, which
   // create() also calls for that after kLeftPause.
   void leave(Workspace workspace);

@@ -39,6 +39,9 @@ namespace ez::cli {
 [[nodiscard]] Command workflow_register_command();
 [[nodiscard]] Command workflow_list_command();
 [[nodiscard]] Command validate_command();
+[[nodiscard]] Command proof_command();
+[[nodiscard]] Command report_command();
+[[nodiscard]] Command workflow_explain_command();
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command rollback_command();
 [[nodiscard]] Command clean_command();

@@ -153,6 +153,10 @@ void read_secrets(Decoder& decoder, const Fields& fields, Task& task);
 // decode_llm.cc: what only tasks for a model have.
 void read_output_schema(Decoder& decoder, const Fields& fields, Task& task);
 void read_mcp(Decoder& decoder, const Fields& fields, Task& task);
+// decode_checks.cc: the keys that say how work is judged, laid over `task.checks`; settle_checks() once the
+// rest of a task is read.
+void read_checks(Decoder& decoder, const Fields& fields, Task& task);
+void settle_checks(Decoder& decoder, const Fields& fields, Task& task);
 
 // decode_task.cc: the tasks of `list`, with `defaults` (may be absent) under each. False when dependencies
 // were wrong.

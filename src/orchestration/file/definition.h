@@ -160,6 +160,7 @@ struct Task {
   std::vector<std::pair<std::string, Template>> env;
   std::vector<SecretNeed> secrets;
   std::optional<Template> verify;
+  Value checks;  // how its work is judged, as check_rules.h writes it; null: the file says nothing
   WorkspaceMode workspace = WorkspaceMode::kNone;
   std::vector<std::string> artifacts;  // globs
   std::optional<Concurrency> concurrency;
