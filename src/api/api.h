@@ -41,8 +41,9 @@ namespace ez::queue {
 class Manager;
 }
 namespace ez::security {
+class AuditLog;
 class LeaseKeys;
-}
+}  // namespace ez::security
 
 namespace ez::api {
 
@@ -72,7 +73,10 @@ struct Services {
   std::filesystem::path data_dir;  // watched for free space by /readyz; shown by /v1/status
   // /readyz says LOG_DISK_FULL below this; the log's own reserve.
   std::uint64_t reserve_bytes = 256ULL << 20;
-  identity::Identity* identity = nullptr;  // null: the endpoints of accounts say so
+  std::shared_ptr<security::Authorizer> authorizer = security::default_authorizer();  // the gate's
+  security::AuditLog* audit_log = nullptr;  // null: its endpoints say so
+  std::string security_file = {};           // where the policy is read again
+  identity::Identity* identity = nullptr;   // null: the endpoints of accounts say so
   // Calls of models; null: those endpoints do not exist here.
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway

@@ -232,10 +232,6 @@ Status start_batch(Context& context, Request& request, const DeferredPtr& answer
   return {};
 }
 
-Status may_see(const DeferredPtr& answer, const Batch& batch) {
-  return answer->permit(Permission::kRunRead, batch.name_space);
-}
-
 Status show_batch(Context& context, Request& request, const DeferredPtr& answer) {
   const std::string& text = request.parameter("batch");
   std::uint64_t id = 0;
@@ -243,8 +239,8 @@ Status show_batch(Context& context, Request& request, const DeferredPtr& answer)
   const bool is_id =
       text.size() > 1 && text[0] == 'b' && std::from_chars(text.data() + 1, end, id).ptr == end;
   const BatchPtr batch = is_id ? context.batches->find(id) : nullptr;
-  if (!batch) return Error(Code::BatchNotFound, "no batch " + text.substr(0, 64));
-  EZ_TRY(may_see(answer, *batch));
+  if (!batch || !answer->may(Permission::kRunRead, batch->name_space))
+    return Error(Code::BatchNotFound, "no batch " + text.substr(0, 64));
   answer->json(200, batch_view(*batch));
   return {};
 }
@@ -253,7 +249,7 @@ Status list_batches(Context& context, Request& request, const DeferredPtr& answe
   EZ_TRY(request.query.only({"namespace"}));
   Value::List items;
   for (const BatchPtr& batch : context.batches->all()) {
-    if (may_see(answer, *batch).ok()) items.push_back(batch_view(*batch));
+    if (answer->may(Permission::kRunRead, batch->name_space)) items.push_back(batch_view(*batch));
   }
   answer->list(items, "");
   return {};

@@ -20,7 +20,7 @@ Status adjust_budget(Context& context, Request& request, const DeferredPtr& answ
   adjust.set_comment(fields.text("comment", kMaxCommentBytes));
   EZ_TRY(fields.done());
   adjust.set_principal(answer->principal());
-  with_run(context, answer, run, Permission::kRunControl,
+  with_run(context, answer, run, Permission::kBudgetRaise,
            [&context, answer, run, adjust](const Cow<core::Run>& found) {
              if (core::is_terminal(found->state)) {
                answer->problem(Error(Code::WrongState, over_text(run, found->state)));
@@ -29,7 +29,7 @@ Status adjust_budget(Context& context, Request& request, const DeferredPtr& answ
              core::pb::Command command;
              *command.mutable_adjust_budget() = adjust;
              propose(context, answer, std::move(command), [&context, answer, run](const core::Reply&) {
-               with_run(context, answer, run, Permission::kRunControl,
+               with_run(context, answer, run, Permission::kBudgetRaise,
                         [answer](const Cow<core::Run>& now) { answer->json(200, core::run_summary(*now)); });
              });
            });
@@ -40,7 +40,7 @@ Status adjust_budget(Context& context, Request& request, const DeferredPtr& answ
 
 void add_budget_routes(Router& router, Context& context) {
   add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/budget", Permission::kRunControl, "Raise the budget of a run",
+            {Method::kPost, "/v1/runs/{run}/budget", Permission::kBudgetRaise, "Raise the budget of a run",
              adjust_budget});
 }
 

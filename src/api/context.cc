@@ -61,7 +61,15 @@ bool OpenLogs::take(const storage::AttemptId& id) {
 }
 
 Deferred::Deferred(Context& context, const Request& request, Responder responder)
-    : context_(context), responder_(std::move(responder)), principal_(request.principal) {}
+    : context_(context),
+      responder_(std::move(responder)),
+      principal_(request.principal),
+      method_(request.method),
+      path_(request.path),
+      name_space_(request.name_space()),
+      address_(request.peer_address),
+      request_id_(request.id),
+      received_us_(context.services.clock.monotonic_us()) {}
 
 Deferred::~Deferred() {
   if (responder_.completed()) return;
@@ -87,18 +95,6 @@ bool Deferred::list(const Value::List& items, const std::string& next_cursor) {
   return responder_.json(200, std::move(out));
 }
 
-Status Deferred::permit(security::Permission permission, std::string_view name_space) const {
-  const security::Decision decision = security::decide(*principal_, permission, name_space);
-  if (decision.allowed) return {};
-  return Error(Code::PermissionDenied, decision.reason);
-}
-
-Status Deferred::permit_role(security::Role role, std::string_view name_space) const {
-  const security::Decision decision = security::decide_role(*principal_, role, name_space);
-  if (decision.allowed) return {};
-  return Error(Code::PermissionDenied, decision.reason);
-}
-
 Handler handler(Context& context, Endpoint endpoint) {
   return [&context, endpoint = std::move(endpoint)](Request& request, Responder responder) {
     const auto answer = std::make_shared<Deferred>(context, request, std::move(responder));
@@ -114,6 +110,8 @@ void add_route(Router& router, Context& context, const EndpointSpec& endpoint) {
   route.summary = endpoint.summary;
   route.body_limit = endpoint.body_limit;
   route.body_mode = endpoint.body_mode;
+  route.asks_again = endpoint.asks_again || (endpoint.path.starts_with("/v1/runs/{run}") &&
+                                             !security::is_server_wide(endpoint.permission));
   route.handler =
       handler(context, [&context, answer_it = endpoint.answer](Request& request, const DeferredPtr& answer) {
         return answer_it(context, request, answer);
@@ -162,17 +160,10 @@ void transfer(Context& context, const DeferredPtr& answer, std::function<void()>
 
 void with_run(Context& context, const DeferredPtr& answer, RunId run, security::Permission permission,
               std::function<void(const Cow<core::Run>&)> found) {
-  context.services.engine.find_run(run, [&context, answer, permission, found](Result<Cow<core::Run>> result) {
-    if (!result.ok()) {
-      answer->problem(result.error());
-      return;
-    }
-    Cow<core::Run> held = std::move(result).value();
-    if (const Status status = answer->permit(permission, held->workflow->namespace_name); !status.ok()) {
-      answer->problem(status.error());
-      return;
-    }
-    render(context, answer, [found, held] { found(held); });
+  context.services.engine.find_run(run, [=, &context](const Result<Cow<core::Run>>& result) {
+    render(context, answer, [answer, run, permission, found, result] {
+      if (answer->admit_run(run, result, permission)) found(*result);
+    });
   });
 }
 

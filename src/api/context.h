@@ -85,14 +85,35 @@ class Deferred {
   bool list(const Value::List& items, const std::string& next_cursor);
 
   [[nodiscard]] const std::string& principal() const { return principal_->id; }
-  // PERMISSION_DENIED unless the caller has it in that namespace (which the handler learned from the object).
-  [[nodiscard]] Status permit(security::Permission permission, std::string_view name_space) const;
-  [[nodiscard]] Status permit_role(security::Role role, std::string_view name_space) const;
+  [[nodiscard]] const security::Principal& caller() const { return *principal_; }
+  // Asks the Authorizer about a namespace, or a run or workflow in it, that the handler learned of.
+  [[nodiscard]] Status permit(security::Permission permission, std::string_view name_space,
+                              std::optional<security::Object> object = {}, std::string_view role = {}) const;
+  // The same without a record: for what a list shows.
+  [[nodiscard]] bool may(security::Permission permission, std::string_view name_space,
+                         std::optional<security::Object> object = {}) const;
+  // An act of the caller, for the audit. Errors: AUDIT_UNAVAILABLE; the act is refused then.
+  [[nodiscard]] Status record(std::string action, std::string resource, Value details = {}) const;
+  // Who asks, from where, about which namespace.
+  [[nodiscard]] security::AuditEvent audit_event() const;
+  [[nodiscard]] security::Question question(security::Permission permission,
+                                            std::string_view name_space) const;
+
+  // Whether the run was found and the caller has the permission for it; otherwise the request is answered. A
+  // run that the caller may not read looks like one that does not exist.
+  [[nodiscard]] bool admit_run(RunId id, const Result<Cow<core::Run>>& found,
+                               security::Permission permission);
 
  private:
+  void answer_no_run(RunId id);
+
   Context& context_;
   Responder responder_;
   std::shared_ptr<const security::Principal> principal_;
+  const Method method_;
+  const std::string path_, name_space_, address_, request_id_;
+  const std::int64_t received_us_;
+  std::optional<std::pair<RunId, security::Permission>> admitted_;  // decided and recorded once
 };
 using DeferredPtr = std::shared_ptr<Deferred>;
 
@@ -113,6 +134,7 @@ struct EndpointSpec {
   Status (*answer)(Context&, Request&, const DeferredPtr&);
   std::uint64_t body_limit = kSmallBody;
   BodyMode body_mode = BodyMode::kMemory;
+  bool asks_again = false;  // see Route; what people call below /v1/runs/{run} always does, by admit_run()
 };
 void add_route(Router& router, Context& context, const EndpointSpec& endpoint);
 
@@ -120,6 +142,8 @@ void add_route(Router& router, Context& context, const EndpointSpec& endpoint);
 [[nodiscard]] Result<RunId> run_of(const Request& request);
 [[nodiscard]] Result<AgentId> agent_of(const Request& request);
 [[nodiscard]] Result<std::uint32_t> attempt_of(const Request& request);
+
+[[nodiscard]] security::Object object_of(const core::Run& run);
 
 // Finds the run wherever it is, asks for the permission in its namespace, and goes on with `found` on the
 // render thread. What fails on the way is answered.
@@ -163,6 +187,8 @@ void add_signal_routes(Router& router, Context& context);
 void add_query_routes(Router& router, Context& context);
 void add_task_routes(Router& router, Context& context);
 void add_approval_routes(Router& router, Context& context);
+void add_authorization_routes(Router& router, Context& context);
+void add_audit_routes(Router& router, Context& context);
 void add_why_routes(Router& router, Context& context);
 void add_pause_routes(Router& router, Context& context);
 void add_migrate_routes(Router& router, Context& context);

@@ -244,18 +244,13 @@ Status follow_run(Context& context, Request& request, const DeferredPtr& answer)
     after = id;
   }
   context.services.engine.find_run(
-      run, [&context, answer, after, had_end](const Result<Cow<core::Run>>& found) {
-        const auto go = [&]() -> Status {
-          if (!found.ok()) return found.error();
-          EZ_TRY(answer->permit(Permission::kRunRead, (*found)->workflow->namespace_name));
-          if (had_end) {
-            answer->responder().empty(204);  // tells an EventSource not to come back
-          } else {
-            follow(context, answer, *found, after);
-          }
-          return {};
-        };
-        if (const Status status = go(); !status.ok()) answer->problem(status.error());
+      run, [&context, answer, run, after, had_end](const Result<Cow<core::Run>>& found) {
+        if (!answer->admit_run(run, found, Permission::kRunRead)) return;
+        if (had_end) {
+          answer->responder().empty(204);  // tells an EventSource not to come back
+        } else {
+          follow(context, answer, *found, after);
+        }
       });
   return {};
 }

@@ -194,10 +194,10 @@ TEST(ApiLists, NamespacesAreKeptApart) {
   world.start_run("one", kOne);
   EXPECT_EQ(world.get("/v1/runs", "elsewhere").code, "PERMISSION_DENIED");
   // The permission in another namespace opens the door, but not the run.
-  EXPECT_EQ(world.get("/v1/runs/r1?namespace=other", "elsewhere").code, "PERMISSION_DENIED");
+  EXPECT_EQ(world.get("/v1/runs/r1?namespace=other", "elsewhere").code, "RUN_NOT_FOUND");
   EXPECT_EQ(world.post("/v1/runs/r1/cancel?namespace=other", Value(Value::Map{}), "elsewhere").code,
-            "PERMISSION_DENIED");
-  EXPECT_EQ(world.get("/v1/runs/r1/events?namespace=other", "elsewhere").code, "PERMISSION_DENIED");
+            "RUN_NOT_FOUND");
+  EXPECT_EQ(world.get("/v1/runs/r1/events?namespace=other", "elsewhere").code, "RUN_NOT_FOUND");
   EXPECT_EQ(world.get("/v1/runs?namespace=*", "elsewhere").code, "PERMISSION_DENIED");
   EXPECT_EQ(world.get("/v1/runs?namespace=other", "elsewhere").status, 200);
   EXPECT_EQ(

@@ -193,9 +193,8 @@ Status read_log(Context& context, Request& request, const DeferredPtr& answer) {
   const bool again = http::last_event_id(request).has_value();
   const std::string task = request.parameter("task");
   context.services.engine.find_run(run, [=, &context](const Result<Cow<core::Run>>& found) {
+    if (!answer->admit_run(run, found, Permission::kRunRead)) return;
     const auto go = [&]() -> Status {
-      if (!found.ok()) return found.error();
-      EZ_TRY(answer->permit(Permission::kRunRead, (*found)->workflow->namespace_name));
       EZ_ASSIGN(const Place place, find_place(**found, task, attempt));
       if (events) {
         follow(context, answer, place, static_cast<std::uint64_t>(offset), again);

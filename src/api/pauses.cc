@@ -14,7 +14,11 @@ Status list_pauses(Context& context, Request& request, const DeferredPtr& answer
   with_pauses(context, [&context, answer](const core::PauseBoard& board) {
     render(context, answer, [answer, board] {
       Value::List items;
-      for (const core::Pause& pause : *board) items.push_back(core::pause_view(pause));
+      for (const core::Pause& pause : *board) {
+        const std::string& space = pause.kind == core::PauseKind::kNamespace ? pause.name : pause.name_space;
+        if (pause.kind == core::PauseKind::kAgentType || answer->may(Permission::kRunRead, space))
+          items.push_back(core::pause_view(pause));
+      }
       answer->list(items, "");
     });
   });
@@ -36,7 +40,6 @@ Status read_target(Request& request, const DeferredPtr& answer, core::pb::SetPau
     pause.set_kind(static_cast<std::uint32_t>(core::PauseKind::kWorkflow));
     pause.set_namespace_(std::string(request.name_space()));
     pause.set_name(workflow);
-    EZ_TRY(answer->permit(Permission::kRunControl, request.name_space()));
   } else if (!type.empty()) {
     // Agents serve all namespaces.
     pause.set_kind(static_cast<std::uint32_t>(core::PauseKind::kAgentType));

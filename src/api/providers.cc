@@ -104,7 +104,6 @@ Status show_prices(Context& context, Request& request, const DeferredPtr& answer
 // The body is a table as docs/formats/prices.md has it. `entries=true`: single prices, over all others.
 Status take_prices(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace", "entries", "older"}));
-  EZ_TRY(answer->permit(Permission::kAdminWrite, "*"));
   EZ_ASSIGN(models::Gateway* const gateway, gateway_of(context));
   if (gateway->config().price_store == nullptr)
     return Error(Code::PricesInvalid, "this server's prices are fixed");

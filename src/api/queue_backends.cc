@@ -49,7 +49,8 @@ Value switch_view(const queue::QueueSwitch& one) {
 }
 
 Status show_backends(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_TRY(request.query.only({}));
+  EZ_TRY(answer->permit(Permission::kRunRead, "*"));  // routes name the topics of every namespace
+  EZ_TRY(request.query.only({"namespace"}));
   queue::Manager* const manager = context.services.queue_manager;
   if (manager == nullptr) return Error(Code::NotLeader, "this server has no queue");
   transfer(context, answer, [answer, manager] {

@@ -85,7 +85,8 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
   read_idempotency_key(request, fields, start);
   const bool with_changes = fields.flag("with_changes", false);
   EZ_TRY(fields.done());
-  EZ_TRY(answer->permit(Permission::kRunStart, start.namespace_()));
+  EZ_TRY(answer->permit(Permission::kRunStart, start.namespace_(),
+                        security::Object{start.workflow(), answer->principal()}));
   start.set_principal(answer->principal());
 
   // Shared by the steps, which copy what they hold; the last one takes it.
@@ -195,26 +196,28 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
   read_idempotency_key(request, fields, keyed);
   EZ_TRY(fields.done());
   const std::string key = keyed.idempotency_key();
-  with_run(context, answer, run, Permission::kRunControl,
-           [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
-             if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
-               return propose_control(context, answer, run, ControlRun::RETRY, comment);
-             }
-             auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
-                                        : engine::restart_command(*found, tasks, mode != "keep");
-             if (!start.ok()) {
-               answer->problem(start.error());
-               return;
-             }
-             if (const Status status = answer->permit(Permission::kRunStart, start->namespace_());
-                 !status.ok()) {
-               answer->problem(status.error());
-               return;
-             }
-             start->set_idempotency_key(key);
-             start->set_principal(answer->principal());
-             propose_start(context, answer, std::move(start).value());
-           });
+  with_run(
+      context, answer, run, Permission::kRunControl,
+      [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
+        if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
+          return propose_control(context, answer, run, ControlRun::RETRY, comment);
+        }
+        auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
+                                   : engine::restart_command(*found, tasks, mode != "keep");
+        if (!start.ok()) {
+          answer->problem(start.error());
+          return;
+        }
+        if (const Status status = answer->permit(Permission::kRunStart, start->namespace_(),
+                                                 security::Object{start->workflow(), answer->principal()});
+            !status.ok()) {
+          answer->problem(status.error());
+          return;
+        }
+        start->set_idempotency_key(key);
+        start->set_principal(answer->principal());
+        propose_start(context, answer, std::move(start).value());
+      });
   return {};
 }
 
@@ -252,7 +255,8 @@ Status list_artifacts(Context& context, Request& request, const DeferredPtr& ans
 void add_run_routes(Router& router, Context& context) {
   constexpr std::uint64_t kStartBody = 2 * kMaxInputsBytes;
   add_route(router, context,
-            {Method::kPost, "/v1/runs", Permission::kRunStart, "Start a run", start_run, kStartBody});
+            {Method::kPost, "/v1/runs", Permission::kRunStart, "Start a run", start_run, kStartBody,
+             BodyMode::kMemory, /*asks_again=*/true});
   add_route(router, context, {Method::kGet, "/v1/runs", Permission::kRunRead, "List runs", list});
   add_route(router, context, {Method::kGet, "/v1/runs/{run}", Permission::kRunRead, "Show a run", show_run});
   add_route(router, context,

@@ -25,6 +25,7 @@ std::optional<Error> not_ready(Context& context) {
 }
 
 Status show_metrics(Context& context, Request&, const DeferredPtr& answer) {
+  EZ_TRY(answer->permit(Permission::kMetricsRead, "*"));  // their labels name what is in every namespace
   transfer(context, answer, [&context, answer] {
     answer->responder().bytes(200, telemetry::Registry::content_type(), context.services.metrics.expose());
   });

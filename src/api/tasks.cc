@@ -100,14 +100,8 @@ Status control_task(Context& context, Request& request, const DeferredPtr& answe
                const auto& approval = found->definition_of(found->tasks[*index]).approval;
                const bool decides = action == ControlTask::APPROVE || action == ControlTask::REJECT;
                if (!decides || !approval || approval->role.empty()) return {};
-               const security::RoleInfo* role = security::find_role(approval->role);
-               if (role == nullptr) {
-                 return Error(Code::PermissionDenied,
-                              "task " + task + " asks for the role " + approval->role + ", which nobody has",
-                              "Correct the role in the workflow; the roles are admin, maintainer, operator, "
-                              "viewer and agent.");
-               }
-               return answer->permit_role(role->role, found->workflow->namespace_name);
+               return answer->permit(permission, found->workflow->namespace_name, object_of(*found),
+                                     approval->role);
              };
              if (const Status status = check(); !status.ok()) {
                answer->problem(status.error());

@@ -10,8 +10,8 @@ Timers::Timers(Clock& clock, std::size_t capacity)
 
 Timers::~Timers() { stop(); }
 
-Timers::Id Timers::after(std::chrono::milliseconds duration, std::function<void()> callback) {
-  const std::int64_t due_us = clock_.monotonic_us() + std::chrono::microseconds(duration).count();
+Timers::Id Timers::after(std::chrono::microseconds duration, std::function<void()> callback) {
+  const std::int64_t due_us = clock_.monotonic_us() + duration.count();
   bool first = false;
   Id id = 0;
   {

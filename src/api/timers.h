@@ -27,7 +27,7 @@ class Timers {
   Timers& operator=(const Timers&) = delete;
 
   // 0: refused, the callback is never called.
-  [[nodiscard]] Id after(std::chrono::milliseconds duration, std::function<void()> callback);
+  [[nodiscard]] Id after(std::chrono::microseconds duration, std::function<void()> callback);
   // Without effect when it has fired or is firing just now.
   void cancel(Id id);
   // Drops what waits and joins. Idempotent.

@@ -110,7 +110,7 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
         parsed.workflow = std::move(moved);
       }
       const std::string name_space = parsed.workflow->namespace_name;
-      EZ_TRY(answer->permit(Permission::kWorkflowWrite, name_space));
+      EZ_TRY(answer->permit(Permission::kWorkflowWrite, name_space, security::Object{parsed.workflow->name}));
       core::pb::Command command;
       core::pb::RegisterWorkflow& registered = *command.mutable_register_workflow();
       registered.set_namespace_(name_space);
@@ -213,7 +213,7 @@ void add_workflow_routes(Router& router, Context& context) {
   constexpr std::uint64_t kSourceBody = orchestration::kMaxSourceBytes * 3 / 2;
   add_route(router, context,
             {Method::kPost, "/v1/workflows", Permission::kWorkflowWrite, "Register a workflow",
-             register_workflow, kSourceBody});
+             register_workflow, kSourceBody, BodyMode::kMemory, /*asks_again=*/true});
   add_route(router, context,
             {Method::kPost, "/v1/workflows/validate", Permission::kWorkflowRead,
              "Check a workflow without registering it", validate_workflow, kSourceBody});

@@ -11,6 +11,7 @@
 
 #include "api/api.h"
 #include "api/console.h"
+#include "app/access_control.h"
 #include "app/child_agent.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
@@ -116,8 +117,11 @@ class Running {
  public:
   Status start(const cli::ServeOptions& options, cli::StopSignals& signals) {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
+    EZ_ASSIGN(const security::SecurityFile security_file, load_security_file(options));
     EZ_ASSIGN(stores_, open_stores(options.data, system_clock()));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
+    EZ_ASSIGN(access_, start_access_control(security_file, options));
+    authorizer_ = access_.authorizer;
     metrics_ = std::make_unique<telemetry::Registry>();
     engine_ =
         std::make_unique<engine::Engine>(engine::KernelOptions{}, std::move(stores_.log), *stores_.history,
@@ -140,6 +144,9 @@ class Running {
     EZ_TRY(dispatch_->start());
     api::Services services{*engine_,  *stores_.history, *stores_.blobs,  *stores_.logs,
                            *metrics_, system_clock(),   options.version, options.data};
+    services.authorizer = authorizer_;
+    services.audit_log = access_.audit_log.get();
+    services.security_file = security_file_path(options);
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.gateway_url = options.gateway_url;
@@ -158,6 +165,7 @@ class Running {
     settings.on_access = api_->on_access();
     http::GateOptions gate{options.hosts, options.origins};
     gate.hosts.push_back(listen.address);
+    gate.authorizer = authorizer_;
     const auto authenticator = std::make_shared<security::LeaseAuthenticator>(
         models_->keys(), std::make_shared<security::TokenAuthenticator>(token));
     EZ_ASSIGN(server_,
@@ -237,6 +245,8 @@ class Running {
   std::int64_t retain_runs_ = 0;
   std::string data_, url_;
   Stores stores_;
+  AccessControl access_;
+  std::shared_ptr<security::Authorizer> authorizer_;
   // Each command takes some for its jitter: that needs no call of the system, and need not be a secret.
   SeededRandom jitter_{system_random().next()};
   std::unique_ptr<telemetry::Registry> metrics_;

@@ -37,11 +37,6 @@ Result<std::string_view> credential(const Request& request, const Route& route) 
   return trimmed(header->substr(space));
 }
 
-Status verdict(const security::Decision& decision) {
-  if (decision.allowed) return {};
-  return Error(Code::PermissionDenied, decision.reason);
-}
-
 }  // namespace
 
 std::string_view host_of(std::string_view authority) {
@@ -70,6 +65,7 @@ bool is_loopback_name(std::string_view host) {
 Gate::Gate(std::shared_ptr<const security::Authenticator> authenticator, GateOptions options)
     : authenticator_(std::move(authenticator)), options_(std::move(options)) {
   EZ_CHECK(authenticator_ != nullptr, "a gate without an authenticator");
+  if (!options_.authorizer) options_.authorizer = security::default_authorizer();
 }
 
 Status Gate::check_host(std::string_view authority) const {
@@ -97,7 +93,7 @@ Status Gate::check_origin(const Request& request, std::string_view authority) co
   return Error(Code::OriginRefused, "pages of " + shown(*origin) + " may not call this server");
 }
 
-Status Gate::admit(Request& request, const Route& route, std::string_view authority) const {
+Status Gate::identify(Request& request, const Route& route, std::string_view authority) const {
   const std::size_t hosts = request.headers.count("host");
   if (hosts > 1) return Error(Code::RequestInvalid, "the request has several Host headers");
   if (!route.permission) return {};
@@ -109,17 +105,28 @@ Status Gate::admit(Request& request, const Route& route, std::string_view author
   EZ_TRY(check_origin(request, authority));
   EZ_ASSIGN(const std::string_view token, credential(request, route));
   EZ_ASSIGN(request.principal, authenticator_->authenticate(token));
-  return permit(request, *route.permission, request.name_space());
+  return {};
 }
 
-Status Gate::permit(const Request& request, security::Permission permission, std::string_view name_space) {
-  EZ_CHECK(request.principal != nullptr, "a permission is asked for on a route that is open to everybody");
-  return verdict(security::decide(*request.principal, permission, name_space));
-}
-
-Status Gate::permit_role(const Request& request, security::Role role, std::string_view name_space) {
-  EZ_CHECK(request.principal != nullptr, "a role is asked for on a route that is open to everybody");
-  return verdict(security::decide_role(*request.principal, role, name_space));
+Status Gate::admit(Request& request, const Route& route, std::string_view authority) const {
+  if (Status known = identify(request, route, authority); !known.ok()) {
+    (void)options_.authorizer->audit().record({.action = "request.authenticate",
+                                               .resource = request.path,
+                                               .allowed = false,
+                                               .reason = known.error().message(),
+                                               .address = request.peer_address,
+                                               .request_id = request.id});
+    return known;
+  }
+  if (!route.permission) return {};
+  return options_.authorizer->authorize({.principal = *request.principal,
+                                         .permission = *route.permission,
+                                         .name_space = request.name_space(),
+                                         .method = method_name(request.method),
+                                         .path = request.path,
+                                         .address = request.peer_address,
+                                         .request_id = request.id,
+                                         .provisional = route.asks_again});
 }
 
 }  // namespace ez::http

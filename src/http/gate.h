@@ -4,7 +4,7 @@
 // In this order: is it addressed to us (Host, against DNS rebinding), does it come from a page of ours
 // (Origin), who is it (bearer token; for calls of models also x-api-key), may they (permission in the
 // namespace of the request). A handler that learns only from the object that another namespace is concerned
-// asks again with permit().
+// asks the Authorizer again. Every refusal goes to the audit.
 //
 // Immutable and thread-safe. The Authenticator is shared with whoever changes its tokens.
 #pragma once
@@ -17,7 +17,7 @@
 #include "base/result.h"
 #include "http/request.h"
 #include "security/authenticator.h"
-#include "security/permission.h"
+#include "security/authorizer.h"
 
 namespace ez::http {
 
@@ -29,6 +29,7 @@ struct GateOptions {
   std::vector<std::string> hosts;
   // Sites whose pages may call us: "https://console.example". The server's own origin always may.
   std::vector<std::string> origins;
+  std::shared_ptr<const security::Authorizer> authorizer = nullptr;  // null: the built-in roles, no audit
 };
 
 class Gate {
@@ -36,16 +37,11 @@ class Gate {
   Gate(std::shared_ptr<const security::Authenticator> authenticator, GateOptions options);
 
   // Sets request.principal. Errors: REQUEST_INVALID (no Host or several), HOST_REFUSED, ORIGIN_REFUSED,
-  // UNAUTHENTICATED, PERMISSION_DENIED. `authority`: of a target in absolute form, else empty.
+  // UNAUTHENTICATED, those of the Authorizer. `authority`: of a target in absolute form, else empty.
   [[nodiscard]] Status admit(Request& request, const Route& route, std::string_view authority) const;
 
-  // PERMISSION_DENIED unless the request's principal has the permission (the role) in that namespace.
-  [[nodiscard]] static Status permit(const Request& request, security::Permission permission,
-                                     std::string_view name_space);
-  [[nodiscard]] static Status permit_role(const Request& request, security::Role role,
-                                          std::string_view name_space);
-
  private:
+  [[nodiscard]] Status identify(Request& request, const Route& route, std::string_view authority) const;
   [[nodiscard]] Status check_host(std::string_view authority) const;
   [[nodiscard]] Status check_origin(const Request& request, std::string_view authority) const;
 

@@ -13,7 +13,7 @@ using security::Role;
 
 class GateTest : public ::testing::Test {
  protected:
-  static Gate gate(Role role, std::string name_space = "*") {
+  static Gate gate(const char* role, std::string name_space = "*") {
     security::Principal principal{
         "token:test", security::PrincipalKind::kPerson, {security::Grant{role, std::move(name_space)}}};
     return Gate(std::make_shared<security::TokenAuthenticator>("secret", principal),
@@ -87,16 +87,6 @@ TEST_F(GateTest, OriginMustBeOurs) {
                               "localhost:7878", "https://console.example.evil.example"}) {
     EXPECT_EQ(admit(open, {host_, token_, {"Origin", foreign}}), "ORIGIN_REFUSED") << foreign;
   }
-}
-
-TEST_F(GateTest, HandlersAskForAnotherNamespace) {
-  Request request;
-  request.principal = std::make_shared<security::Principal>(
-      security::Principal{"token:test", security::PrincipalKind::kPerson, {{Role::kMaintainer, "team"}}});
-  EXPECT_TRUE(Gate::permit(request, Permission::kRunStart, "team").ok());
-  EXPECT_EQ(Gate::permit(request, Permission::kRunStart, "other").error().code(), Code::PermissionDenied);
-  EXPECT_TRUE(Gate::permit_role(request, Role::kMaintainer, "team").ok());
-  EXPECT_FALSE(Gate::permit_role(request, Role::kAdmin, "team").ok());
 }
 
 TEST(Problem, SaysEverythingAndReadsBack) {

@@ -51,6 +51,7 @@ struct Request {
   std::string id;     // X-Request-Id: the client's when it sent a proper one, otherwise made here
   std::shared_ptr<const security::Principal> principal;  // null for routes that need no permission
   const Route* route = nullptr;
+  std::string peer_address;
   std::vector<std::pair<std::string_view, std::string>>
       parameters;  // of the pattern; names live in the route
 

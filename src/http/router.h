@@ -47,6 +47,8 @@ struct Route {
   BodyMode body_mode = BodyMode::kMemory;
   bool takes_rest =
       false;  // the name at the pattern's end takes all that is left of a path, slashes included
+  // The handler asks for the permission again when it knows the run or workflow, and that decision counts.
+  bool asks_again = false;
   RefusalForm refusal_form = nullptr;  // null: a problem document
   bool guarded = false;                // Host and Origin are checked although it needs no permission
 };

@@ -4,7 +4,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include "security/permission.h"
+#include "security/authorizer.h"
 #include "security/token_file.h"
 
 namespace ez::security {
@@ -63,7 +63,8 @@ TEST(LeaseKeys, ATaskMayCallModelsAndNothingElse) {
   EXPECT_EQ((*task)->lease, Fence{2});
   for (std::size_t i = 0; i < kPermissionCount; ++i) {
     const auto permission = static_cast<Permission>(i);
-    EXPECT_EQ(decide(**task, permission, "any").allowed, permission == Permission::kModelCall);
+    EXPECT_EQ(default_authorizer()->decide({**task, permission, "any"}).allowed,
+              permission == Permission::kModelCall);
   }
   EXPECT_EQ(all.authenticate("ezl_r1_2_guessed").error().code(), Code::Unauthenticated);
   const auto person = all.authenticate("the-token");

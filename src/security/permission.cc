@@ -3,100 +3,25 @@
 #include <iterator>
 
 #include "base/check.h"
+#include "orchestration/file/text.h"
 
 namespace ez::security {
 namespace {
 
 constexpr std::string_view kPermissionNames[] = {
-    "workflow.read",   "workflow.write", "run.read",       "run.start",   "run.control",
-    "approval.decide", "agent.read",     "agent.register", "agent.work",  "artifact.read",
-    "artifact.write",  "metrics.read",   "admin.read",     "admin.write", "model.call",
+    "workflow.read", "workflow.write", "run.read",       "run.start",     "run.control",    "approval.decide",
+    "agent.read",    "agent.register", "agent.work",     "artifact.read", "artifact.write", "metrics.read",
+    "admin.read",    "admin.write",    "model.call",     "budget.raise",  "secret.list",    "secret.read",
+    "secret.write",  "identity.read",  "identity.write", "audit.read",    "self",
 };
 static_assert(std::size(kPermissionNames) == kPermissionCount);
+static_assert(kPermissionCount <= 8 * sizeof(PermissionSet));
 
-constexpr Permission kViewerPermissions[] = {Permission::kWorkflowRead, Permission::kRunRead,
-                                             Permission::kAgentRead, Permission::kArtifactRead,
-                                             Permission::kMetricsRead};
-constexpr Permission kOperatorPermissions[] = {Permission::kRunStart, Permission::kRunControl,
-                                               Permission::kArtifactWrite, Permission::kModelCall};
-constexpr Permission kMaintainerPermissions[] = {Permission::kWorkflowWrite, Permission::kApprovalDecide};
-constexpr Permission kAdminPermissions[] = {Permission::kAdminRead, Permission::kAdminWrite};
-// An agent works; it neither starts runs nor reads those of others.
-constexpr Permission kAgentPermissions[] = {Permission::kAgentRegister, Permission::kAgentWork,
-                                            Permission::kArtifactRead, Permission::kArtifactWrite};
-// The key of a lease: calls of models, on the lease's account.
-constexpr Permission kTaskPermissions[] = {Permission::kModelCall};
-
-constexpr Role kOperatorInherits[] = {Role::kViewer};
-constexpr Role kMaintainerInherits[] = {Role::kOperator};
-constexpr Role kAdminInherits[] = {Role::kMaintainer, Role::kAgent};
-
-// In the order of enum Role.
-constexpr RoleInfo kRoles[] = {
-    {Role::kAdmin, "admin", kAdminInherits, kAdminPermissions},
-    {Role::kMaintainer, "maintainer", kMaintainerInherits, kMaintainerPermissions},
-    {Role::kOperator, "operator", kOperatorInherits, kOperatorPermissions},
-    {Role::kViewer, "viewer", {}, kViewerPermissions},
-    {Role::kAgent, "agent", {}, kAgentPermissions},
-    {Role::kTask, "task", {}, kTaskPermissions},
-};
-static_assert(std::size(kRoles) == kRoleCount);
-
-const RoleInfo& info_of(Role role) {
-  const auto index = static_cast<std::size_t>(role);
-  EZ_CHECK(index < kRoleCount, "a role outside of the catalogue");
-  return kRoles[index];
-}
-
-bool has(Role role, Permission permission) {
-  const RoleInfo& info = info_of(role);
-  for (Permission own : info.permissions) {
-    if (own == permission) return true;
-  }
-  for (Role inherited : info.inherits) {
-    if (has(inherited, permission)) return true;
-  }
-  return false;
-}
-
-bool covers(const Grant& grant, std::string_view name_space) {
-  return grant.name_space == "*" || grant.name_space == name_space;
-}
-
-std::string explain(const Principal& principal, std::string_view verb, std::string_view what,
-                    std::string_view name_space) {
-  std::string text = principal.id;
-  text += verb;
-  text += what;
-  text += " in namespace ";
-  text += name_space;
-  return text;
-}
-
-template <typename Accepts>
-Decision decide_by(const Principal& principal, std::string_view what, std::string_view name_space,
-                   Accepts accepts) {
-  for (const Grant& grant : principal.roles) {
-    if (!covers(grant, name_space) || !accepts(grant.role)) continue;
-    std::string reason = explain(principal, " has ", what, name_space);
-    reason += " through the role ";
-    reason += role_name(grant.role);
-    return {true, std::move(reason)};
-  }
-  std::string reason = explain(principal, " lacks ", what, name_space);
-  if (principal.roles.empty()) {
-    reason += ": it has no role";
-  } else {
-    reason += "; its roles: ";
-    for (std::size_t i = 0; i < principal.roles.size(); ++i) {
-      if (i != 0) reason += ", ";
-      reason += role_name(principal.roles[i].role);
-      reason += " in ";
-      reason += principal.roles[i].name_space;
-    }
-  }
-  return {false, std::move(reason)};
-}
+// Agents are given the tasks of every namespace.
+constexpr PermissionSet kServerWide = set_of(Permission::kAgentRegister) | set_of(Permission::kAgentWork) |
+                                      set_of(Permission::kAdminRead) | set_of(Permission::kAdminWrite) |
+                                      set_of(Permission::kIdentityRead) | set_of(Permission::kIdentityWrite) |
+                                      set_of(Permission::kAuditRead);
 
 }  // namespace
 
@@ -106,34 +31,42 @@ std::string_view permission_name(Permission permission) {
   return kPermissionNames[index];
 }
 
-std::string_view role_name(Role role) { return info_of(role).name; }
-
-const RoleInfo* find_role(std::string_view name) {
-  for (const RoleInfo& role : kRoles) {
-    if (role.name == name) return &role;
+std::optional<Permission> find_permission(std::string_view name) {
+  for (std::size_t i = 0; i < kPermissionCount; ++i) {
+    if (kPermissionNames[i] == name) return static_cast<Permission>(i);
   }
-  return nullptr;
+  return std::nullopt;
 }
 
-std::span<const RoleInfo> all_roles() { return kRoles; }
-
-bool includes(Role role, Role wanted) {
-  if (role == wanted) return true;
-  for (Role inherited : info_of(role).inherits) {
-    if (includes(inherited, wanted)) return true;
+PermissionSet permissions_matching(std::string_view pattern) {
+  const bool is_prefix = pattern == "*" || pattern.ends_with(".*");
+  if (is_prefix) pattern.remove_suffix(1);
+  PermissionSet found = 0;
+  for (std::size_t i = 0; i < kPermissionCount; ++i) {
+    if (is_prefix ? kPermissionNames[i].starts_with(pattern) : kPermissionNames[i] == pattern)
+      found |= set_of(static_cast<Permission>(i));
   }
-  return false;
+  return found;
 }
 
-Decision decide(const Principal& principal, Permission permission, std::string_view name_space) {
-  return decide_by(principal, permission_name(permission), name_space,
-                   [&](Role role) { return has(role, permission); });
+bool is_server_wide(Permission permission) { return (kServerWide & set_of(permission)) != 0; }
+
+std::optional<Grant> parse_grant(std::string_view text) {
+  const std::size_t at = text.find('@');
+  const std::string_view role = text.substr(0, at);
+  const std::string_view name_space = at == std::string_view::npos ? "*" : text.substr(at + 1);
+  if (!orchestration::is_name(role) || (name_space != "*" && !orchestration::is_name(name_space)))
+    return std::nullopt;
+  return Grant{std::string(role), std::string(name_space)};
 }
 
-Decision decide_role(const Principal& principal, Role role, std::string_view name_space) {
-  std::string what = "the role ";
-  what += role_name(role);
-  return decide_by(principal, what, name_space, [&](Role own) { return includes(own, role); });
+std::string grant_text(const Grant& grant) {
+  return grant.name_space == "*" ? grant.role : grant.role + "@" + grant.name_space;
+}
+
+std::string_view principal_kind_name(PrincipalKind kind) {
+  if (kind == PrincipalKind::kPerson) return "person";
+  return kind == PrincipalKind::kAgent ? "agent" : "service";
 }
 
 }  // namespace ez::security

@@ -1,14 +1,11 @@
-// Permissions and roles: who may do what, as data, and the one function that decides.
-//
-// A permission is a verb on a kind of thing. A role is a named set of permissions and inherits the sets of
-// other roles. docs/reference/api.md lists both; the text names are stable.
+// Permissions: a verb on a kind of thing. Every endpoint asks for one; the Authorizer says who has it.
+// docs/security/authorization.md lists them; the text names are stable.
 #pragma once
 
 #include <cstdint>
-#include <span>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "security/principal.h"
 
@@ -30,37 +27,35 @@ enum class Permission : std::uint8_t {
   kAdminRead,
   kAdminWrite,
   kModelCall,
+  kBudgetRaise,
+  kSecretList,  // names and ages
+  kSecretRead,  // values
+  kSecretWrite,
+  kIdentityRead,
+  kIdentityWrite,
+  kAuditRead,
+  kSelf,  // one's own session and account: everybody but a task has it, whatever scopes and rules say
 };
-inline constexpr std::size_t kPermissionCount = 15;
+inline constexpr std::size_t kPermissionCount = 23;
 
-struct RoleInfo {
-  Role role;
-  std::string_view name;
-  std::span<const Role> inherits;  // acyclic; checked by the tests
-  std::span<const Permission> permissions;
-};
+using PermissionSet = std::uint32_t;
+[[nodiscard]] constexpr PermissionSet set_of(Permission permission) {
+  return PermissionSet{1} << static_cast<unsigned>(permission);
+}
 
 // "run.start" and the like.
 [[nodiscard]] std::string_view permission_name(Permission permission);
-[[nodiscard]] std::string_view role_name(Role role);
-// nullptr when no role has that name.
-[[nodiscard]] const RoleInfo* find_role(std::string_view name);
-[[nodiscard]] std::span<const RoleInfo> all_roles();
+[[nodiscard]] std::optional<Permission> find_permission(std::string_view name);
+// What "run.start", "run.*" or "*" stands for; 0 when it names nothing.
+[[nodiscard]] PermissionSet permissions_matching(std::string_view pattern);
+// It concerns all namespaces at once, so only a role in "*" gives it.
+[[nodiscard]] bool is_server_wide(Permission permission);
 
-// Whether `role` is `wanted` or inherits it, directly or not (an admin is a maintainer; an approval names a
-// role).
-[[nodiscard]] bool includes(Role role, Role wanted);
+// "operator@team-a", and "operator" for all namespaces. Nothing when role or namespace is no name.
+[[nodiscard]] std::optional<Grant> parse_grant(std::string_view text);
+[[nodiscard]] std::string grant_text(const Grant& grant);
 
-struct Decision {
-  bool allowed = false;
-  std::string
-      reason;  // names the principal, the permission, the namespace and the role that decided; never a secret
-};
-
-// Pure. Allowed when a grant of the principal covers the namespace and its role has the permission.
-[[nodiscard]] Decision decide(const Principal& principal, Permission permission, std::string_view name_space);
-
-// The same for "holds this role there", as approvals ask.
-[[nodiscard]] Decision decide_role(const Principal& principal, Role role, std::string_view name_space);
+// "person", "agent", "service".
+[[nodiscard]] std::string_view principal_kind_name(PrincipalKind kind);
 
 }  // namespace ez::security

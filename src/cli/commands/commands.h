@@ -22,6 +22,15 @@ namespace ez::cli {
 [[nodiscard]] Command approvals_command();
 [[nodiscard]] Command approve_command();
 [[nodiscard]] Command reject_command();
+[[nodiscard]] Command auth_whoami_command();
+[[nodiscard]] Command auth_why_command();
+[[nodiscard]] Command auth_check_command();
+[[nodiscard]] Command auth_reload_command();
+[[nodiscard]] Command audit_tail_command();
+[[nodiscard]] Command audit_search_command();
+[[nodiscard]] Command audit_verify_command();
+[[nodiscard]] Command audit_export_command();
+[[nodiscard]] Command audit_report_command();
 [[nodiscard]] Command cancel_command();
 [[nodiscard]] Command pause_command();
 [[nodiscard]] Command resume_command();

@@ -1,0 +1,155 @@
+// The decision.
+#include "security/policy/policy.h"
+
+#include <algorithm>
+
+#include "orchestration/file/text.h"
+#include "security/policy/attributes.h"
+
+namespace ez::security {
+namespace {
+
+constexpr std::int64_t kSecondFactorSkewMs = 5 * 60'000;  // an identity provider's clock may be ahead
+
+// "user:ada", or "service:*" for all that begin so.
+bool names_principal(const std::vector<std::string>& patterns, std::string_view id) {
+  return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
+    return pattern.ends_with('*') ? id.starts_with(pattern.substr(0, pattern.size() - 1)) : id == pattern;
+  });
+}
+
+bool shares_group(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  return std::find_first_of(a.begin(), a.end(), b.begin(), b.end()) != a.end();
+}
+
+bool in_scope(const Question& question) {
+  const std::vector<std::string>& scopes = question.principal.scopes;
+  return scopes.empty() || std::any_of(scopes.begin(), scopes.end(), [&](const std::string& scope) {
+           return (permissions_matching(scope) & set_of(question.permission)) != 0;
+         });
+}
+
+bool is_task(const Principal& principal) {
+  return principal.roles.size() == 1 && principal.roles[0].role == Role::kTask;
+}
+
+std::string roles_in_words(const Principal& principal) {
+  if (principal.roles.empty()) return ": it has no role";
+  std::string text;
+  for (const Grant& grant : principal.roles)
+    text += (text.empty() ? "; its roles: " : ", ") + grant.role + " in " + grant.name_space;
+  return text;
+}
+
+Decision decided(bool allowed, const Question& question, std::initializer_list<std::string_view> why) {
+  Decision decision{allowed};
+  std::string& text = decision.reason;
+  text.reserve(128);
+  text.append(question.principal.id).append(allowed ? " has " : " lacks ");
+  text.append(permission_name(question.permission)).append(" in namespace ").append(question.name_space);
+  for (const std::string_view piece : why) text += piece;
+  return decision;
+}
+
+}  // namespace
+
+Policy::Holding Policy::holding(const Question& question) const {
+  Holding held;
+  for (const Grant& grant : question.principal.roles) {
+    const auto role = roles_.find(grant.role);
+    if (role == roles_.end()) continue;
+    held.anywhere |= role->second.includes;
+    if (grant.name_space != "*" && grant.name_space != question.name_space) continue;
+    held.here |= role->second.includes;
+    if (held.giver == nullptr && (role->second.permissions & set_of(question.permission)) != 0)
+      held.giver = &grant;
+  }
+  return held;
+}
+
+Value Policy::role_names(const RoleSet& roles) const {
+  Value::List names;
+  for (std::size_t i = 0; i < role_names_.size(); ++i) {
+    if (roles[i]) names.push_back(role_names_[i]);
+  }
+  return names;
+}
+
+Policy::Match Policy::find_rule(Effect effect, const Question& question, const RoleSet& roles,
+                                Attributes& attributes) const {
+  const bool denies = effect == Effect::kDeny;
+  const auto first_of = [&](const RuleList& list) -> Match {
+    for (const std::uint32_t place : list) {
+      const Rule& rule = rules_[place];
+      const bool for_all = rule.roles.none() && rule.groups.empty() && rule.principals.empty();
+      if (!for_all && (rule.roles & roles).none() && !shares_group(rule.groups, question.principal.groups) &&
+          !names_principal(rule.principals, question.principal.id))
+        continue;
+      if (!rule.when) return {&rule};
+      if (question.provisional && rule.about_object) {
+        if (denies) continue;
+        return {&rule};
+      }
+      const Result<bool> holds = attributes.holds(*rule.when);
+      if (holds.ok() && *holds) return {&rule};
+      if (!holds.ok() && denies) return {&rule, holds.error().message()};
+    }
+    return {};
+  };
+  const RuleIndex& index = (denies ? denying_ : allowing_)[static_cast<std::size_t>(question.permission)];
+  if (Match match = first_of(index.everywhere); match.rule != nullptr) return match;
+  if (denies && question.name_space == "*") return first_of(index.somewhere);
+  const auto local = index.by_namespace.find(question.name_space);
+  return local == index.by_namespace.end() ? Match{} : first_of(local->second);
+}
+
+bool Policy::lacks_second_factor(const Question& question, std::int64_t now_ms) const {
+  if ((mfa_actions_ & set_of(question.permission)) == 0) return false;
+  if (names_principal(mfa_except_, question.principal.id)) return false;
+  const std::int64_t shown_ms = question.principal.second_factor_ms;
+  return shown_ms == 0 || shown_ms < now_ms - mfa_within_ms_ || shown_ms > now_ms + kSecondFactorSkewMs;
+}
+
+Decision Policy::decide(const Question& asked, std::int64_t now_ms) const {
+  Question question = asked;
+  // What is no name may mean anything to a handler, so it takes the right to everything.
+  if (is_server_wide(question.permission) || !orchestration::is_name(question.name_space))
+    question.name_space = "*";
+  const Principal& principal = question.principal;
+  if (question.permission == Permission::kSelf) return decided(!is_task(principal), question, {});
+  if (!in_scope(question)) return decided(false, question, {": the scopes of its key leave that out"});
+
+  const Holding held = holding(question);
+  Attributes attributes(question, now_ms, [&] { return role_names(held.here); });
+  const RoleSet& concerned = question.name_space == "*" ? held.anywhere : held.here;
+  if (const Match denial = find_rule(Effect::kDeny, question, concerned, attributes);
+      denial.rule != nullptr) {
+    return decided(false, question,
+                   {": the rule ", denial.rule->name, " denies it",
+                    denial.trouble.empty() ? "" : ", since its condition has no answer: ", denial.trouble});
+  }
+  Match allowance;
+  if (held.giver == nullptr) {
+    // A rule for everybody must not reach what runs in a sandbox.
+    if (!is_task(principal)) allowance = find_rule(Effect::kAllow, question, held.here, attributes);
+    if (allowance.rule == nullptr) return decided(false, question, {roles_in_words(principal)});
+  }
+  if (!question.role.empty()) {
+    const auto role = roles_.find(question.role);
+    if (role == roles_.end())
+      return decided(false, question, {": it takes the role ", question.role, ", which nobody has"});
+    if (!held.here[role->second.number])
+      return decided(false, question, {": it takes the role ", question.role, roles_in_words(principal)});
+  }
+  if (lacks_second_factor(question, now_ms)) {
+    Decision decision =
+        decided(false, question,
+                {" without a second factor of the last ", orchestration::format_duration_ms(mfa_within_ms_)});
+    decision.needs_second_factor = true;
+    return decision;
+  }
+  if (held.giver != nullptr) return decided(true, question, {" through the role ", held.giver->role});
+  return decided(true, question, {" through the rule ", allowance.rule->name});
+}
+
+}  // namespace ez::security
