@@ -203,6 +203,8 @@ void add_event_routes(Router& router, Context& context);
 void add_model_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);
+void add_tls_routes(Router& router, Context& context);
+void add_encryption_routes(Router& router, Context& context);
 void add_status_routes(Router& router, Context& context);
 void add_openapi_routes(Router& router, Context& context);
 void add_queue_routes(Router& router, Context& context);

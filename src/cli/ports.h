@@ -23,6 +23,8 @@ struct Endpoint {
   std::string token;
   std::string token_file;
   std::string name_space;  // of the requests; empty: default
+  std::string ca_file{};  // the only authorities that https:// trusts; empty: the system's and that of `data`
+  std::string data{};     // the data directory of the call
 };
 
 // Among agent types: exec, and those whose program or key is there.
@@ -38,6 +40,9 @@ struct ServeOptions {
   std::vector<std::string> capabilities;  // of the embedded worker
   std::vector<std::string> agent_types{std::string(kTypesThatWork)};  // of the embedded worker
   std::vector<std::string> shown;  // what its sandboxes see besides; absolute
+  bool tls = false;
+  std::string tls_certificate;  // absolute, like the next; empty: one of the built-in authority
+  std::string tls_key;
   int io_threads = 1;
   std::int64_t retain_days = 0;  // of finished runs; 0: no limit
   std::int64_t retain_runs = 0;
@@ -58,6 +63,8 @@ struct ServeOptions {
 // `ez agent`.
 struct AgentOptions {
   Endpoint endpoint;
+  std::string join_token;     // of `ez tls invite`; empty: it has joined before, or has a token
+  std::string security_file;  // empty: that of the data directory when it is there
   std::string name;
   std::vector<std::string> types{"exec"};  // not empty, each once
   std::string agents_file;                 // agent types over the built-in ones; empty: none

@@ -9,7 +9,8 @@
 // Failures. SERVER_UNREACHABLE: no connection, or it broke or took too long and the request may be sent again
 // as it is (GET, HEAD, PUT, DELETE). OUTCOME_UNKNOWN: the same after a POST or PATCH had begun to leave: the
 // server may or may not have done it. CALL_CANCELLED. PAYLOAD_TOO_LARGE: the answer is longer than was
-// allowed. An answer of 400 and more becomes the Error that its problem document describes.
+// allowed. An answer of 400 and more becomes the Error that its problem document describes. TLS_FAILED and
+// ADDRESS_REFUSED: nothing was done.
 #pragma once
 
 #include <chrono>
@@ -25,9 +26,12 @@
 
 #include "base/cancellation.h"
 #include "base/result.h"
+#include "http/address_guard.h"
 #include "http/message.h"
 
 namespace ez::http {
+
+class TlsContext;
 
 struct ClientOptions {
   std::string server = "http://127.0.0.1:7878";
@@ -37,6 +41,8 @@ struct ClientOptions {
       30'000};  // shorter than the server's idle_timeout, so that reuse seldom fails
   std::size_t max_connections = 16;
   std::string user_agent = "ez";
+  std::shared_ptr<const TlsContext> tls;  // for https://; null: the system's authorities are trusted
+  AddressGuard guard;
 };
 
 struct ClientRequest {

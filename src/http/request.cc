@@ -75,6 +75,7 @@ void Request::clear() {
   file = UploadedFile();
   id.clear();
   principal.reset();
+  certified.reset();
   route = nullptr;
   parameters.clear();
 }

@@ -50,6 +50,9 @@ struct Request {
   UploadedFile file;  // routes with BodyMode::kFile, when the request has a body
   std::string id;     // X-Request-Id: the client's when it sent a proper one, otherwise made here
   std::shared_ptr<const security::Principal> principal;  // null for routes that need no permission
+  std::string peer_address;                              // of the connection's other end, without the port
+  bool secure = false;                                   // it came over TLS
+  std::shared_ptr<const security::Principal> certified;  // whose client certificate the connection has
   const Route* route = nullptr;
   std::string peer_address;
   std::vector<std::pair<std::string_view, std::string>>

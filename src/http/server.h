@@ -25,7 +25,14 @@
 #include "http/gate.h"
 #include "http/router.h"
 
+namespace ez::security {
+class Authority;
+}
+
 namespace ez::http {
+
+class Limiter;
+class TlsContext;
 
 // One answered request, for logs and metrics.
 struct Access {
@@ -52,7 +59,10 @@ struct ServerOptions {
   std::chrono::milliseconds linger_timeout{2'000};  // for the client to read the last answer before the close
   std::chrono::milliseconds heartbeat{15'000};      // see StreamOptions::heartbeat
   std::function<void(const Access&)>
-      on_access;  // I/O thread, must not block; views are valid during the call
+      on_access;                          // I/O thread, must not block; views are valid during the call
+  std::shared_ptr<const TlsContext> tls;  // null: plain HTTP
+  std::shared_ptr<const security::Authority> authority;  // says whose a client certificate is
+  std::shared_ptr<Limiter> limiter;                      // null: no limits by address or principal
 };
 
 struct ServerFigures {

@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "http/address_guard.h"
 #include "http/header_list.h"
 
 namespace ez::http {
@@ -38,6 +39,7 @@ struct StreamCall {
   HeaderList headers;
   std::string body;
   CallTimeouts timeouts;
+  std::function<bool(const sockaddr&)> may_connect{};  // asked for each new connection; empty: yes
 };
 
 enum class CallEnd : std::uint8_t {

@@ -58,6 +58,7 @@ struct Target {
 struct ServerAddress {
   std::string host;  // without the brackets of an IPv6 address
   std::uint16_t port = 80;
+  bool secure = false;                          // https://, whose port defaults to 443
   [[nodiscard]] std::string authority() const;  // as the Host header wants it
 };
 [[nodiscard]] Result<ServerAddress> parse_server_address(std::string_view url);

@@ -56,12 +56,19 @@ class Web {
   // PAYLOAD_TOO_LARGE, INVALID_ARGUMENT (the address).
   [[nodiscard]] Result<WebAnswer> send(const WebRequest& request);
 
+  // For addresses that users name: a Web with connections of its own, each of which the guard has allowed
+  // (ADDRESS_REFUSED). Without set_guard(), which comes before the first call, it is this one.
+  [[nodiscard]] Web& guarded() { return guarded_ ? *guarded_ : *this; }
+  void set_guard(AddressGuard guard);
+
  private:
   [[nodiscard]] Result<SecureWeb*> secure_web();
   [[nodiscard]] Result<Client*> client_for(const std::string& server);
 
   const std::string user_agent_;
   const std::size_t calls_;
+  AddressGuard guard_;
+  std::unique_ptr<Web> guarded_;
   std::mutex mutex_;
   std::map<std::string, std::unique_ptr<Client>> clients_;
   std::unique_ptr<SecureWeb> secure_;  // made when the first https:// address is called

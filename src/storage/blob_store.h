@@ -32,6 +32,10 @@
 #include "base/clock.h"
 #include "base/result.h"
 
+namespace ez::security {
+class Keyring;
+}
+
 namespace ez::storage {
 
 struct BlobLimits {
@@ -98,6 +102,8 @@ class BlobStore {
   [[nodiscard]] static Result<std::unique_ptr<BlobStore>> open(const std::string& folder,
                                                                const BlobLimits& limits, Clock& clock);
   ~BlobStore();
+  // Before any other call. Blobs are written encrypted from now on; the keys outlive the store.
+  void encrypt_with(const security::Keyring& keys);
 
   // Puts are idempotent: the same bytes again are not written again.
   [[nodiscard]] Result<BlobInfo> put(std::string_view bytes);

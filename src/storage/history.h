@@ -26,6 +26,10 @@
 #include "base/ids.h"
 #include "base/result.h"
 
+namespace ez::security {
+class Keyring;
+}
+
 namespace ez::storage {
 
 inline constexpr std::size_t kReaders = 4;
@@ -95,6 +99,8 @@ class History {
   // Opens or creates <folder>/history.db.
   [[nodiscard]] static Result<std::unique_ptr<History>> open(const std::string& folder);
   ~History();
+  // Before any other call. Records are written encrypted from now on; the keys outlive the store.
+  void encrypt_with(const security::Keyring& keys);
 
   // Adds the rows and moves the position to `applied`, never back. A row whose run is there already replaces
   // it, so the same append may come twice. PAYLOAD_TOO_LARGE: a record over its limit.

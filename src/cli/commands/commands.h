@@ -93,6 +93,11 @@ namespace ez::cli {
 [[nodiscard]] Command trigger_pause_command();
 [[nodiscard]] Command trigger_resume_command();
 [[nodiscard]] Command trigger_remove_command();
+[[nodiscard]] Command tls_status_command();
+[[nodiscard]] Command tls_invite_command();
+[[nodiscard]] Command tls_revoke_command();
+[[nodiscard]] Command encryption_status_command();
+[[nodiscard]] Command encryption_rotate_command();
 [[nodiscard]] Command dlq_list_command();
 [[nodiscard]] Command dlq_show_command();
 [[nodiscard]] Command dlq_redrive_command();

@@ -1,0 +1,86 @@
+#include "security/crypto/private_file.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+
+#include "base/unique_fd.h"
+
+namespace ez::security {
+namespace {
+
+Error private_file_error(std::string_view call, const std::string& path) {
+  const int number = errno;
+  return system_error(Code::IoFailed, Code::DiskFull, std::string(call) + " " + path, number);
+}
+
+std::string folder_above(const std::string& path) {
+  const std::string parent = std::filesystem::path(path).parent_path().string();
+  return parent.empty() ? "." : parent;
+}
+
+Status sync_folder_above(const std::string& path) {
+  const UniqueFd folder(::open(folder_above(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!folder.valid() || ::fsync(folder.get()) != 0) return private_file_error("sync the folder of", path);
+  return {};
+}
+
+Status make_folder_above(const std::string& path) {
+  const std::string folder = folder_above(path);
+  if (::access(folder.c_str(), F_OK) == 0 || folder == path) return {};
+  EZ_TRY(make_folder_above(folder));
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return private_file_error("create", folder);
+  return sync_folder_above(folder);
+}
+
+Status fill_and_rename(int fd, std::string_view bytes, const std::string& aside, const std::string& path) {
+  while (!bytes.empty()) {
+    const ssize_t n = ::write(fd, bytes.data(), bytes.size());
+    if (n < 0 && errno != EINTR) return private_file_error("write", path);
+    if (n > 0) bytes.remove_prefix(static_cast<std::size_t>(n));
+  }
+  if (::fsync(fd) != 0) return private_file_error("sync", path);
+  if (::rename(aside.c_str(), path.c_str()) != 0) return private_file_error("replace", path);
+  return {};
+}
+
+}  // namespace
+
+Status replace_private_file(const std::string& path, std::string_view bytes) {
+  EZ_TRY(make_folder_above(path));
+  std::string aside = path + ".new-XXXXXX";
+  const UniqueFd file(::mkostemp(aside.data(), O_CLOEXEC));
+  if (!file.valid()) return private_file_error("create", path);
+  if (Status filled = fill_and_rename(file.get(), bytes, aside, path); !filled.ok()) {
+    ::unlink(aside.c_str());
+    return filled;
+  }
+  return sync_folder_above(path);
+}
+
+Result<std::string> read_private_file(const std::string& path, std::size_t max_bytes) {
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  struct stat facts {};
+  if (!file.valid() || ::fstat(file.get(), &facts) != 0) return private_file_error("open", path);
+  if (!S_ISREG(facts.st_mode)) return Error(Code::IoFailed, path + " is not a regular file");
+  std::string bytes;
+  while (bytes.size() <= max_bytes) {
+    char buffer[16 * 1024];
+    const ssize_t n = ::read(file.get(), buffer, sizeof buffer);
+    if (n == 0) return bytes;
+    if (n < 0 && errno != EINTR) return private_file_error("read", path);
+    if (n > 0) bytes.append(buffer, static_cast<std::size_t>(n));
+  }
+  return Error(Code::IoFailed, path + " has more than " + std::to_string(max_bytes) + " bytes");
+}
+
+bool is_absent(const std::string& path) {
+  struct stat facts {};
+  return ::lstat(path.c_str(), &facts) != 0 && errno == ENOENT;
+}
+
+}  // namespace ez::security
