@@ -84,9 +84,10 @@ struct Services {
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway
   SecretServices* secrets = nullptr;                                // null: their endpoints say so
   std::string gateway_url = {};  // what agents are told; empty: the address at which they asked for work
-  security::Authority* authority = nullptr;  // null: the server does not speak TLS
-  security::Keyring* data_keys = nullptr;    // null: nothing is encrypted at rest
-  queue::EmbeddedBus* queue = nullptr;       // null: the endpoints of queues say so; else the manager's
+  std::vector<std::string> repository_roots = {};  // below which runs may name repositories; empty: anywhere
+  security::Authority* authority = nullptr;        // null: the server does not speak TLS
+  security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
+  queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;
   messaging::Triggers* triggers = nullptr;  // likewise
 };

@@ -21,6 +21,7 @@
 
 namespace ez::http {
 
+class Limiter;
 struct Route;
 
 struct GateOptions {
@@ -30,6 +31,7 @@ struct GateOptions {
   // Sites whose pages may call us: "https://console.example". The server's own origin always may.
   std::vector<std::string> origins;
   std::shared_ptr<const security::Authorizer> authorizer = nullptr;  // null: the built-in roles, no audit
+  std::shared_ptr<Limiter> limiter{};                                // of requests; null: none
 };
 
 class Gate {

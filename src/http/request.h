@@ -54,7 +54,6 @@ struct Request {
   bool secure = false;                                   // it came over TLS
   std::shared_ptr<const security::Principal> certified;  // whose client certificate the connection has
   const Route* route = nullptr;
-  std::string peer_address;
   std::vector<std::pair<std::string_view, std::string>>
       parameters;  // of the pattern; names live in the route
 

@@ -62,7 +62,7 @@ struct ServerOptions {
       on_access;                          // I/O thread, must not block; views are valid during the call
   std::shared_ptr<const TlsContext> tls;  // null: plain HTTP
   std::shared_ptr<const security::Authority> authority;  // says whose a client certificate is
-  std::shared_ptr<Limiter> limiter;                      // null: no limits by address or principal
+  std::shared_ptr<Limiter> limiter;                      // of the connections of an address; null: none
 };
 
 struct ServerFigures {
