@@ -1,5 +1,5 @@
 ez_module(cli TIER 7 DEPS base expression protocol orchestration telemetry log storage http queue environments agents
-              models planning)
+              security models planning)
 
 # The examples that need nothing else become a part of the program: `ez examples`, `ez run @hello`.
 set(EZ_EXAMPLES hello parallel-fix repository-checkup approval waits rollback nightly)
