@@ -114,11 +114,11 @@ Status work(const cli::AgentOptions& options) {
   if (failed) return Error(Code::IoFailed, "create " + options.workspaces + ": " + failed.message());
   agents::WorkspaceManager::Options places;
   places.root = options.workspaces;
-  const Status shared = environments::Place::probe(options.workspaces);
-  places.places = shared.ok();
-  if (!shared.ok())
-    EZ_LOG(kInfo, "agent", "prepared environments are copied for each attempt",
-           {"why", shared.error().message()});
+  const environments::CloningTrial cloning = environments::find_cloning(options.workspaces);
+  places.cloning = cloning.best;
+  if (!cloning.why.empty())
+    EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
+           {"why", cloning.why});
   agents::WorkspaceManager workspaces(std::move(places));
   agents::remove_stale_cgroups();
   if (const std::size_t killed = agents::kill_orphaned_sandboxes(); killed > 0)

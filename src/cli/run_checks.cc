@@ -240,7 +240,7 @@ class Checker {
     std::error_code failed;
     fs::create_directories(places.root, failed);
     if (failed) return Error(Code::IoFailed, "create " + places.root + ": " + failed.message());
-    places.places = environments::Place::probe(places.root).ok();
+    places.cloning = environments::find_cloning(places.root).best;
     agents::WorkspaceManager workspaces(std::move(places));
     const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments_.list("show")});
     EZ_TRY(sandbox.probe());

@@ -15,16 +15,19 @@
 
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 
+#include "environments/fuse_overlay.h"
+
 namespace ez::environments {
 namespace {
 
 constexpr std::size_t kMaxMounts = 8;
-constexpr std::size_t kMaxDescriptors = kMaxMounts + 3;
+constexpr std::size_t kMaxDescriptors = kMaxSockets;
 
 struct MountTexts {
   std::string at;
@@ -38,8 +41,9 @@ struct Plan {
   std::string users;
   std::string groups;
   std::vector<MountTexts> mounts;
-  PlaceDoor door;  // of listen_inside()
-  std::uint16_t port = 0;
+  bool by_fuse = false;
+  PlaceDoor door;  // of sockets_inside()
+  std::vector<int> families;
   int answer = -1;  // the socket that takes the descriptors
   const char* failed = nullptr;
   int error = 0;
@@ -83,6 +87,18 @@ void start_loopback(Plan& plan) {
   ::close(any);
 }
 
+// The device from which a server of ours will answer. It has to be opened in the user namespace of the mount.
+int mount_fuse(Plan& plan, const MountTexts& mount) {
+  const int device = ::open("/dev/fuse", O_RDWR | O_CLOEXEC);
+  if (device < 0) give_up(plan, "/dev/fuse");
+  char options[256] = {};
+  const std::size_t size = mount.options.copy(options, sizeof options / 2);
+  std::to_chars(options + size, options + sizeof options - 1, device);
+  if (::mount("fuse-overlayfs", mount.at.c_str(), "fuse", MS_NOSUID | MS_NODEV, options) != 0)
+    give_up(plan, "a mount of FUSE");
+  return device;
+}
+
 [[noreturn]] void make_inside(Plan& plan) {
   if (::unshare(CLONE_NEWNS | CLONE_NEWNET | (plan.own_user ? CLONE_NEWUSER : 0)) != 0)
     give_up(plan, plan.own_user ? "a user namespace" : "a mount namespace");
@@ -102,8 +118,12 @@ void start_loopback(Plan& plan) {
     if (descriptors[count++] < 0) give_up(plan, name);
   }
   for (const MountTexts& mount : plan.mounts) {
-    if (::mount("overlay", mount.at.c_str(), "overlay", MS_NOSUID | MS_NODEV, mount.options.c_str()) != 0)
+    if (plan.by_fuse) {
+      descriptors[count++] = mount_fuse(plan, mount);
+    } else if (::mount("overlay", mount.at.c_str(), "overlay", MS_NOSUID | MS_NODEV, mount.options.c_str()) !=
+               0) {
       give_up(plan, "an overlay");
+    }
     descriptors[count] = ::open(mount.at.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (descriptors[count++] < 0) give_up(plan, "the overlay's folder");
   }
@@ -111,20 +131,18 @@ void start_loopback(Plan& plan) {
   ::_exit(0);
 }
 
-[[noreturn]] void listen_inside(Plan& plan) {
+[[noreturn]] void sockets_inside(Plan& plan) {
   if (const int error = enter_place(plan.door); error != 0) {
     errno = error;
     give_up(plan, "entering the place");
   }
-  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(plan.port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  if (socket < 0 || ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
-      ::listen(socket, 64) != 0)
-    give_up(plan, "a port");
-  hand_over(plan, &socket, 1);
+  int sockets[kMaxDescriptors];
+  std::size_t count = 0;
+  for (const int family : plan.families) {
+    sockets[count] = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (sockets[count++] < 0) give_up(plan, "a socket");
+  }
+  hand_over(plan, sockets, count);
   ::_exit(0);
 }
 
@@ -191,13 +209,18 @@ std::string option(const char* name, const std::string& path) {
   return out;
 }
 
+std::string layers_of(const PlaceMount& mount) {
+  return option("lowerdir=", mount.below) + option(",upperdir=", mount.changes) +
+         option(",workdir=", mount.work);
+}
+
 }  // namespace
 
 int enter_place(const PlaceDoor& door) {
   // The user namespace first: it gives the right to enter the others.
   if (door.user >= 0 && ::setns(door.user, CLONE_NEWUSER) != 0) return errno;
-  if (::setns(door.mounts, CLONE_NEWNS) != 0) return errno;
-  if (::setns(door.network, CLONE_NEWNET) != 0) return errno;
+  if (door.mounts >= 0 && ::setns(door.mounts, CLONE_NEWNS) != 0) return errno;
+  if (door.network >= 0 && ::setns(door.network, CLONE_NEWNET) != 0) return errno;
   return 0;
 }
 
@@ -212,18 +235,20 @@ void clear_work(const std::string& folder) {
   fs::remove_all(folder + "/work", ignored);
 }
 
-Result<Place> Place::make(const std::vector<PlaceMount>& mounts) {
+Result<Place> Place::make(const std::vector<PlaceMount>& mounts, Cloning by) {
   if (mounts.size() > kMaxMounts) return Error(Code::InvalidArgument, "too many mounts for one place");
   Plan plan;
+  plan.by_fuse = by == Cloning::kFuse;
+  const std::string user = std::to_string(::geteuid());
+  const std::string group = std::to_string(::getegid());
+  const std::string fuse =
+      "rootmode=40000,default_permissions,user_id=" + user + ",group_id=" + group + ",fd=";
   for (const PlaceMount& mount : mounts) {
     // volatile: a folder that outlives its attempt by mistake is of no use to anybody, so nothing is synced.
-    plan.mounts.push_back({mount.at, option("lowerdir=", mount.below) + option(",upperdir=", mount.changes) +
-                                         option(",workdir=", mount.work) + ",userxattr,volatile"});
+    plan.mounts.push_back({mount.at, plan.by_fuse ? fuse : layers_of(mount) + ",userxattr,volatile"});
     if (plan.mounts.back().options.size() >= 4096)
       return Error(Code::InvalidArgument, "the paths of " + mount.at + " are too long for an overlay");
   }
-  const std::string user = std::to_string(::geteuid());
-  const std::string group = std::to_string(::getegid());
   plan.users = user + " " + user + " 1";
   plan.groups = group + " " + group + " 1";
   // Root keeps its rights over files of others, which end at the border of a user namespace.
@@ -236,12 +261,20 @@ Result<Place> Place::make(const std::vector<PlaceMount>& mounts) {
   }
   if (!made.ok()) return made.error();
   const std::size_t namespaces = plan.own_user ? 3 : 2;
-  if (made->size() != namespaces + mounts.size()) return failed("its descriptors", EMFILE);
+  if (made->size() != namespaces + mounts.size() * (plan.by_fuse ? 2 : 1))
+    return failed("its descriptors", EMFILE);
   Place place;
   place.mounts_ = std::move((*made)[0]);
   place.network_ = std::move((*made)[1]);
   if (plan.own_user) place.user_ = std::move((*made)[2]);
-  for (std::size_t i = namespaces; i < made->size(); ++i) place.folders_.push_back(std::move((*made)[i]));
+  std::size_t next = namespaces;
+  for (const PlaceMount& mount : mounts) {
+    if (plan.by_fuse) {
+      EZ_ASSIGN(auto server, FuseOverlay::serve(std::move((*made)[next++]), layers_of(mount)));
+      place.servers_.push_back(std::move(server));
+    }
+    place.folders_.push_back(std::move((*made)[next++]));
+  }
   return place;
 }
 
@@ -249,16 +282,32 @@ std::string Place::seen(std::size_t mount) const {
   return "/proc/self/fd/" + std::to_string(folders_[mount].get()) + "/.";
 }
 
-Result<UniqueFd> Place::listen(std::uint16_t port) const {
+Result<std::vector<UniqueFd>> sockets_in(const PlaceDoor& door, const std::vector<int>& families) {
+  if (families.size() > kMaxSockets) return failed("its sockets", EMFILE);
   Plan plan;
-  plan.door = door();
-  plan.port = port;
-  EZ_ASSIGN(std::vector<UniqueFd> made, ask_child(plan, &listen_inside));
-  if (made.size() != 1) return failed("its socket", EMFILE);
+  plan.door = door;
+  plan.families = families;
+  EZ_ASSIGN(std::vector<UniqueFd> made, ask_child(plan, &sockets_inside));
+  if (made.size() != families.size()) return failed("its sockets", EMFILE);
+  return made;
+}
+
+Result<UniqueFd> listen_in(const PlaceDoor& door, std::uint16_t port) {
+  EZ_ASSIGN(std::vector<UniqueFd> made, sockets_in(door, {AF_INET}));
+  // Any address: there is none but loopback's in there, and it may not be up yet.
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  const int socket = made[0].get();
+  const int on = 1;  // a place outlives its commands, and so do their last connections
+  ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      ::listen(socket, 64) != 0)
+    return failed("port " + std::to_string(port) + " of the sandbox", errno);
   return std::move(made[0]);
 }
 
-Status Place::probe(const std::string& folder) {
+Status Place::probe(const std::string& folder, Cloning by) {
   namespace fs = std::filesystem;
   std::string name = folder + "/trial-XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) return failed(folder, errno);
@@ -267,7 +316,7 @@ Status Place::probe(const std::string& folder) {
     for (const std::string& part : {mount.below, mount.changes, mount.work, mount.at, mount.below + "/inner"})
       if (::mkdir(part.c_str(), 0755) != 0) return failed(part, errno);
     std::ofstream(mount.below + "/inner/file") << "text";
-    EZ_ASSIGN(const Place place, make({mount}));
+    EZ_ASSIGN(const Place place, make({mount}, by));
     // Without the right kind of marks, the mount succeeds and the first removal fails.
     std::error_code error;
     fs::remove_all(place.seen(0) + "/inner", error);

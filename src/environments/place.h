@@ -13,14 +13,18 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "base/place_door.h"
 #include "base/result.h"
 #include "base/unique_fd.h"
+#include "environments/cloning.h"
 
 namespace ez::environments {
+
+class FuseOverlay;
 
 struct PlaceMount {
   std::string below;    // never written; nobody changes it while the place is there
@@ -33,17 +37,28 @@ struct PlaceMount {
 // directory is / afterwards. 0, or the number of the error. Async-signal-safe.
 [[nodiscard]] int enter_place(const PlaceDoor& door);
 
+// TCP sockets of these address families (AF_INET, AF_INET6) in the network behind that door, which needs no
+// mounts. Whoever binds or connects them does so in there. SANDBOX_UNAVAILABLE.
+inline constexpr std::size_t kMaxSockets = 250;  // the kernel hands over 253 descriptors at once
+[[nodiscard]] Result<std::vector<UniqueFd>> sockets_in(const PlaceDoor& door,
+                                                       const std::vector<int>& families);
+
 // Empties the `work` folder of a mount that has ended. The kernel leaves folders in it that nobody may look
 // into, and refuses to use it a second time.
 void clear_work(const std::string& folder);
 
+// A socket that listens at that port of IPv4 behind a door. SANDBOX_UNAVAILABLE, for example because the port
+// is taken.
+[[nodiscard]] Result<UniqueFd> listen_in(const PlaceDoor& door, std::uint16_t port);
+
 class Place {
  public:
   // SANDBOX_UNAVAILABLE: this machine does not allow it, with the step that failed. IO_FAILED.
-  [[nodiscard]] static Result<Place> make(const std::vector<PlaceMount>& mounts);
+  [[nodiscard]] static Result<Place> make(const std::vector<PlaceMount>& mounts,
+                                          Cloning by = Cloning::kOverlay);
 
   // Whether places work with `changes` below that folder, by making one and using it. SANDBOX_UNAVAILABLE.
-  [[nodiscard]] static Status probe(const std::string& folder);
+  [[nodiscard]] static Status probe(const std::string& folder, Cloning by = Cloning::kOverlay);
 
   [[nodiscard]] PlaceDoor door() const { return {user_.get(), mounts_.get(), network_.get()}; }
 
@@ -51,10 +66,8 @@ class Place {
   // process; a path for others, or one that is resolved, leads to the empty folder `at`.
   [[nodiscard]] std::string seen(std::size_t mount) const;
 
-  // A socket that listens on 127.0.0.1 of the place. IO_FAILED, for example because the port is taken.
-  [[nodiscard]] Result<UniqueFd> listen(std::uint16_t port) const;
-
  private:
+  std::vector<std::shared_ptr<FuseOverlay>> servers_;  // end after the mounts
   UniqueFd user_;
   UniqueFd mounts_;
   UniqueFd network_;

@@ -97,11 +97,11 @@ TEST_F(PlaceTest, EachHasPortsOfItsOwn) {
   auto first = Place::make({});
   auto second = Place::make({});
   ASSERT_TRUE(first.ok() && second.ok());
-  const auto one = first->listen(3128);
-  const auto other = second->listen(3128);
+  const auto one = listen_in(first->door(), 3128);
+  const auto other = listen_in(second->door(), 3128);
   EXPECT_TRUE(one.ok()) << one.error().message();
   EXPECT_TRUE(other.ok());
-  const auto again = first->listen(3128);
+  const auto again = listen_in(first->door(), 3128);
   ASSERT_FALSE(again.ok());
   EXPECT_NE(again.error().message().find("in use"), std::string::npos) << again.error().message();
 }

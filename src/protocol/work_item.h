@@ -70,8 +70,9 @@ struct SandboxLimits {
   std::int64_t memory_mb = 2048;
   std::int64_t processes = 512;
   std::int64_t output_mb = 16;
-  std::int64_t disk_mb = 4096;  // of SandboxSpec::measured together; also the largest single file
-  std::int64_t cpu_s = 0;       // of all processes together; 0: no limit
+  std::int64_t disk_mb = 4096;          // of SandboxSpec::measured together; also the largest single file
+  std::int64_t cpu_s = 0;               // of all processes together; 0: no limit
+  std::vector<std::string> hosts = {};  // without network: ecosystems and hosts that a proxy leads to
   friend bool operator==(const SandboxLimits&, const SandboxLimits&) = default;
 };
 
@@ -128,6 +129,7 @@ struct WorkItem {
   } merge;                             // kind merge
   std::vector<std::string> artifacts;  // globs
   SandboxLimits sandbox;
+  Value environment;  // as the workflow has it; null: the repository says it
   std::vector<WorkflowFile> files;
   std::string reply_topic;  // of a dispatched task: where its result goes
 };

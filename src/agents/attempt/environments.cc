@@ -107,7 +107,7 @@ Status run_with_hosts(const Sandbox& sandbox, SandboxSpec spec, const orchestrat
                       LogSpool& log, const Cancellation& cancel) {
   if (wish.network.empty()) return run_setup(sandbox, std::move(spec), wish.setup, log, cancel);
   EZ_ASSIGN(const environments::Place network, environments::Place::make({}));
-  EZ_ASSIGN(UniqueFd listener, network.listen(kProxyPort));
+  EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyPort));
   environments::EgressRules rules;
   rules.allow = wish.network;
   rules.setting = "network in " + std::string(orchestration::kEnvironmentFile);

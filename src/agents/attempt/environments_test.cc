@@ -11,14 +11,15 @@
 namespace ez::agents {
 namespace {
 
+using environments::Cloning;
 using testing::HasSubstr;
 using testing::Not;
 
-class EnvironmentsTest : public ::testing::TestWithParam<bool> {
+class EnvironmentsTest : public ::testing::TestWithParam<Cloning> {
  protected:
   void SetUp() override {
     EZ_NEED_SANDBOX();
-    if (GetParam() && !environments::Place::probe(dir_.path()).ok())
+    if (is_mounted(GetParam()) && !environments::Place::probe(dir_.path(), GetParam()).ok())
       GTEST_SKIP() << "no places on this kernel";
     spill(repository_ + "/lock", "one\n");
     spill(repository_ + "/.gitignore", "deps/\n");
@@ -28,7 +29,7 @@ class EnvironmentsTest : public ::testing::TestWithParam<bool> {
     WorkspaceManager::Options options;
     options.root = dir_ / "workspaces";
     options.reserve_bytes = 1 << 20;
-    options.places = GetParam();
+    options.cloning = GetParam();
     return options;
   }
   // Installs what `lock` says.
@@ -177,8 +178,11 @@ TEST_P(EnvironmentsTest, WorkOfADeadWorkerIsKept) {
   EXPECT_EQ(git("diff --name-status main ez/r1.tasks/dead.1"), "M\tREADME\nA\thalf\nD\tsrc/a.txt");
 }
 
-INSTANTIATE_TEST_SUITE_P(With, EnvironmentsTest, ::testing::Values(true, false),
-                         [](const auto& test) { return test.param ? "places" : "copies"; });
+INSTANTIATE_TEST_SUITE_P(With, EnvironmentsTest,
+                         ::testing::Values(Cloning::kOverlay, Cloning::kFuse, Cloning::kCopy),
+                         [](const auto& test) {
+                           return test.param == Cloning::kFuse ? "fuse" : std::string(to_text(test.param));
+                         });
 
 }  // namespace
 }  // namespace ez::agents

@@ -56,6 +56,9 @@ class TemporaryFolder {
 // when it is absent, not a regular file, or reached through a link.
 [[nodiscard]] Result<UniqueFd> open_beneath(const std::string& folder, const std::string& relative);
 
+// Whether `relative`, or a folder on the way to it from `folder`, is a symbolic link.
+[[nodiscard]] bool passes_link(const std::string& folder, const std::string& relative);
+
 // The whole of an open regular file; PAYLOAD_TOO_LARGE above max_bytes.
 [[nodiscard]] Result<std::string> read_all(int fd, std::size_t max_bytes);
 // Of a path (the last component may not be a link). IO_FAILED.

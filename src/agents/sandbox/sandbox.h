@@ -39,12 +39,21 @@ struct SandboxMount {
   bool writable = false;
 };
 
+// The files of an image, in place of the machine's programs (sandbox_image.h).
+struct SandboxImage {
+  std::string folder;    // what is mounted, writable; empty: there is no image
+  std::string original;  // the same as it was before the attempt, where this process can read it
+};
+
 struct SandboxSpec {
   std::vector<std::string> argv;                                 // argv[0] absolute, as the sandbox sees it
   std::vector<std::pair<std::string, std::string>> environment;  // complete
   std::string directory = "/";
-  PlaceDoor place;     // where the mounts' sources are seen
-  bool place_network = false;        // without limits.network: the loopback of the place, not one of its own
+  PlaceDoor place;             // where the mounts' sources are seen
+  bool place_network = false;  // without limits.network: the loopback of the place, not one of its own
+  int services_process = 0;    // with limits.network: what is served in its network is served inside too
+  SandboxImage image;
+  bool as_root = false;              // the user inside has the number 0, and no more rights than otherwise
   std::vector<SandboxMount> mounts;  // in order: a parent comes before what lies in it
   std::vector<std::pair<std::string, std::string>> links;  // {what it says, where it is}: after the mounts
   std::vector<std::pair<std::string, std::string>>

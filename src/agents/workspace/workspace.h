@@ -101,8 +101,12 @@ class Workspace {
   }
   // The folders that hold what was written: all of it that counts for the limit of the disk.
   [[nodiscard]] std::vector<std::string> written() const;
+  [[nodiscard]] environments::Cloning cloning() const {
+    return cloning_;
+  }  // how it has got its prepared files
   // The prepared environment that it stands on; null: none.
   [[nodiscard]] const WorkspaceGround* ground() const { return ground_ ? &*ground_ : nullptr; }
+  [[nodiscard]] const SandboxImage& image() const { return image_; }  // of that environment
   [[nodiscard]] const std::vector<WorkspaceModule>& modules() const { return modules_; }
   // Large files (LFS) that lie in the place of their pointers, with what tells whether they were changed.
   [[nodiscard]] const std::map<std::string, std::string>& large() const { return large_; }
@@ -142,6 +146,8 @@ class Workspace {
   std::optional<WorkspaceGround> ground_;
   std::optional<environments::Place> place_;  // closed before the ground is let go
   std::string seen_tree_;
+  SandboxImage image_;
+  environments::Cloning cloning_ = environments::Cloning::kCopy;
   std::string excludes_;
   UniqueFd owner_;
   bool ready_ = false;  // the tree is complete: only then may what differs from the commit count as work
@@ -210,8 +216,7 @@ class WorkspaceManager {
     // Worktrees kept after removal, restored and checked to be as new, for the next attempt on the same
     // repository: it then writes only the files that differ. Of all repositories together; 0 keeps none.
     std::size_t max_idle = 4;
-    bool places =
-        false;  // whether environments/place.h works below the root; otherwise prepared files are copied
+    environments::Cloning cloning = environments::Cloning::kCopy;  // that works below the root
     std::chrono::milliseconds lock_wait{60'000};
     std::chrono::milliseconds merge_wait{
         3'600'000};  // for other merges into the same branch, with their checks
@@ -279,6 +284,7 @@ class WorkspaceManager {
   [[nodiscard]] Result<Workspace> create_from(Workspace workspace, bool may_reuse);
   [[nodiscard]] Status add_worktree(Workspace& workspace, bool reused);
   [[nodiscard]] Status fill(const Workspace& workspace) const;
+  [[nodiscard]] Status clone_ground(Workspace& workspace) const;
   [[nodiscard]] Status stand_on_ground(Workspace& workspace) const;
   [[nodiscard]] Result<std::string> tree_of_changes(const Workspace& workspace) const;
   [[nodiscard]] Status commit_tree(Workspace& workspace, const std::string& tree, const std::string& message,
@@ -305,6 +311,8 @@ class WorkspaceManager {
       const Git& git, const MergeRequest& request, const RunBranch& branch, MergeResult result,
       const std::string& tree, const std::string& head);
   [[nodiscard]] Status show_branch(const Git& git, const RunBranch& branch, const std::string& commit) const;
+  // To read `commit`, on its environment.
+  [[nodiscard]] Result<Workspace> create_for_merge(const MergeRequest& request, const std::string& commit);
   [[nodiscard]] Status look_at(const MergeRequest& request, const std::string& head, const Verify& verify);
   [[nodiscard]] Result<MergeProblem> merge_trees(const Git& git, const MergeRequest& request,
                                                  const std::string& base, bool for_resolver);

@@ -64,7 +64,7 @@ Status WorkspaceManager::stand_on_ground(Workspace& workspace) const {
   const std::string& from = workspace.ground_->folder();
   const std::string home = workspace.root_ + "/home";
   Result<environments::Place> place = Error(Code::SandboxUnavailable, "this machine allows none");
-  if (options_.places) {
+  if (is_mounted(options_.cloning)) {
     std::vector<environments::PlaceMount> mounts;
     for (const auto& [name, at] :
          {std::pair<std::string, std::string>{"/tree", workspace.tree_}, {"/home", home}}) {
@@ -73,7 +73,7 @@ Status WorkspaceManager::stand_on_ground(Workspace& workspace) const {
       EZ_TRY(make_folders(mounts.back().changes));
       EZ_TRY(make_folders(mounts.back().work));
     }
-    place = environments::Place::make(mounts);
+    place = environments::Place::make(mounts, options_.cloning);
     if (!place.ok()) EZ_TRY(remove_tree(workspace.root_ + "/changes"));
   }
   if (place.ok()) {

@@ -94,7 +94,7 @@ Result<int> run_bench_environment(Session& session, const Arguments& arguments) 
   agents::WorkspaceManager::Options options;
   options.root = folder.path() + "/workspaces";
   const Status shared = environments::Place::probe(folder.path());
-  options.places = shared.ok();
+  options.cloning = environments::find_cloning(folder.path()).best;
   agents::WorkspaceManager manager(std::move(options));
   environments::EnvironmentStore store(
       {folder.path() + "/environments", UINT64_MAX, agents::remove_tree,

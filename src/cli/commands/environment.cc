@@ -225,7 +225,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   agents::WorkspaceManager::Options places;
   places.root = arguments.text("workspaces", data + "/workspaces");
   EZ_TRY(agents::make_folders(places.root));
-  places.places = environments::Place::probe(places.root).ok();
+  places.cloning = environments::find_cloning(places.root).best;
   places.max_idle = 0;
   agents::WorkspaceManager workspaces(std::move(places));
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments.list("show")});

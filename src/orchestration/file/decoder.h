@@ -125,6 +125,11 @@ using InlineTaskReader = std::function<Task(NodeId, std::uint32_t index, const s
 void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Workflow& workflow,
                           const InlineTaskReader& read_inline);
 
+// decode_environment.cc: null when the key is absent, and after a report.
+[[nodiscard]] std::shared_ptr<const Value> read_prepared_environment(Decoder& decoder, const Fields& fields);
+// decode_environment.cc: `network` of a `sandbox`.
+void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out);
+
 // decode_flow.cc.
 [[nodiscard]] std::optional<Concurrency> read_concurrency(Decoder& decoder, const Fields& fields,
                                                           const Scope& scope);

@@ -89,6 +89,7 @@ struct Sandbox {
   std::uint32_t output_mb = 16;
   std::uint32_t disk_mb = 4'096;
   std::uint32_t cpu_s = 0;
+  std::vector<std::string> hosts = {};  // without network: what it reaches all the same (network_list.h)
 };
 
 struct AgentNeed {
@@ -171,6 +172,8 @@ struct Task {
   bool checkpoint = false;
   std::optional<Priority> priority;  // none: the run's
   Sandbox sandbox;
+  // As environment.h reads it; shared by all tasks that have the workflow's. Null: the repository says it.
+  std::shared_ptr<const Value> environment;
   std::optional<Approval> approval;
   std::optional<std::int64_t> budget_microusd;  // the most that one attempt may cost
   std::optional<Wait> wait;                     // then it has no run and no prompt
@@ -228,7 +231,8 @@ struct Workflow {
   std::optional<Template> repository;
   std::optional<Template> branch;
   std::optional<Template> base;
-  std::string files;  // folder beside the workflow file; empty: none
+  std::shared_ptr<const Value> environment;  // of the top level, for its tasks; not in the canonical form
+  std::string files;                         // folder beside the workflow file; empty: none
   Priority priority = Priority::kNormal;
   std::int64_t budget_microusd = 0;
   std::int64_t deadline_ms = 0;

@@ -35,6 +35,9 @@ struct Environment {
       network;  // ecosystems and hosts that the setup may ask; empty: those of the lock files
   std::vector<std::pair<std::string, std::string>> env;  // of the setup and of all commands after it
   std::vector<Service> services;
+  std::string image;           // its name in a registry, or a path; empty: the machine's own programs
+  bool setup_as_root = false;  // in an image
+  std::string devcontainer;    // the path of such a file, which says what is not said here; empty: none
 };
 
 // REQUEST_INVALID, naming the member.
