@@ -24,6 +24,14 @@ const CodeInfo* find_code(std::string_view name) {
   return nullptr;
 }
 
+Error::Error(Code code, std::string_view message, std::string_view hint)
+    : code_(code), message_(message), hint_(hint) {}
+Error::Error(const Error&) = default;
+Error::Error(Error&&) noexcept = default;
+Error& Error::operator=(const Error&) = default;
+Error& Error::operator=(Error&&) noexcept = default;
+Error::~Error() = default;
+
 std::string Error::to_string() const {
   std::string text(name());
   text += ": ";

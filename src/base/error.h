@@ -35,9 +35,13 @@ struct CodeInfo {
 // secret. `hint` replaces the catalogue's hint when the case allows a better one.
 class [[nodiscard]] Error {
  public:
-  Error(Code code, std::string message) : code_(code), message_(std::move(message)) {}
-  Error(Code code, std::string message, std::string hint)
-      : code_(code), message_(std::move(message)), hint_(std::move(hint)) {}
+  // Cold and not inline: thousands of places make or pass on an error, and none of them has to be fast.
+  [[gnu::cold]] Error(Code code, std::string_view message, std::string_view hint = {});
+  [[gnu::cold]] Error(const Error& other);
+  Error(Error&& other) noexcept;
+  Error& operator=(const Error& other);
+  Error& operator=(Error&& other) noexcept;
+  ~Error();
 
   [[nodiscard]] Code code() const { return code_; }
   [[nodiscard]] std::string_view name() const { return info(code_).name; }

@@ -2,9 +2,10 @@
 // Status is Result<void>. Ignoring one is a compile error; reading the wrong side is a broken invariant.
 #pragma once
 
+#include <new>
 #include <optional>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "base/check.h"
 #include "base/error.h"
@@ -14,23 +15,32 @@ namespace ez {
 template <typename T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}      // NOLINT: implicit on purpose
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}  // NOLINT: implicit on purpose
+  Result(T value) : value_(std::move(value)), ok_(true) {}       // NOLINT: implicit on purpose
+  Result(Error error) : error_(std::move(error)), ok_(false) {}  // NOLINT: implicit on purpose
 
-  [[nodiscard]] bool ok() const { return state_.index() == 0; }
+  Result(const Result& other) requires std::is_copy_constructible_v<T> { construct(other); }
+  Result(Result&& other) noexcept { construct(std::move(other)); }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    construct(std::move(other));
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  [[nodiscard]] bool ok() const { return ok_; }
   explicit operator bool() const { return ok(); }
 
   [[nodiscard]] const T& value() const& {
     EZ_CHECK(ok(), "value() of a failed Result");
-    return std::get<0>(state_);
+    return value_;
   }
   [[nodiscard]] T& value() & {
     EZ_CHECK(ok(), "value() of a failed Result");
-    return std::get<0>(state_);
+    return value_;
   }
   [[nodiscard]] T&& value() && {
     EZ_CHECK(ok(), "value() of a failed Result");
-    return std::get<0>(std::move(state_));
+    return std::move(value_);
   }
   [[nodiscard]] const T& operator*() const& { return value(); }
   [[nodiscard]] T& operator*() & { return value(); }
@@ -40,11 +50,33 @@ class [[nodiscard]] Result {
 
   [[nodiscard]] const Error& error() const {
     EZ_CHECK(!ok(), "error() of a successful Result");
-    return std::get<1>(state_);
+    return error_;
   }
 
  private:
-  std::variant<T, Error> state_;
+  template <typename Other>
+  void construct(Other&& other) {
+    ok_ = other.ok_;
+    if (ok_) {
+      new (&value_) T(std::forward<Other>(other).value_);
+    } else {
+      new (&error_) Error(std::forward<Other>(other).error_);
+    }
+  }
+  void destroy() {
+    if (ok_) {
+      value_.~T();
+    } else {
+      error_.~Error();
+    }
+  }
+
+  // Not a std::variant, which takes long to compile, and would for each T in each source.
+  union {
+    T value_;
+    Error error_;
+  };
+  bool ok_;
 };
 
 template <>

@@ -1,6 +1,7 @@
 #include "base/value.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cmath>
 
 #include "base/check.h"
@@ -9,34 +10,6 @@ namespace ez {
 namespace {
 
 constexpr double kTwoTo63 = 9223372036854775808.0;
-
-// Null pointers stand for empty strings, lists and maps: these need no storage, and a moved-from Value stays
-// valid.
-template <typename T>
-std::shared_ptr<const T> box(T value) {
-  return value.empty() ? nullptr : std::make_shared<T>(std::move(value));
-}
-
-template <typename T>
-const T& unbox(const std::shared_ptr<const T>& pointer) {
-  static const T* empty = new T();  // never destroyed: Values may outlive static destruction
-  return pointer == nullptr ? *empty : *pointer;
-}
-
-// Storage that only this Value holds, ready to be changed; copies it when it is shared.
-template <typename T>
-T& own(std::shared_ptr<const T>& pointer) {
-  // Taking one more reference is an acquire-release operation, which a plain use_count() is not: it orders
-  // this write after the last read of another thread that has just dropped its reference.
-  const std::shared_ptr<const T> held = pointer;
-  if (held == nullptr) {
-    pointer = std::make_shared<T>();
-  } else if (held.use_count() != 2) {
-    pointer = std::make_shared<T>(*held);
-  }
-  // The object was made by make_shared<T>, so it is not const itself.
-  return const_cast<T&>(*pointer);  // NOLINT
-}
 
 bool key_less(const std::pair<std::string, Value>& member, std::string_view key) {
   return member.first < key;
@@ -59,40 +32,99 @@ Value::Map sorted(Value::Map map) {
 
 }  // namespace
 
-Value::Value(std::string value) : data_(box<std::string>(std::move(value))) {}
+struct Value::Storage {
+  std::atomic<std::size_t> owners{1};
+};
+
+template <typename T>
+struct Value::StorageOf : Storage {
+  explicit StorageOf(T from) : content(std::move(from)) {}
+  T content;
+};
+
+template <typename T>
+void Value::store(T content) {
+  if (!content.empty()) data_.storage = new StorageOf<T>(std::move(content));
+}
+
+template <typename T>
+const T& Value::stored() const {
+  if (data_.storage != nullptr) return static_cast<const StorageOf<T>*>(data_.storage)->content;
+  static const T* empty = new T();  // never destroyed: Values may outlive static destruction
+  return *empty;
+}
+
+// Storage that only this Value holds, ready to be changed; copies it when it is shared.
+template <typename T>
+T& Value::unshared() {
+  // Acquire: the write comes after the last read of another thread that has just given up its share.
+  if (data_.storage == nullptr || data_.storage->owners.load(std::memory_order_acquire) != 1) {
+    auto* copy = new StorageOf<T>(stored<T>());
+    if (data_.storage != nullptr) release();
+    data_.storage = copy;
+  }
+  return static_cast<StorageOf<T>*>(data_.storage)->content;
+}
+
+void Value::release() noexcept {
+  if (data_.storage->owners.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
+  if (is_string()) {
+    delete static_cast<StorageOf<std::string>*>(data_.storage);
+  } else if (is_list()) {
+    delete static_cast<StorageOf<List>*>(data_.storage);
+  } else {
+    delete static_cast<StorageOf<Map>*>(data_.storage);
+  }
+}
+
+Value::Value(std::string value) : kind_(Kind::kString) { store(std::move(value)); }
 Value::Value(std::string_view value) : Value(std::string(value)) {}
 Value::Value(const char* value) : Value(std::string(value)) {}
-Value::Value(List value) : data_(box<List>(std::move(value))) {}
-Value::Value(Map value) : data_(box<Map>(sorted(std::move(value)))) {}
+Value::Value(List value) : kind_(Kind::kList) { store(std::move(value)); }
+Value::Value(Map value) : kind_(Kind::kMap) { store(sorted(std::move(value))); }
+
+Value::Value(const Value& other) noexcept : kind_(other.kind_), data_(other.data_) {
+  if (has_storage()) data_.storage->owners.fetch_add(1, std::memory_order_relaxed);
+}
+
+Value& Value::operator=(const Value& other) noexcept { return *this = Value(other); }
+
+// What this held goes last: `other` may be a part of it.
+Value& Value::operator=(Value&& other) noexcept {
+  Value taken(std::move(other));
+  std::swap(kind_, taken.kind_);
+  std::swap(data_, taken.data_);
+  return *this;
+}
 
 bool Value::as_bool() const {
   EZ_CHECK(is_bool(), "the Value is not a bool");
-  return *std::get_if<bool>(&data_);
+  return data_.boolean;
 }
 
 std::int64_t Value::as_int() const {
   EZ_CHECK(is_int(), "the Value is not an int");
-  return *std::get_if<std::int64_t>(&data_);
+  return data_.integer;
 }
 
 double Value::as_double() const {
   EZ_CHECK(is_double(), "the Value is not a double");
-  return *std::get_if<double>(&data_);
+  return data_.real;
 }
 
 const std::string& Value::as_string() const {
   EZ_CHECK(is_string(), "the Value is not a string");
-  return unbox(*std::get_if<std::shared_ptr<const std::string>>(&data_));
+  return stored<std::string>();
 }
 
 const Value::List& Value::as_list() const {
   EZ_CHECK(is_list(), "the Value is not a list");
-  return unbox(*std::get_if<std::shared_ptr<const List>>(&data_));
+  return stored<List>();
 }
 
 const Value::Map& Value::as_map() const {
   EZ_CHECK(is_map(), "the Value is not a map");
-  return unbox(*std::get_if<std::shared_ptr<const Map>>(&data_));
+  return stored<Map>();
 }
 
 const Value* Value::find(std::string_view key) const {
@@ -118,9 +150,9 @@ bool Value::bool_or(std::string_view key, bool fallback) const {
 }
 
 void Value::set(std::string_view key, Value value) {
-  if (is_null()) data_ = std::shared_ptr<const Map>();
+  if (is_null()) kind_ = Kind::kMap;
   EZ_CHECK(is_map(), "set() on a Value that is not a map");
-  Map& map = own(*std::get_if<std::shared_ptr<const Map>>(&data_));
+  Map& map = unshared<Map>();
   if (map.empty() || map.back().first < key) {  // members often come in order
     map.emplace_back(std::string(key), std::move(value));
     return;
@@ -134,9 +166,9 @@ void Value::set(std::string_view key, Value value) {
 }
 
 void Value::push(Value value) {
-  if (is_null()) data_ = std::shared_ptr<const List>();
+  if (is_null()) kind_ = Kind::kList;
   EZ_CHECK(is_list(), "push() on a Value that is not a list");
-  own(*std::get_if<std::shared_ptr<const List>>(&data_)).push_back(std::move(value));
+  unshared<List>().push_back(std::move(value));
 }
 
 // Exact: the int is never rounded to a double.

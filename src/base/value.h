@@ -13,7 +13,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace ez {
@@ -27,18 +26,28 @@ class Value {
   enum class Kind : std::uint8_t { kNull, kBool, kInt, kDouble, kString, kList, kMap };
 
   Value() = default;
-  Value(std::nullptr_t) {}                          // NOLINT: implicit on purpose, like the ones below
-  Value(bool value) : data_(value) {}               // NOLINT
-  Value(std::int64_t value) : data_(value) {}       // NOLINT
-  Value(int value) : data_(std::int64_t{value}) {}  // NOLINT
-  Value(double value) : data_(value) {}             // NOLINT
-  Value(std::string value);                         // NOLINT
-  Value(std::string_view value);                    // NOLINT
-  Value(const char* value);                         // NOLINT
-  Value(List value);                                // NOLINT
-  Value(Map value);                                 // NOLINT: sorts; of equal keys the last one stays
+  Value(std::nullptr_t) {}  // NOLINT: implicit on purpose, like the ones below
+  Value(bool value) : kind_(Kind::kBool), data_{.boolean = value} {}         // NOLINT
+  Value(std::int64_t value) : kind_(Kind::kInt), data_{.integer = value} {}  // NOLINT
+  Value(int value) : Value(std::int64_t{value}) {}                           // NOLINT
+  Value(double value) : kind_(Kind::kDouble), data_{.real = value} {}        // NOLINT
+  Value(std::string value);                                                  // NOLINT
+  Value(std::string_view value);                                             // NOLINT
+  Value(const char* value);                                                  // NOLINT
+  Value(List value);                                                         // NOLINT
+  Value(Map value);  // NOLINT: sorts; of equal keys the last one stays
 
-  [[nodiscard]] Kind kind() const { return static_cast<Kind>(data_.index()); }
+  Value(const Value& other) noexcept;
+  Value(Value&& other) noexcept : kind_(other.kind_), data_(other.data_) {
+    if (kind_ >= Kind::kString) other.data_.storage = nullptr;
+  }
+  Value& operator=(const Value& other) noexcept;
+  Value& operator=(Value&& other) noexcept;
+  ~Value() {
+    if (has_storage()) release();
+  }
+
+  [[nodiscard]] Kind kind() const { return kind_; }
   [[nodiscard]] bool is_null() const { return kind() == Kind::kNull; }
   [[nodiscard]] bool is_bool() const { return kind() == Kind::kBool; }
   [[nodiscard]] bool is_int() const { return kind() == Kind::kInt; }
@@ -73,9 +82,29 @@ class Value {
   friend bool operator==(const Value& a, const Value& b);
 
  private:
-  std::variant<std::monostate, bool, std::int64_t, double, std::shared_ptr<const std::string>,
-               std::shared_ptr<const List>, std::shared_ptr<const Map>>
-      data_;
+  // Not a std::variant of shared pointers: nearly every source would compile its copies and destructors.
+  struct Storage;
+  template <typename T>
+  struct StorageOf;
+  union Data {
+    // Null for empty strings, lists and maps: these need no storage, and a moved-from Value stays valid.
+    Storage* storage;
+    bool boolean;
+    std::int64_t integer;
+    double real;
+  };
+
+  [[nodiscard]] bool has_storage() const { return kind_ >= Kind::kString && data_.storage != nullptr; }
+  void release() noexcept;
+  template <typename T>
+  void store(T content);
+  template <typename T>
+  [[nodiscard]] const T& stored() const;
+  template <typename T>
+  [[nodiscard]] T& unshared();
+
+  Kind kind_ = Kind::kNull;
+  Data data_{};
 };
 
 // Exact order of an int and a double: nothing is rounded; NaN is unordered.
