@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include "base/ascii.h"
 
 namespace ez::api {
 namespace {
@@ -10,13 +11,6 @@ namespace {
 constexpr std::size_t kMaxFilterBytes = 256;
 constexpr std::string_view kTexts[] = {"workflow", "state", "started_by", "error", "text"};
 constexpr std::string_view kTimes[] = {"created_from", "created_before", "finished_from", "finished_before"};
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
-
-bool contains(std::string_view text, std::string_view part) {
-  return std::search(text.begin(), text.end(), part.begin(), part.end(),
-                     [](char a, char b) { return lower(a) == lower(b); }) != text.end();
-}
 
 // `count` digits; -1: something else.
 int digits(std::string_view& text, std::size_t count) {
@@ -145,8 +139,9 @@ bool RunFilter::matches(const core::Run& run) const {
     if (mine == nullptr || *mine != value) return false;
   }
   if (text.empty()) return true;
-  return contains(run.definition().name, text) || contains(run.principal, text) ||
-         contains(run.error.code, text) || to_text(run.id) == text || to_text(run.id) == "r" + text;
+  return contains_ignoring_case(run.definition().name, text) || contains_ignoring_case(run.principal, text) ||
+         contains_ignoring_case(run.error.code, text) || to_text(run.id) == text ||
+         to_text(run.id) == "r" + text;
 }
 
 storage::HistoryFilter RunFilter::of_history() const {

@@ -1,1 +1,1 @@
-ez_module(engine TIER 5 DEPS base expression protocol orchestration core telemetry security log storage)
+ez_module(engine TIER 5 DEPS base expression protocol orchestration core telemetry log storage)

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/base64.h"
 
 namespace ez::environments {
@@ -15,12 +16,6 @@ namespace {
 constexpr std::uint64_t kMaxBody = std::uint64_t{1} << 50;
 
 Error wrong(std::string why) { return Error(Code::RequestInvalid, std::move(why)); }
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return out;
-}
 
 std::string_view trimmed(std::string_view text) {
   const std::size_t begin = text.find_first_not_of(" \t");

@@ -3,14 +3,13 @@
 #include <ctime>
 #include <iterator>
 
+#include "base/ascii.h"
 #include "base/check.h"
 
 namespace ez::http {
 namespace {
 
 constexpr std::string_view kMethods[] = {"GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"};
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
 
 }  // namespace
 

@@ -8,7 +8,7 @@
 namespace ez::log {
 namespace {
 
-constexpr std::uint64_t kSectorBytes = 512;
+constexpr std::uint64_t kFakeSectorBytes = 512;
 
 std::string parent_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
 std::string name_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
@@ -339,7 +339,7 @@ void FakeDisk::crash() {
           break;
         default:
           for (std::uint64_t at = 0; at < bytes.size();) {
-            const std::uint64_t left = kSectorBytes - (change.offset + at) % kSectorBytes;
+            const std::uint64_t left = kFakeSectorBytes - (change.offset + at) % kFakeSectorBytes;
             const std::string_view sector = bytes.substr(at, left);
             if (random_.chance(1, 2)) put(inode->durable, change.offset + at, sector);
             at += sector.size();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/ascii.h"
 #include "orchestration/file/text.h"
 
 namespace ez::orchestration {
@@ -14,8 +15,6 @@ struct Parts {
   std::string name;
   std::string_view port;
 };
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 // "[::1]:80" and "name:80" in two; an IPv6 address loses its brackets.
 Parts split(std::string_view entry) {
@@ -31,7 +30,7 @@ Parts split(std::string_view entry) {
     out.name = entry.substr(0, colon);
     if (colon != std::string_view::npos) out.port = entry.substr(colon + 1);
   }
-  std::transform(out.name.begin(), out.name.end(), out.name.begin(), lower);
+  out.name = lower(out.name);
   if (out.name.ends_with('.')) out.name.pop_back();
   return out;
 }

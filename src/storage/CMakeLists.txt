@@ -1,1 +1,1 @@
-ez_module(storage TIER 4 DEPS base telemetry security LIBS sqlite3 zstd)
+ez_module(storage TIER 4 DEPS base security LIBS sqlite3 zstd)

@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 
+#include "base/ascii.h"
 #include "base/ids.h"
 #include "base/json.h"
 #include "storage/history_rows.h"
@@ -23,14 +24,6 @@ namespace {
 constexpr std::string_view kFinalStates[] = {"succeeded", "failed", "cancelled"};
 constexpr std::int64_t kCountedAtMost = 2'000;  // of a word, to tell rare ones from frequent ones
 constexpr std::size_t kMaxMeanings = 256;       // words that may contain a text
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
-
-bool contains(std::string_view text, std::string_view part) {
-  const auto found = std::search(text.begin(), text.end(), part.begin(), part.end(),
-                                 [](char a, char b) { return lower(a) == lower(b); });
-  return found != text.end();
-}
 
 // "r12" or "12".
 std::optional<std::int64_t> id_of(std::string_view text) {
@@ -104,7 +97,7 @@ class Search {
       next.reset();
       if (!value.starts_with(from)) break;
       at = value;
-      if (contains(std::string_view(value).substr(from.size()), filter_.text))
+      if (contains_ignoring_case(std::string_view(value).substr(from.size()), filter_.text))
         out.push_back(std::move(value));
       if (out.size() > kMaxMeanings) {
         return Error(Code::RequestInvalid,
@@ -121,7 +114,7 @@ class Search {
     if (filter_.workflow.empty()) {
       EZ_ASSIGN(const std::vector<std::string> workflows, distinct("runs", "workflow", ""));
       for (const std::string& workflow : workflows) walks.push_back({lead, "", workflow, {}});
-    } else if (contains(filter_.workflow, filter_.text)) {
+    } else if (contains_ignoring_case(filter_.workflow, filter_.text)) {
       walks.push_back({lead, "", filter_.workflow, {}});
     }
     for (const std::string& prefix : {started_by_term(""), error_term("")}) {

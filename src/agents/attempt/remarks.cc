@@ -4,17 +4,12 @@
 #include <array>
 #include <cctype>
 #include <map>
+#include "base/ascii.h"
 
 namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxFilesNamed = 20;
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(), [](unsigned char c) { return std::tolower(c); });
-  return out;
-}
 
 std::string_view base_name(std::string_view path) {
   return path.substr(path.rfind('/') + 1);  // npos + 1 is 0

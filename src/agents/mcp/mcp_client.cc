@@ -4,6 +4,7 @@
 #include <set>
 
 #include "agents/llm/tool_box.h"
+#include "base/ascii.h"
 #include "base/base64.h"
 #include "base/json.h"
 
@@ -27,13 +28,6 @@ bool is_token(const std::string& text) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
            std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
   });
-}
-
-std::string lower(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
 }
 
 using Headers = std::vector<std::pair<std::vector<std::string>, std::string>>;

@@ -17,6 +17,7 @@
 #include <thread>
 
 #include "agents/sandbox/process.h"
+#include "base/ascii.h"
 
 namespace ez::agents {
 namespace {
@@ -40,11 +41,6 @@ bool send_all(int to, std::string_view bytes) {
     bytes.remove_prefix(static_cast<std::size_t>(put));
   }
   return true;
-}
-
-std::string lower(std::string text) {
-  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return text;
 }
 
 // To the first of its addresses that answers.

@@ -5,11 +5,11 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 10'000;
+constexpr std::size_t kMaxListedAgents = 10'000;
 
 Result<int> run_agents(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value::List agents, list_all(*api, "/v1/agents", kMost));
+  EZ_ASSIGN(const Value::List agents, list_all(*api, "/v1/agents", kMaxListedAgents));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(agents)}})) << "\n";
     return kExitOk;

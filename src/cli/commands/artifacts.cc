@@ -7,7 +7,7 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 100'000;
+constexpr std::size_t kMaxListedArtifacts = 100'000;
 
 // By its name, or as TASK/NAME where several tasks have one of that name.
 Result<Value> pick(const Value::List& artifacts, const std::string& name) {
@@ -47,7 +47,7 @@ Result<int> run_artifacts(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List artifacts,
-            list_all(*api, run_target(arguments.text("RUN"), "/artifacts"), kMost));
+            list_all(*api, run_target(arguments.text("RUN"), "/artifacts"), kMaxListedArtifacts));
   if (arguments.has("get")) {
     EZ_ASSIGN(const Value artifact, pick(artifacts, arguments.text("get")));
     const std::string sha256(artifact.string_or("sha256", ""));

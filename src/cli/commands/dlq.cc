@@ -11,7 +11,7 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 100'000;
+constexpr std::size_t kMaxListedDeadLetters = 100'000;
 
 std::string filter_query(const Arguments& arguments) {
   std::string out = "/v1/dead-letters";
@@ -24,9 +24,9 @@ std::string filter_query(const Arguments& arguments) {
   return out;
 }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_dead_letters(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value::List letters, list_all(*api, filter_query(arguments), kMost));
+  EZ_ASSIGN(const Value::List letters, list_all(*api, filter_query(arguments), kMaxListedDeadLetters));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(letters)}})) << "\n";
     return kExitOk;
@@ -83,7 +83,7 @@ Result<std::vector<std::int64_t>> chosen(Api& api, const Arguments& arguments) {
     return Error(Code::InvalidArgument, "no dead letter is named",
                  "Give a number, a filter (--topic, --group, --reason) or --all.");
   }
-  EZ_ASSIGN(const Value::List letters, list_all(api, filter_query(arguments), kMost));
+  EZ_ASSIGN(const Value::List letters, list_all(api, filter_query(arguments), kMaxListedDeadLetters));
   for (const Value& letter : letters) numbers.push_back(letter.int_or("number", 0));
   return numbers;
 }
@@ -138,8 +138,8 @@ const OptionSpec kJson{"--json", "", "as JSON"};
 }  // namespace
 
 Command dlq_list_command() {
-  return {"dlq list", "List dead letters", "  ez dlq list --topic 'orders.#'\n", filters({kJson}), {}, true,
-          list};
+  return {"dlq list", "List dead letters", "  ez dlq list --topic 'orders.#'\n", filters({kJson}), {},
+          true,       list_dead_letters};
 }
 
 Command dlq_show_command() {

@@ -19,7 +19,7 @@ std::string inputs_text(const orchestration::Workflow& workflow) {
   return needed.empty() ? "-" : needed;
 }
 
-Result<int> list(Session& session, bool json) {
+Result<int> list_examples(Session& session, bool json) {
   std::vector<std::vector<std::string>> rows{{"NAME", "INPUTS", "WHAT IT DOES"}};
   Value::List items;
   for (const std::string_view name : example_names()) {
@@ -46,7 +46,7 @@ Result<int> run_examples(Session& session, const Arguments& arguments) {
   if (name.starts_with('@')) name.erase(0, 1);
   if (name.empty()) {
     if (arguments.has("output")) return Error(Code::InvalidArgument, "--output needs the NAME of an example");
-    return list(session, arguments.has("json"));
+    return list_examples(session, arguments.has("json"));
   }
   EZ_ASSIGN(const std::string_view source, example_source(name));
   if (!arguments.has("output")) {

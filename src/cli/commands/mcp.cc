@@ -36,7 +36,7 @@ Result<int> login(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_sign_ins(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const agents::McpSignIns kept, sign_ins(arguments));
   EZ_ASSIGN(const std::vector<agents::McpSignIn> all, kept.list());
   Value::List items;
@@ -95,7 +95,7 @@ Command mcp_list_command() {
           {{"--json", "", "as JSON"}, kData},
           {},
           false,
-          list};
+          list_sign_ins};
 }
 
 Command mcp_logout_command() {

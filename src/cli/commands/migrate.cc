@@ -6,7 +6,7 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 100'000;
+constexpr std::size_t kMaxListedRuns = 100'000;
 
 std::string ids(const Value& view, std::string_view key) {
   const Value* list = view.find(key);
@@ -52,8 +52,9 @@ Result<int> one(Session& session, const Arguments& arguments, const Value& body)
 Result<int> all(Session& session, const Arguments& arguments, const Value& body) {
   if (!arguments.has("from")) return Error(Code::InvalidArgument, "--workflow needs --from");
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value::List runs,
-            list_all(*api, "/v1/runs?state=live&workflow=" + encode(arguments.text("workflow")), kMost));
+  EZ_ASSIGN(
+      const Value::List runs,
+      list_all(*api, "/v1/runs?state=live&workflow=" + encode(arguments.text("workflow")), kMaxListedRuns));
   const bool json = arguments.has("json");
   Value::List moved, refused;
   for (const Value& run : runs) {

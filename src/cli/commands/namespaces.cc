@@ -6,16 +6,16 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 10'000;
+constexpr std::size_t kMaxListedNamespaces = 10'000;
 
 std::string limit_text(const Value& view) {
   const std::int64_t most = view.int_or("max_running", 0);
   return most == 0 ? "-" : std::to_string(most);
 }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_namespaces(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value::List namespaces, list_all(*api, "/v1/namespaces", kMost));
+  EZ_ASSIGN(const Value::List namespaces, list_all(*api, "/v1/namespaces", kMaxListedNamespaces));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(namespaces)}})) << "\n";
     return kExitOk;
@@ -67,7 +67,7 @@ Command namespace_list_command() {
           {{"--json", "", "as JSON"}},
           {},
           true,
-          list};
+          list_namespaces};
 }
 
 Command namespace_set_command() {

@@ -37,7 +37,7 @@ Result<std::shared_ptr<models::PriceStore>> store_of(const Arguments& arguments,
 // Dollars for a million tokens.
 std::string rate_text(const Value& price, std::string_view key) { return money_text(price.int_or(key, 0)); }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_prices(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, server_of(session, arguments));
   Value table;
   if (api) {
@@ -159,7 +159,7 @@ Command prices_list_command() {
           {{"--json", "", "the table as JSON, in the form that `ez prices update` takes"}},
           {},
           true,
-          list};
+          list_prices};
 }
 
 Command prices_update_command() {

@@ -6,7 +6,7 @@
 namespace ez::cli {
 namespace {
 
-Result<int> list(Session& session, Api& api, const std::string& run, bool json) {
+Result<int> list_queries(Session& session, Api& api, const std::string& run, bool json) {
   EZ_ASSIGN(const Value view, api.get(run_target(run, "/queries")));
   if (json) {
     session.out << to_json(view) << "\n";
@@ -30,7 +30,7 @@ Result<int> list(Session& session, Api& api, const std::string& run, bool json) 
 Result<int> run_query(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string id = arguments.text("RUN");
-  if (!arguments.has("NAME")) return list(session, *api, id, arguments.has("json"));
+  if (!arguments.has("NAME")) return list_queries(session, *api, id, arguments.has("json"));
   EZ_ASSIGN(const Value view, api->get(run_target(id, "/queries/" + encode(arguments.text("NAME")))));
   if (arguments.has("json")) {
     session.out << to_json(view) << "\n";

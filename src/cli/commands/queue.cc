@@ -34,14 +34,15 @@ std::string message_line(const Value& message) {
 
 namespace {
 
-constexpr std::size_t kMost = 100'000;
+constexpr std::size_t kMaxListedTopics = 100'000;
 
 std::string number(const Value& view, std::string_view key) { return std::to_string(view.int_or(key, 0)); }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_topics(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string pattern = arguments.text("PATTERN", "#");
-  EZ_ASSIGN(const Value::List topics, list_all(*api, "/v1/queues?pattern=" + encode(pattern), kMost));
+  EZ_ASSIGN(const Value::List topics,
+            list_all(*api, "/v1/queues?pattern=" + encode(pattern), kMaxListedTopics));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(topics)}})) << "\n";
     return kExitOk;
@@ -125,7 +126,7 @@ Command queue_list_command() {
           {kJson},
           {{"PATTERN", "only these: * is one word, # any number (all)", false}},
           true,
-          list};
+          list_topics};
 }
 
 Command queue_pause_command() {

@@ -8,7 +8,7 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMost = 10'000;
+constexpr std::size_t kMaxListedSchedules = 10'000;
 
 std::string first_next(const Value& view) {
   const Value* next = view.find("next");
@@ -16,9 +16,9 @@ std::string first_next(const Value& view) {
   return printable(next->as_list()[0].as_string());
 }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_schedules(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value::List schedules, list_all(*api, "/v1/schedules", kMost));
+  EZ_ASSIGN(const Value::List schedules, list_all(*api, "/v1/schedules", kMaxListedSchedules));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(schedules)}})) << "\n";
     return kExitOk;
@@ -149,7 +149,7 @@ Command schedule_list_command() {
           {{"--json", "", "as JSON"}},
           {},
           true,
-          list};
+          list_schedules};
 }
 Command schedule_show_command() {
   return control("schedule show", "Show a schedule: its next five instants, why it waits, what it did",

@@ -8,7 +8,7 @@ namespace {
 
 std::string target(const Arguments& arguments) { return "/v1/triggers/" + encode(arguments.text("NAME")); }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_triggers(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/triggers"));
   const Value::List& triggers = answer.find("items")->as_list();
@@ -119,7 +119,7 @@ const OperandSpec kName{"NAME", "the trigger"};
 }  // namespace
 
 Command trigger_list_command() {
-  return {"trigger list", "List triggers", "  ez trigger list\n", {kJson}, {}, true, list};
+  return {"trigger list", "List triggers", "  ez trigger list\n", {kJson}, {}, true, list_triggers};
 }
 
 Command trigger_show_command() {

@@ -43,7 +43,7 @@ Result<int> register_file(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<int> list(Session& session, const Arguments& arguments) {
+Result<int> list_workflows(Session& session, const Arguments& arguments) {
   constexpr std::size_t kMost = 10'000;
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List workflows, list_all(*api, "/v1/workflows", kMost));
@@ -90,7 +90,7 @@ Command workflow_list_command() {
           {{"--json", "", "as JSON"}},
           {},
           true,
-          list,
+          list_workflows,
           WhenIdle::kRead};
 }
 

@@ -57,7 +57,7 @@ void reserve_with_parent(Context& context, const Run& run, std::int64_t add_micr
   parent->reserved_microusd += add_microusd;
 }
 
-std::optional<Error> check(const Run& run, const pb::AdjustBudget& command) {
+std::optional<Error> check_adjust_budget(const Run& run, const pb::AdjustBudget& command) {
   if (command.add_microusd() < 0 || command.extend_ms() < 0 ||
       (command.add_microusd() == 0 && command.extend_ms() == 0)) {
     return Error(Code::InvalidArgument, "a budget can only be raised",
@@ -89,7 +89,7 @@ void apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
     return;
   }
   reply.run = run->id;
-  reply.error = check(*run, command);
+  reply.error = check_adjust_budget(*run, command);
   if (!reply.error) reply.error = check_parent(context.state, *run, command);
   if (reply.error) return;
   if (command.add_microusd() > 0) {

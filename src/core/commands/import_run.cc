@@ -35,7 +35,7 @@ void forget_home(pb::Run& record) {
 }
 
 // A record comes from outside: everything in it that is a place in something else is looked at.
-std::optional<Error> check(const Run& run) {
+std::optional<Error> check_import_run(const Run& run) {
   const auto wrong = [](const std::string& what) {
     return Error(Code::RequestInvalid, "the record of the run " + what);
   };
@@ -90,7 +90,7 @@ void apply_import_run(Context& context, const pb::ImportRun& command) {
     return;
   }
   Run run = std::move(decoded).value();
-  if (auto error = check(run)) {
+  if (auto error = check_import_run(run)) {
     reply.error = std::move(error);
     return;
   }

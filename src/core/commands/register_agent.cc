@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kMaxCapabilities = 64;
 constexpr std::uint32_t kMaxCapacity = 1024;
 
-std::optional<Error> check(const Context& context, const pb::RegisterAgent& command) {
+std::optional<Error> check_register_agent(const Context& context, const pb::RegisterAgent& command) {
   if (command.name().empty() || command.name().size() > 128) {
     return Error(Code::InvalidArgument, "an agent's name has 1 to 128 bytes");
   }
@@ -41,7 +41,7 @@ void end_leases_of(Context& context, AgentId agent, const std::string& reason) {
 
 void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
   Reply& reply = context.effects.reply;
-  if (auto error = check(context, command)) {
+  if (auto error = check_register_agent(context, command)) {
     reply.error = std::move(error);
     return;
   }

@@ -23,7 +23,7 @@ std::vector<std::uint32_t> again(const Run& run, std::uint32_t chosen, bool redo
   return out;
 }
 
-std::optional<Error> check(const Run& run, const std::vector<std::uint32_t>& tasks) {
+std::optional<Error> check_restart_task(const Run& run, const std::vector<std::uint32_t>& tasks) {
   const Task& chosen = run.tasks[tasks[0]];
   if (run.rollback || run.definition_of(chosen).compensates) {
     return Error(Code::WrongState, run.rollback ? to_text(run.id) + " is rolled back"
@@ -111,7 +111,7 @@ void apply_restart_task(Context& context, const pb::RestartTask& command) {
     return;
   }
   const std::vector<std::uint32_t> tasks = again(*run, chosen, command.redo());
-  reply.error = check(*run, tasks);
+  reply.error = check_restart_task(*run, tasks);
   if (reply.error) return;
   const bool was_over = is_terminal(run->tasks[chosen].state);
   forget_seeds(*run, tasks);

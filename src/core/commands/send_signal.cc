@@ -7,7 +7,7 @@
 namespace ez::core {
 namespace {
 
-std::optional<Error> check(const Run& run, const pb::SendSignal& command) {
+std::optional<Error> check_send_signal(const Run& run, const pb::SendSignal& command) {
   if (command.payload().size() > kMaxInlineBytes) {
     return Error(Code::PayloadTooLarge, "payload: it has " + std::to_string(command.payload().size()) +
                                             " bytes; at most " + std::to_string(kMaxInlineBytes) +
@@ -43,7 +43,7 @@ void apply_send_signal(Context& context, const pb::SendSignal& command) {
     return;
   }
   reply.run = run->id;
-  reply.error = check(*run, command);
+  reply.error = check_send_signal(*run, command);
   if (reply.error) return;
   if (!command.id().empty() && run->mail) {
     const auto& seen = run->mail->seen;

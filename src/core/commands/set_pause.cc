@@ -14,7 +14,7 @@ bool agent_type_is_known(const State& state, const std::string& name) {
                      [&](const auto& agent) { return agent.second.type == name; });
 }
 
-std::optional<Error> check(const State& state, const pb::SetPause& command) {
+std::optional<Error> check_set_pause(const State& state, const pb::SetPause& command) {
   switch (static_cast<PauseKind>(command.kind())) {
     case PauseKind::kWorkflow:
       if (state.find_workflow(command.namespace_(), command.name(), 0)) return std::nullopt;
@@ -51,7 +51,7 @@ bool make_room(State& state) {
 void apply_set_pause(Context& context, const pb::SetPause& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  if (auto error = check(state, command)) {
+  if (auto error = check_set_pause(state, command)) {
     reply.error = std::move(error);
     return;
   }

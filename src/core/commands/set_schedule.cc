@@ -8,7 +8,7 @@
 namespace ez::core {
 namespace {
 
-std::optional<Error> check(const State& state, const pb::SetSchedule& command) {
+std::optional<Error> check_set_schedule(const State& state, const pb::SetSchedule& command) {
   if (!orchestration::is_name(command.name())) {
     return Error(Code::InvalidArgument, "the name of a schedule cannot be '" + command.name() + "'",
                  "Small letters, digits, - and _, for example nightly.");
@@ -55,7 +55,7 @@ std::optional<Error> check(const State& state, const pb::SetSchedule& command) {
 void apply_set_schedule(Context& context, const pb::SetSchedule& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  reply.error = check(state, command);
+  reply.error = check_set_schedule(state, command);
   if (reply.error) return;
   const Schedule* known = find_schedule(state, command.namespace_(), command.name());
   Schedule next;

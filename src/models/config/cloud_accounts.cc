@@ -4,6 +4,7 @@
 #include <iterator>
 #include <map>
 
+#include "base/ascii.h"
 #include "models/cloud/credentials.h"
 
 namespace ez::models {
@@ -19,12 +20,6 @@ std::optional<std::string> read_whole(const std::string& path) {
   return text;
 }
 
-std::string trimmed(std::string_view text) {
-  const std::size_t from = text.find_first_not_of(" \t\r");
-  if (from == std::string_view::npos) return {};
-  return std::string(text.substr(from, text.find_last_not_of(" \t\r") - from + 1));
-}
-
 // A section of a file of Amazon's tools: "[work]" or "[profile work]", then "name = value".
 std::map<std::string, std::string> read_section(const std::string& path, const std::string& name) {
   std::map<std::string, std::string> out;
@@ -33,17 +28,17 @@ std::map<std::string, std::string> read_section(const std::string& path, const s
   bool inside = false;
   while (!rest.empty()) {
     const std::size_t end = std::min(rest.find('\n'), rest.size());
-    const std::string line = trimmed(rest.substr(0, end));
+    const std::string line = std::string(strip(rest.substr(0, end)));
     rest.remove_prefix(std::min(end + 1, rest.size()));
     if (line.empty() || line[0] == '#' || line[0] == ';') continue;
     if (line[0] == '[') {
-      const std::string section = trimmed(line.substr(1, line.find(']') - 1));
+      const std::string section = std::string(strip(line.substr(1, line.find(']') - 1)));
       inside = section == name || section == "profile " + name;
       continue;
     }
     const std::size_t equals = line.find('=');
     if (inside && equals != std::string::npos)
-      out[trimmed(line.substr(0, equals))] = trimmed(line.substr(equals + 1));
+      out[std::string(strip(line.substr(0, equals)))] = std::string(strip(line.substr(equals + 1)));
   }
   return out;
 }
@@ -77,7 +72,7 @@ class Accounts {
     return {};
   }
   [[nodiscard]] std::string secret(const char* name) const {
-    return trimmed(environment_(name).value_or(""));
+    return std::string(strip(environment_(name).value_or("")));
   }
   [[nodiscard]] std::string path_of(const std::string& name) const {
     return name.starts_with('/') ? name : options_.folder + "/" + name;

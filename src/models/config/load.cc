@@ -3,6 +3,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/ascii.h"
 #include "models/config/cloud_accounts.h"
 #include "models/config/config.h"
 #include "models/config/reader.h"
@@ -21,12 +22,6 @@ constexpr std::uint32_t kMaxCalls = 4096;
 bool is_secret(std::string_view text) {
   return !text.empty() && text.size() <= kMaxSecretBytes &&
          std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
-}
-
-std::string trimmed(std::string_view text) {
-  const std::size_t from = text.find_first_not_of(" \t\r\n");
-  if (from == std::string_view::npos) return {};
-  return std::string(text.substr(from, text.find_last_not_of(" \t\r\n") - from + 1));
 }
 
 Result<std::string> read_file(const std::string& folder, const std::string& name) {
@@ -206,7 +201,7 @@ class Loader {
         if (file) {
           auto text = read_file(folder_, *file);
           if (!text.ok()) inner.fail(text.error());
-          if (text.ok()) secrets.push_back(trimmed(*text));
+          if (text.ok()) secrets.push_back(std::string(strip(*text)));
         }
         if (const Status status = inner.done(); !status.ok()) return reader.fail(status.error());
       }
@@ -227,7 +222,7 @@ class Loader {
   void add_from_environment(const std::string& name, std::vector<std::string>& secrets) const {
     const auto add = [&](const std::string& variable) {
       if (const auto value = environment_(variable)) {
-        if (std::string key = trimmed(*value); !key.empty()) secrets.push_back(std::move(key));
+        if (std::string key = std::string(strip(*value)); !key.empty()) secrets.push_back(std::move(key));
       }
     };
     add(name);

@@ -1,21 +1,14 @@
 #include "models/dialect/call_splitter.h"
+#include "base/ascii.h"
 
 namespace ez::models {
 namespace {
 
-constexpr std::string_view kSpace = " \t\r\n";
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t from = text.find_first_not_of(kSpace);
-  if (from == std::string_view::npos) return {};
-  return text.substr(from, text.find_last_not_of(kSpace) - from + 1);
-}
-
 // "", "{" and "{ }" may still be followed by the real arguments.
 bool says_nothing(std::string_view arguments) {
-  const std::string_view text = trimmed(arguments);
+  const std::string_view text = strip(arguments);
   if (text.empty() || text == "{") return true;
-  return text.front() == '{' && text.back() == '}' && trimmed(text.substr(1, text.size() - 2)).empty();
+  return text.front() == '{' && text.back() == '}' && strip(text.substr(1, text.size() - 2)).empty();
 }
 
 }  // namespace
@@ -61,9 +54,9 @@ std::size_t CallSplitter::take(const CallPiece& piece) {
   Call& call = calls_[--place];
   const bool other_id = !piece.id.empty() && piece.id != call.id;
   if (other_id && !piece.name.empty()) return begin(piece, piece.name);
-  const std::string_view text = trimmed(piece.arguments);
+  const std::string_view text = strip(piece.arguments);
   const bool restarts = !call.custom && call.follower.whole() && text.starts_with('{');
-  if (restarts && text == trimmed(call.arguments)) return place;  // the whole once more
+  if (restarts && text == strip(call.arguments)) return place;  // the whole once more
   if (restarts && says_nothing(call.arguments) && call.given == 0) {
     call.arguments.clear();
     call.follower = {};

@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/ascii.h"
 #include "base/json.h"
 
 namespace ez::models {
@@ -12,14 +13,6 @@ namespace {
 constexpr std::size_t kMaxPlaces = 8;  // of a list of mistakes that are told
 constexpr std::int64_t kDayMs = 86'400'000;
 constexpr JsonLimits kRawLimits{64 * 1024, 16, 10'000};
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
 
 template <std::size_t N>
 bool has_any(std::string_view text, const std::array<std::string_view, N>& parts) {

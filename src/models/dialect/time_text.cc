@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "models/dialect/provider_error.h"
@@ -36,12 +37,6 @@ std::optional<std::int64_t> parse_http_date_ms(std::string_view text) {
                        "T" + std::string(text.substr(17, 8)) + "Z");
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
 // A plain decimal that is not negative, no exponent.
 std::optional<double> take_decimal(std::string_view& text) {
   std::size_t end = 0;
@@ -59,13 +54,13 @@ std::optional<double> take_decimal(std::string_view& text) {
 }  // namespace
 
 std::optional<std::int64_t> parse_provider_time_ms(std::string_view text) {
-  std::string time(trimmed(text));
+  std::string time(strip(text));
   if (time.size() > 10 && time[10] == ' ') time[10] = 'T';
   return parse_rfc3339(time);
 }
 
 std::optional<std::int64_t> parse_go_duration_ms(std::string_view text) {
-  text = trimmed(text);
+  text = strip(text);
   if (text.empty()) return std::nullopt;
   double total = 0;
   bool units = false;
@@ -100,12 +95,12 @@ std::optional<std::int64_t> parse_go_duration_ms(std::string_view text) {
 std::optional<std::int64_t> parse_retry_after(const http::HeaderList& headers, std::int64_t now_ms) {
   std::optional<std::int64_t> wait;
   if (const auto field = http::find_header(headers, "retry-after-ms")) {
-    std::string_view text = trimmed(*field);
+    std::string_view text = strip(*field);
     const std::optional<double> number = take_decimal(text);
     if (number && text.empty() && *number <= kMaxWaitMs) wait = static_cast<std::int64_t>(std::ceil(*number));
   }
   if (const auto field = http::find_header(headers, "retry-after"); field && !wait) {
-    std::string_view text = trimmed(*field);
+    std::string_view text = strip(*field);
     if (const auto date = parse_http_date_ms(text)) {
       wait = std::max<std::int64_t>(0, *date - now_ms);
     } else {
@@ -124,7 +119,7 @@ namespace {
 std::optional<std::int64_t> header_count(const http::HeaderList& headers, std::string_view name) {
   const auto field = http::find_header(headers, name);
   if (!field) return std::nullopt;
-  std::string_view text = trimmed(*field);
+  std::string_view text = strip(*field);
   const std::optional<double> number = take_decimal(text);
   if (!number || !text.empty() || *number > 1e15) return std::nullopt;
   return static_cast<std::int64_t>(*number);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <vector>
+#include "base/ascii.h"
 
 namespace ez::orchestration {
 namespace {
@@ -16,8 +17,6 @@ constexpr std::array<Unit, 5> kUnits{
     {{"d", 86'400'000}, {"h", 3'600'000}, {"m", 60'000}, {"s", 1'000}, {"ms", 1}}};
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
 // Digits with at most `decimals` behind the point, times 10^decimals.
 std::optional<std::int64_t> parse_decimal(std::string_view text, int decimals, std::int64_t limit) {
   const std::size_t point = text.find('.');

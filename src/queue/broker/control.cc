@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/thread_name.h"
+#include "queue/now.h"
 #include "telemetry/log.h"
 
 namespace ez::queue::broker {
@@ -13,8 +14,6 @@ constexpr std::chrono::milliseconds kTick{200};  // how late the topics of other
 // Jobs that follow each other without end must not keep the signs of life from being given.
 constexpr std::int64_t kOverdueUs = 10'000'000;
 constexpr std::int64_t kMaxPauseMs = 500;
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 // Says something of the request, not of the connection: the session is as good as before.
 bool harmless(Code code) {

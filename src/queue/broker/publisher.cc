@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/thread_name.h"
+#include "queue/now.h"
 
 namespace ez::queue::broker {
 namespace {
@@ -18,8 +19,6 @@ constexpr std::size_t kMaxPublish = 10'000;
 constexpr std::size_t kMaxPublishBytes = 16U << 20;
 constexpr std::size_t kTopicsRemembered = 20'000;
 constexpr std::int64_t kMaxPauseMs = 500;
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 std::string random_prefix() {
   std::array<char, 24> text{};

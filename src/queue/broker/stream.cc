@@ -18,11 +18,10 @@
 #include <mutex>
 
 #include "base/clock.h"
+#include "queue/now.h"
 
 namespace ez::queue::broker {
 namespace {
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 Error unreachable(const std::string& where, const std::string& why) {
   return Error(Code::QueueUnreachable, where + ": " + why);

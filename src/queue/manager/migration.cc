@@ -14,7 +14,7 @@ namespace ez::queue {
 namespace {
 
 using std::chrono::milliseconds;
-using State = MigrationView::State;
+using MigrationState = MigrationView::State;
 
 constexpr milliseconds kReachWait{5'000};
 constexpr int kMostPasses = 20;
@@ -136,7 +136,7 @@ Result<MigrationView> Migration::preview(const MigrationRequest& request) {
   EZ_ASSIGN(const std::vector<std::string> topics, topics_of(request));
   if (fresh) EZ_TRY(check_target(request, topics));
   MigrationView out;
-  out.state = State::kPreview;
+  out.state = MigrationState::kPreview;
   out.request = request;
   out.switched = record.phase == MoveRecord::Phase::kRemoving;
   out.routes = names_of(host_.changed_by({request.from, request.to, request.topic, 0}));
@@ -203,7 +203,8 @@ Status Migration::start(const MigrationRequest& request) {
     view_ = {};
     view_.request = request;
     view_.began_ms = system_clock().now_ms();
-    view_.state = record.phase == MoveRecord::Phase::kRemoving ? State::kRemoving : State::kCopying;
+    view_.state =
+        record.phase == MoveRecord::Phase::kRemoving ? MigrationState::kRemoving : MigrationState::kCopying;
     view_.switched = record.phase == MoveRecord::Phase::kRemoving;
   }
   running_ = true;
@@ -254,7 +255,7 @@ Result<std::string> Migration::give_up() {
   ::unlink(file_.c_str());
   std::lock_guard lock(mutex_);
   view_.request = request;
-  view_.state = State::kGivenUp;
+  view_.state = MigrationState::kGivenUp;
   view_.ended_ms = system_clock().now_ms();
   view_.problem = problem;
   return problem;
@@ -264,10 +265,10 @@ MigrationView Migration::view() const {
   const MoveRecord record = host_.moves();
   std::lock_guard lock(mutex_);
   MigrationView out = view_;
-  if (!running_ && record.phase != MoveRecord::Phase::kNone && out.state != State::kStopped) {
+  if (!running_ && record.phase != MoveRecord::Phase::kNone && out.state != MigrationState::kStopped) {
     // Of a former life of the server.
     out = {};
-    out.state = State::kStopped;
+    out.state = MigrationState::kStopped;
     out.request = {record.current.from, record.current.to, record.current.topic, false};
     out.began_ms = record.current.at_ms;
     out.switched = record.phase == MoveRecord::Phase::kRemoving;
@@ -287,7 +288,7 @@ Status Migration::stopped() const {
   return stop_ ? Status(Error(Code::ShuttingDown, "ez is being stopped")) : Status{};
 }
 
-void Migration::set_state(State state) {
+void Migration::set_state(MigrationState state) {
   std::lock_guard lock(mutex_);
   view_.state = state;
 }
@@ -300,7 +301,7 @@ void Migration::run(const MigrationRequest& request, MoveRecord::Phase phase) {
   if (phase == MoveRecord::Phase::kCopying) {
     status = copy_all(request);
     if (status.ok()) {
-      set_state(State::kVerifying);
+      set_state(MigrationState::kVerifying);
       for (auto& [topic, work] : work_) {
         if (status.ok()) status = verify(request, work);
       }
@@ -308,13 +309,13 @@ void Migration::run(const MigrationRequest& request, MoveRecord::Phase phase) {
     if (status.ok()) status = hand_over(request);
   }
   if (status.ok()) {
-    set_state(State::kRemoving);
+    set_state(MigrationState::kRemoving);
     status = remove_all(request);
   }
   if (status.ok()) status = finish(request);
   {
     std::lock_guard lock(mutex_);
-    view_.state = status.ok() ? State::kDone : State::kStopped;
+    view_.state = status.ok() ? MigrationState::kDone : MigrationState::kStopped;
     view_.ended_ms = system_clock().now_ms();
     view_.problem = status.ok() ? "" : status.error().to_string();
   }

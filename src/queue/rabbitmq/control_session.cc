@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "queue/now.h"
 #include "queue/rabbitmq/names.h"
 #include "queue/rabbitmq/registry_log.h"
 
@@ -18,8 +19,6 @@ using broker::TopicQueue;
 
 constexpr int kMissedToBeGone = 2;
 constexpr std::int64_t kMadeUs = 5'000'000;  // others may delete it meanwhile
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 class RabbitControl final : public broker::ControlSession {
  public:

@@ -17,14 +17,13 @@
 
 #include "base/clock.h"
 #include "queue/broker/stream.h"
+#include "queue/now.h"
 
 namespace ez::queue::rabbitmq {
 namespace {
 
 constexpr amqp_channel_t kChannel = 1;
 constexpr int kFrameBytes = 131'072;
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 amqp_bytes_t bytes_of(std::string_view text) {
   return {text.size(), const_cast<char*>(text.data())};  // librabbitmq only reads it

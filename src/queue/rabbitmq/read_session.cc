@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "queue/now.h"
 #include "queue/rabbitmq/names.h"
 
 namespace ez::queue::rabbitmq {
@@ -28,8 +29,6 @@ constexpr std::int64_t kProbeMs = 1'000;
 constexpr std::int64_t kFirstLookUs = 20'000;
 constexpr std::int64_t kLastLookUs = 1'000'000;
 constexpr std::int64_t kNever = INT64_MAX;
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 class RabbitRead final : public broker::ReadSession {
  public:

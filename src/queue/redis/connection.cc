@@ -6,13 +6,12 @@
 #include <charconv>
 
 #include "base/clock.h"
+#include "queue/now.h"
 
 namespace ez::queue::redis {
 namespace {
 
 constexpr std::size_t kReadBytes = 256 * 1024;
-
-std::int64_t now_us() { return system_clock().monotonic_us(); }
 
 struct FreeReply {
   void operator()(redisReply* reply) const { ::freeReplyObject(reply); }
