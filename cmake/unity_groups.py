@@ -10,11 +10,12 @@ import re
 import sys
 from pathlib import Path
 
-LIMIT = 60_000  # bytes of source
+LIMIT = 250_000  # bytes of source
+REPEATABLE = {"using Steady = std::chrono::steady_clock;"}  # an alias may be declared again as the same
 OPENS = re.compile(r"namespace \{")
 CLOSES = re.compile(r"\}  // namespace$")
 TYPE = re.compile(r"(?:struct|class|enum class|enum|union|using) (\w+)(?!\w*::)")
-NAME = re.compile(r"(?!//|#|\}|using |namespace |static_assert|template)\S.*?\b(\w+)(?:\[\w*\])?(?: = | =$|\{|;|\()")
+NAME = re.compile(r"(?!//|#|\}|using |namespace |static_assert|template)\S.*?((?:\w+::)*\b\w+)(?:\[\w*\])?(?: = | =$|\{|;|\()")
 
 
 def private_names(text: str) -> set[str]:
@@ -25,12 +26,12 @@ def private_names(text: str) -> set[str]:
             inside = True
         elif CLOSES.match(line):
             inside = False
-        elif inside:
+        elif inside and line not in REPEATABLE:
             found = TYPE.match(line) or NAME.match(line)
             if found:
                 names.add(found.group(1))
     # Tests of one suite have one name each already; their fixtures are types and found above.
-    return names - {"TEST", "TEST_F", "TEST_P"}
+    return names - {"TEST", "TEST_F", "TEST_P", "enum", "namespace"}
 
 
 def group(files: list[Path]) -> list[list[Path]]:

@@ -1,7 +1,7 @@
 # The broker backends against real brokers. One program, run once for each broker, so that they run side by side.
-add_executable(broker_tests main.cc servers.cc brokers.cc conformance_test.cc load.cc redis_errors_test.cc redis_faults_test.cc redis_open_test.cc redis_moves_test.cc rabbitmq_test.cc kafka_test.cc
-               manager_faults.cc manager_test.cc manager_brokers_test.cc manager_nodes_test.cc inventory_test.cc full_disk_test.cc
-               reader_rules_test.cc)
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+ez_unity(units broker_tests ${sources})
+add_executable(broker_tests ${units})
 ez_use_modules(broker_tests queue base telemetry log)
 # Its templates compile long and run for moments: the backends under test keep their optimisation.
 target_compile_options(broker_tests PRIVATE $<$<CONFIG:RelWithDebInfo>:-O0;-g0>)
