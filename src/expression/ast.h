@@ -73,6 +73,6 @@ struct Problem {
 [[nodiscard]] std::string place_in(std::string_view text, std::size_t offset);
 
 // The text as a JSON string literal for messages, shortened when it is long.
-[[nodiscard]] std::string quoted(std::string_view text);
+[[nodiscard]] std::string in_quotes(std::string_view text);
 
 }  // namespace ez::expression

@@ -24,7 +24,7 @@ std::shared_ptr<const re2::RE2> compile_pattern(std::string_view text, std::stri
   options.set_max_mem(kPatternMemory);
   auto pattern = std::make_shared<re2::RE2>(re2::StringPiece(text.data(), text.size()), options);
   if (pattern->ok()) return pattern;
-  problem = "the pattern " + quoted(text) + " is not possible: " + pattern->error();
+  problem = "the pattern " + in_quotes(text) + " is not possible: " + pattern->error();
   return nullptr;
 }
 
@@ -157,7 +157,7 @@ bool Evaluator::eval_condition(const Node& node, bool& out) {
 const Value* Evaluator::eval_name(const Node& node) {
   if (node.slot >= 0) return bound_[static_cast<std::size_t>(node.slot)];
   const Value* value = variables_ ? variables_(node.text) : nullptr;
-  if (value == nullptr) fail(node, "unknown name " + quoted(node.text));
+  if (value == nullptr) fail(node, "unknown name " + in_quotes(node.text));
   return value;
 }
 
@@ -166,7 +166,7 @@ const Value* Evaluator::eval_select(const Node& node, Value& slot) {
   const Value* target = eval(node.children[0], own);
   if (target == nullptr) return nullptr;
   if (!target->is_map()) {
-    fail(node, kind_of(*target) + " has no field " + quoted(node.text));
+    fail(node, kind_of(*target) + " has no field " + in_quotes(node.text));
     return nullptr;
   }
   const Value* member = target->find(node.text);
@@ -175,7 +175,7 @@ const Value* Evaluator::eval_select(const Node& node, Value& slot) {
     return &slot;
   }
   if (member == nullptr) {
-    fail(node, "no such key " + quoted(node.text));
+    fail(node, "no such key " + in_quotes(node.text));
     return nullptr;
   }
   if (target != &own) return member;
@@ -195,7 +195,7 @@ const Value* Evaluator::eval_index(const Node& node, Value& slot) {
   if (target->is_map()) {
     if (index->is_string()) member = target->find(index->as_string());
     if (member == nullptr) {
-      fail(node, index->is_string() ? "no such key " + quoted(index->as_string())
+      fail(node, index->is_string() ? "no such key " + in_quotes(index->as_string())
                                     : "the keys of a map are strings, not " + kind_of(*index));
       return nullptr;
     }

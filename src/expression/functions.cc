@@ -64,7 +64,7 @@ bool to_int(const Call& call, Value& out) {
   std::int64_t number = 0;
   const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
   if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) {
-    return call.evaluator.fail(call.node, quoted(text) + " is no int");
+    return call.evaluator.fail(call.node, in_quotes(text) + " is no int");
   }
   out = number;
   return true;
@@ -84,7 +84,7 @@ bool to_double(const Call& call, Value& out) {
   const std::string& text = value.as_string();
   if (!call.evaluator.charge_bytes(call.node, text.size())) return false;
   const std::optional<double> number = parse_double(text);
-  if (!number) return call.evaluator.fail(call.node, quoted(text) + " is no double");
+  if (!number) return call.evaluator.fail(call.node, in_quotes(text) + " is no double");
   out = *number;
   return true;
 }
@@ -139,7 +139,7 @@ bool to_bool(const Call& call, Value& out) {
       return true;
     }
   }
-  return call.evaluator.fail(call.node, quoted(value.as_string()) + " is no bool");
+  return call.evaluator.fail(call.node, in_quotes(value.as_string()) + " is no bool");
 }
 
 bool type(const Call& call, Value& out) {

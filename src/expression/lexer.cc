@@ -28,7 +28,7 @@ std::string place_in(std::string_view text, std::size_t offset) {
   return "line " + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) + ", " + column;
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   constexpr std::size_t kLongest = 80;
   std::string out;
   if (text.size() <= kLongest) {
@@ -282,7 +282,7 @@ bool Lexer::read_symbol(Token& token) {
   }
   const std::size_t length = utf8_sequence_length(rest);
   if (length == 0) return fail(at_, "the text is not UTF-8");
-  return fail(at_, "unexpected " + quoted(rest.substr(0, length)));
+  return fail(at_, "unexpected " + in_quotes(rest.substr(0, length)));
 }
 
 }  // namespace ez::expression

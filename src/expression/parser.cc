@@ -61,7 +61,7 @@ bool Parser::fail_here(std::string_view expected) {
   message += expected;
   if (token_.kind == TokenKind::kEnd) return fail(token_.offset, message + ", but the expression ends");
   return fail(token_.offset,
-              message + ", found " + quoted(text_.substr(token_.offset, token_.end - token_.offset)));
+              message + ", found " + in_quotes(text_.substr(token_.offset, token_.end - token_.offset)));
 }
 
 bool Parser::expect(std::string_view symbol) {

@@ -97,7 +97,9 @@ Result<std::string> Template::render(const Variables& variables, Quoting quoting
     if (i < pieces_.size()) out += pieces_[i];
     if (i >= expressions_.size()) continue;
     const Expression& inserted = expressions_[i];
-    const auto context = [&inserted]() { return "in ${{ " + expression::quoted(inserted.source()) + " }}"; };
+    const auto context = [&inserted]() {
+      return "in ${{ " + expression::in_quotes(inserted.source()) + " }}";
+    };
     const Result<Value> value = inserted.evaluate(variables, limits);
     if (!value.ok()) return value.error().in(context());
     std::string json;
