@@ -99,7 +99,7 @@ std::string plain_json(std::string_view text) {
   return out;
 }
 
-std::string quoted(std::string_view text) {
+std::string shell_quoted(std::string_view text) {
   std::string out = "'";
   for (const char c : text) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return out + "'";
@@ -217,11 +217,11 @@ class Reader {
       std::string line;
       if (command.is_string()) {
         if (command.as_string().empty()) return {};
-        line = "sh -c " + quoted(local(command.as_string()));
+        line = "sh -c " + shell_quoted(local(command.as_string()));
       } else if (command.is_list()) {
         for (const Value& word : command.as_list()) {
           if (!word.is_string()) return wrong("`" + std::string(member) + "` has to be a command");
-          line += (line.empty() ? "" : " ") + quoted(local(word.as_string()));
+          line += (line.empty() ? "" : " ") + shell_quoted(local(word.as_string()));
         }
       } else {
         return wrong("`" + std::string(member) + "` has to be a command");

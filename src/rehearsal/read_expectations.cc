@@ -52,7 +52,7 @@ std::optional<Expected<Range>> Reader::read_range(const orchestration::Fields& f
     out.value.at_most = out.value.at_least;
     return out;
   }
-  const orchestration::Fields bounds(decoder_, *node, quoted(key), kRangeKeys);
+  const orchestration::Fields bounds(decoder_, *node, in_quotes(key), kRangeKeys);
   bounds.read_duration("at_least", out.value.at_least, 0, true);
   bounds.read_duration("at_most", out.value.at_most, 0, true);
   if (out.value.at_least > out.value.at_most)
@@ -68,7 +68,8 @@ std::optional<Expected<std::string>> Reader::read_task_state(NodeId node) {
   std::string all;
   for (const std::string_view state : kStates) all += (all.empty() ? "" : ", ") + std::string(state);
   decoder_.error(
-      node, "there is no state " + quoted(text) + " of a task" + orchestration::did_you_mean(text, kStates),
+      node,
+      "there is no state " + in_quotes(text) + " of a task" + orchestration::did_you_mean(text, kStates),
       "The states are " + all + ".");
   return std::nullopt;
 }

@@ -54,7 +54,7 @@ std::optional<std::int64_t> Reader::read_money(const orchestration::Fields& fiel
   if (!node) return std::nullopt;
   const auto money = tree_.is_scalar(*node) ? orchestration::parse_microusd(tree_.text(*node)) : std::nullopt;
   if (!money) {
-    decoder_.error(*node, quoted(key) + " must be dollars with at most 6 decimals",
+    decoder_.error(*node, in_quotes(key) + " must be dollars with at most 6 decimals",
                    "Write for example `" + std::string(key) + ": 0.25`.");
   }
   return money;
@@ -74,7 +74,7 @@ bool Reader::knows_task(NodeId key) {
   }
   std::vector<std::string_view> ids;
   for (const auto& task : workflow_.tasks) ids.push_back(task.id);
-  decoder_.error(key, "the workflow has no task " + quoted(text) + orchestration::did_you_mean(text, ids),
+  decoder_.error(key, "the workflow has no task " + in_quotes(text) + orchestration::did_you_mean(text, ids),
                  "An instance of a for_each is `convert.0`, all of them are `convert`.");
   return false;
 }
@@ -197,7 +197,7 @@ class TestReader : public Reader {
       const auto known = std::find(kDecisions.begin(), kDecisions.end(), tree_.text(node));
       if (known == kDecisions.end()) {
         decoder_.error(node,
-                       "a decision cannot be " + quoted(tree_.text(node)) +
+                       "a decision cannot be " + in_quotes(tree_.text(node)) +
                            orchestration::did_you_mean(tree_.text(node), kDecisions),
                        "Write approve, reject, retry or cancel.");
         return decision;
@@ -274,7 +274,7 @@ Script read_script(std::string_view source, const orchestration::Workflow& workf
     for (const NodeId node : tests) {
       script.tests.push_back(reader.read(node));
       if (!names.insert(script.tests.back().name).second && !script.tests.back().name.empty())
-        decoder.error(node, "there is a test " + quoted(script.tests.back().name) + " already");
+        decoder.error(node, "there is a test " + in_quotes(script.tests.back().name) + " already");
     }
     if (tests.empty()) decoder.error(tree->root(), "the file has no `tests`");
   }

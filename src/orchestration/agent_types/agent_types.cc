@@ -68,12 +68,12 @@ class Reader {
       const NodeId value = tree.child(node, i + 1);
       const std::string name(tree.text(key));
       if (!is_name(name)) {
-        decoder_.error(key, "an agent type cannot be named " + quoted(name),
+        decoder_.error(key, "an agent type cannot be named " + in_quotes(name),
                        "Lower-case letters, digits and `-`, for example `reviewer`.");
       } else if (name == "exec" || name == "merge") {
-        decoder_.error(key, quoted(name) + " is a type of ez itself", "Use another name.");
+        decoder_.error(key, in_quotes(name) + " is a type of ez itself", "Use another name.");
       } else if (tree.kind(value) != SourceTree::Kind::kMap) {
-        decoder_.error(value, "the type " + quoted(name) + " must be a map",
+        decoder_.error(value, "the type " + in_quotes(name) + " must be a map",
                        "Write `" + name + ": {runner: llm, models: [MODEL]}`.");
       } else {
         read_type(name, key, value);
@@ -98,7 +98,7 @@ class Reader {
     read_limits(fields, type.limits);
     if (const auto cli = fields.get("cli")) read_cli_agent(decoder_, *cli, type.cli);
     if (is_new && !fields.get("runner")) {
-      decoder_.error(key, "the new type " + quoted(name) + " has no `runner`", "Write `runner: llm`.");
+      decoder_.error(key, "the new type " + in_quotes(name) + " has no `runner`", "Write `runner: llm`.");
       return;
     }
     check_whole(name, key, fields, type);
@@ -108,17 +108,17 @@ class Reader {
   void check_whole(const std::string& name, NodeId key, const Fields& fields, const AgentType& type) {
     if (type.runner == "cli") {
       if (type.cli.command.empty() && !fields.get("cli"))
-        decoder_.error(key, "the type " + quoted(name) + " has no `cli`",
+        decoder_.error(key, "the type " + in_quotes(name) + " has no `cli`",
                        "Write `cli: {command: [PROGRAM, \"{prompt}\"]}`.");
       if (type.models.empty() && !fields.get("models") && mentions(type.cli, "{model}"))
-        decoder_.error(key, "the type " + quoted(name) + " has no `models`, but its command names {model}",
+        decoder_.error(key, "the type " + in_quotes(name) + " has no `models`, but its command names {model}",
                        "Write `models: [MODEL]`.");
       return;
     }
     if (fields.get("cli"))
       decoder_.error(*fields.key("cli"), "`cli` is for types with `runner: cli`", "Write `runner: cli`.");
     if (type.models.empty() && !fields.get("models"))
-      decoder_.error(key, "the new type " + quoted(name) + " has no `models`", "Write `models: [MODEL]`.");
+      decoder_.error(key, "the new type " + in_quotes(name) + " has no `models`", "Write `models: [MODEL]`.");
   }
 
   void read_models(const Fields& fields, AgentType& type) {
@@ -127,7 +127,7 @@ class Reader {
     for (const NodeId node : fields.read_list("models", kMaxModelsOfType, "models: [claude-opus-5-5]")) {
       const std::string_view text = decoder_.tree.text(node);
       if (!decoder_.tree.is_scalar(node) || !is_model(text)) {
-        decoder_.error(node, "a model cannot be " + quoted(text),
+        decoder_.error(node, "a model cannot be " + in_quotes(text),
                        "Write the name that its provider uses, for example `claude-opus-5-5`.");
       } else {
         models.emplace_back(text);
@@ -144,7 +144,7 @@ class Reader {
     for (const NodeId node : fields.read_list("capabilities", kMaxCapabilities, "capabilities: [cpp, git]")) {
       const std::string_view text = decoder_.tree.text(node);
       if (!decoder_.tree.is_scalar(node) || !is_name(text)) {
-        decoder_.error(node, "a capability cannot be " + quoted(text),
+        decoder_.error(node, "a capability cannot be " + in_quotes(text),
                        "Write names, for example `[cpp, git]`.");
       } else {
         type.capabilities.emplace_back(text);

@@ -127,7 +127,7 @@ class CliReader {
     for (const NodeId node : fields.read_list(key, kMaxHosts, std::string(key) + ": [TEXT]")) {
       const auto text = text_of(node, "an item of `" + std::string(key) + "`");
       if (text && !is_good(*text)) {
-        decoder_.error(node, quoted(*text) + " is not " + std::string(what));
+        decoder_.error(node, in_quotes(*text) + " is not " + std::string(what));
       } else if (text) {
         out.push_back(*text);
       }
@@ -141,7 +141,7 @@ class CliReader {
       const auto glob = text_of(node, "a pattern of names");
       if (!glob) continue;
       if (glob->size() < 2 || glob->front() != '.' || glob->find('/') != std::string::npos || *glob == ".*") {
-        decoder_.error(node, quoted(*glob) + " is not a pattern of names that begin with a dot",
+        decoder_.error(node, in_quotes(*glob) + " is not a pattern of names that begin with a dot",
                        "Write what only this agent leaves, for example `.mine*`.");
       } else {
         out_.leaves.push_back(*glob);
@@ -162,9 +162,9 @@ class CliReader {
       const NodeId name = tree.child(*map, i);
       const NodeId node = tree.child(*map, i + 1);
       const std::string text_name(tree.text(name));
-      const auto text = text_of(node, "the text of " + quoted(text_name));
+      const auto text = text_of(node, "the text of " + in_quotes(text_name));
       if (!is_good(text_name)) {
-        decoder_.error(name, quoted(text_name) + " is not " + std::string(what));
+        decoder_.error(name, in_quotes(text_name) + " is not " + std::string(what));
       } else if (text) {
         check_placeholders(node, *text, false);
         const auto same =

@@ -31,7 +31,7 @@ void read_resolver_budget(Decoder& decoder, const Fields& fields, Resolver& out)
   } else if (decoder.tree.is_scalar(*at)) {
     out.budget_microusd = parse_microusd(cost);
     if (out.budget_microusd.value_or(0) <= 0) {
-      decoder.error(*at, "`cost_usd` cannot be " + quoted(cost),
+      decoder.error(*at, "`cost_usd` cannot be " + in_quotes(cost),
                     "Write dollars with at most 6 decimals, for example `cost_usd: 0.50`.");
     }
   }
@@ -49,12 +49,12 @@ void check_resolver(Decoder& decoder, const Fields& map, const Resolver& resolve
   if (map.get("run")) {
     if (has_type && resolver.agent.type != "exec") {
       decoder.error(*map.key("run"),
-                    "`run` is for resolvers of the type exec, not " + quoted(resolver.agent.type),
+                    "`run` is for resolvers of the type exec, not " + in_quotes(resolver.agent.type),
                     "Write `prompt` for this agent, or remove `agent.type`.");
     }
     for (const std::string_view key : {"prompt", "budget"}) {
       if (const auto node = map.key(key))
-        decoder.error(*node, quoted(key) + " has no meaning for a resolver with a `run`", "Remove it.");
+        decoder.error(*node, in_quotes(key) + " has no meaning for a resolver with a `run`", "Remove it.");
     }
     const auto node = map.get("run");
     if (decoder.tree.is_scalar(*node) &&
@@ -82,7 +82,7 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out) {
     for (const NodeId node : agent.read_list("models", kMaxModels, "models: [claude-*]")) {
       const std::string_view text = decoder.tree.text(node);
       if (!decoder.tree.is_scalar(node) || text.empty() || text.size() > 128) {
-        decoder.error(node, "a model cannot be " + quoted(text), "Write names or patterns: `[claude-*]`.");
+        decoder.error(node, "a model cannot be " + in_quotes(text), "Write names or patterns: `[claude-*]`.");
       } else {
         out.models.emplace_back(text);
       }
@@ -96,7 +96,8 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out) {
   for (const NodeId node : agent.read_list("capabilities", kMaxCapabilities, "capabilities: [cpp, git]")) {
     const std::string_view text = decoder.tree.text(node);
     if (!decoder.tree.is_scalar(node) || !is_name(text)) {
-      decoder.error(node, "a capability cannot be " + quoted(text), "Write names, for example `[cpp, git]`.");
+      decoder.error(node, "a capability cannot be " + in_quotes(text),
+                    "Write names, for example `[cpp, git]`.");
     } else {
       out.capabilities.emplace_back(text);
     }

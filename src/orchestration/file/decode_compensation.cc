@@ -10,9 +10,9 @@ namespace {
 void adopt(Decoder& decoder, NodeId at, Workflow& workflow, std::uint32_t owner, std::uint32_t index,
            bool workspace_given) {
   Task& undo = workflow.tasks[index];
-  const std::string name = "the compensation " + quoted(undo.id);
+  const std::string name = "the compensation " + in_quotes(undo.id);
   if (undo.compensates) {
-    decoder.error(at, name + " undoes " + quoted(workflow.tasks[*undo.compensates].id) + " already",
+    decoder.error(at, name + " undoes " + in_quotes(workflow.tasks[*undo.compensates].id) + " already",
                   "Give each task a compensation of its own.");
     return;
   }
@@ -57,8 +57,8 @@ void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Wo
       const std::string id = "undo-" + workflow.tasks[i].id;
       if (workflow.find_task(id) || id.size() > kMaxNameLength) {
         decoder.error(*given,
-                      "the compensation of " + quoted(workflow.tasks[i].id) + " would be called " +
-                          quoted(id) + ", which " +
+                      "the compensation of " + in_quotes(workflow.tasks[i].id) + " would be called " +
+                          in_quotes(id) + ", which " +
                           (id.size() > kMaxNameLength ? "is too long" : "is another task"),
                       "Make it a task of its own and write its id here.");
         continue;
@@ -80,8 +80,8 @@ void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Wo
     for (const std::uint32_t dependency : workflow.tasks[i].dependencies) {
       if (!workflow.tasks[dependency].compensates || workflow.tasks[i].compensates) continue;
       decoder.error(nodes[i],
-                    "the task " + quoted(workflow.tasks[i].id) + " depends on the compensation " +
-                        quoted(workflow.tasks[dependency].id) + ", which runs in a rollback only",
+                    "the task " + in_quotes(workflow.tasks[i].id) + " depends on the compensation " +
+                        in_quotes(workflow.tasks[dependency].id) + ", which runs in a rollback only",
                     "Remove it from `dependencies`.");
     }
   }

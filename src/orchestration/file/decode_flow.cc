@@ -14,7 +14,7 @@ std::optional<NodeId> map_of(Decoder& decoder, const Fields& fields, std::string
                              std::string_view example) {
   const auto node = fields.get(key);
   if (node && decoder.tree.kind(*node) != SourceTree::Kind::kMap) {
-    decoder.error(*node, quoted(key) + " must be a map", "Write `" + std::string(example) + "`.");
+    decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + std::string(example) + "`.");
     return std::nullopt;
   }
   return node;
@@ -52,7 +52,8 @@ std::optional<Rate> read_rate(Decoder& decoder, const Fields& fields, const Scop
   map.read_duration("per", out.per_ms, 1, false);
   for (const std::string_view needed : {"key", "limit"}) {
     if (!map.get(needed)) {
-      decoder.error(map.node(), "`rate` needs a " + quoted(needed), "Write `" + std::string(kExample) + "`.");
+      decoder.error(map.node(), "`rate` needs a " + in_quotes(needed),
+                    "Write `" + std::string(kExample) + "`.");
     }
   }
   if (!key) return std::nullopt;

@@ -46,7 +46,7 @@ Value texts(Decoder& decoder, const Fields& fields, std::string_view key, std::s
   for (const NodeId node : fields.read_list(key, kMaxMcpItems, example)) {
     const std::string_view text = decoder.tree.is_scalar(node) ? decoder.tree.text(node) : std::string_view();
     if (text.empty() || text.size() > 4'096 || text.find('\0') != std::string_view::npos) {
-      decoder.error(node, "an item of " + quoted(key) + " must be a text",
+      decoder.error(node, "an item of " + in_quotes(key) + " must be a text",
                     "Write `" + std::string(example) + "`.");
     } else {
       out.emplace_back(text);
@@ -63,7 +63,7 @@ Value pairs(Decoder& decoder, const Fields& fields, std::string_view key, bool h
   const SourceTree& tree = decoder.tree;
   if (tree.kind(*node) != SourceTree::Kind::kMap || tree.size(*node) / 2 > kMaxMcpItems) {
     decoder.error(*node,
-                  quoted(key) + " must be a map of at most " + std::to_string(kMaxMcpItems) + " texts");
+                  in_quotes(key) + " must be a map of at most " + std::to_string(kMaxMcpItems) + " texts");
     return out;
   }
   for (std::size_t i = 0; i < tree.size(*node); i += 2) {
@@ -76,7 +76,7 @@ Value pairs(Decoder& decoder, const Fields& fields, std::string_view key, bool h
                                                          "\r\n\0", 3)) == std::string_view::npos;
     if (!good_name || !good_value) {
       decoder.error(good_name ? value : name,
-                    "an entry of " + quoted(key) + " must be a name with a text of one line");
+                    "an entry of " + in_quotes(key) + " must be a name with a text of one line");
     } else {
       out.emplace_back(std::string(text), Value(tree.text(value)));
     }
@@ -90,7 +90,7 @@ Value read_server(Decoder& decoder, NodeId node, const std::string& name) {
   const bool has_command = fields.get("command").has_value();
   const bool has_url = fields.get("url").has_value();
   if (has_command == has_url) {
-    decoder.error(node, "the MCP server " + quoted(name) + " needs either `command` or `url`",
+    decoder.error(node, "the MCP server " + in_quotes(name) + " needs either `command` or `url`",
                   "Write `command: [node, server.js]` or `url: http://…`.");
     return server;
   }
@@ -101,7 +101,7 @@ Value read_server(Decoder& decoder, NodeId node, const std::string& name) {
     std::string url;
     fields.read_text("url", url, 2'000);
     if (!url.starts_with("http://") && !url.starts_with("https://")) {
-      decoder.error(*fields.get("url"), "`url` cannot be " + quoted(url),
+      decoder.error(*fields.get("url"), "`url` cannot be " + in_quotes(url),
                     "Write an address that begins with https:// or http://.");
     }
     server.set("url", url);
@@ -109,7 +109,7 @@ Value read_server(Decoder& decoder, NodeId node, const std::string& name) {
   }
   for (const std::string_view other : {has_command ? "headers" : "env"}) {
     if (const auto key = fields.key(other))
-      decoder.error(*key, quoted(other) + " has no meaning for this kind of MCP server", "Remove it.");
+      decoder.error(*key, in_quotes(other) + " has no meaning for this kind of MCP server", "Remove it.");
   }
   if (fields.get("tools")) server.set("tools", texts(decoder, fields, "tools", "tools: [echo]"));
   std::int64_t timeout_ms = 60'000;
@@ -140,10 +140,10 @@ void read_mcp(Decoder& decoder, const Fields& fields, Task& task) {
     const NodeId value = tree.child(*node, i + 1);
     const std::string name(tree.text(key));
     if (!is_name(name) || name.size() > 30) {
-      decoder.error(key, "an MCP server cannot be named " + quoted(name),
+      decoder.error(key, "an MCP server cannot be named " + in_quotes(name),
                     "At most 30 letters, digits and `-`.");
     } else if (tree.kind(value) != SourceTree::Kind::kMap) {
-      decoder.error(value, "the MCP server " + quoted(name) + " must be a map", std::string(kExample));
+      decoder.error(value, "the MCP server " + in_quotes(name) + " must be a map", std::string(kExample));
     } else {
       servers.emplace_back(name, read_server(decoder, value, name));
     }

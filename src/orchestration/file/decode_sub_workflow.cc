@@ -27,9 +27,10 @@ void read_inputs(Decoder& decoder, NodeId node, const Scope& scope, SubWorkflow&
     const NodeId value = tree.child(node, i + 1);
     const std::string_view name = tree.text(key);
     if (!is_identifier(name)) {
-      decoder.error(key, "the name of an input cannot be " + quoted(name), "Name inputs of that workflow.");
+      decoder.error(key, "the name of an input cannot be " + in_quotes(name),
+                    "Name inputs of that workflow.");
     } else if (!tree.is_scalar(value)) {
-      decoder.error(value, "the value of " + quoted(name) + " must be a text or an expression",
+      decoder.error(value, "the value of " + in_quotes(name) + " must be a text or an expression",
                     "Write a list or a map as an expression: `${{ ['a', 'b'] }}`.");
     } else if (auto read = decoder.read_template(value, scope)) {
       out.inputs.emplace_back(std::string(name), std::move(*read));
@@ -56,7 +57,7 @@ std::optional<SubWorkflow> read_sub_workflow(Decoder& decoder, const Fields& fie
   if (!map.get("name")) {
     decoder.error(*node, "`workflow` needs a `name`", "Write `" + std::string(kExample) + "`.");
   } else if (!out.name.empty() && out.name == own_name) {
-    decoder.error(*map.get("name"), "the workflow " + quoted(out.name) + " would start itself",
+    decoder.error(*map.get("name"), "the workflow " + in_quotes(out.name) + " would start itself",
                   "Use `for_each` to do something several times.");
   }
   if (const auto inputs = map.get("inputs")) read_inputs(decoder, *inputs, scope, out);
@@ -70,17 +71,17 @@ NamedExpressions read_named_expressions(Decoder& decoder, const Fields& fields, 
   const SourceTree& tree = decoder.tree;
   const std::string example = "Write `" + std::string(key) + ": {count: size(tasks.scan.output.files)}`.";
   if (tree.kind(*node) != SourceTree::Kind::kMap) {
-    decoder.error(*node, quoted(key) + " must be a map", example);
+    decoder.error(*node, in_quotes(key) + " must be a map", example);
     return out;
   }
   if (tree.size(*node) / 2 > kMaxNamedValues) {
-    decoder.error(*node, quoted(key) + " has more than " + std::to_string(kMaxNamedValues) + " members");
+    decoder.error(*node, in_quotes(key) + " has more than " + std::to_string(kMaxNamedValues) + " members");
     return out;
   }
   for (std::size_t i = 0; i < tree.size(*node); i += 2) {
     const NodeId name = tree.child(*node, i);
     if (!is_identifier(tree.text(name))) {
-      decoder.error(name, "a name in " + quoted(key) + " cannot be " + quoted(tree.text(name)),
+      decoder.error(name, "a name in " + in_quotes(key) + " cannot be " + in_quotes(tree.text(name)),
                     "Letters, digits and `_`, not starting with a digit, for example `build_type`.");
       continue;
     }

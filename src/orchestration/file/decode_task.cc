@@ -51,7 +51,7 @@ std::optional<Fields> submap(Decoder& decoder, const Fields& fields, std::string
   const auto node = fields.get(key);
   if (!node) return std::nullopt;
   if (decoder.tree.kind(*node) != SourceTree::Kind::kMap) {
-    decoder.error(*node, quoted(key) + " must be a map", "Write `" + std::string(example) + "`.");
+    decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + std::string(example) + "`.");
     return std::nullopt;
   }
   return Fields(decoder, *node, "`" + std::string(key) + "`", known);
@@ -207,7 +207,7 @@ class TaskReader {
     Task& task = settings_.values;
     for (const std::string_view key : kRunOnlyKeys) {
       if (const auto node = fields_.key(key)) {
-        decoder_.error(*node, quoted(key) + " has no meaning for a task that only waits for an approval",
+        decoder_.error(*node, in_quotes(key) + " has no meaning for a task that only waits for an approval",
                        "Remove it, or give the task a `run`.");
       }
     }
@@ -222,7 +222,7 @@ class TaskReader {
     if (!timeout) return;
     for (const std::string_view key : {"schedule_to_start", "start_to_close", "heartbeat"}) {
       if (const auto node = decoder_.tree.find(*timeout, key)) {
-        decoder_.error(*node, quoted(key) + " has no meaning for a task that only waits for an approval",
+        decoder_.error(*node, in_quotes(key) + " has no meaning for a task that only waits for an approval",
                        "Limit the wait with `schedule_to_close`.");
       }
     }
@@ -264,7 +264,7 @@ class TaskReader {
     if (const auto timeout = fields_.get("timeout")) {
       for (const std::string_view key : {"schedule_to_start", "heartbeat"}) {
         if (const auto node = decoder_.tree.find(*timeout, key)) {
-          decoder_.error(*node, quoted(key) + " has no meaning for a task that starts another workflow",
+          decoder_.error(*node, in_quotes(key) + " has no meaning for a task that starts another workflow",
                          "Limit it with `start_to_close` or `schedule_to_close`.");
         }
       }
@@ -304,7 +304,7 @@ class TaskReader {
           "Give it `run` (a shell script), `prompt` (for an agent), `approval` (wait for a person), "
           "`wait` (for time or a signal) or `workflow` (start another one).");
     } else if (has_run && task.agent.type != "exec") {
-      decoder_.error(*run, "`run` is for agents of the type exec, not " + quoted(task.agent.type),
+      decoder_.error(*run, "`run` is for agents of the type exec, not " + in_quotes(task.agent.type),
                      "Write `prompt` for this agent, or remove `agent.type`.");
     } else if (has_prompt && task.agent.type == "exec") {
       decoder_.error(*prompt, "`prompt` needs an agent that is not exec",
@@ -314,7 +314,7 @@ class TaskReader {
       const auto node = fields_.get(key);
       if (!node || !decoder_.tree.is_scalar(*node)) return;
       if (decoder_.tree.text(*node).find_first_not_of(" \t\r\n") != std::string_view::npos) return;
-      decoder_.error(*node, quoted(key) + " is empty", "Write what is to be done.");
+      decoder_.error(*node, in_quotes(key) + " is empty", "Write what is to be done.");
     };
     empty("run");
     empty("prompt");
@@ -369,16 +369,16 @@ class TaskReader {
       const NodeId value = tree.child(*node, i + 1);
       const std::string_view name = tree.text(key);
       if (!is_identifier(name)) {
-        decoder_.error(key, "the name of an environment variable cannot be " + quoted(name),
+        decoder_.error(key, "the name of an environment variable cannot be " + in_quotes(name),
                        "Letters, digits and `_`, for example `BUILD_TYPE`.");
         continue;
       }
       if (name.starts_with("EZ_") || name == "HOME") {
-        decoder_.error(key, quoted(name) + " is set by ez itself", "Use another name.");
+        decoder_.error(key, in_quotes(name) + " is set by ez itself", "Use another name.");
         continue;
       }
       if (tree.kind(value) == SourceTree::Kind::kList || tree.kind(value) == SourceTree::Kind::kMap) {
-        decoder_.error(value, "the value of " + quoted(name) + " must be a text",
+        decoder_.error(value, "the value of " + in_quotes(name) + " must be a text",
                        "Write `" + std::string(name) + ": value`.");
         continue;
       }
@@ -415,7 +415,7 @@ class TaskReader {
     for (const NodeId node : fields_.read_list("artifacts", kMaxArtifacts, "artifacts: [report/*.md]")) {
       const std::string_view glob = decoder_.tree.text(node);
       if (!decoder_.tree.is_scalar(node) || !is_relative(glob)) {
-        decoder_.error(node, "an artifact cannot be " + quoted(glob),
+        decoder_.error(node, "an artifact cannot be " + in_quotes(glob),
                        "Write a pattern of paths below the workspace, for example `report/*.md`.");
       } else {
         task.artifacts.emplace_back(glob);
@@ -447,7 +447,7 @@ class TaskReader {
     } else if (decoder_.tree.is_scalar(*at)) {
       settings_.values.budget_microusd = parse_microusd(cost);
       if (!settings_.values.budget_microusd) {
-        decoder_.error(*at, "`cost_usd` cannot be " + quoted(cost),
+        decoder_.error(*at, "`cost_usd` cannot be " + in_quotes(cost),
                        "Write dollars with at most 6 decimals, for example `cost_usd: 2.50`.");
       }
     }
@@ -481,13 +481,13 @@ bool read_dependencies(Decoder& decoder, const std::vector<NodeId>& nodes, Workf
         if (ids.empty()) {
           for (const Task& task : workflow.tasks) ids.push_back(task.id);
         }
-        decoder.error(node, "the dependency " + quoted(id) + " is not a task" + did_you_mean(id, ids),
+        decoder.error(node, "the dependency " + in_quotes(id) + " is not a task" + did_you_mean(id, ids),
                       "List ids of tasks of this file.");
       } else if (*index == i) {
-        decoder.error(node, "the task " + quoted(id) + " depends on itself",
+        decoder.error(node, "the task " + in_quotes(id) + " depends on itself",
                       "Remove it from `dependencies`.");
       } else if (seen[*index] == i) {
-        decoder.error(node, "the dependency " + quoted(id) + " is listed twice", "Remove one of the two.");
+        decoder.error(node, "the dependency " + in_quotes(id) + " is listed twice", "Remove one of the two.");
       } else {
         seen[*index] = i;
         workflow.tasks[i].dependencies.push_back(*index);
@@ -533,7 +533,7 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
     const auto first = tree.find(nodes[workflow.by_id[i - 1]], "id");
     const auto second = tree.find(nodes[workflow.by_id[i]], "id");
     decoder.error(*second,
-                  "the id " + quoted(id) + " is taken by the task in line " +
+                  "the id " + in_quotes(id) + " is taken by the task in line " +
                       std::to_string(tree.position(*first).line),
                   "Give each task an id of its own.");
   }

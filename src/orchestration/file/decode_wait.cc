@@ -41,7 +41,7 @@ std::optional<Wait> read_wait(Decoder& decoder, const Fields& fields, const Scop
   if (out.until && out.until->is_constant()) {
     const std::string_view text = decoder.tree.text(*map.get("until"));
     if (!parse_rfc3339(text)) {
-      decoder.error(*map.get("until"), "`until` cannot be " + quoted(text),
+      decoder.error(*map.get("until"), "`until` cannot be " + in_quotes(text),
                     "Write a time with its offset, for example `2026-12-24T08:00:00+01:00`, or an "
                     "expression in `${{ }}` that gives one.");
     }
@@ -53,7 +53,7 @@ void refuse_keys(Decoder& decoder, const Fields& fields, std::span<const std::st
                  std::string_view kind) {
   for (const std::string_view key : keys) {
     if (const auto node = fields.key(key)) {
-      decoder.error(*node, quoted(key) + " has no meaning for a task that " + std::string(kind),
+      decoder.error(*node, in_quotes(key) + " has no meaning for a task that " + std::string(kind),
                     "Remove it, or make a task of its own of it.");
     }
   }

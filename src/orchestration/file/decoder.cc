@@ -10,7 +10,7 @@
 
 namespace ez::orchestration {
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   static constexpr std::size_t kMaxShown = 60;
   std::string out = "`";
   std::size_t shown = 0;
@@ -28,7 +28,7 @@ std::string quoted(std::string_view text) {
 
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates) {
   const std::string_view near = nearest(word, candidates);
-  return near.empty() ? std::string() : " (did you mean " + quoted(near) + "?)";
+  return near.empty() ? std::string() : " (did you mean " + in_quotes(near) + "?)";
 }
 
 void Decoder::error(Position at, std::string message, std::string hint, Code code) {
@@ -60,11 +60,11 @@ Fields::Fields(Decoder& decoder, NodeId map, std::string_view what, std::span<co
     if (const auto other = find_other_word(what, name)) {
       const std::string ours =
           other->ours == "nothing" ? "there is no such key" : "here it is " + std::string(other->ours);
-      decoder.error(node, "unknown key " + quoted(name) + ": " + ours, std::string(other->hint));
+      decoder.error(node, "unknown key " + in_quotes(name) + ": " + ours, std::string(other->hint));
       continue;
     }
     if (const std::string near = did_you_mean(name, known); !near.empty()) {
-      decoder.error(node, "unknown key " + quoted(name) + near);
+      decoder.error(node, "unknown key " + in_quotes(name) + near);
       continue;
     }
     std::string hint = std::string(what) + " has the keys ";
@@ -72,7 +72,7 @@ Fields::Fields(Decoder& decoder, NodeId map, std::string_view what, std::span<co
       hint += (k == 0 ? "" : ", ");
       hint += known[k];
     }
-    decoder.error(node, "unknown key " + quoted(name), hint + ".");
+    decoder.error(node, "unknown key " + in_quotes(name), hint + ".");
   }
 }
 
@@ -95,8 +95,8 @@ std::optional<std::string_view> Fields::scalar(std::string_view key, std::string
   if (!node) return std::nullopt;
   if (decoder_.tree.is_scalar(*node)) return decoder_.tree.text(*node);
   const bool is_list = decoder_.tree.kind(*node) == SourceTree::Kind::kList;
-  decoder_.error(*node,
-                 quoted(key) + " must be " + std::string(expected) + ", not a " + (is_list ? "list" : "map"));
+  decoder_.error(
+      *node, in_quotes(key) + " must be " + std::string(expected) + ", not a " + (is_list ? "list" : "map"));
   return std::nullopt;
 }
 
@@ -104,7 +104,7 @@ void Fields::read_text(std::string_view key, std::string& out, std::size_t max_b
   const auto text = scalar(key, "a text");
   if (!text) return;
   if (text->size() > max_bytes) {
-    decoder_.error(*get(key), quoted(key) + " has " + std::to_string(text->size()) + " bytes; " +
+    decoder_.error(*get(key), in_quotes(key) + " has " + std::to_string(text->size()) + " bytes; " +
                                   std::to_string(max_bytes) + " are allowed");
     return;
   }
@@ -116,7 +116,7 @@ void Fields::read_name(std::string_view key, std::string& out) const {
   if (!text) return;
   if (!is_name(*text)) {
     decoder_.error(
-        *get(key), quoted(key) + " cannot be " + quoted(*text),
+        *get(key), in_quotes(key) + " cannot be " + in_quotes(*text),
         "A name starts with a-z or 0-9, goes on with a-z, 0-9, `_` or `-` and has at most 63 characters, "
         "for example `build-all`.");
     return;
@@ -134,7 +134,7 @@ void Fields::read_bool(std::string_view key, bool& out) const {
     out = value.as_bool();
     return;
   }
-  decoder_.error(node, quoted(key) + " must be true or false, not " + quoted(*text),
+  decoder_.error(node, in_quotes(key) + " must be true or false, not " + in_quotes(*text),
                  "Write `" + std::string(key) + ": true`.");
 }
 
@@ -148,8 +148,8 @@ void Fields::read_uint(std::string_view key, std::uint32_t& out, std::uint32_t m
     return;
   }
   decoder_.error(*get(key),
-                 quoted(key) + " must be a whole number from " + std::to_string(min) + " to " +
-                     std::to_string(max) + ", not " + quoted(*text),
+                 in_quotes(key) + " must be a whole number from " + std::to_string(min) + " to " +
+                     std::to_string(max) + ", not " + in_quotes(*text),
                  "Write for example `" + std::string(key) + ": " +
                      std::to_string(out >= min && out <= max ? out : min) + "`.");
 }
@@ -165,13 +165,15 @@ void Fields::read_duration(std::string_view key, std::int64_t& out_ms, std::int6
   }
   const std::string example = "Write for example `500ms`, `30s`, `5m`, `1h30m` or `2d`.";
   if (!ms) {
-    decoder_.error(*get(key), quoted(key) + " must be a duration of at most ten years, not " + quoted(*text),
+    decoder_.error(*get(key),
+                   in_quotes(key) + " must be a duration of at most ten years, not " + in_quotes(*text),
                    example);
     return;
   }
-  decoder_.error(*get(key),
-                 quoted(key) + " must be at least " + format_duration_ms(min_ms) + ", not " + quoted(*text),
-                 zero_is_none ? "`0s` means no limit." : example);
+  decoder_.error(
+      *get(key),
+      in_quotes(key) + " must be at least " + format_duration_ms(min_ms) + ", not " + in_quotes(*text),
+      zero_is_none ? "`0s` means no limit." : example);
 }
 
 void Fields::read_permille(std::string_view key, std::uint32_t& out, std::uint32_t min,
@@ -184,8 +186,8 @@ void Fields::read_permille(std::string_view key, std::uint32_t& out, std::uint32
     return;
   }
   decoder_.error(*get(key),
-                 quoted(key) + " must be a number from " + std::to_string(min / 1000) + " to " +
-                     std::to_string(max / 1000) + " with at most 3 decimals, not " + quoted(*text),
+                 in_quotes(key) + " must be a number from " + std::to_string(min / 1000) + " to " +
+                     std::to_string(max / 1000) + " with at most 3 decimals, not " + in_quotes(*text),
                  "Write for example `" + std::string(key) + (max <= 1000 ? ": 0.3`." : ": 2`."));
 }
 
@@ -203,7 +205,7 @@ void Fields::read_script(std::string_view key, std::optional<Template>& out, con
   if (const auto unsafe = find_unsafe_insert(*read)) {
     decoder_.error_in(
         *get(key), insert_places(*scalar(key, "a text"), *read)[unsafe->expression],
-        "${{ " + read->expressions()[unsafe->expression].source() + " }} in " + quoted(key) +
+        "${{ " + read->expressions()[unsafe->expression].source() + " }} in " + in_quotes(key) +
             " stands inside " + std::string(unsafe->place) + ", where the shell would read its value again",
         "It is inserted as one quoted word: write it outside of quotes, or give it with `env` and use "
         "\"$NAME\".");
@@ -223,7 +225,7 @@ std::optional<std::size_t> Fields::read_word(std::string_view key,
     choice += i == 0 ? "" : i + 1 == words.size() ? " or " : ", ";
     choice += words[i];
   }
-  decoder_.error(*get(key), quoted(key) + " cannot be " + quoted(*text) + did_you_mean(*text, words),
+  decoder_.error(*get(key), in_quotes(key) + " cannot be " + in_quotes(*text) + did_you_mean(*text, words),
                  "Write " + choice + ".");
   return std::nullopt;
 }
@@ -234,12 +236,12 @@ std::vector<NodeId> Fields::read_list(std::string_view key, std::size_t max_item
   if (!node) return {};
   const SourceTree& tree = decoder_.tree;
   if (tree.kind(*node) != SourceTree::Kind::kList) {
-    decoder_.error(*node, quoted(key) + " must be a list", "Write `" + std::string(example) + "`.");
+    decoder_.error(*node, in_quotes(key) + " must be a list", "Write `" + std::string(example) + "`.");
     return {};
   }
   if (tree.size(*node) > max_items) {
     decoder_.error(*node,
-                   quoted(key) + " has " + std::to_string(tree.size(*node)) + " items; " +
+                   in_quotes(key) + " has " + std::to_string(tree.size(*node)) + " items; " +
                        std::to_string(max_items) + " are allowed",
                    {}, Code::WorkflowTooLarge);
     return {};

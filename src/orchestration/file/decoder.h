@@ -118,7 +118,7 @@ class Fields {
 // " (did you mean `x`?)" or nothing.
 [[nodiscard]] std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates);
 // A text of the file for a message: in backquotes, shortened, control characters replaced.
-[[nodiscard]] std::string quoted(std::string_view text);
+[[nodiscard]] std::string in_quotes(std::string_view text);
 
 // decode_compensation.cc. Compensations that stand inside their task are appended to the workflow's tasks.
 using InlineTaskReader = std::function<Task(NodeId, std::uint32_t index, const std::string& id)>;

@@ -95,9 +95,9 @@ std::optional<Value> convert(InputType type, const Value& value) {
 Result<Value> convert_input(std::string_view name, InputType type, const Value& value) {
   if (auto converted = convert(type, value)) return std::move(*converted);
   std::string message =
-      "the input " + quoted(name) + " must be of the type " + std::string(to_text(type)) + ", not ";
+      "the input " + in_quotes(name) + " must be of the type " + std::string(to_text(type)) + ", not ";
   if (value.is_string()) {
-    message += quoted(value.as_string());
+    message += in_quotes(value.as_string());
   } else {
     message += "a value of the type " + std::string(kind_name(value.kind()));
   }
@@ -114,8 +114,8 @@ Result<Value> bind_inputs(const Workflow& workflow, const Value& given, std::siz
       if (std::any_of(workflow.inputs.begin(), workflow.inputs.end(), is_it)) continue;
       std::vector<std::string_view> names;
       for (const Input& input : workflow.inputs) names.push_back(input.name);
-      return Error(Code::InputInvalid, "the workflow " + quoted(workflow.name) + " has no input " +
-                                           quoted(name) + did_you_mean(name, names));
+      return Error(Code::InputInvalid, "the workflow " + in_quotes(workflow.name) + " has no input " +
+                                           in_quotes(name) + did_you_mean(name, names));
     }
   }
   Value::Map bound;
@@ -123,7 +123,7 @@ Result<Value> bind_inputs(const Workflow& workflow, const Value& given, std::siz
     const Value* value = given.find(input.name);
     if (value == nullptr || value->is_null()) {
       if (!input.fallback) {
-        return Error(Code::InputInvalid, "the input " + quoted(input.name) + " is missing",
+        return Error(Code::InputInvalid, "the input " + in_quotes(input.name) + " is missing",
                      std::string(example_of(input.type)));
       }
       bound.emplace_back(input.name, *input.fallback);

@@ -93,15 +93,15 @@ class WorkflowReader {
       if (name.starts_with(kReservedLabels)) {
         decoder_.error(key, "labels whose names begin with `ez/` are not for workflows");
       } else if (!is_label_name(name)) {
-        decoder_.error(key, "the name of a label cannot be " + quoted(name),
+        decoder_.error(key, "the name of a label cannot be " + in_quotes(name),
                        "a-z, 0-9, `.`, `_`, `/` and `-`, for example `team`.");
       } else if (!tree.is_scalar(value) || tree.text(value).empty()) {
-        decoder_.error(value, "the value of the label " + quoted(name) + " must be a text",
+        decoder_.error(value, "the value of the label " + in_quotes(name) + " must be a text",
                        "Write `" + std::string(name) + ": storage`.");
       } else if (auto read = decoder_.read_template(value, Scope{Scope::kNoTask, false, "`labels`"})) {
         // Only what holds no `${{ }}` can be judged before there is a run.
         if (read->expressions().empty() && !is_label_value(tree.text(value))) {
-          decoder_.error(value, "the value of the label " + quoted(name) + " has more than " +
+          decoder_.error(value, "the value of the label " + in_quotes(name) + " has more than " +
                                     std::to_string(kMaxLabelValueBytes) + " bytes or control characters");
         }
         workflow_.labels.emplace_back(std::string(name), std::move(*read));
@@ -115,16 +115,17 @@ class WorkflowReader {
     Input input;
     input.name = decoder_.tree.text(key);
     if (!is_identifier(input.name)) {
-      decoder_.error(key, "the name of an input cannot be " + quoted(input.name),
+      decoder_.error(key, "the name of an input cannot be " + in_quotes(input.name),
                      "Letters, digits and `_`, not starting with a digit, for example `build_type`.");
       return;
     }
     if (std::find(kReserved.begin(), kReserved.end(), input.name) != kReserved.end()) {
-      decoder_.error(key, quoted(input.name) + " is a word of the expression language", "Use another name.");
+      decoder_.error(key, in_quotes(input.name) + " is a word of the expression language",
+                     "Use another name.");
       return;
     }
     if (decoder_.tree.kind(node) != SourceTree::Kind::kMap) {
-      decoder_.error(node, "the input " + quoted(input.name) + " must be a map with a `type`",
+      decoder_.error(node, "the input " + in_quotes(input.name) + " must be a map with a `type`",
                      "Write `" + input.name + ": {type: string}`.");
       decoder_.inputs.push_back(std::move(input));
       return;
@@ -135,7 +136,7 @@ class WorkflowReader {
       input.type = static_cast<InputType>(*word);
       has_type = true;
     } else if (!fields.get("type")) {
-      decoder_.error(key, "the input " + quoted(input.name) + " has no `type`",
+      decoder_.error(key, "the input " + in_quotes(input.name) + " has no `type`",
                      "Write string, int, number, bool, list, map or git.");
     }
     fields.read_text("description", input.description, kMaxDescription);
@@ -178,7 +179,7 @@ class WorkflowReader {
     if (fields_.get("repository")) return;
     for (const std::string_view key : {"branch", "base"}) {
       if (const auto node = fields_.key(key)) {
-        decoder_.error(*node, quoted(key) + " has no meaning without `repository`",
+        decoder_.error(*node, in_quotes(key) + " has no meaning without `repository`",
                        "Set `repository`, for example `${{ inputs.repo }}`.");
       }
     }
@@ -213,7 +214,7 @@ class WorkflowReader {
       clean += (clean.empty() ? "" : "/") + part;
     }
     if (!is_good || clean.empty()) {
-      decoder_.error(*node, "`files` cannot be " + quoted(decoder_.tree.text(*node)),
+      decoder_.error(*node, "`files` cannot be " + in_quotes(decoder_.tree.text(*node)),
                      "Name a folder beside the workflow file, without `..`, for example `scripts`.");
       return;
     }
@@ -235,7 +236,7 @@ class WorkflowReader {
       if (microusd && *microusd > 0) {
         workflow_.budget_microusd = *microusd;
       } else {
-        decoder_.error(*at, "`cost_usd` cannot be " + quoted(decoder_.tree.text(*at)),
+        decoder_.error(*at, "`cost_usd` cannot be " + in_quotes(decoder_.tree.text(*at)),
                        "Write dollars with at most 6 decimals, for example `cost_usd: 12.50`.");
       }
     }
@@ -248,7 +249,7 @@ class WorkflowReader {
       if (permille && *permille >= 1'000 && *permille <= 99'000 && *permille % 1'000 == 0) {
         workflow_.warn_permille = static_cast<std::uint32_t>(*permille / 100);
       } else {
-        decoder_.error(*at, "`warn_at` cannot be " + quoted(warn),
+        decoder_.error(*at, "`warn_at` cannot be " + in_quotes(warn),
                        "Write 1% to 99%, for example `warn_at: 80%`.");
       }
     }

@@ -153,7 +153,7 @@ void Decoder::check_variable(const std::string& name, const std::string& source,
     if (scope.has_item) return;
     const bool early = scope.place == "`when`" || scope.place == "`for_each`";
     error_in(
-        node, offset, quoted(name) + " is not known" + in,
+        node, offset, in_quotes(name) + " is not known" + in,
         early
             ? "It is evaluated once, before there are items; filter the list: `${{ list.filter(x, x.ok) }}`."
             : "Only a task with `for_each` has it.");
@@ -162,11 +162,11 @@ void Decoder::check_variable(const std::string& name, const std::string& source,
   const std::size_t dash = source.find("-" + name);
   if (dash != std::string::npos && dash > 0 && source[dash - 1] != ' ' &&
       source.find("tasks.") != std::string::npos) {
-    error_in(node, offset, quoted(name) + " is no variable; `-` means minus" + in,
+    error_in(node, offset, in_quotes(name) + " is no variable; `-` means minus" + in,
              "Write an id that contains `-` as tasks['build-all'].");
     return;
   }
-  error_in(node, offset, quoted(name) + " is no variable" + in + did_you_mean(name, kVariables),
+  error_in(node, offset, in_quotes(name) + " is no variable" + in + did_you_mean(name, kVariables),
            "Variables are inputs, tasks, run and, with `for_each`, item and index; a text stands in quotes.");
 }
 
@@ -187,7 +187,7 @@ void Decoder::check_path(const std::vector<std::string>& path, const std::string
     const std::size_t at = offset_in(path[1]);
     task_references.push_back(TaskReference{scope.task, node, at, path[1]});
     if (path.size() > 2 && !contains(kTaskFields, path[2])) {
-      error_in(node, at, "a task has no field " + quoted(path[2]) + did_you_mean(path[2], kTaskFields),
+      error_in(node, at, "a task has no field " + in_quotes(path[2]) + did_you_mean(path[2], kTaskFields),
                "Fields of a task are state, output, outputs, attempt, error, artifacts, instances and "
                "finished.");
     }
@@ -199,12 +199,12 @@ void Decoder::check_path(const std::vector<std::string>& path, const std::string
     std::vector<std::string_view> names;
     for (const Input& input : inputs) names.push_back(input.name);
     error_in(node, offset_in(path[1]),
-             "the input " + quoted(path[1]) + " is not declared" + did_you_mean(path[1], names),
+             "the input " + in_quotes(path[1]) + " is not declared" + did_you_mean(path[1], names),
              input_names(inputs));
   }
   if (root == "run" && !contains(kRunFields, path[1])) {
     error_in(node, offset_in(path[1]),
-             "a run has no field " + quoted(path[1]) + did_you_mean(path[1], kRunFields),
+             "a run has no field " + in_quotes(path[1]) + did_you_mean(path[1], kRunFields),
              "Fields of a run are id, workflow, version, namespace, created_at and scheduled_at.");
   }
 }
@@ -219,9 +219,9 @@ void report_cycle(Decoder& decoder, NodeId list, const Workflow& workflow,
       names += "… (" + std::to_string(cycle.size() - kMaxCycleTasksShown) + " more) → ";
       break;
     }
-    names += quoted(workflow.tasks[cycle[i]].id) + " → ";
+    names += in_quotes(workflow.tasks[cycle[i]].id) + " → ";
   }
-  names += quoted(workflow.tasks[cycle[0]].id);
+  names += in_quotes(workflow.tasks[cycle[0]].id);
   const SourceTree& tree = decoder.tree;
   const NodeId task = tree.child(list, cycle[0]);
   NodeId at = task;
@@ -255,13 +255,13 @@ void check_graph(Decoder& decoder, NodeId list, bool is_complete, Workflow& work
         for (const Task& task : workflow.tasks) ids.push_back(task.id);
       }
       decoder.error_in(reference.node, reference.offset,
-                       "there is no task " + quoted(reference.id) + did_you_mean(reference.id, ids),
+                       "there is no task " + in_quotes(reference.id) + did_you_mean(reference.id, ids),
                        "An id that contains `-` is written as tasks['build-all'].");
     } else if (reference.task == Scope::kNoTask) {
       continue;  // known once the run is over, or as far as it has come
     } else if (*other == reference.task) {
       decoder.error_in(reference.node, reference.offset,
-                       "the task " + quoted(reference.id) + " refers to itself",
+                       "the task " + in_quotes(reference.id) + " refers to itself",
                        "A task can only use what tasks before it produced.");
     } else {
       const auto& direct = workflow.tasks[reference.task].dependencies;
@@ -278,9 +278,9 @@ void check_graph(Decoder& decoder, NodeId list, bool is_complete, Workflow& work
     const Decoder::TaskReference& reference = decoder.task_references[asked[i]];
     const std::string& id = workflow.tasks[reference.task].id;
     decoder.error_in(reference.node, reference.offset,
-                     "the task " + quoted(reference.id) + " is not upstream of " + quoted(id) +
+                     "the task " + in_quotes(reference.id) + " is not upstream of " + in_quotes(id) +
                          ", so its result is not known in time",
-                     "Add " + quoted(reference.id) + " to the dependencies of " + quoted(id) + ".");
+                     "Add " + in_quotes(reference.id) + " to the dependencies of " + in_quotes(id) + ".");
   }
 }
 
