@@ -8,8 +8,8 @@
 
 namespace ez::rehearsal {
 
+using orchestration::in_quotes;
 using orchestration::NodeId;
-using orchestration::quoted;
 using orchestration::SourceTree;
 
 namespace {

@@ -13,8 +13,8 @@
 namespace ez::rehearsal {
 
 using orchestration::Decoder;
+using orchestration::in_quotes;
 using orchestration::NodeId;
-using orchestration::quoted;
 using orchestration::SourceTree;
 
 namespace {

@@ -15,7 +15,7 @@ constexpr std::array<std::string_view, 8> kTexts{
     "back\\slash\\n", "  leading space",        "{ braces } [ brackets ]",     "dollar $HOME ${X} $$"};
 
 // A YAML text in double quotes, whatever is in it.
-std::string in_quotes(std::string_view text) {
+std::string yaml_string(std::string_view text) {
   std::string out = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') out += '\\';
@@ -38,7 +38,7 @@ class Generator {
     out_.name = "generated-" + std::to_string(random_.below(1'000'000));
     if (styled(3)) text_ += "# a generated workflow\n---\n";
     line("name: " + out_.name);
-    if (random_.chance(1, 2)) line("description: " + in_quotes(pick(kTexts)));
+    if (random_.chance(1, 2)) line("description: " + yaml_string(pick(kTexts)));
     if (random_.chance(1, 4)) line("namespace: team-" + std::to_string(random_.below(3)));
     if (random_.chance(1, 3)) line("priority: " + std::string(pick(kPriorities)));
     out_.repository = options_.repository && random_.chance(1, 2);
@@ -81,10 +81,10 @@ class Generator {
     line("inputs:");
     line("  count: {type: int, default: " + std::to_string(random_.below(10)) + "}");
     line("  names: {type: list, default: [a, b, c]}");
-    line("  flag: {type: bool, description: " + in_quotes(pick(kTexts)) + "}");
+    line("  flag: {type: bool, description: " + yaml_string(pick(kTexts)) + "}");
     out_.inputs.set("flag", Value(random_.chance(1, 2)));
     if (random_.chance(1, 3)) {
-      line("  label:\n    type: string\n    default: " + in_quotes(pick(kTexts)));
+      line("  label:\n    type: string\n    default: " + yaml_string(pick(kTexts)));
       has_label_ = true;
     }
     if (out_.repository) {
@@ -125,7 +125,7 @@ class Generator {
     Made made;
     made.id = std::string(pick(kWords)) + (random_.chance(1, 2) ? "-" : "_") + std::to_string(index);
     line("  - id: " + made.id);
-    if (random_.chance(1, 4)) key("name: " + in_quotes(pick(kTexts)));
+    if (random_.chance(1, 4)) key("name: " + yaml_string(pick(kTexts)));
     const std::vector<std::size_t> dependencies = choose_dependencies(index);
     write_dependencies(dependencies);
     // Tasks whose output expressions of this one may read.
@@ -247,9 +247,9 @@ class Generator {
     if (random_.chance(1, 2)) {
       key("run: |\n      set -eu\n      " + script + "\n      echo done $${{ literally");
     } else {
-      key(styled(2) ? "run: " + in_quotes(script) : "run: " + script);
+      key(styled(2) ? "run: " + yaml_string(script) : "run: " + script);
     }
-    if (random_.chance(1, 4)) key("env: {MODE: fast, LABEL: " + in_quotes(pick(kTexts)) + "}");
+    if (random_.chance(1, 4)) key("env: {MODE: fast, LABEL: " + yaml_string(pick(kTexts)) + "}");
   }
 
   void write_workspace() {
