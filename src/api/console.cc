@@ -44,7 +44,8 @@ std::string_view type_of(std::string_view path) {
   return {};
 }
 
-void give(const EmbeddedFile& file, const std::string& etag, const Request& request, Responder responder) {
+void give(const EmbeddedFile& file, const std::string& etag, const http::Request& request,
+          http::Responder responder) {
   responder.header("ETag", etag)
       .header("Cache-Control", "no-cache")  // asked for again each time: a new ez has new pages
       .header("Vary", "Accept-Encoding")
@@ -63,14 +64,14 @@ void give(const EmbeddedFile& file, const std::string& etag, const Request& requ
   responder.bytes(200, type_of(file.path), std::string(compressed ? file.gzip : file.bytes));
 }
 
-void add(Router& router, std::string_view pattern, const EmbeddedFile& file) {
-  Route route;
-  route.method = Method::kGet;
+void add(http::Router& router, std::string_view pattern, const EmbeddedFile& file) {
+  http::Route route;
+  route.method = http::Method::kGet;
   route.pattern = pattern;
   route.summary = "The console";
   route.body_limit = 0;
-  route.handler = [&file, etag = "W/\"" + sha256_hex(file.bytes).substr(0, 20) + "\""](Request& request,
-                                                                                       Responder responder) {
+  route.handler = [&file, etag = "W/\"" + sha256_hex(file.bytes).substr(0, 20) + "\""](
+                      http::Request& request, http::Responder responder) {
     give(file, etag, request, std::move(responder));
   };
   router.add(std::move(route));
@@ -78,7 +79,7 @@ void add(Router& router, std::string_view pattern, const EmbeddedFile& file) {
 
 }  // namespace
 
-void add_console_routes(Router& router) {
+void add_console_routes(http::Router& router) {
   const EmbeddedFile* page = nullptr;
   for (const EmbeddedFile& file : console_files()) {
     if (file.path == kPage) {

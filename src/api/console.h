@@ -16,6 +16,6 @@ namespace ez::api {
 // Made by the build from web/dist.
 [[nodiscard]] std::span<const EmbeddedFile> console_files();
 
-void add_console_routes(Router& router);
+void add_console_routes(http::Router& router);
 
 }  // namespace ez::api
