@@ -87,6 +87,7 @@ function(ez_module name)
     target_link_libraries(ez_${name} PUBLIC ez_${dep})
   endforeach()
   target_link_libraries(ez_${name} PUBLIC ${M_LIBS} Threads::Threads)
+  set_property(GLOBAL APPEND PROPERTY EZ_LIBRARIES ${M_LIBS})
 
   if(EZ_TESTS AND tests)
     ez_unity(units ${name}_tests ${tests})

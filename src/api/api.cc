@@ -35,6 +35,8 @@ void Api::add_routes(Router& router) {
   add_query_routes(router, context);
   add_task_routes(router, context);
   add_approval_routes(router, context);
+  add_authorization_routes(router, context);
+  add_audit_routes(router, context);
   add_event_routes(router, context);
   add_log_routes(router, context);
   add_namespace_routes(router, context);

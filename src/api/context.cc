@@ -65,7 +65,7 @@ Deferred::Deferred(Context& context, const Request& request, Responder responder
       responder_(std::move(responder)),
       principal_(request.principal),
       method_(request.method),
-      path_(request.path),
+      path_(http::percent_decode(request.path, false).value_or("")),
       name_space_(request.name_space()),
       address_(request.peer_address),
       request_id_(request.id),

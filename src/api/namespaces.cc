@@ -9,7 +9,7 @@ namespace {
 
 using security::Permission;
 
-// In order of name; the cursor is the last name itself.
+// Those whose runs the caller may read, in order of name; the cursor is the last name itself.
 Status list_namespaces(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace", "limit", "cursor"}));
   EZ_ASSIGN(const std::size_t limit, list_limit(request));
@@ -73,7 +73,7 @@ Status set_namespace(Context& context, Request& request, const DeferredPtr& answ
 
 void add_namespace_routes(Router& router, Context& context) {
   add_route(router, context,
-            {Method::kGet, "/v1/namespaces", Permission::kRunRead, "List namespaces", list_namespaces});
+            {Method::kGet, "/v1/namespaces", Permission::kSelf, "List namespaces", list_namespaces});
   add_route(
       router, context,
       {Method::kGet, "/v1/namespaces/{name}", Permission::kRunRead, "Show a namespace", show_namespace});

@@ -68,6 +68,18 @@ Status list_attempts(Context& context, Request& request, const DeferredPtr& answ
   return {};
 }
 
+// The permission was recorded before the act; this says that it took effect.
+void record_decision(Context& context, const Deferred& answer, const core::Run& run, const std::string& task,
+                     ControlTask::Action action) {
+  if (action != ControlTask::APPROVE && action != ControlTask::REJECT) return;
+  security::AuditEvent event = answer.audit_event();
+  event.action = action == ControlTask::APPROVE ? "task.approve" : "task.reject";
+  event.resource = "task/" + to_text(run.id) + "/" + task;
+  event.name_space = run.workflow->namespace_name;
+  event.details = Value::Map{{"workflow", run.definition().name}, {"started_by", run.principal}};
+  (void)context.services.authorizer->audit().record(event);
+}
+
 template <ControlTask::Action action>
 Status control(Context& context, Request& request, const DeferredPtr& answer) {
   return control_task(context, request, answer, action, Permission::kRunControl);
@@ -115,15 +127,17 @@ Status control_task(Context& context, Request& request, const DeferredPtr& answe
              body_of.set_principal(answer->principal());
              body_of.set_comment(comment);
              propose(context, answer, std::move(command),
-                     [&context, answer, run, task, permission](const core::Reply&) {
-                       with_run(context, answer, run, permission, [answer, task](const Cow<core::Run>& now) {
-                         const Result<std::uint32_t> at = task_index(*now, task);
-                         if (at.ok()) {
-                           answer->json(200, core::task_view(*now, *at));
-                         } else {
-                           answer->problem(at.error());
-                         }
-                       });
+                     [&context, answer, run, task, action, permission](const core::Reply&) {
+                       with_run(context, answer, run, permission,
+                                [&context, answer, task, action](const Cow<core::Run>& now) {
+                                  record_decision(context, *answer, *now, task, action);
+                                  const Result<std::uint32_t> at = task_index(*now, task);
+                                  if (at.ok()) {
+                                    answer->json(200, core::task_view(*now, *at));
+                                  } else {
+                                    answer->problem(at.error());
+                                  }
+                                });
                      });
            });
   return {};

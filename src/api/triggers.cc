@@ -84,6 +84,8 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
   }
   EZ_TRY(fields.done());
   EZ_TRY(messaging::check_trigger(spec));
+  EZ_TRY(answer->permit(Permission::kRunStart, spec.name_space,
+                        security::Object{spec.workflow, spec.principal}));
   if (spec.topic.find('/') != std::string::npos) {
     return Error(Code::InvalidArgument, "topic: holds a slash; name the namespace with ?namespace=");
   }

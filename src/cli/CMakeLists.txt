@@ -5,3 +5,4 @@ ez_module(cli TIER 7 DEPS base expression protocol orchestration telemetry log s
 set(EZ_EXAMPLES hello parallel-fix repository-checkup approval waits rollback nightly)
 list(TRANSFORM EZ_EXAMPLES PREPEND ${CMAKE_SOURCE_DIR}/examples/ OUTPUT_VARIABLE folders)
 ez_embed(cli example_files ${folders})
+ez_sbom(cli sbom_text)

@@ -28,6 +28,7 @@ const std::vector<Group>& groups() {
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "rollback", "clean"}},
+      {"Who may, and who did", {"auth", "audit"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
       {"Models", {"models", "prices"}},
       {"Servers, agents, messages",
@@ -51,6 +52,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 24> kElsewhe
 
 std::string group_summary(std::string_view group) {
   static const std::map<std::string_view, std::string_view> kSummaries = {
+      {"audit", "Who did what: tail, search, verify, export, report"},
+      {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
       {"dlq", "Messages that could not be delivered: look, send again, discard"},

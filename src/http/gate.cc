@@ -119,11 +119,13 @@ Status Gate::admit(Request& request, const Route& route, std::string_view author
     return known;
   }
   if (!route.permission) return {};
+  // Rules and the audit see one spelling of a path.
+  const std::string path = percent_decode(request.path, false).value_or("");
   return options_.authorizer->authorize({.principal = *request.principal,
                                          .permission = *route.permission,
                                          .name_space = request.name_space(),
                                          .method = method_name(request.method),
-                                         .path = request.path,
+                                         .path = path,
                                          .address = request.peer_address,
                                          .request_id = request.id,
                                          .provisional = route.asks_again});

@@ -44,6 +44,7 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(options.retain_runs, arguments.number("retain-runs", 0, 1, orchestration::kMaxRetainRuns));
   EZ_ASSIGN(const std::int64_t report_fd, arguments.number("report-fd", -1, 3, 1'000'000));
   options.listen = arguments.text("listen", options.listen);
+  options.security_file = absolute(arguments.text("security"));
   options.queues_file = absolute(arguments.text("queues"));
   options.queue_url = arguments.text("queue");
   if (!options.queues_file.empty() && !options.queue_url.empty()) {
@@ -94,6 +95,7 @@ Command up_command() {
        {"--retain-days", "N", "finished runs leave history so many days after their end (no limit)"},
        {"--retain-runs", "N", "only the newest so many finished runs stay (no limit)"},
        {"--queue", "URL", "a broker that messages go through: redis://…, amqp://…, kafka://… (none)"},
+       {"--security", "FILE", "sign-in, policy, audit (DIR/security.yaml when it is there)"},
        {"--queues", "FILE", "brokers and routes (DIR/queues.yaml when it is there)"},
        {"--models", "FILE", "providers and models (DIR/models.yaml when it is there)"},
        {"--cassette", "FILE", "record calls of models there, or answer them from it"},

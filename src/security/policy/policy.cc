@@ -12,14 +12,8 @@ namespace {
 constexpr std::int64_t kSecondFactorSkewMs = 5 * 60'000;  // an identity provider's clock may be ahead
 
 // "user:ada", or "service:*" for all that begin so.
-bool names_principal(const std::vector<std::string>& patterns, std::string_view id) {
-  return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
-    return pattern.ends_with('*') ? id.starts_with(pattern.substr(0, pattern.size() - 1)) : id == pattern;
-  });
-}
-
-bool shares_group(const std::vector<std::string>& a, const std::vector<std::string>& b) {
-  return std::find_first_of(a.begin(), a.end(), b.begin(), b.end()) != a.end();
+bool names_principal(std::string_view pattern, std::string_view id) {
+  return pattern.ends_with('*') ? id.starts_with(pattern.substr(0, pattern.size() - 1)) : id == pattern;
 }
 
 bool in_scope(const Question& question) {
@@ -75,16 +69,35 @@ Value Policy::role_names(const RoleSet& roles) const {
   return names;
 }
 
+Policy::RuleSet Policy::rules_for(const Principal& principal, const RoleSet& roles) const {
+  RuleSet rules = subjects_.everybody;
+  const auto add = [&](const RuleList& list) {
+    for (const std::uint32_t place : list) rules[place] = true;
+  };
+  const auto add_named = [&](const RulesByName& lists, const std::string& name) {
+    if (const auto found = lists.find(name); found != lists.end()) add(found->second);
+  };
+  for (std::size_t i = 0; i < role_names_.size(); ++i) {
+    if (roles[i]) add(subjects_.roles[i]);
+  }
+  for (const std::string& group : principal.groups) add_named(subjects_.groups, group);
+  add_named(subjects_.principals, principal.id);
+  for (const auto& [pattern, list] : subjects_.principal_patterns) {
+    if (names_principal(pattern, principal.id)) add(list);
+  }
+  return rules;
+}
+
 Policy::Match Policy::find_rule(Effect effect, const Question& question, const RoleSet& roles,
                                 Attributes& attributes) const {
   const bool denies = effect == Effect::kDeny;
+  const RuleIndex& index = (denies ? denying_ : allowing_)[static_cast<std::size_t>(question.permission)];
+  if (index.everywhere.empty() && index.somewhere.empty()) return {};
+  const RuleSet addressed = rules_for(question.principal, roles);
   const auto first_of = [&](const RuleList& list) -> Match {
     for (const std::uint32_t place : list) {
+      if (!addressed[place]) continue;
       const Rule& rule = rules_[place];
-      const bool for_all = rule.roles.none() && rule.groups.empty() && rule.principals.empty();
-      if (!for_all && (rule.roles & roles).none() && !shares_group(rule.groups, question.principal.groups) &&
-          !names_principal(rule.principals, question.principal.id))
-        continue;
       if (!rule.when) return {&rule};
       if (question.provisional && rule.about_object) {
         if (denies) continue;
@@ -96,7 +109,6 @@ Policy::Match Policy::find_rule(Effect effect, const Question& question, const R
     }
     return {};
   };
-  const RuleIndex& index = (denies ? denying_ : allowing_)[static_cast<std::size_t>(question.permission)];
   if (Match match = first_of(index.everywhere); match.rule != nullptr) return match;
   if (denies && question.name_space == "*") return first_of(index.somewhere);
   const auto local = index.by_namespace.find(question.name_space);
@@ -105,7 +117,9 @@ Policy::Match Policy::find_rule(Effect effect, const Question& question, const R
 
 bool Policy::lacks_second_factor(const Question& question, std::int64_t now_ms) const {
   if ((mfa_actions_ & set_of(question.permission)) == 0) return false;
-  if (names_principal(mfa_except_, question.principal.id)) return false;
+  for (const std::string& pattern : mfa_except_) {
+    if (names_principal(pattern, question.principal.id)) return false;
+  }
   const std::int64_t shown_ms = question.principal.second_factor_ms;
   return shown_ms == 0 || shown_ms < now_ms - mfa_within_ms_ || shown_ms > now_ms + kSecondFactorSkewMs;
 }

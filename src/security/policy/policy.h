@@ -43,20 +43,27 @@ class Policy {
     PermissionSet permissions = 0;
   };
   struct Rule {
-    // Whom it is for: whoever is in one of the three; everybody when all are empty.
-    RoleSet roles;
-    std::vector<std::string> groups;
-    std::vector<std::string> principals;
     std::optional<Expression> when;
     bool about_object = false;
     std::string name;
   };
-  // The rules of one effect and one permission, by their places in rules_.
+  // Rules by their places in rules_.
   using RuleList = std::vector<std::uint32_t>;
+  using RuleSet = std::bitset<kMaxRules>;
+  using RulesByName = std::map<std::string, RuleList, std::less<>>;
+  // Whom the rules are for.
+  struct Subjects {
+    RuleSet everybody;
+    std::array<RuleList, kMaxRoles> roles;
+    RulesByName groups;
+    RulesByName principals;
+    RulesByName principal_patterns;
+  };
+  // Where the rules of one effect and one permission hold.
   struct RuleIndex {
     RuleList everywhere;
     RuleList somewhere;  // all of by_namespace
-    std::map<std::string, RuleList, std::less<>> by_namespace;
+    RulesByName by_namespace;
   };
   struct Match {
     const Rule* rule = nullptr;
@@ -71,6 +78,7 @@ class Policy {
 
   [[nodiscard]] Holding holding(const Question& question) const;
   [[nodiscard]] Value role_names(const RoleSet& roles) const;
+  [[nodiscard]] RuleSet rules_for(const Principal& principal, const RoleSet& roles) const;
   [[nodiscard]] Match find_rule(Effect effect, const Question& question, const RoleSet& roles,
                                 Attributes& attributes) const;
   [[nodiscard]] bool lacks_second_factor(const Question& question, std::int64_t now_ms) const;
@@ -78,6 +86,7 @@ class Policy {
   std::map<std::string, RoleEntry, std::less<>> roles_;
   Value::List role_names_;  // by number
   std::vector<Rule> rules_;
+  Subjects subjects_;
   std::array<RuleIndex, kPermissionCount> allowing_;
   std::array<RuleIndex, kPermissionCount> denying_;
   PermissionSet mfa_actions_ = 0;

@@ -79,7 +79,10 @@ class Policy::Reader {
   Status read(Section section) {
     read_roles(section);
     std::vector<Section> rules = section.list("rules");
-    if (rules.size() > kMaxRules) section.fail("rules", "are more than " + std::to_string(kMaxRules));
+    if (rules.size() > kMaxRules) {
+      section.fail("rules", "are more than " + std::to_string(kMaxRules));
+      return section.done();
+    }
     for (Section& rule : rules) read_rule(rule);
     read_mfa(section.map("mfa"));
     EZ_TRY(section.done());
@@ -141,9 +144,7 @@ class Policy::Reader {
     refuse_empty_fields(section);
     Rule rule;
     rule.name = section.text("name").value_or("of line " + std::to_string(section.line()));
-    rule.roles = read_role_set(section, "roles");
-    rule.groups = section.texts("groups");
-    rule.principals = section.texts("principals");
+    read_subjects(section);
     rule.when = read_condition(section);
     rule.about_object = rule.when && reads_object(*rule.when);
     const std::vector<std::string> spaces = section.texts("namespaces");
@@ -155,6 +156,22 @@ class Policy::Reader {
       if ((denied & one) != 0) enter_next_rule(policy_.denying_[i], spaces);
     }
     policy_.rules_.push_back(std::move(rule));
+  }
+
+  void read_subjects(Section& rule) {
+    const auto place = static_cast<std::uint32_t>(policy_.rules_.size());
+    Subjects& subjects = policy_.subjects_;
+    const RoleSet roles = read_role_set(rule, "roles");
+    for (std::size_t i = 0; i < kMaxRoles; ++i) {
+      if (roles[i]) subjects.roles[i].push_back(place);
+    }
+    for (const std::string& group : rule.texts("groups")) subjects.groups[group].push_back(place);
+    for (const std::string& id : rule.texts("principals")) {
+      if (id.find_first_of(":*") == std::string::npos)
+        rule.fail("principals", "are written as `ez auth whoami` shows them: user:ada, service:ci");
+      (id.ends_with('*') ? subjects.principal_patterns : subjects.principals)[id].push_back(place);
+    }
+    subjects.everybody[place] = !rule.has("roles") && !rule.has("groups") && !rule.has("principals");
   }
 
   void enter_next_rule(RuleIndex& index, const std::vector<std::string>& spaces) const {

@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""sbom.py OUT.json SOURCE_DIR COMPILER PART...: what `ez` is made of, as CycloneDX 1.5.
+
+A PART is a library as the linker is told it, or a header. Each is traced to its file, the file to its Debian package, and
+so are the shared libraries that those load. Where there is no dpkg, the files themselves are listed. The same parts give
+the same bytes. OUT.json.d tells the build what it was made from.
+"""
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from urllib.parse import quote
+
+# The packages of web/ that end up in the console; the others only build and test it.
+CONSOLE = ("preact", "@fontsource-variable/geist", "@fontsource-variable/geist-mono")
+
+
+def output_of(*command: str) -> str:
+    try:
+        return subprocess.run(command, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C"}).stdout
+    except FileNotFoundError:
+        return ""
+
+
+def file_of(part: str, compiler: str) -> str:
+    if os.path.isabs(part):
+        return os.path.realpath(part)
+    for name in [part[3:]] if part.startswith("-l:") else [f"lib{part}.so", f"lib{part}.a"]:
+        found = output_of(compiler, f"-print-file-name={name}").strip()
+        if os.path.isabs(found):
+            return os.path.realpath(found)
+    print(f"sbom.py: the library {part} is listed by its name only", file=sys.stderr)
+    return part
+
+
+def loaded_by(files: set[str]) -> set[str]:
+    shared = [file for file in files if ".so" in os.path.basename(file)]
+    return {os.path.realpath(path) for path in re.findall(r"=> (/\S+)", output_of("ldd", *shared))}
+
+
+def packages_of(files: set[str]) -> dict[str, str]:
+    """By file. dpkg knows some of them by the name that they had before /usr was merged."""
+    names = {name: file for file in files if os.path.isabs(file) for name in (file, file.removeprefix("/usr"))}
+    owners = re.findall(r"^([^ ,]+)(?:, \S+)*: (/.*)$", output_of("dpkg-query", "-S", *names), re.MULTILINE)
+    return {names[name]: package for package, name in owners if name in names}
+
+
+def component(name: str, version: str, purl: str) -> dict:
+    return {"type": "library", "bom-ref": purl, "name": name, "version": version, "purl": purl}
+
+
+def debian_components(packages: set[str]) -> dict[str, dict]:
+    if not packages:
+        return {}
+    system = dict(re.findall(r'^(\w+)="?([^"\n]*)', Path("/etc/os-release").read_text(), re.MULTILINE))
+    distro = system["ID"] + "-" + system.get("VERSION_ID", "unstable")
+    columns = "${binary:Package} ${Package} ${Version} ${Architecture} ${source:Package}\n"
+    components = {}
+    for line in output_of("dpkg-query", "-W", "-f", columns, *packages).splitlines():
+        package, name, version, arch, source = line.split()
+        qualifiers = f"arch={arch}&distro={distro}&upstream={quote(source)}"
+        purl = f"pkg:deb/{system['ID']}/{quote(name)}@{quote(version, safe=':')}?{qualifiers}"
+        components[package] = component(name, version, purl)
+    return components
+
+
+def library_components(files: set[str]) -> dict[str, dict]:
+    """By file."""
+    owners = packages_of(files)
+    known = debian_components(set(owners.values()))
+    return {file: known.get(owners.get(file, ""))
+            or {"type": "library", "bom-ref": os.path.basename(file), "name": os.path.basename(file)} for file in files}
+
+
+def console_components(manifest: Path) -> list[dict]:
+    versions = json.loads(manifest.read_text())["devDependencies"]
+    return [component(name, versions[name], f"pkg:npm/{quote(name)}@{versions[name]}") for name in CONSOLE]
+
+
+def main(out: str, source: str, compiler: str, *parts: str) -> None:
+    direct = {file_of(part, compiler) for part in parts}
+    libraries = library_components(direct | loaded_by(direct))
+    console = console_components(Path(source, "web/package.json"))
+    components = {one["bom-ref"]: one for one in [*libraries.values(), *console]}
+    needed = {one["bom-ref"] for one in [*(libraries[file] for file in direct), *console]}
+    version = Path(source, "VERSION").read_text().strip()
+    Path(out).write_text(json.dumps({
+        "bomFormat": "CycloneDX",
+        "specVersion": "1.5",
+        "version": 1,
+        "metadata": {"component": {"type": "application", "bom-ref": "ez", "name": "ez", "version": version}},
+        "components": [components[ref] for ref in sorted(components)],
+        "dependencies": [{"ref": "ez", "dependsOn": sorted(needed)}],
+    }, indent=2) + "\n")
+    target, *inputs = (name.replace(" ", "\\ ") for name in [out, *sorted(filter(os.path.isabs, libraries))])
+    Path(out + ".d").write_text(f"{target}: {' '.join(inputs)}\n")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

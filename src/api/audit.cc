@@ -1,0 +1,236 @@
+// The audit record: search, verify, export, report.
+#include "api/audit.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include "base/rfc3339.h"
+#include "core/snapshot.pb.h"
+#include "orchestration/file/text.h"
+#include "security/audit/audit_log.h"
+#include "security/audit/report.h"
+#include "security/audit/search.h"
+#include "security/audit/segments.h"
+#include "security/audit/verify.h"
+
+namespace ez::api {
+namespace {
+
+using security::AuditLog;
+using security::Permission;
+
+constexpr std::int64_t kUsualReportMs = 30LL * 24 * 3'600'000;
+constexpr std::size_t kMaxReportedRuns = 50'000;
+
+Result<AuditLog*> audit_log_of(Context& context) {
+  if (context.services.audit_log != nullptr) return context.services.audit_log;
+  return Error(Code::WrongState, "this server keeps no audit record",
+               "Remove audit.enabled from security.yaml, and start the server again.");
+}
+
+Result<security::AuditFilter> audit_filter_of(Context& context, const Request& request) {
+  EZ_TRY(request.query.only({"principal", "action", "resource", "namespace", "decision", "address",
+                             "request_id", "text", "from", "to", "after", "limit", "cursor"}));
+  const auto given = [&](std::string_view name) {
+    const std::string* text = request.query.find(name);
+    return text == nullptr ? std::string() : *text;
+  };
+  security::AuditFilter filter{given("principal"), given("action"),  given("resource"),   given("namespace"),
+                               given("decision"),  given("address"), given("request_id"), given("text")};
+  if (!filter.decision.empty() && filter.decision != "allow" && filter.decision != "deny")
+    return Error(Code::RequestInvalid, "decision: must be allow or deny");
+  EZ_ASSIGN(filter.from_ms, moment_of(context, request, "from", filter.from_ms));
+  EZ_ASSIGN(filter.to_ms, moment_of(context, request, "to", filter.to_ms));
+  EZ_ASSIGN(const std::int64_t after, request.query.number("after", 0, 0, INT64_MAX));
+  EZ_ASSIGN(const std::vector<std::uint64_t> cursor, read_cursor('u', request, 1));
+  filter.after = static_cast<std::uint64_t>(after);
+  if (!cursor.empty()) filter.before = cursor[0];
+  return filter;
+}
+
+Status list_audit_records(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const security::AuditFilter filter, audit_filter_of(context, request));
+  EZ_ASSIGN(const std::size_t limit, list_limit(request));
+  EZ_ASSIGN(AuditLog* const audit, audit_log_of(context));
+  transfer(context, answer, [answer, audit, filter, limit] {
+    const auto page = security::search_audit(audit->folder(), filter, limit);
+    if (page.ok()) {
+      answer->list(page->records, page->next_before == 0 ? "" : make_cursor('u', {page->next_before}));
+    } else {
+      answer->problem(page.error());
+    }
+  });
+  return {};
+}
+
+Result<Value> verification_of(AuditLog& audit, const std::optional<security::ChainLink>& noted) {
+  (void)audit.checkpoint();  // on a full disk the newest records stay unsigned, which the answer shows
+  EZ_ASSIGN(const security::AuditVerdict verdict, security::verify_audit(audit.folder(), audit.key(), noted));
+  return security::verdict_view(verdict, audit.key());
+}
+
+Status verify_audit_record(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "checkpoint"}));
+  std::optional<security::ChainLink> noted;
+  if (const std::string* given = request.query.find("checkpoint")) {
+    noted = security::parse_link(*given);
+    if (!noted) return Error(Code::RequestInvalid, "checkpoint: must be NUMBER:HASH of an earlier answer");
+  }
+  return read_whole_audit(context, answer,
+                          [noted](AuditLog& audit) { return verification_of(audit, noted); });
+}
+
+// The head, then each file as far as it went when the export began.
+class AuditExport {
+ public:
+  Status open(const std::string& folder) {
+    head_ = security::first_audit_line(security::audit_head_path(folder)) + "\n";
+    EZ_ASSIGN(segments_, security::list_audit_segments(folder));
+    return {};
+  }
+
+  Result<std::string> read(std::size_t limit) {
+    if (!head_.empty()) return std::exchange(head_, {});
+    for (; left_ == 0 && next_ < segments_.size(); ++next_) {
+      file_ = std::ifstream(segments_[next_].path, std::ios::binary);
+      left_ = segments_[next_].bytes;
+    }
+    std::string piece(std::min<std::uint64_t>(limit, left_), '\0');
+    if (!file_.read(piece.data(), static_cast<std::streamsize>(piece.size())))
+      return Error(Code::IoFailed, "a file of the audit record cannot be read");
+    left_ -= piece.size();
+    return piece;
+  }
+
+ private:
+  std::string head_;
+  std::vector<security::AuditSegment> segments_;
+  std::size_t next_ = 0;
+  std::ifstream file_;
+  std::uint64_t left_ = 0;
+};
+
+Status export_audit_record(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(AuditLog* const audit, audit_log_of(context));
+  EZ_TRY(answer->record("audit.export", "audit"));
+  transfer(context, answer, [answer, audit] {
+    const auto source = std::make_shared<AuditExport>();
+    Status status = audit->checkpoint();
+    if (status.ok()) status = source->open(audit->folder());
+    if (status.ok()) {
+      answer->responder().source(200, "text/plain; charset=utf-8", std::nullopt,
+                                 [source](std::size_t limit) { return source->read(limit); });
+    } else {
+      answer->problem(status.error());
+    }
+  });
+  return {};
+}
+
+// Null for a run that merged nothing.
+Value merges_of_run(const storage::HistoryRow& row) {
+  core::pb::Run run;
+  if (!run.ParseFromString(row.record)) return {};
+  const std::int64_t merges = std::count_if(run.tasks().begin(), run.tasks().end(), [](const auto& task) {
+    return !task.head().empty() && !task.seeded();
+  });
+  if (merges == 0) return {};
+  return Value::Map{{"principal", run.principal()},
+                    {"at", format_time(row.finished_ms)},
+                    {"namespace", row.namespace_name},
+                    {"workflow", row.workflow},
+                    {"run", to_text(row.id)},
+                    {"branch", run.branch()},
+                    {"merges", merges},
+                    {"head", run.head()}};
+}
+
+// Agents merge, on behalf of whoever started the run; the history has it.
+Status add_merges(Value& report, const storage::History& history, std::int64_t from_ms, std::int64_t to_ms) {
+  storage::HistoryFilter filter;
+  filter.finished_from_ms = from_ms;
+  filter.finished_before_ms = to_ms;
+  Value::List rows;
+  std::string cursor;
+  std::size_t seen = 0;
+  do {
+    EZ_ASSIGN(const storage::HistoryPage page, history.list(filter, storage::kMaxListLimit, cursor));
+    for (const storage::HistoryRow& listed : page.rows) {
+      const auto row = history.get(listed.id);
+      if (!row.ok() && row.error().code() != Code::RunNotFound) return row.error();
+      if (Value merges = row.ok() ? merges_of_run(*row) : Value(); !merges.is_null())
+        rows.push_back(std::move(merges));
+    }
+    seen += page.rows.size();
+    cursor = page.next_cursor;
+  } while (!cursor.empty() && seen < kMaxReportedRuns && rows.size() < security::kMaxReportRows);
+  std::stable_sort(rows.begin(), rows.end(), [](const Value& a, const Value& b) {
+    return a.string_or("principal", "") < b.string_or("principal", "");
+  });
+  report.set("merges", std::move(rows));
+  if (!cursor.empty()) report.set("complete", false);
+  return {};
+}
+
+Status report_audit_record(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "from", "to"}));
+  EZ_ASSIGN(const std::int64_t to_ms, moment_of(context, request, "to", context.services.clock.now_ms() + 1));
+  EZ_ASSIGN(const std::int64_t from_ms,
+            moment_of(context, request, "from", std::max<std::int64_t>(0, to_ms - kUsualReportMs)));
+  if (from_ms >= to_ms) return Error(Code::RequestInvalid, "from: must be earlier than to");
+  return read_whole_audit(context, answer, [&context, from_ms, to_ms](AuditLog& audit) -> Result<Value> {
+    EZ_ASSIGN(Value report, security::audit_report(audit.folder(), from_ms, to_ms));
+    EZ_ASSIGN(Value verification, verification_of(audit, std::nullopt));
+    report.set("verification", std::move(verification));
+    EZ_TRY(add_merges(report, context.services.history, from_ms, to_ms));
+    return report;
+  });
+}
+
+}  // namespace
+
+Result<std::int64_t> moment_of(Context& context, const Request& request, const std::string& name,
+                               std::int64_t fallback) {
+  const std::string* text = request.query.find(name);
+  if (text == nullptr) return fallback;
+  if (const auto ago_ms = orchestration::parse_duration_ms(*text))
+    return context.services.clock.now_ms() - *ago_ms;
+  const auto at_ms = parse_rfc3339(text->find(':') == std::string::npos ? *text + "T00:00:00Z" : *text);
+  if (at_ms && *at_ms >= 0) return *at_ms;
+  return Error(Code::RequestInvalid, name + ": '" + text->substr(0, 64) + "' is no time",
+               "Write a day (2026-11-22), a time (2026-11-22T16:48:00Z), or how long ago (7d).");
+}
+
+Status read_whole_audit(Context& context, const DeferredPtr& answer,
+                        std::function<Result<Value>(AuditLog&)> work) {
+  EZ_ASSIGN(AuditLog* const audit, audit_log_of(context));
+  transfer(context, answer, [answer, audit, work = std::move(work)] {
+    static std::mutex reading;
+    Result<Value> view = overloaded("another request is reading the whole audit record");
+    if (const std::unique_lock lock(reading, std::try_to_lock); lock) view = work(*audit);
+    if (view.ok()) {
+      answer->json(200, *view);
+    } else {
+      answer->problem(view.error());
+    }
+  });
+  return {};
+}
+
+void add_audit_routes(Router& router, Context& context) {
+  add_route(
+      router, context,
+      {Method::kGet, "/v1/audit", Permission::kAuditRead, "Search the audit record", list_audit_records});
+  add_route(router, context,
+            {Method::kGet, "/v1/audit/verification", Permission::kAuditRead, "Verify the audit record",
+             verify_audit_record});
+  add_route(router, context,
+            {Method::kGet, "/v1/audit/export", Permission::kAuditRead, "Export the audit record",
+             export_audit_record});
+  add_route(
+      router, context,
+      {Method::kGet, "/v1/audit/report", Permission::kAuditRead, "Report on a period", report_audit_record});
+}
+
+}  // namespace ez::api
