@@ -23,7 +23,11 @@ constexpr std::string_view kViews[] = {"/",
                                        "/agents",
                                        "/queues",
                                        "/schedules",
-                                       "/costs"};
+                                       "/costs",
+                                       "/account",
+                                       "/security",
+                                       "/security/{view}",
+                                       "/signin/{provider}"};
 
 constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; "

@@ -1,11 +1,14 @@
 // The frame of every page: where one can go, and what the address asks for.
 import { useEffect, useState } from "preact/hooks";
+import type { Arrival } from "./account/arrival";
+import { SecondFactor } from "./account/second-factor";
 import { get, Problem } from "./api/client";
 import { currentToken, signOut } from "./api/session";
 import type { Status } from "./api/types";
 import { useLive } from "./lib/live";
 import { countWaiting } from "./lib/title";
 import { usePlace, type Place } from "./lib/router";
+import { AccountPage } from "./pages/account";
 import { Agents } from "./pages/agents";
 import { CostsPage } from "./pages/costs";
 import { Home } from "./pages/home";
@@ -13,6 +16,7 @@ import { RunPage } from "./pages/run";
 import { Queues } from "./pages/queues";
 import { Runs } from "./pages/runs";
 import { Schedules } from "./pages/schedules";
+import { SecurityPage } from "./pages/security";
 import { SignIn } from "./pages/sign-in";
 import { StartForm, Workflows } from "./pages/start";
 import { useWaiting, Waiting } from "./pages/waiting";
@@ -35,6 +39,8 @@ function View({ place }: { place: Place }) {
   if (first === "queues") return <Queues />;
   if (first === "schedules") return <Schedules />;
   if (first === "costs") return <CostsPage />;
+  if (first === "security") return <SecurityPage view={second} />;
+  if (first === "account") return <AccountPage />;
   return <Empty>There is no such page. <a href="/">Go home</a></Empty>;
 }
 
@@ -77,15 +83,19 @@ function Signed({ refuse }: { refuse: () => void }) {
         <View place={place} />
       </main>
       <Dialogs />
+      <SecondFactor />
       <Palette />
       <Keys />
     </>
   );
 }
 
-export function App() {
-  const [signed, setSigned] = useState(currentToken() !== "");
-  const [refused, setRefused] = useState(false);
-  if (!signed) return <SignIn refused={refused} done={() => setSigned(true)} />;
-  return <Signed refuse={() => { signOut(); setRefused(true); setSigned(false); }} />;
+export function App({ first }: { first: Arrival }) {
+  const [arrival, setArrival] = useState(first);
+  const refuse = (): void => {
+    const why = currentToken() === "" ? "Your session has ended." : "The server does not know this token.";
+    signOut();
+    setArrival({ signed: false, problem: new Problem(401, "", why, "") });
+  };
+  return arrival.signed ? <Signed refuse={refuse} /> : <SignIn arrival={arrival} done={() => setArrival({ signed: true })} />;
 }

@@ -1,5 +1,5 @@
 import { render } from "preact";
-import { findSession } from "./api/session";
+import { arrive } from "./account/arrival";
 import { App } from "./app";
 import { followLinks } from "./lib/router";
 import { findNamespace } from "./ui/namespace";
@@ -10,4 +10,4 @@ applyTheme();
 findNamespace();
 followLinks();
 const page = document.getElementById("page");
-if (page) void findSession().then(() => render(<App />, page));
+if (page) void arrive().then((arrival) => render(<App first={arrival} />, page));

@@ -12,6 +12,10 @@ export class Problem extends Error {
   }
 }
 
+export function asProblem(error: unknown): Problem {
+  return error instanceof Problem ? error : new Problem(0, "", String(error), "");
+}
+
 export const UNREACHABLE = "UNREACHABLE";
 
 type Query = Record<string, string | number | undefined>;
@@ -46,18 +50,27 @@ async function problemOf(answer: Response): Promise<Problem> {
   }
 }
 
+// Asks the person; true when they have shown one.
+let askSecondFactor = (): Promise<boolean> => Promise.resolve(false);
+export function onSecondFactorNeeded(ask: () => Promise<boolean>): void {
+  askSecondFactor = ask;
+}
+
 export async function request(target: string, query: Query = {}, options: RequestInit = {}): Promise<Response> {
   const headers = new Headers(options.headers);
-  headers.set("Authorization", `Bearer ${currentToken()}`);
+  if (currentToken() === "") headers.set("X-Ez-Console", location.origin); // without it the cookie does not count
+  else headers.set("Authorization", `Bearer ${currentToken()}`);
   let answer: Response;
   try {
-    answer = await fetch(address(target, query), { cache: "no-store", credentials: "omit", ...options, headers });
+    answer = await fetch(address(target, query), { cache: "no-store", ...options, headers });
   } catch (error) {
     if (error instanceof DOMException && error.name === "AbortError") throw error;
     throw new Problem(0, UNREACHABLE, "The server does not answer.", "This page goes on by itself when it is back.");
   }
-  if (!answer.ok) throw await problemOf(answer);
-  return answer;
+  if (answer.ok) return answer;
+  const problem = await problemOf(answer);
+  if (problem.code === "MFA_REQUIRED" && (await askSecondFactor())) return request(target, query, options);
+  throw problem;
 }
 
 export async function get<T>(target: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
@@ -72,4 +85,8 @@ export async function post<T>(target: string, body: object = {}): Promise<T> {
     body: JSON.stringify(body),
   });
   return (await answer.json()) as T;
+}
+
+export async function remove(target: string): Promise<void> {
+  await request(target, {}, { method: "DELETE" });
 }

@@ -42,11 +42,15 @@ export function currentToken(): string {
   return token;
 }
 
-export async function findSession(): Promise<void> {
+// True: a person is signed in by cookie. That comes before the token of another tab.
+export async function findSession(hasCookie: () => Promise<boolean>): Promise<boolean> {
   const channel = new BroadcastChannel(CHANNEL);
-  const found = fromAddress() || (sessionStorage.getItem(KEY) ?? "") || (await fromOtherTabs(channel));
+  const own = fromAddress() || (sessionStorage.getItem(KEY) ?? "");
+  if (own === "" && (await hasCookie())) return true;
+  const found = own || (await fromOtherTabs(channel));
   if (found !== "") signIn(found);
   channel.addEventListener("message", (event: MessageEvent<{ ask?: boolean }>) => {
     if (event.data.ask && token !== "") channel.postMessage({ token });
   });
+  return false;
 }

@@ -1,6 +1,6 @@
 // Data that stays fresh: asked for again while somebody looks, kept while the server is away.
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import { Problem } from "../api/client";
+import { asProblem, type Problem } from "../api/client";
 
 export interface Live<T> {
   data: T | undefined;
@@ -36,7 +36,7 @@ export function useLive<T>(key: string | null, load: (signal: AbortSignal) => Pr
         next(every);
       } catch (error) {
         if (stop.signal.aborted) return;
-        const problem = error instanceof Problem ? error : new Problem(0, "", String(error), "");
+        const problem = asProblem(error);
         setState((before) => (before.key === key && before.data !== undefined ? { key, data: before.data, problem } : { key, problem }));
         next(problem.status === 0 || problem.status >= 500 ? Math.max(every, RETRY_MS) : every);
       }

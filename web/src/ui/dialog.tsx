@@ -1,6 +1,6 @@
 // Questions before something is done, and what became of it. One at a time, from anywhere.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Problem } from "../api/client";
+import { asProblem, type Problem } from "../api/client";
 import { plain } from "../lib/text";
 import { Command } from "./basics";
 
@@ -43,7 +43,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
       say(said);
       question.after?.();
     } catch (error) {
-      setProblem(error instanceof Problem ? error : new Problem(0, "", String(error), ""));
+      setProblem(asProblem(error));
       setBusy(false);
     }
   };

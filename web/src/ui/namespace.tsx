@@ -1,4 +1,6 @@
 // Whose runs are shown, where the server has more than one namespace.
+import { useEffect } from "preact/hooks";
+import { useMe } from "../account/identity";
 import { chooseNamespace, currentNamespace, get } from "../api/client";
 import type { Namespace, Page } from "../api/types";
 import { useLive } from "../lib/live";
@@ -15,8 +17,15 @@ export function findNamespace(): void {
 }
 
 export function NamespaceChoice() {
-  const found = useLive("namespaces", (signal) => get<Page<Namespace>>("/v1/namespaces", { namespace: "*", limit: 500 }, signal), 60_000);
-  const names = new Set([currentNamespace(), ...(found.data?.items ?? []).map((one) => one.name)]);
+  const me = useMe().data;
+  const granted = me?.account?.effective_roles.map((role) => role.split("@")[1] ?? "*") ?? ["*"];
+  const everywhere = granted.includes("*");
+  const own = granted.filter((name) => name !== "*");
+  // Who has no role in the default namespace begins in one of their own.
+  const start = everywhere || own.includes(currentNamespace()) || sessionStorage.getItem(KEY) !== null ? undefined : own[0];
+  useEffect(() => { if (start !== undefined) location.replace(withQuery({ namespace: start })); }, [start]);
+  const found = useLive(me && everywhere ? "namespaces" : null, (signal) => get<Page<Namespace>>("/v1/namespaces", { namespace: "*", limit: 500 }, signal), 60_000);
+  const names = new Set([currentNamespace(), ...own, ...(found.data?.items ?? []).map((one) => one.name)]);
   if (names.size < 2) return null;
   return (
     <select class="namespace" aria-label="Namespace" value={currentNamespace()} onInput={(event) => location.assign(withQuery({ namespace: event.currentTarget.value }))}>

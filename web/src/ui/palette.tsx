@@ -26,6 +26,8 @@ export const PLACES: Place[] = [
   { name: "Queues", href: "/queues", icon: "queues", key: "q", rare: true },
   { name: "Schedules", href: "/schedules", icon: "schedules", key: "c", rare: true },
   { name: "Costs", href: "/costs", icon: "costs", key: "m", rare: true },
+  { name: "Security", href: "/security", icon: "security", key: "e", rare: true },
+  { name: "Account", href: "/account", icon: "account", key: "u", rare: true },
 ];
 
 interface Entry {

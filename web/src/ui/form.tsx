@@ -1,0 +1,95 @@
+// Forms that send something and show why it was refused, alone or in a dialog.
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { asProblem, Problem } from "../api/client";
+import { plain } from "../lib/text";
+import { Button, Copy } from "./basics";
+import { ask } from "./dialog";
+
+export type FieldValues = (name: string) => string;
+
+export function Field({ label, name, autocomplete = "off", given = "", optional = false, focus = false }: {
+  label: string;
+  name: string;
+  autocomplete?: "off" | "username" | "current-password" | "new-password" | "one-time-code";
+  given?: string;
+  optional?: boolean;
+  focus?: boolean;
+}) {
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => { if (focus) input.current?.focus(); }, []);
+  const common = { ref: input, name, autocomplete, defaultValue: given, required: !optional, spellcheck: false };
+  return <label>{label}{autocomplete.endsWith("password") ? <input type="password" {...common} /> : <input autocapitalize="none" {...common} />}</label>;
+}
+
+export function NewPasswordFields() {
+  return (
+    <>
+      <Field label="New password, 12 characters or more" name="password" autocomplete="new-password" />
+      <Field label="The same again" name="again" autocomplete="new-password" />
+    </>
+  );
+}
+
+export function newPassword(value: FieldValues): string {
+  if (value("password") !== value("again")) throw new Problem(0, "", "The two passwords differ.", "");
+  return value("password");
+}
+
+export const words = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
+
+export function Form({ confirm, act, quiet = false, children }: {
+  confirm: string;
+  act: (value: FieldValues) => Promise<void>;
+  quiet?: boolean;
+  children?: ComponentChildren;
+}) {
+  const [busy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<Problem>();
+  const send = (data: FormData): void => {
+    setBusy(true);
+    setProblem(undefined);
+    act((name) => (data.get(name) as string | null) ?? "").catch((error: unknown) => setProblem(asProblem(error))).finally(() => setBusy(false));
+  };
+  return (
+    <form onSubmit={(event) => { event.preventDefault(); send(new FormData(event.currentTarget)); }}>
+      {children}
+      {problem && <div role="alert"><p class="wrong">{plain(problem.message)}</p><p class="soft">{plain(problem.hint)}</p></div>}
+      <button type="submit" class={quiet ? "plain" : "main"} disabled={busy}>{confirm}</button>
+    </form>
+  );
+}
+
+export function Modal({ title, close, children }: { title: string; close: () => void; children: ComponentChildren }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} class="modal" onClose={close} aria-label={title}>
+      <h2>{plain(title)}</h2>
+      {children}
+      <Button onClick={close}>Close</Button>
+    </dialog>
+  );
+}
+
+// One dialog of a page. `after` runs when it closes.
+export function useModal(after: () => void) {
+  const [shown, setShown] = useState<{ title: string; content: ComponentChildren }>();
+  const close = (): void => { setShown(undefined); after(); };
+  const open = (title: string, content: ComponentChildren): void => setShown({ title, content });
+  return { open, close, element: shown && <Modal title={shown.title} close={close}>{shown.content}</Modal> };
+}
+
+export function ShownOnce({ what, text, children }: { what: string; text: string; children: ComponentChildren }) {
+  return (
+    <>
+      <p class="soft">{children} You see this only now.</p>
+      <div class="once"><code>{text}</code><Copy text={text} what={what} /></div>
+    </>
+  );
+}
+
+// A button that asks before it takes something away.
+export function AskFirst({ verb, what, text = "", act, after }: { verb: string; what: string; text?: string; act: () => Promise<unknown>; after: () => void }) {
+  return <Button kind="bare" onClick={() => ask({ title: `${verb} ${what}?`, text, confirm: verb, danger: true, act: () => act().then(() => "Done"), after })}>{verb}</Button>;
+}
