@@ -15,6 +15,8 @@ Api::~Api() {
   context_->renders.stop();
   context_->transfers.stop();
   context_->model_calls.stop();
+  context_->password_checks.reset();
+  context_->provider_calls.reset();
   if (context_->queue_consumers) context_->queue_consumers->stop();
 }
 
@@ -44,6 +46,7 @@ void Api::add_routes(Router& router) {
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);
+  add_identity_routes(router, context);
   add_agent_routes(router, context);
   add_work_routes(router, context);
   add_artifact_routes(router, context);

@@ -24,6 +24,8 @@
 #include "engine/engine.h"
 #include "http/problem.h"
 #include "http/server.h"
+#include "identity/authenticator.h"
+#include "identity/identity.h"
 #include "messaging/dispatch.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
@@ -122,6 +124,7 @@ class Running {
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
     EZ_ASSIGN(access_, start_access_control(security_file, options));
     authorizer_ = access_.authorizer;
+    EZ_TRY(open_identity(security_file, options.data));
     metrics_ = std::make_unique<telemetry::Registry>();
     engine_ =
         std::make_unique<engine::Engine>(engine::KernelOptions{}, std::move(stores_.log), *stores_.history,
@@ -145,6 +148,7 @@ class Running {
     api::Services services{*engine_,  *stores_.history, *stores_.blobs,  *stores_.logs,
                            *metrics_, system_clock(),   options.version, options.data};
     services.authorizer = authorizer_;
+    services.identity = identity_.get();
     services.audit_log = access_.audit_log.get();
     services.security_file = security_file_path(options);
     services.gateway = &models_->gateway();
@@ -166,8 +170,9 @@ class Running {
     http::GateOptions gate{options.hosts, options.origins};
     gate.hosts.push_back(listen.address);
     gate.authorizer = authorizer_;
-    const auto authenticator = std::make_shared<security::LeaseAuthenticator>(
-        models_->keys(), std::make_shared<security::TokenAuthenticator>(token));
+    const auto accounts = std::make_shared<identity::AccountAuthenticator>(
+        identity_->realm, std::make_shared<security::TokenAuthenticator>(token));
+    const auto authenticator = std::make_shared<security::LeaseAuthenticator>(models_->keys(), accounts);
     EZ_ASSIGN(server_,
               http::Server::start(std::move(settings), std::move(router), http::Gate(authenticator, gate)));
     api_->observe(server_.get());
@@ -189,6 +194,7 @@ class Running {
     if (agent_) agent_->stop(kAgentPatience);
     if (!url_.empty()) cli::remove_server_file(data_, ::getpid());
     if (api_) api_->observe(nullptr);
+    if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
     if (models_) models_->stop();
     if (triggers_) triggers_->stop();
@@ -222,6 +228,13 @@ class Running {
   }
 
  private:
+  Status open_identity(const security::SecurityFile& file, const std::string& data) {
+    EZ_ASSIGN(const std::string token, security::read_token(data + "/token"));
+    const auto master = security::master_key_of(token);
+    EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
+    return {};
+  }
+
   Status start_agent(cli::ServeOptions options) {
     EZ_ASSIGN(options.agent_types, served_types(options, models_->gateway().config()));
     agent_ = std::make_unique<ChildAgent>(agent_command(options, url_));
@@ -247,6 +260,7 @@ class Running {
   Stores stores_;
   AccessControl access_;
   std::shared_ptr<security::Authorizer> authorizer_;
+  std::unique_ptr<identity::Identity> identity_;
   // Each command takes some for its jitter: that needs no call of the system, and need not be a secret.
   SeededRandom jitter_{system_random().next()};
   std::unique_ptr<telemetry::Registry> metrics_;

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/server_file.h"
 
@@ -81,8 +82,10 @@ std::string Session::name_space(const Arguments& arguments, std::string_view of_
   return environment("EZ_NAMESPACE");
 }
 
-Result<Endpoint> Session::endpoint(const Arguments& arguments) {
-  EZ_ASSIGN(const std::string data, data_dir(arguments));
+Result<Endpoint> Session::endpoint(const Arguments& arguments) { return personal_endpoint(arguments); }
+
+Result<Endpoint> machine_endpoint(const Arguments& arguments) {
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Endpoint endpoint;
   endpoint.url = arguments.text("server", environment("EZ_SERVER"));
   if (endpoint.url.empty()) {
@@ -93,7 +96,7 @@ Result<Endpoint> Session::endpoint(const Arguments& arguments) {
     }
     endpoint.url = found->url;
   }
-  endpoint.name_space = name_space(arguments);
+  endpoint.name_space = Session::name_space(arguments);
   if (arguments.has("token-file")) {
     endpoint.token_file = arguments.text("token-file");
   } else {
@@ -130,8 +133,15 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
 }
 
 Result<std::unique_ptr<Api>> Session::connect(const Endpoint& endpoint) const {
-  EZ_ASSIGN(auto api, ports.connect(endpoint));
-  return in_namespace(std::move(api), endpoint.name_space);
+  EZ_ASSIGN(const Endpoint current, refreshed(endpoint, ports));
+  auto api = ports.connect(current);
+  if (api.ok()) return in_namespace(std::move(api).value(), endpoint.name_space);
+  std::error_code failed;
+  if (api.error().code() != Code::IoFailed || endpoint.token_file.empty() ||
+      std::filesystem::exists(endpoint.token_file, failed))
+    return api;
+  return Error(Code::IoFailed, api.error().message(),
+               "Sign in with `ez login " + endpoint.url + "`, or give a token: EZ_TOKEN, --token-file.");
 }
 
 void Session::say_nothing_moves() {
@@ -144,7 +154,7 @@ void Session::say_nothing_moves() {
 void Session::end_started(const Arguments& arguments) {
   if (!started_.ours) return;
   const StartedServer server = std::exchange(started_, {});
-  const auto found = endpoint(arguments);
+  const auto found = machine_endpoint(arguments);
   const auto api = found.ok() ? ports.connect(*found) : Result<std::unique_ptr<Api>>(found.error());
   const auto data = data_dir(arguments);
   const auto say = [&](const std::string& text) {

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "http/router.h"
+#include "http/session_cookie.h"
 
 namespace ez::http {
 namespace {
@@ -26,7 +27,10 @@ Result<std::string_view> credential(const Request& request, const Route& route) 
     if (const auto key = request.headers.find("x-goog-api-key")) return trimmed(*key);
   }
   const auto header = request.headers.find("authorization");
-  if (!header) return Error(Code::Unauthenticated, "the request carries no Authorization header");
+  if (!header) {
+    if (const auto session = session_of_cookie(request.headers)) return *session;
+    return Error(Code::Unauthenticated, "the request carries no Authorization header");
+  }
   if (request.headers.count("authorization") != 1) {
     return Error(Code::Unauthenticated, "the request carries several Authorization headers");
   }
@@ -96,13 +100,14 @@ Status Gate::check_origin(const Request& request, std::string_view authority) co
 Status Gate::identify(Request& request, const Route& route, std::string_view authority) const {
   const std::size_t hosts = request.headers.count("host");
   if (hosts > 1) return Error(Code::RequestInvalid, "the request has several Host headers");
-  if (!route.permission) return {};
+  if (!route.permission && !route.guarded) return {};
   if (authority.empty()) {
     if (hosts == 0) return Error(Code::RequestInvalid, "the request has no Host header");
     authority = *request.headers.find("host");
   }
   EZ_TRY(check_host(authority));
   EZ_TRY(check_origin(request, authority));
+  if (!route.permission) return {};
   EZ_ASSIGN(const std::string_view token, credential(request, route));
   EZ_ASSIGN(request.principal, authenticator_->authenticate(token));
   return {};

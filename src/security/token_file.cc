@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kTokenBytes = 32;
 constexpr std::size_t kTokenCharacters = 43;
+constexpr std::size_t kApiKeyCharacters = 60;
 constexpr std::size_t kMaxAround = 16;  // blanks, line ends and a mark around it
 
 // Removes the file aside on every way out: after the link it is only a second name.
@@ -93,7 +94,7 @@ Result<std::string> read_open(int fd, const std::string& name) {
     return unsafe(name + " can be read or written by other users",
                   "Run `chmod 600 " + name + "`, or remove it for a new token.");
   }
-  char buffer[kTokenCharacters + kMaxAround + 1];
+  char buffer[kApiKeyCharacters + kMaxAround + 1];
   std::size_t size = 0;
   while (size < sizeof buffer) {
     const ssize_t n = ::read(fd, buffer + size, sizeof buffer - size);
@@ -107,7 +108,8 @@ Result<std::string> read_open(int fd, const std::string& name) {
   if (token.starts_with("\xEF\xBB\xBF")) token.erase(0, 3);
   token.erase(0, token.find_first_not_of(" \t\r\n"));
   token.erase(token.find_last_not_of(" \t\r\n") + 1);
-  if (token.size() != kTokenCharacters || !is_base64url(token)) {
+  const bool is_api_key = token.size() == kApiKeyCharacters && token.starts_with("ezk_");
+  if ((token.size() != kTokenCharacters && !is_api_key) || !is_base64url(token)) {
     return unsafe(name + " does not hold a token of ez", "Remove it; ez makes a new token file.");
   }
   return token;

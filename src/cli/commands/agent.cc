@@ -7,6 +7,7 @@
 #include "agents/mcp/mcp_sign_in.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
+#include "cli/logins.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -45,7 +46,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   options.agents_file = agents_file(arguments, data);
   if (arguments.has("list-types")) return list_types(session, options.agents_file);
-  EZ_ASSIGN(options.endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(options.endpoint, machine_endpoint(arguments));
   const std::int64_t cores = std::max(1U, std::thread::hardware_concurrency());
   EZ_ASSIGN(options.capacity, arguments.number("capacity", std::min(cores, kMaxCapacity), 1, kMaxCapacity));
   options.name = arguments.text("name", host_name());

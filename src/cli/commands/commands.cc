@@ -1,6 +1,7 @@
 #include "cli/commands/commands.h"
 
 #include "cli/command_line.h"
+#include "cli/commands/identity.h"
 
 namespace ez::cli {
 
@@ -60,6 +61,20 @@ const std::vector<Command>& all_commands() {
                                              mcp_login_command(),
                                              mcp_list_command(),
                                              mcp_logout_command(),
+                                             login_command(),
+                                             logout_command(),
+                                             account_add_command(),
+                                             account_list_command(),
+                                             account_set_command(),
+                                             account_reset_command(),
+                                             account_logout_command(),
+                                             account_remove_command(),
+                                             account_password_command(),
+                                             account_totp_command(),
+                                             key_create_command(),
+                                             key_list_command(),
+                                             key_rotate_command(),
+                                             key_revoke_command(),
                                              namespace_list_command(),
                                              namespace_set_command(),
                                              migrate_command(),

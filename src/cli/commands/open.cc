@@ -89,8 +89,8 @@ Status start(std::string program, std::string page) {
 }
 
 Result<int> run_open(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));  // may renew the token
   EZ_ASSIGN(const Endpoint endpoint, Session::endpoint(arguments));
-  EZ_ASSIGN(const auto api, session.connect(endpoint));
   const std::string run = arguments.text("RUN");
   // Whether the server answers, lets the caller in and knows the run is said here, not in the browser.
   EZ_ASSIGN(const Value found, api->get(run.empty() ? "/v1/status" : run_target(run, "?tasks=false")));

@@ -1,0 +1,101 @@
+#include "api/identity_call.h"
+
+#include "http/session_cookie.h"
+#include "security/crypto/primitives.h"
+
+namespace ez::api {
+namespace {
+
+constexpr std::size_t kWaitingSignIns = 64;
+
+Result<identity::Caller> identity_caller(const Request& request) {
+  identity::Caller caller{.address = request.peer_address, .request_id = request.id};
+  if (request.principal) {
+    caller.principal = request.principal->id;
+    caller.credential = request.principal->credential;
+  }
+  if (const auto page = request.headers.find(http::kConsoleHeader); page && request.method != Method::kGet) {
+    if (page != request.headers.find("origin"))
+      return Error(Code::RequestInvalid, "X-Ez-Console differs from Origin");
+    caller.origin = *page;
+  }
+  return caller;
+}
+
+Background& threads_of(Context& context, IdentityLane lane) {
+  if (lane == IdentityLane::kStore) return context.transfers;
+  return lane == IdentityLane::kPasswords ? *context.password_checks : *context.provider_calls;
+}
+
+void answer_identity_call(const IdentityEndpoint& endpoint, IdentityCall call) {
+  const Result<Value> result = endpoint.answer(call);
+  if (result.ok()) {
+    call.answer.json(call.status, *result);
+    return;
+  }
+  if (!endpoint.refusal.empty())
+    call.identity.realm.record_refusal(call.caller, std::string(endpoint.refusal), call.resource,
+                                       result.error());
+  call.answer.problem(result.error());
+}
+
+Status post_identity_call(Context& context, const IdentityEndpoint& endpoint, Request& request,
+                          const DeferredPtr& answer) {
+  identity::Identity* const served = context.services.identity;
+  if (served == nullptr)
+    return Error(Code::WrongState, "accounts need a running server", "Start it with `ez up`.");
+  EZ_ASSIGN(const identity::Caller caller, identity_caller(request));
+  EZ_ASSIGN(const Value body, request.json_object());
+  const std::string parameter = request.parameters.empty() ? "" : request.parameters.front().second;
+  const auto task = [=] {
+    answer_identity_call(
+        endpoint, {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path)});
+  };
+  if (threads_of(context, endpoint.lane).post(task)) return {};
+  return Error(Code::Overloaded, "too many requests about accounts are waiting");
+}
+
+}  // namespace
+
+void add_identity_route(Router& router, Context& context, const IdentityEndpoint& endpoint) {
+  Route route;
+  route.method = endpoint.method;
+  route.pattern = endpoint.path;
+  route.permission = endpoint.permission;
+  route.guarded = true;
+  route.summary = endpoint.summary;
+  route.body_limit = kSmallBody;
+  route.handler = handler(context, [&context, endpoint](Request& request, const DeferredPtr& answer) {
+    return post_identity_call(context, endpoint, request, answer);
+  });
+  router.add(std::move(route));
+}
+
+identity::PasskeyAnswer read_passkey_answer(Fields& fields) {
+  constexpr std::size_t kMostBytes = 4096;
+  const auto bytes = [&fields](std::string_view key) {
+    const auto decoded = security::from_base64url(fields.line(key, kMostBytes));
+    if (!decoded) fields.fail(key, "must be base64url");
+    return decoded.value_or("");
+  };
+  return {fields.need_line("id", kMostBytes), bytes("client_data"), bytes("authenticator_data"),
+          bytes("signature")};
+}
+
+Result<Value> empty_answer(const Status& status) {
+  EZ_TRY(status);
+  return Value(Value::Map{});
+}
+
+void add_identity_routes(Router& router, Context& context) {
+  if (const identity::Identity* served = context.services.identity) {
+    const int threads = served->realm.settings.providers.empty() ? 1 : identity::Federation::kCallsAtOnce;
+    context.password_checks = std::make_unique<Background>("ez-passwords", 1, kWaitingSignIns, 1);
+    context.provider_calls = std::make_unique<Background>("ez-oidc", threads, kWaitingSignIns, 1);
+  }
+  add_account_routes(router, context);
+  add_sign_in_routes(router, context);
+  add_own_account_routes(router, context);
+}
+
+}  // namespace ez::api

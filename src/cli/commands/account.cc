@@ -1,0 +1,196 @@
+// ez account: people and services.
+#include <algorithm>
+
+#include "cli/commands/identity.h"
+#include "cli/prompt.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr OptionSpec kAccountJson{"--json", "", "as JSON"};
+constexpr OptionSpec kAccountRoles{"--role", "ROLE", "ROLE in all namespaces, or ROLE@NAMESPACE", true};
+constexpr OperandSpec kAccountName{"NAME", "the account"};
+
+std::string account_target(const Arguments& arguments) {
+  return "/v1/accounts/" + encode(arguments.text("NAME"));
+}
+
+Result<int> post_account(Session& session, const Arguments& arguments, const std::string& target,
+                         const Value& body) {
+  EZ_ASSIGN(Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(const auto api, session.connect(endpoint));
+  EZ_ASSIGN(Value view, api->post(target, body));
+  std::string text = shown_member(view, "principal") + ": " + shown_member(view, "state") + ", roles " +
+                     shown_members(view, "effective_roles", "none") + "\n";
+  if (view.find("invitation") != nullptr) {
+    while (endpoint.url.ends_with('/')) endpoint.url.pop_back();
+    const std::string link = endpoint.url + "/#invitation=" + shown_member(view, "invitation");
+    view.set("link", link);
+    text +=
+        "This link sets the password, once and within 3 days, in a browser or with `ez login LINK`:\n\n  " +
+        link + "\n\n";
+  }
+  return print_identity_answer(session, arguments, view, text);
+}
+
+Result<int> run_account_add(Session& session, const Arguments& arguments) {
+  return post_account(session, arguments, "/v1/accounts",
+                      Value::Map{{"name", arguments.text("NAME")},
+                                 {"kind", arguments.has("service") ? "service" : "person"},
+                                 {"roles", option_list(arguments, "role")}});
+}
+
+Result<int> run_account_list(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value::List accounts, list_all(*api, "/v1/accounts", 10'000));
+  std::vector<std::vector<std::string>> rows{{"NAME", "KIND", "STATE", "ROLES", "SECOND FACTORS"}};
+  for (const Value& view : accounts) {
+    rows.push_back({shown_member(view, "name"), shown_member(view, "kind"), shown_member(view, "state"),
+                    shown_members(view, "effective_roles", "-"), shown_members(view, "second_factors", "-")});
+  }
+  return print_identity_answer(
+      session, arguments, Value::Map{{"items", accounts}},
+      accounts.empty() ? "No accounts yet: `ez account add` makes one.\n" : table_text(rows));
+}
+
+Result<int> run_account_set(Session& session, const Arguments& arguments) {
+  if (arguments.has("disable") && arguments.has("enable"))
+    return Error(Code::InvalidArgument, "--disable and --enable exclude each other");
+  Value body;
+  if (arguments.has("role")) body.set("roles", option_list(arguments, "role"));
+  if (arguments.has("disable") || arguments.has("enable")) body.set("disabled", arguments.has("disable"));
+  if (body.is_null()) return Error(Code::InvalidArgument, "none of --role, --disable and --enable is given");
+  return post_account(session, arguments, account_target(arguments), body);
+}
+
+Result<int> run_account_reset(Session& session, const Arguments& arguments) {
+  return post_account(session, arguments, account_target(arguments) + "/reset", Value::Map{});
+}
+
+Result<int> run_account_logout(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value answer, api->post(account_target(arguments) + "/signout", Value::Map{}));
+  return print_identity_answer(session, arguments, answer,
+                               arguments.text("NAME") + " is signed out everywhere\n");
+}
+
+Result<int> run_account_remove(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value answer, api->remove(account_target(arguments)));
+  return print_identity_answer(session, arguments, answer, "removed " + arguments.text("NAME") + "\n");
+}
+
+Result<int> run_account_password(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const std::string current, prompt_secret(session.err, "Current password"));
+  EZ_ASSIGN(const std::string wanted, prompt_new_password(session.err));
+  EZ_ASSIGN(const Value answer,
+            api->post("/v1/me/password", Value::Map{{"current", current}, {"password", wanted}}));
+  return print_identity_answer(session, arguments, answer,
+                               "The password is changed; your other sessions have ended.\n");
+}
+
+Result<int> run_account_totp(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  if (arguments.has("remove")) {
+    EZ_ASSIGN(const Value removed, api->remove("/v1/me/totp"));
+    return print_identity_answer(session, arguments, removed,
+                                 "The app and the recovery codes are removed.\n");
+  }
+  EZ_ASSIGN(const Value offer, api->post("/v1/me/totp/options", Value::Map{}));
+  session.err << "Give your authenticator app the key or the address:\n\n  " << shown_member(offer, "secret")
+              << "\n  " << shown_member(offer, "uri") << "\n\n"
+              << std::flush;
+  EZ_ASSIGN(const std::string code, prompt_line(session.err, "The code that it shows"));
+  const Value::Map body{{"ticket", offer.string_or("ticket", "")}, {"code", code}};
+  EZ_ASSIGN(const Value answer, api->post("/v1/me/totp", body));
+  std::string codes = shown_members(answer, "recovery_codes", "");
+  std::replace(codes.begin(), codes.end(), ',', '\n');
+  return print_identity_answer(
+      session, arguments, answer,
+      "Keep these recovery codes; each stands in for the app once:\n\n" + codes + "\n");
+}
+
+}  // namespace
+
+Command account_add_command() {
+  return {"account add",
+          "Invite a person, or add a service",
+          "  ez account add ada --role admin\n  ez account add ci --service --role operator@team-a\n",
+          {kAccountRoles, {"--service", "", "a program, which has API keys and no password"}, kAccountJson},
+          {kAccountName},
+          true,
+          run_account_add};
+}
+
+Command account_list_command() {
+  return {"account list",
+          "List people and services with their roles",
+          "  ez account list\n",
+          {kAccountJson},
+          {},
+          true,
+          run_account_list};
+}
+
+Command account_set_command() {
+  return {"account set",
+          "Replace an account's roles, disable or enable it",
+          "  ez account set ada --role viewer --role maintainer@web\n  ez account set ada --disable\n",
+          {kAccountRoles,
+           {"--disable", "", "end its sessions, refuse its keys and sign-ins"},
+           {"--enable", "", "let it in again"},
+           kAccountJson},
+          {kAccountName},
+          true,
+          run_account_set};
+}
+
+Command account_reset_command() {
+  return {"account reset",
+          "Forget a person's password and second factors, and invite them anew",
+          "  ez account reset ada\n",
+          {kAccountJson},
+          {kAccountName},
+          true,
+          run_account_reset};
+}
+
+Command account_logout_command() {
+  return {"account logout",
+          "End all sessions of a person",
+          "  ez account logout ada\n",
+          {kAccountJson},
+          {kAccountName},
+          true,
+          run_account_logout};
+}
+
+Command account_remove_command() {
+  return {"account remove",
+          "Remove an account with its keys and sessions",
+          "  ez account remove ci\n",
+          {kAccountJson},
+          {kAccountName},
+          true,
+          run_account_remove};
+}
+
+Command account_password_command() {
+  return {
+      "account password",  "Change your own password", "  ez account password\n", {kAccountJson}, {}, true,
+      run_account_password};
+}
+
+Command account_totp_command() {
+  return {"account totp",
+          "Set up your own authenticator app, and get recovery codes",
+          "  ez account totp\n",
+          {{"--remove", "", "remove it instead"}, kAccountJson},
+          {},
+          true,
+          run_account_totp};
+}
+
+}  // namespace ez::cli

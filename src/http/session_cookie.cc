@@ -1,0 +1,40 @@
+#include "http/session_cookie.h"
+
+#include <algorithm>
+
+namespace ez::http {
+namespace {
+
+// Browsers share cookies between the ports of a host, so the name has the port.
+std::string cookie_name(std::string_view origin) {
+  std::string name = origin.starts_with("https://") ? "__Host-ez_session" : "ez_session";
+  const std::size_t colon = origin.find_last_not_of("0123456789");
+  if (colon != std::string_view::npos && origin[colon] == ':')
+    name.append(1, '_').append(origin.substr(colon + 1));
+  return name;
+}
+
+}  // namespace
+
+std::optional<std::string_view> session_of_cookie(const Headers& headers) {
+  const auto origin = headers.find(kConsoleHeader);
+  if (!origin) return std::nullopt;
+  const std::string start = cookie_name(*origin) + "=";
+  std::optional<std::string_view> found;
+  for (std::string_view rest = headers.find("cookie").value_or(""); !rest.empty();) {
+    const std::size_t end = std::min(rest.find(';'), rest.size());
+    const std::string_view cookie = trimmed(rest.substr(0, end));
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+    if (!cookie.starts_with(start)) continue;
+    if (found) return std::nullopt;
+    found = cookie.substr(start.size());
+  }
+  return found;
+}
+
+std::string session_cookie(std::string_view origin, std::string_view token, std::int64_t lifetime_s) {
+  return cookie_name(origin) + "=" + std::string(token) + "; Max-Age=" + std::to_string(lifetime_s) +
+         "; Path=/; HttpOnly; SameSite=Strict" + (origin.starts_with("https://") ? "; Secure" : "");
+}
+
+}  // namespace ez::http

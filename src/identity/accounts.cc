@@ -1,0 +1,116 @@
+#include "identity/accounts.h"
+
+#include "base/sha256.h"
+#include "identity/tokens.h"
+
+namespace ez::identity {
+namespace {
+
+constexpr std::size_t kMaxAccounts = 10'000;
+
+Value audit_details(const Account& account, const Settings& settings) {
+  return Value::Map{{"principal", account.principal_id()},
+                    {"roles", text_list(settings.roles_of(account))},
+                    {"disabled", account.disabled}};
+}
+
+}  // namespace
+
+Status Accounts::check_room(const Records& records, const std::string& name) {
+  if (records.accounts.contains(name)) {
+    return Error(Code::WrongState, "there is an account '" + name + "' already",
+                 "`ez account set` changes it, `ez account remove` removes it.");
+  }
+  if (records.accounts.size() < kMaxAccounts) return {};
+  return Error(Code::WrongState, "a server has at most " + std::to_string(kMaxAccounts) + " accounts",
+               "Remove some with `ez account remove`.");
+}
+
+Invited Accounts::invite(Account account) const {
+  if (account.service || !account.is_local()) return {std::move(account), ""};
+  std::string invitation = new_token(new_token_id(kInvitationPrefix));
+  account.invitation_hash = sha256_hex(invitation);
+  account.invitation_expires_ms = realm_.clock.now_ms() + kInvitationMs;
+  return {std::move(account), std::move(invitation)};
+}
+
+Result<Invited> Accounts::add(const Caller& caller, const std::string& name, bool service,
+                              const std::vector<std::string>& roles) {
+  EZ_TRY(check_name(name));
+  EZ_TRY(check_roles(roles, realm_.authorizer));
+  Account account;
+  account.name = name;
+  account.service = service;
+  account.roles = roles;
+  account.created_ms = realm_.clock.now_ms();
+  Invited invited = invite(account);
+  const auto decide = [&](const Records& records, Change& change) -> Status {
+    EZ_TRY(check_room(records, name));
+    change.accounts[name] = invited.account;
+    return realm_.record(caller, "account.create", "account/" + name,
+                         audit_details(account, realm_.settings));
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return invited;
+}
+
+Result<Account> Accounts::update(const Caller& caller, const std::string& name, const AccountUpdate& wanted) {
+  if (wanted.roles) EZ_TRY(check_roles(*wanted.roles, realm_.authorizer));
+  Account account;
+  const auto decide = [&](const Records& records, Change& change) -> Status {
+    EZ_ASSIGN(account, records.account(name));
+    account.roles = wanted.roles.value_or(account.roles);
+    account.disabled = wanted.disabled.value_or(account.disabled);
+    if (account.disabled) change.end_sessions(records, name);
+    change.accounts[name] = account;
+    return realm_.record(caller, "account.update", "account/" + name,
+                         audit_details(account, realm_.settings));
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return account;
+}
+
+Result<Invited> Accounts::reset(const Caller& caller, const std::string& name) {
+  Invited invited;
+  const auto decide = [&](const Records& records, Change& change) -> Status {
+    EZ_ASSIGN(Account account, records.account(name));
+    if (account.service)
+      return Error(Code::WrongState, name + " is a service, which has only keys",
+                   "`ez key rotate` replaces a key.");
+    account.password_hash.clear();
+    account.sealed_totp.clear();
+    account.recovery_hashes.clear();
+    account.passkeys.clear();
+    invited = invite(std::move(account));
+    change.accounts[name] = invited.account;
+    change.end_sessions(records, name);
+    return realm_.record(caller, "account.reset", "account/" + name);
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return invited;
+}
+
+Status Accounts::sign_out(const Caller& caller, const std::string& name) {
+  return realm_.store.update([&](const Records& records, Change& change) -> Status {
+    EZ_TRY(records.account(name));
+    change.end_sessions(records, name);
+    return realm_.record(caller, "session.end", "account/" + name);
+  });
+}
+
+Status Accounts::remove(const Caller& caller, const std::string& name) {
+  return realm_.store.update([&](const Records& records, Change& change) -> Status {
+    EZ_ASSIGN(const Account account, records.account(name));
+    change.accounts[name] = std::nullopt;
+    change.end_sessions(records, name);
+    for (const auto& [id, key] : records.keys) {
+      if (key.account != name) continue;
+      change.keys[id] = std::nullopt;
+      EZ_TRY(realm_.record(caller, "key.revoke", "key/" + id));
+    }
+    return realm_.record(caller, "account.remove", "account/" + name,
+                         Value::Map{{"principal", account.principal_id()}, {"roles", Value::List{}}});
+  });
+}
+
+}  // namespace ez::identity

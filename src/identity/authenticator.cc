@@ -1,0 +1,73 @@
+#include "identity/authenticator.h"
+
+#include "base/sha256.h"
+#include "identity/tokens.h"
+#include "security/token_file.h"
+
+namespace ez::identity {
+namespace {
+
+using security::Principal;
+using security::same_secret;
+
+Result<Principal> principal_of_account(const Realm& realm, const Records& records, const std::string& name) {
+  const Account* account = find_record(records.accounts, name);
+  if (account == nullptr || !realm.settings.admits(*account))
+    return Error(Code::Unauthenticated, "the account " + name + " is disabled", "Ask an administrator.");
+  Principal principal;
+  principal.id = account->principal_id();
+  principal.kind = account->service ? security::PrincipalKind::kService : security::PrincipalKind::kPerson;
+  principal.name = account->profile.name.empty() ? name : account->profile.name;
+  principal.groups = account->profile.groups;
+  for (const std::string& role : realm.settings.roles_of(*account)) {
+    if (auto grant = security::parse_grant(role)) principal.roles.push_back(std::move(*grant));
+  }
+  return principal;
+}
+
+Result<Principal> principal_of_key(const Realm& realm, const Records& records, std::string_view id,
+                                   const std::string& hash) {
+  constexpr const char* kHint = "An administrator makes a new one with `ez key create`.";
+  const ApiKey* key = find_record(records.keys, id);
+  if (key == nullptr || !same_secret(key->hash, hash))
+    return Error(Code::Unauthenticated, "the API key is not valid here", kHint);
+  if (realm.clock.now_ms() >= key->expires_ms)
+    return Error(Code::Unauthenticated,
+                 "the API key " + key->id + " expired at " + format_time(key->expires_ms), kHint);
+  EZ_ASSIGN(Principal principal, principal_of_account(realm, records, key->account));
+  principal.scopes = key->scopes;
+  return principal;
+}
+
+bool is_token_of(const Session& session, const std::string& hash, std::int64_t now_ms) {
+  return (same_secret(session.hash, hash) && now_ms < session.expires_ms) ||
+         (same_secret(session.previous_hash, hash) && now_ms < session.previous_expires_ms);
+}
+
+Result<Principal> principal_of_session(const Realm& realm, const Records& records, std::string_view id,
+                                       const std::string& hash) {
+  const Session* session = find_record(records.sessions, id);
+  if (session == nullptr || !is_token_of(*session, hash, realm.clock.now_ms()))
+    return Error(Code::Unauthenticated, "the session has ended", "Sign in again: `ez login`.");
+  EZ_ASSIGN(Principal principal, principal_of_account(realm, records, session->account));
+  principal.second_factor_ms = session->second_factor_ms;
+  return principal;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const Principal>> AccountAuthenticator::authenticate(std::string_view token) const {
+  const std::string_view id = token_id(token);
+  const bool is_key = id.starts_with(kKeyPrefix);
+  if (!is_key && !id.starts_with(kSessionPrefix)) return others_->authenticate(token);
+  const std::string hash = sha256_hex(token);
+  const auto find = [&](const Records& records) {
+    return is_key ? principal_of_key(realm_, records, id, hash)
+                  : principal_of_session(realm_, records, id, hash);
+  };
+  EZ_ASSIGN(Principal principal, realm_.store.read(find));
+  principal.credential = id;
+  return std::make_shared<const Principal>(std::move(principal));
+}
+
+}  // namespace ez::identity

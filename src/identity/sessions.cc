@@ -1,0 +1,166 @@
+#include "identity/sessions.h"
+
+#include <algorithm>
+
+#include "base/sha256.h"
+#include "identity/tokens.h"
+
+namespace ez::identity {
+namespace {
+
+constexpr std::size_t kRefreshHashesKept = 128;
+
+Error session_over(const char* why = "the session has ended") {
+  return Error(Code::SignInFailed, why, "Sign in again: `ez login`.");
+}
+
+Result<Self> self_in(const Records& records, std::string_view session_id) {
+  const Session* session = find_record(records.sessions, session_id);
+  if (session == nullptr) {
+    return Error(Code::WrongState, "this needs the session of a person; a key or the token file has none",
+                 "Sign in with `ez login`.");
+  }
+  EZ_ASSIGN(Account account, records.account(session->account));
+  return Self{*session, std::move(account)};
+}
+
+}  // namespace
+
+SignedIn Sessions::issue(Session& session, const Account& account, bool refreshable) const {
+  const std::int64_t now = realm_.clock.now_ms();
+  SignedIn signed_in;
+  signed_in.principal = account.principal_id();
+  signed_in.token = new_token(session.id);
+  signed_in.lifetime_ms = std::min(realm_.settings.session_ms, session.ends_ms - now);
+  session.previous_hash = std::exchange(session.hash, sha256_hex(signed_in.token));
+  session.previous_expires_ms = std::exchange(session.expires_ms, now + signed_in.lifetime_ms);
+  if (refreshable) {
+    signed_in.refresh_token = new_token(session.id);
+    auto& hashes = session.refresh_hashes;
+    if (hashes.size() >= kRefreshHashesKept) hashes.erase(hashes.begin());
+    hashes.push_back(sha256_hex(signed_in.refresh_token));
+  }
+  return signed_in;
+}
+
+void Sessions::make_room(const Records& records, Change& change, const std::string& account) const {
+  const std::int64_t now = realm_.clock.now_ms();
+  std::size_t count = 0;
+  const Session* oldest = nullptr;
+  for (const auto& [id, session] : records.sessions) {
+    if (session.ends_ms <= now) {
+      change.sessions[id] = std::nullopt;
+    } else if (session.account == account) {
+      ++count;
+      if (oldest == nullptr || session.created_ms < oldest->created_ms) oldest = &session;
+    }
+  }
+  if (oldest != nullptr && count >= kMaxOfAccount) change.sessions[oldest->id] = std::nullopt;
+}
+
+Result<SignedIn> Sessions::begin(const Records& records, Change& change, Caller caller,
+                                 const Account& account, const Proof& proof) const {
+  const Settings& settings = realm_.settings;
+  if (!settings.admits(account))
+    return Error(Code::SignInFailed, "the account " + account.name + " is disabled", "Ask an administrator.");
+  make_room(records, change, account.name);
+  // A provider's person stays only as long as the provider can be asked about them.
+  const bool refreshable = caller.origin.empty() && settings.refresh_ms > settings.session_ms &&
+                           (account.is_local() || !proof.sealed_provider_token.empty());
+  Session session;
+  session.id = new_token_id(kSessionPrefix);
+  session.account = account.name;
+  session.method = proof.method;
+  session.address = caller.address;
+  session.created_ms = realm_.clock.now_ms();
+  session.ends_ms = session.created_ms + (refreshable ? settings.refresh_ms : settings.session_ms);
+  session.second_factor_ms = proof.second_factor_ms;
+  session.sealed_provider_token = proof.sealed_provider_token;
+  SignedIn signed_in = issue(session, account, refreshable);
+  change.sessions[session.id] = session;
+  change.accounts[account.name] = account;
+  caller.principal = signed_in.principal;
+  const Value::Map details{{"session", session.id},
+                           {"roles", text_list(settings.roles_of(account))},
+                           {"second_factor", proof.second_factor_ms != 0}};
+  EZ_TRY(realm_.record(caller, "signin." + proof.method, "account/" + account.name, details));
+  return signed_in;
+}
+
+Result<Self> Sessions::check_refresh(const Caller& caller, const std::string& refresh_token) {
+  auto found =
+      realm_.store.read([&](const Records& records) { return self_in(records, token_id(refresh_token)); });
+  if (!found.ok() || found->session.ends_ms <= realm_.clock.now_ms() ||
+      !realm_.settings.admits(found->account))
+    return session_over();
+  const auto& hashes = found->session.refresh_hashes;
+  const auto at = std::find(hashes.begin(), hashes.end(), sha256_hex(refresh_token));
+  if (at == hashes.end()) return session_over();
+  if (at + 1 == hashes.end()) return found;
+  EZ_TRY(end(caller, found->account.name, found->session.id));
+  return session_over("the refresh token was used before, so its session has been ended");
+}
+
+Result<SignedIn> Sessions::refresh(Caller caller, const Self& checked) {
+  caller.principal = checked.account.principal_id();
+  Result<SignedIn> outcome = session_over();
+  const auto decide = [&](const Records& records, Change& change) -> Status {
+    const std::string& id = checked.session.id;
+    auto now = self_in(records, id);
+    if (!now.ok()) return session_over();
+    if (now->session.hash != checked.session.hash) {  // the same token, twice at once
+      change.sessions[id] = std::nullopt;
+      return realm_.record(caller, "session.end", "session/" + id);
+    }
+    now->session.sealed_provider_token = checked.session.sealed_provider_token;
+    now->account.profile = checked.account.profile;
+    outcome = issue(now->session, now->account, true);
+    change.sessions[id] = now->session;
+    change.accounts[now->account.name] = now->account;
+    return realm_.record(
+        caller, "signin.refresh", "account/" + now->account.name,
+        Value::Map{{"session", id}, {"roles", text_list(realm_.settings.roles_of(now->account))}});
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return outcome;
+}
+
+Result<Self> Sessions::self(const Caller& caller) const {
+  return realm_.store.read([&](const Records& records) { return self_in(records, caller.credential); });
+}
+
+Status Sessions::edit(const Caller& caller, const char* action,
+                      const std::function<Status(Self&, const Records&, Change&)>& decide) {
+  return realm_.store.update([&](const Records& records, Change& change) -> Status {
+    EZ_ASSIGN(Self own, self_in(records, caller.credential));
+    EZ_TRY(decide(own, records, change));
+    change.accounts[own.account.name] = own.account;
+    change.sessions[own.session.id] = own.session;
+    return realm_.record(caller, action, "account/" + own.account.name);
+  });
+}
+
+Status Sessions::check_fresh(const Self& self) const {
+  const std::int64_t since = realm_.clock.now_ms() - kFreshMs;
+  if (self.session.second_factor_ms > since) return {};
+  const ProviderSettings* provider = realm_.settings.provider(self.account.profile.provider);
+  if (!self.account.sealed_totp.empty() || !self.account.passkeys.empty() ||
+      (provider != nullptr && provider->tells_of_mfa()))
+    return Error(Code::MfaRequired,
+                 "changing second factors needs one that was shown in the last 10 minutes");
+  if (self.session.created_ms > since) return {};
+  return Error(Code::WrongState, "a first second factor is set up within 10 minutes of signing in",
+               "Sign in again, then repeat this.");
+}
+
+Status Sessions::end(const Caller& caller, const std::string& account, const std::string& id) {
+  return realm_.store.update([&](const Records& records, Change& change) -> Status {
+    const Session* session = find_record(records.sessions, id);
+    if (session == nullptr || session->account != account)
+      return Error(Code::CredentialNotFound, "you have no session with that id");
+    change.sessions[id] = std::nullopt;
+    return realm_.record(caller, "session.end", "session/" + id, Value::Map{{"account", account}});
+  });
+}
+
+}  // namespace ez::identity
