@@ -26,6 +26,8 @@ endforeach()
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.
 ez_python_tests(console_tests tests/console test_*.py 160)
+# Signing in at real OpenID providers, and with passkeys in a browser.
+ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.
 ez_python_tests(cli_agent_tests tests/cli_agents test_*.py 170)
 
