@@ -37,7 +37,7 @@ void add_dependencies(WorkItem& item, const core::Run& run, const orchestration:
 
 protocol::SandboxLimits sandbox_of(const orchestration::Sandbox& sandbox) {
   return {sandbox.network,   sandbox.shared_ports, sandbox.memory_mb, sandbox.processes,
-          sandbox.output_mb, sandbox.disk_mb,      sandbox.cpu_s};
+          sandbox.output_mb, sandbox.disk_mb,      sandbox.cpu_s,     sandbox.hosts};
 }
 
 // For a WorkItem and for the resolver of a merge.
@@ -143,6 +143,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.output_schema = definition.output_schema;
   item.mcp = definition.mcp;
   set_workspace(item, run, lease, definition.workspace);
+  if (definition.environment != nullptr) item.environment = *definition.environment;
   item.sandbox = sandbox_of(definition.sandbox);
   if (lease.merge) EZ_TRY(set_merge(item, run, task, definition));
   item.inputs = run.inputs;

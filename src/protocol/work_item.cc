@@ -76,6 +76,7 @@ void describe_workspace(Io& io, Item& workspace) {
 template <typename Io, typename Limits>
 void describe_sandbox(Io& io, Limits& sandbox) {
   io.flag("network", sandbox.network);
+  if (Io::kReads || !sandbox.hosts.empty()) io.texts("hosts", sandbox.hosts, kMaxListed);
   io.flag("shared_ports", sandbox.shared_ports, Unset::kLeftOut);
   io.number("memory_mb", sandbox.memory_mb, 1, kMaxSandbox);
   io.number("processes", sandbox.processes, 1, kMaxSandbox);
@@ -153,6 +154,7 @@ void describe(Io& io, Item& item) {
   io.value("output_schema", item.output_schema);
   io.value("mcp", item.mcp);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
+  io.value("environment", item.environment);
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });
   io.text("verify", item.verify);

@@ -91,6 +91,7 @@ template <typename Io>
 void describe_setting(Io& io,
                       auto& value) requires std::is_same_v<std::remove_cvref_t<decltype(value)>, Sandbox> {
   io.flag("network", value.network);
+  io.texts_if_set("hosts", value.hosts);
   io.flag_if_set("shared_ports", value.shared_ports);
   io.number("memory_mb", value.memory_mb, UINT32_MAX);
   io.number("processes", value.processes, UINT32_MAX);
@@ -101,7 +102,7 @@ void describe_setting(Io& io,
 
 // The settings that tasks share, while a form is written.
 struct WrittenTables {
-  SettingsTable agents, retries, timeouts, sandboxes, resolvers;
+  SettingsTable agents, retries, timeouts, sandboxes, resolvers, environments;
 };
 // The same while one is read.
 struct ReadTables {
@@ -110,11 +111,12 @@ struct ReadTables {
   std::vector<Timeouts> timeouts;
   std::vector<Sandbox> sandboxes;
   std::vector<std::shared_ptr<const Resolver>> resolvers;
+  std::vector<std::shared_ptr<const Value>> environments = {};
 };
 // Each setting in its place: the form of one task alone.
 struct InPlace {
   struct {
-  } agents, retries, timeouts, sandboxes, resolvers;
+  } agents, retries, timeouts, sandboxes, resolvers, environments;
 };
 
 template <typename T>
@@ -126,6 +128,7 @@ std::string setting_text(const T& value) {
   }
   return out;
 }
+std::string setting_text(const std::shared_ptr<const Value>& value) { return to_json(*value); }
 std::string setting_text(const std::shared_ptr<const Resolver>& resolver) { return resolver_text(*resolver); }
 
 template <typename T>
@@ -184,6 +187,9 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.flag("checkpoint", task.checkpoint);
   io.word_if_set("priority", task.priority, Priority::kDeferred);
   setting(io, "sandbox", task.sandbox, tables.sandboxes);
+  bool has_environment = task.environment != nullptr;
+  if constexpr (Io::kReads) has_environment = io.find("environment") != nullptr;
+  if (has_environment) setting(io, "environment", task.environment, tables.environments);
   io.object_if_set("approval", task.approval, [](auto& inner, auto& value) {
     inner.text("role", value.role);
     inner.source("message", value.message);
@@ -246,6 +252,10 @@ ReadTables read_tables(CanonicalReader& io) {
                     read_table<Timeouts>(io, "timeouts"),
                     read_table<Sandbox>(io, "sandboxes"),
                     {}};
+  if (io.find("environments") != nullptr) {
+    for (const Value& item : io.list("environments"))
+      tables.environments.push_back(std::make_shared<const Value>(item));
+  }
   if (io.find("resolvers") == nullptr) return tables;
   for (const Value& item : io.list("resolvers")) {
     tables.resolvers.push_back(parse_resolver(item));
@@ -311,6 +321,7 @@ std::string to_canonical(const Workflow& workflow) {
     write("retries", tables.retries);
     write("timeouts", tables.timeouts);
     write("sandboxes", tables.sandboxes);
+    if (!tables.environments.texts().empty()) write("environments", tables.environments);
     if (!tables.resolvers.texts().empty()) write("resolvers", tables.resolvers);
   }
   return out;

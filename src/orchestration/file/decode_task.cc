@@ -97,7 +97,7 @@ void read_sandbox(Decoder& decoder, const Fields& fields, Sandbox& out) {
   const auto sandbox = submap(decoder, fields, "sandbox", schema_keys("sandbox"),
                               "sandbox: {network: false, memory_mb: 2048}");
   if (!sandbox) return;
-  sandbox->read_bool("network", out.network);
+  read_network(decoder, *sandbox, out);
   sandbox->read_bool("shared_ports", out.shared_ports);
   sandbox->read_uint("memory_mb", out.memory_mb, 16, 4'194'304);
   sandbox->read_uint("processes", out.processes, 1, 32'768);
@@ -155,6 +155,9 @@ class TaskReader {
     fields_.read_template("prompt", task.prompt, scope("`prompt`", has_item));
     fields_.read_bool("checkpoint", task.checkpoint);
     read_approval(has_item);
+    if (const auto key = fields_.key("environment");
+        key && (fields_.get("wait") || fields_.get("workflow") || is_waiting()))
+      decoder_.error(*key, "`environment` has no meaning for a task without an agent", "Remove it.");
     if (fields_.get("wait")) {
       read_timer(has_item);
       return std::move(task);
@@ -175,6 +178,7 @@ class TaskReader {
     read_for_each();
     read_environment(has_item);
     read_workspace(has_item);
+    read_prepared();
     task.concurrency = read_concurrency(decoder_, fields_, scope("`concurrency.key`", has_item));
     task.rate = read_rate(decoder_, fields_, scope("`rate.key`", has_item));
     read_budget();
@@ -425,6 +429,18 @@ class TaskReader {
       decoder_.error(*fields_.key("artifacts"),
                      "`artifacts` names files of the workspace, but this task has none",
                      "Copy the files into the folder $EZ_ARTIFACTS instead.");
+    }
+  }
+
+  void read_prepared() {
+    Task& task = settings_.values;
+    const auto own = read_prepared_environment(decoder_, fields_);
+    if (task.workspace != WorkspaceMode::kNone) {
+      task.environment = own ? own : workflow_.environment;
+    } else if (own && own->is_map()) {
+      decoder_.error(*fields_.key("environment"),
+                     "an `environment` needs a workspace, but this task has none",
+                     "Set `workspace: read` (with a top-level `repository`).");
     }
   }
 

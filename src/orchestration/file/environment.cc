@@ -77,6 +77,18 @@ Result<Service> parse_service(const std::string& name, const Value& value) {
   return out;
 }
 
+void read_image_fields(ez::Fields& fields, Environment& out) {
+  out.image = fields.line("image", kMaxPathBytes);
+  out.devcontainer = fields.line("devcontainer", kMaxPathBytes);
+  if (!out.devcontainer.empty() && !is_inside(out.devcontainer))
+    fields.fail("devcontainer", "must be a path below the repository's top");
+  const std::string user = fields.line("setup_as", kMaxPathBytes);
+  out.setup_as_root = user == "root";
+  if (!user.empty() && user != "root" && user != "user") fields.fail("setup_as", "must be user or root");
+  if (out.setup_as_root && out.image.empty() && out.devcontainer.empty())
+    fields.fail("setup_as", "needs an `image`: the machine's own programs are read-only");
+}
+
 }  // namespace
 
 Result<Environment> parse_environment(const Value& value) {
@@ -95,6 +107,7 @@ Result<Environment> parse_environment(const Value& value) {
   out.network = fields.lines("network", kMaxEnvironmentKeys, kMaxPathBytes);
   const Value variables = fields.map("env");
   const Value services = fields.map("services");
+  read_image_fields(fields, out);
   EZ_TRY(fields.done());
   for (const std::string& path : out.key) {
     if (!is_inside(path))

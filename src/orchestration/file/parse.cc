@@ -176,8 +176,10 @@ class WorkflowReader {
     fields_.read_template("repository", workflow_.repository, scope("`repository`"));
     fields_.read_template("branch", workflow_.branch, scope("`branch`"));
     fields_.read_template("base", workflow_.base, scope("`base`"));
+    workflow_.environment = read_prepared_environment(decoder_, fields_);
     if (fields_.get("repository")) return;
-    for (const std::string_view key : {"branch", "base"}) {
+    for (const std::string_view key : {"branch", "base", "environment"}) {
+      if (key == "environment" && workflow_.environment == nullptr) continue;  // it has been reported
       if (const auto node = fields_.key(key)) {
         decoder_.error(*node, in_quotes(key) + " has no meaning without `repository`",
                        "Set `repository`, for example `${{ inputs.repo }}`.");
