@@ -179,8 +179,7 @@ class Reader {
   std::string local(std::string_view given) {
     return substituted(
         given, [&](std::string_view kind, std::string_view rest) -> std::optional<std::string> {
-          const std::string folder =
-              out_.folder.empty() ? "/workspaces/" + std::string(repository_) : out_.folder;
+          const std::string folder = out_.folder.empty() ? "/workspace" : out_.folder;
           if (kind == "localEnv" || kind == "env") {
             const std::size_t colon = rest.find(':');
             note("${localEnv:" + std::string(rest.substr(0, colon)) + "}",
@@ -262,6 +261,7 @@ Variables DevContainer::environment(const Variables& of_image) const {
 }
 
 Result<DevContainer> read_devcontainer(std::string_view text, std::string_view repository) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   const auto file = parse_json(plain_json(text));
   if (!file.ok()) return file.error().in("devcontainer.json");
   if (!file->is_map()) return wrong("it has to be a map");

@@ -8,11 +8,13 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <list>
 #include <mutex>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <thread>
 
 #include "environments/proxy_request.h"
@@ -85,8 +87,24 @@ struct Lookup {
 
 }  // namespace
 
+EgressSite site_of_process() {
+  const auto variable = [](const char* name) {
+    const char* text = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets them
+    return std::string(text == nullptr ? "" : text);
+  };
+  EgressSite site;
+  std::string hosts = variable("EZ_INTERNAL_HOSTS");
+  std::replace(hosts.begin(), hosts.end(), ',', ' ');
+  std::istringstream words(hosts);
+  for (std::string word; words >> word;) site.internal.push_back(word);
+  site.proxy = variable("https_proxy");
+  if (site.proxy.empty()) site.proxy = variable("HTTPS_PROXY");
+  return site;
+}
+
 Status check_site(const EgressSite& site) {
-  EZ_TRY(NetworkList::parse(site.internal));
+  if (const auto list = NetworkList::parse(site.internal); !list.ok())
+    return list.error().in("EZ_INTERNAL_HOSTS");
   if (!site.proxy.empty()) EZ_TRY(parse_proxy_address(site.proxy));
   return {};
 }
@@ -94,12 +112,13 @@ Status check_site(const EgressSite& site) {
 class Egress::Impl {
  public:
   Impl(UniqueFd listener, NetworkList allow, NetworkList internal, std::optional<ProxyAddress> proxy,
-       std::string setting, Report report, const EgressLimits& limits, EgressOutside outside)
+       const EgressRules& rules, Report report, const EgressLimits& limits, EgressOutside outside)
       : listener_(std::move(listener)),
         allow_(std::move(allow)),
         internal_(std::move(internal)),
         proxy_(std::move(proxy)),
-        setting_(std::move(setting)),
+        setting_(rules.setting),
+        refusal_(rules.refusal),
         report_(std::move(report)),
         limits_(limits),
         outside_(std::move(outside)),
@@ -154,6 +173,7 @@ class Egress::Impl {
     const auto request = parse_proxy_request(head);
     if (!request.ok()) return answer(client, "400 Bad Request", request.error().message());
     if (!allow_.allows(request->host, request->port)) {
+      if (refusal_) return refuse(client, *request, refusal_(request->authority()));
       return refuse(client, *request,
                     request->host + " is not in " + setting_ + ": add " +
                         orchestration::network_entry_for(request->host, request->port));
@@ -168,7 +188,7 @@ class Egress::Impl {
       return refuse(client, *request,
                     request->host +
                         " has an address inside this network; who runs the worker can allow it: "
-                        "--internal-hosts " +
+                        "EZ_INTERNAL_HOSTS=" +
                         orchestration::network_entry_for(request->host, request->port));
     }
     const UniqueFd server = connect_first(addresses, limits_.connect, stop_.get());
@@ -259,6 +279,7 @@ class Egress::Impl {
   const NetworkList internal_;
   const std::optional<ProxyAddress> proxy_;
   const std::string setting_;
+  const decltype(EgressRules::refusal) refusal_;
   const Report report_;
   const EgressLimits limits_;
   const EgressOutside outside_;
@@ -275,6 +296,7 @@ Egress::~Egress() = default;
 
 Result<std::unique_ptr<Egress>> Egress::serve(UniqueFd listener, const EgressRules& rules, Report report,
                                               const EgressLimits& limits, EgressOutside outside) {
+  EZ_TRY(check_site(rules.site));
   EZ_ASSIGN(NetworkList allow, NetworkList::parse(rules.allow));
   EZ_ASSIGN(NetworkList internal, NetworkList::parse(rules.site.internal));
   std::optional<ProxyAddress> proxy;
@@ -283,7 +305,7 @@ Result<std::unique_ptr<Egress>> Egress::serve(UniqueFd listener, const EgressRul
   }
   return std::unique_ptr<Egress>(new Egress(
       std::make_unique<Impl>(std::move(listener), std::move(allow), std::move(internal), std::move(proxy),
-                             rules.setting, std::move(report), limits, std::move(outside))));
+                             rules, std::move(report), limits, std::move(outside))));
 }
 
 Variables egress_variables(std::uint16_t port, const Variables& given) {

@@ -33,6 +33,8 @@ struct EgressSite {
   std::vector<std::string> internal;  // hosts that may have addresses inside, as in a network list
   std::string proxy;  // "http://[USER:PASSWORD@]HOST[:PORT]": the way to all others; empty: none
 };
+// By the variables EZ_INTERNAL_HOSTS and HTTPS_PROXY of this process.
+[[nodiscard]] EgressSite site_of_process();
 // INVALID_ARGUMENT, with the entry that is wrong.
 [[nodiscard]] Status check_site(const EgressSite& site);
 
@@ -40,6 +42,8 @@ struct EgressRules {
   std::vector<std::string> allow;           // a network list
   std::string setting = "sandbox.network";  // where it stands, for refusals
   EgressSite site;
+  // Why "host:port" is refused, where adding it to `setting` is not the advice; may be empty.
+  std::function<std::string(const std::string& authority)> refusal = {};
 };
 
 struct EgressLimits {

@@ -183,7 +183,8 @@ TEST_F(EgressTest, ANameIsRefusedWhenAnyOfItsAddressesIsInside) {
   serve();
   EXPECT_THAT(
       ask("CONNECT files.example.org:443 HTTP/1.1\r\n\r\n"),
-      HasSubstr("inside this network; who runs the worker can allow it: --internal-hosts files.example.org"));
+      HasSubstr(
+          "inside this network; who runs the worker can allow it: EZ_INTERNAL_HOSTS=files.example.org"));
   egress.reset();
   ::shutdown(outer.socket.get(), SHUT_RD);
   ::shutdown(inner.socket.get(), SHUT_RD);

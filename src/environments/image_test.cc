@@ -221,7 +221,7 @@ TEST_F(ImageTest, ARegistryIsAskedWithATokenAndItsFilesComeFromElsewhere) {
   for (const std::string& at : {std::string("several"), digest(several)})
     registry.documents["/v2/acme/base/manifests/" + at] = several;
   const std::string name = registry.host + "/acme/base";
-  EXPECT_THAT(problem(name + ":1"), HasSubstr("--internal-hosts 127.0.0.1:"));
+  EXPECT_THAT(problem(name + ":1"), HasSubstr("EZ_INTERNAL_HOSTS=127.0.0.1:"));
   const std::string port = registry.host.substr(registry.host.find(':'));
   request.site.internal = {"127.0.0.1" + port, "localhost" + port};
   EXPECT_EQ(problem(name + ":1"), "");

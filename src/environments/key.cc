@@ -38,19 +38,18 @@ constexpr const char* kPackageLists[] = {"/var/lib/dpkg/status", "/var/lib/rpm/r
 
 std::string package_digest() {
   for (const char* path : kPackageLists) {
-    struct stat info {};
-    if (::stat(path, &info) != 0) continue;
+    const std::string stamp = file_stamp(path);
+    if (stamp.empty()) continue;
     // Read again only when it has changed.
     static std::mutex mutex;
-    static struct stat known {};
+    static std::string known;
     static std::string digest;
     const std::lock_guard lock(mutex);
-    if (digest.empty() || known.st_ino != info.st_ino || known.st_size != info.st_size ||
-        known.st_mtim.tv_sec != info.st_mtim.tv_sec || known.st_mtim.tv_nsec != info.st_mtim.tv_nsec) {
+    if (known != stamp) {
       std::ostringstream text;
       text << std::ifstream(path).rdbuf();
       digest = sha256_hex(text.str());
-      known = info;
+      known = stamp;
     }
     return digest;
   }
@@ -68,6 +67,13 @@ std::string environment_key(KeyParts parts) {
   append(text, parts.variables);
   append(text, parts.files);
   return sha256_hex(text).substr(0, kDigits);
+}
+
+std::string file_stamp(const std::string& path) {
+  struct stat info {};
+  if (::stat(path.c_str(), &info) != 0) return "";
+  return std::to_string(info.st_ino) + " " + std::to_string(info.st_size) + " " +
+         std::to_string(info.st_mtim.tv_sec) + "." + std::to_string(info.st_mtim.tv_nsec);
 }
 
 std::string machine_base(const std::vector<std::string>& shown) {

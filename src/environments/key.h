@@ -21,6 +21,9 @@ struct KeyParts {
 // 24 letters and digits, for store.h. The order of variables and files does not matter.
 [[nodiscard]] std::string environment_key(KeyParts parts);
 
+// Another text when the file has been written or replaced; empty: there is none. Nothing is read.
+[[nodiscard]] std::string file_stamp(const std::string& path);
+
 // Tells machines apart whose programs differ: by the list of installed packages and the folders that
 // sandboxes are shown besides.
 [[nodiscard]] std::string machine_base(const std::vector<std::string>& shown);

@@ -27,6 +27,7 @@ constexpr std::string_view kFailed = ".failed";  // what the last try said
 constexpr std::string_view kRecord = "/environment.json";
 constexpr std::size_t kMaxKeyBytes = 100;
 constexpr std::size_t kMaxRecordBytes = 64 * 1024;
+constexpr std::int64_t kRemindMs = 30'000;
 constexpr milliseconds kFirstPause{2};
 constexpr milliseconds kLongestPause{100};
 
@@ -127,6 +128,7 @@ Result<HeldEnvironment> EnvironmentStore::get(const Request& request) {
   milliseconds pause = kFirstPause;
   bool is_new = false;
   bool told = false;
+  std::int64_t remind_at = began + kRemindMs;
   while (true) {
     if (auto held = use(request.key)) {
       held->is_new_ = is_new;
@@ -138,6 +140,11 @@ Result<HeldEnvironment> EnvironmentStore::get(const Request& request) {
     if (!alone) {
       if (!told && request.tell) request.tell("the environment is being prepared for another task; waiting");
       told = true;
+      if (request.tell && now_ms() >= remind_at) {
+        request.tell("still waiting for the environment, after " + std::to_string((now_ms() - began) / 1000) +
+                     " s");
+        remind_at = now_ms() + kRemindMs;
+      }
       std::this_thread::sleep_for(pause);
       pause = std::min(pause * 2, kLongestPause);
       continue;
@@ -240,7 +247,7 @@ void EnvironmentStore::sweep() {
   std::vector<std::string> keys;
   for (fs::directory_iterator it(options_.root, failed), end; !failed && it != end; it.increment(failed)) {
     const std::string name = it->path().filename().string();
-    for (const std::string_view ending : {kNew, kGone}) {
+    for (const std::string_view ending : {kNew, kGone, kFailed}) {
       if (name.ends_with(ending)) keys.push_back(name.substr(0, name.size() - ending.size()));
     }
   }
@@ -248,7 +255,7 @@ void EnvironmentStore::sweep() {
     if (!check_key(key).ok()) continue;
     const auto alone = lock(key, Want::kMake);
     if (!alone.ok() || !*alone) continue;  // somebody is at it
-    for (const std::string_view ending : {kNew, kGone})
+    for (const std::string_view ending : {kNew, kGone, kFailed})
       [[maybe_unused]] const Status best_effort = options_.remove(path_of(key, ending));
     if (!fs::exists(path_of(key), failed)) ::unlink(path_of(key, kLock).c_str());
   }

@@ -123,7 +123,7 @@ class WebReader::Impl {
     if (problem_) return *problem_;
     if (refused_) {
       return Error(Code::PermissionDenied, host->name + " has an address inside this network",
-                   "Who runs the worker can allow it: --internal-hosts " +
+                   "Who runs the worker can allow it: EZ_INTERNAL_HOSTS=" +
                        orchestration::network_entry_for(host->name, host->port) + ".");
     }
     if (ended == CURLE_ABORTED_BY_CALLBACK)

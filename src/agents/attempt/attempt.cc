@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "agents/attempt/environments.h"
+#include "agents/attempt/environment_plan.h"
 #include "agents/attempt/leftovers.h"
 #include "agents/attempt/services.h"
+#include "agents/attempt/shared_network.h"
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
+#include "agents/sandbox/sandbox_image.h"
 #include "agents/workspace/repository_path.h"
 #include "base/json.h"
 #include "orchestration/file/shell_place.h"
@@ -25,11 +27,10 @@ using Steady = std::chrono::steady_clock;
 // Less deep than JSON may be elsewhere: an output stands inside of results, runs and lists.
 constexpr JsonLimits kOutputLimits{protocol::kMaxOutputBytes, 56, 1'000'000};
 
-std::vector<std::string> shell_for(const std::string& script_path, bool strict) {
-  const bool bash = ::access("/bin/bash", X_OK) == 0;
-  if (!strict) return {bash ? "/bin/bash" : "/bin/sh", script_path};
-  if (bash) return {"/bin/bash", "-eo", "pipefail", script_path};
-  return {"/bin/sh", "-e", script_path};
+std::vector<std::string> shell_for(const std::string& shell, const std::string& script_path, bool strict) {
+  if (!strict) return {shell, script_path};
+  if (shell == "/bin/bash") return {shell, "-eo", "pipefail", script_path};
+  return {shell, "-e", script_path};
 }
 
 WorkspaceMode mode_of(const protocol::WorkItem& item) {
@@ -77,8 +78,9 @@ protocol::TaskResult Attempt::execute(Body& body) {
 Attempt::Guest Attempt::work_in(Workspace& place, Body& body) {
   Guest guest;
   workspace_.emplace(std::move(place));
-  guest.status = write_inputs();
+  guest.status = move_in();
   if (guest.status.ok()) guest.status = body.work(*this);
+  end_services();
   body.finish(*this);
   guest.final = result_.final;
   guest.artifacts = std::move(kept_);
@@ -156,47 +158,6 @@ Status Attempt::prepare_and_run(Body& body) {
   return {};
 }
 
-Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& request) {
-  if (ports_.environments == nullptr) return std::optional<WorkspaceGround>();
-  EZ_ASSIGN(std::optional<Environments::Prepared> prepared,
-            ports_.environments->of(item_, request, log_, cancel_));
-  if (!prepared) return std::optional<WorkspaceGround>();
-  ground_variables_ = std::move(prepared->variables);
-  wanted_services_ = std::move(prepared->services);
-  return std::optional(std::move(prepared->ground));
-}
-
-Status Attempt::move_in() {
-  EZ_TRY(write_inputs());
-  if (wanted_services_.empty() || workspace_->ground() == nullptr) return {};
-  const auto began = Steady::now();
-  if (!sandbox_spec().place.open()) {
-    EZ_ASSIGN(network_, environments::Place::make({}));
-  }
-  const auto make_spec = [this] {
-    SandboxSpec spec = sandbox_spec();
-    spec.limits.network = false;
-    spec.place_network = true;
-    if (network_) spec.place = network_->door();
-    return spec;
-  };
-  services_ = std::make_unique<Services>(ports_.sandbox, make_spec, milliseconds(0));
-  EZ_TRY(services_->start(wanted_services_, cancel_));
-  std::string names;
-  for (const orchestration::Service& service : wanted_services_)
-    names += (names.empty() ? "" : ", ") + service.name;
-  log_.note("ready after " +
-            std::to_string(std::chrono::duration_cast<milliseconds>(Steady::now() - began).count()) +
-            " ms: " + names);
-  if (item_.sandbox.network) log_.note("a task with `network: true` does not reach them");
-  return {};
-}
-
-void Attempt::end_services() {
-  services_.reset();
-  network_.reset();
-}
-
 Status Attempt::write_inputs() const {
   const std::string base = ez_dir();
   link_repository_path(*workspace_);
@@ -249,13 +210,7 @@ SandboxSpec Attempt::sandbox_spec() const {
   spec.directory = "/workspace";
   spec.environment = {
       {"PATH", "/usr/local/bin:/usr/bin:/bin"}, {"LANG", "C.UTF-8"}, {"TMPDIR", "/tmp"}, {"USER", "ez"}};
-  if (workspace_->ground() != nullptr) {
-    if (::access((workspace_->tree() + "/.venv/bin/python").c_str(), F_OK) == 0) {
-      spec.environment[0].second = "/workspace/.venv/bin:" + spec.environment[0].second;
-      spec.environment.emplace_back("VIRTUAL_ENV", "/workspace/.venv");
-    }
-    spec.environment.insert(spec.environment.end(), ground_variables_.begin(), ground_variables_.end());
-  }
+  if (plan_) plan_->apply(*workspace_, ports_.sandbox.read_only(), spec);
   spec.environment.insert(spec.environment.end(), item_.env.begin(), item_.env.end());
   // After the task's own variables, so that it cannot be misled about itself.
   spec.environment.insert(spec.environment.end(), {{"HOME", "/home/ez"},
@@ -278,10 +233,8 @@ SandboxSpec Attempt::sandbox_spec() const {
   spec.environment.insert(spec.environment.end(), variables_.begin(), variables_.end());
   spec.measured.insert(spec.measured.end(), {base + "/artifacts", base + "/out"});
   spec.limits = item_.sandbox;
-  if (services_) {
-    spec.place_network = true;
-    if (network_) spec.place = network_->door();
-  }
+  if (network_) network_->join(spec);
+  if (services_) spec.services_process = services_->process();
   return spec;
 }
 
@@ -290,7 +243,7 @@ Result<SandboxOutcome> Attempt::run_shell(const std::string& script, millisecond
                                           std::vector<std::string>* left) {
   SandboxSpec spec = sandbox_spec();
   spec.files.emplace_back("/ez/run.sh", script + "\n");
-  spec.argv = shell_for("/ez/run.sh", strict);
+  spec.argv = shell_for(shell_of(spec.image), "/ez/run.sh", strict);
   return run_command(std::move(spec), timeout, sink, left);
 }
 
@@ -402,7 +355,7 @@ void Attempt::finish_workspace() {
 
 // What has filled the disk is seldom what a person looks at.
 void Attempt::note_largest() {
-  constexpr std::string_view kInside[] = {"", "home/", "tmp/"};  // what the folders are called
+  constexpr std::string_view kInside[] = {"", "home/", "tmp/", "/"};  // what the folders are called
   std::string name;
   std::uint64_t most = 0;
   const std::vector<std::string> folders = workspace_->written();

@@ -26,7 +26,6 @@
 #include "agents/sandbox/process.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
-#include "orchestration/file/environment.h"
 #include "protocol/task_result.h"
 
 namespace ez::agents {
@@ -37,8 +36,10 @@ class McpSignIns;
 class SealedInputs;
 class SecretPort;
 class Services;
+class SharedNetwork;
 class WorkJudge;
 struct Colleagues;
+struct EnvironmentPlan;
 
 inline constexpr std::size_t kMaxEnvironmentBytes =
     64 * 1024;  // of one variable; the kernel's own bound is 128 KiB
@@ -57,7 +58,7 @@ struct AttemptPorts {
   ArtifactPort& artifacts;
   const McpSignIns* mcp_sign_ins = nullptr;     // null: nobody is signed in at MCP servers
   Environments* environments = nullptr;         // null: workspaces hold the repository alone
-  const Colleagues* colleagues = nullptr;    // null: no other agent can be asked
+  const Colleagues* colleagues = nullptr;       // null: no other agent can be asked
   SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
   const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
   const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none
@@ -90,6 +91,8 @@ class Attempt {
   // The check of a merge once more, on a clean tree of `commit`; nothing is merged or kept.
   [[nodiscard]] protocol::TaskResult recheck(const std::string& commit);
 
+  // Before work_in(): the place stands on the environment that `host` has asked for last.
+  void share_environment(const Attempt& host) { plan_ = host.plan_; }
   // A body's work alone, in a place that the caller made and keeps: no check, no output, no commit.
   struct Guest {
     Status status;
@@ -169,7 +172,12 @@ class Attempt {
   // The workspace is there: its inputs are laid out, and the services of its environment run. end_services()
   // before its files are looked at.
   [[nodiscard]] Status move_in();
+  [[nodiscard]] Status start_services();
   void end_services();
+  // Of the files that decide what the environment holds.
+  [[nodiscard]] std::string key_stamps() const;
+  // After a check that failed: where the work has changed those files, once more in what they ask for now.
+  [[nodiscard]] Status check_in_new_environment(const Error& failure, std::string& text);
   [[nodiscard]] Status read_output();
   [[nodiscard]] Status keep_output(const Value& value);
   void remark_on(const std::string& before, const std::string& after);
@@ -191,9 +199,9 @@ class Attempt {
   std::shared_ptr<WorkJudge> judge_;  // of an item with `checks`
   std::vector<SandboxMount> shown_;
   std::vector<std::pair<std::string, std::string>> variables_;
-  std::vector<std::pair<std::string, std::string>> ground_variables_;
-  std::vector<orchestration::Service> wanted_services_;
-  std::optional<environments::Place> network_;  // for services, when the workspace has no place
+  std::shared_ptr<const EnvironmentPlan> plan_;  // of the last ground_for(); null: it gave none
+  std::string key_stamps_;                       // as the work found them
+  std::unique_ptr<SharedNetwork> network_;       // null: each command has a loopback of its own
   std::unique_ptr<Services> services_;
   std::vector<protocol::ArtifactRef> kept_;  // of add_artifact()
   std::string findings_;                     // of the last check that failed

@@ -141,6 +141,7 @@ Status Attempt::check(Body& body) {
     findings_.clear();
     const auto began = Steady::now();
     Status checked = run_check(item_.verify, "the check failed", text);
+    if (!checked.ok()) checked = check_in_new_environment(checked.error(), text);
     check_took_ = std::chrono::duration_cast<milliseconds>(Steady::now() - began);
     if (checked.ok() || checked.error().code() != Code::VerifyFailed) return checked;
     findings_ = text;

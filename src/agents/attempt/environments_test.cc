@@ -44,7 +44,7 @@ class EnvironmentsTest : public ::testing::TestWithParam<Cloning> {
     item.task = task;
     item.attempt = 1;
     item.run_command = command;
-    environments_.set_wish(environment);
+    item.environment = environment;
     item.workspace.mode = "write";
     item.workspace.repository = repository_;
     item.workspace.run_branch = "ez/r1";
@@ -171,11 +171,14 @@ TEST_P(EnvironmentsTest, WorkOfADeadWorkerIsKept) {
                            "ez/r1/dead.1",        ""};
   auto workspace = workspaces_.create(request, environments_.store().find(key));
   ASSERT_TRUE(workspace.ok()) << workspace.error().to_string();
-  user_shell(workspace->tree(), "echo half > half; rm -r src; echo more > deps/more; echo changed > README");
+  user_shell(workspace->tree(),
+             "echo half > half; rm -r src; mkdir src; echo b > src/b; rm lock; echo more > deps/more; echo "
+             "changed > README");
   workspaces_.leave(std::move(*workspace));
   ASSERT_TRUE(environments_.store().remove(key).ok());  // also when others needed its room
   ASSERT_TRUE(workspaces_.recover().ok());
-  EXPECT_EQ(git("diff --name-status main ez/r1.tasks/dead.1"), "M\tREADME\nA\thalf\nD\tsrc/a.txt");
+  EXPECT_EQ(git("diff --name-status main ez/r1.tasks/dead.1"),
+            "M\tREADME\nA\thalf\nD\tlock\nD\tsrc/a.txt\nA\tsrc/b");
 }
 
 INSTANTIATE_TEST_SUITE_P(With, EnvironmentsTest,

@@ -128,6 +128,7 @@ Result<bool> Resolver::settle(Workspace& place, const MergeProblem& problem) {
                   std::chrono::steady_clock::now());
     inner.show({place.root() + "/ez/merge", "/ez/merge", false});
     inner.set_variable("EZ_MERGE", "/ez/merge");
+    inner.share_environment(attempt_);
     guest = inner.work_in(place, **body);
   } else {
     guest.status = body.error();

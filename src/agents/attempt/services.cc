@@ -1,10 +1,10 @@
 #include "agents/attempt/services.h"
 
-#include <unistd.h>
-
 #include <atomic>
 #include <mutex>
 #include <thread>
+
+#include "agents/sandbox/sandbox_image.h"
 
 namespace ez::agents {
 namespace {
@@ -12,20 +12,17 @@ namespace {
 using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 
-constexpr std::size_t kMaxSaid = 4 * 1024;
+constexpr std::size_t kMaxSaid = 600;  // the message of an attempt's error has 2,000 bytes
 constexpr milliseconds kFirstPause{20};
 constexpr milliseconds kLongestPause{500};
 constexpr milliseconds kLongestLook{10'000};
-
-std::vector<std::string> shell(const std::string& script) {
-  return {::access("/bin/bash", X_OK) == 0 ? "/bin/bash" : "/bin/sh", "-ec", script};
-}
 
 }  // namespace
 
 struct Services::Running {
   std::thread thread;
   Cancellation end;
+  std::atomic<int> process{0};
   std::atomic<bool> ended{false};
   std::mutex mutex;  // guards `said`
   std::string said;
@@ -46,7 +43,11 @@ Status Services::start(const std::vector<orchestration::Service>& services, cons
     running_.push_back(std::make_unique<Running>());
     Running& running = *running_.back();
     SandboxSpec spec = make_spec_();
-    spec.argv = shell(service.run);
+    spec.argv = {shell_of(spec.image), "-ec", service.run};
+    spec.prepared = [&running](int init) {
+      running.process = init;
+      return Status();
+    };
     spec.grace = patience_;
     spec.limits.output_mb = 1024;
     running.thread = std::thread([this, &running, spec = std::move(spec)] {
@@ -73,9 +74,10 @@ Status Services::wait_for(const orchestration::Service& service, Running& runnin
                           const Cancellation& cancel) const {
   const auto until = Steady::now() + kServicePatience;
   milliseconds pause = kFirstPause;
+  while (running.process == 0 && !running.ended) std::this_thread::sleep_for(milliseconds(1));
   while (!service.ready.empty()) {
     SandboxSpec look = make_spec_();
-    look.argv = shell(service.ready);
+    look.argv = {shell_of(look.image), "-ec", service.ready};
     look.timeout = kLongestLook;
     look.grace = milliseconds(0);
     std::string said;
@@ -97,6 +99,13 @@ Status Services::wait_for(const orchestration::Service& service, Running& runnin
     pause = std::min(pause * 2, kLongestPause);
   }
   return {};
+}
+
+int Services::process() const {
+  for (const auto& running : running_) {
+    if (!running->ended) return running->process;
+  }
+  return 0;
 }
 
 void Services::stop() {

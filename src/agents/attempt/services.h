@@ -36,6 +36,8 @@ class Services {
   // Returns when all are ready. ENVIRONMENT_FAILED, with the end of what the service said; TASK_CANCELLED.
   [[nodiscard]] Status start(const std::vector<orchestration::Service>& services, const Cancellation& cancel);
   void stop();
+  // One that lives in their network; 0: there is none.
+  [[nodiscard]] int process() const;
 
  private:
   struct Running;

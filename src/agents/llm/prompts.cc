@@ -54,6 +54,11 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   } else {
     place = "There is no repository. /workspace is empty and thrown away afterwards.";
   }
+  if (!item.sandbox.hosts.empty()) {
+    place += " Of the network, commands reach only this, through the proxy that is set:";
+    for (const std::string& host : item.sandbox.hosts) place += " " + host;
+    place += ".";
+  }
   if (prepared)
     place +=
         " What the project depends on is installed there. Where renaming one of its folders fails (EXDEV), "

@@ -18,13 +18,14 @@
 #include "agents/llm/question.h"
 #include "agents/llm/tool_box.h"
 #include "agents/mcp/mcp_bridge.h"
+#include "agents/programs/agent_proxy.h"
 #include "agents/programs/agent_sign_in.h"
 #include "agents/programs/cli_events.h"
 #include "agents/programs/cli_verdict.h"
 #include "agents/programs/gateway_door.h"
-#include "agents/programs/host_proxy.h"
 #include "agents/programs/usage_check.h"
 #include "agents/sandbox/files.h"
+#include "agents/sandbox/sandbox_image.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_schema.h"
@@ -47,10 +48,7 @@ constexpr std::array<std::string_view, 5> kVisible{"/usr/", "/bin/", "/sbin/", "
 
 // Whether a path without links lies in what sandboxes see; a folder that is shown may be a link itself.
 bool is_visible(const std::string& path, const std::vector<std::string>& shown) {
-  const auto below = [&](std::string_view folder) {
-    return path.starts_with(folder) &&
-           (folder.ends_with('/') || path.size() == folder.size() || path[folder.size()] == '/');
-  };
+  const auto below = [&](std::string_view folder) { return is_in_folder(path, folder); };
   const auto below_shown = [&](const std::string& folder) {
     char resolved[PATH_MAX];
     return ::realpath(folder.c_str(), resolved) != nullptr && below(resolved);
@@ -166,16 +164,14 @@ class CliRunner::Body final : public Attempt::Body {
       if (!schema.ok()) return Error(Code::InputInvalid, "output_schema: " + schema.error().message());
       schema_ = std::move(*schema);
     }
-    EZ_ASSIGN(program_, find_cli_program(type_, attempt.ports().sandbox));
+    EZ_ASSIGN(program_, locate(attempt));
     if (!type_.cli.sign_in.empty()) {
       const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
       EZ_ASSIGN(sign_in_, find_agent_sign_in(type_, home == nullptr ? "" : home));
     }
-    if (!type_.cli.hosts.empty() && !item.sandbox.network) {
-      EZ_ASSIGN(proxy_, HostProxy::start(type_.cli.hosts));
-    }
+    has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
+    EZ_TRY(check_home(attempt.workspace()));
     if (!item.mcp.is_null()) EZ_TRY(start_mcp(attempt));
-    // The home is new and empty: nobody can have put a link in the way.
     for (const auto& [path, text] : type_.cli.files) {
       const std::string whole = attempt.workspace().home() + "/" + path;
       EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
@@ -187,6 +183,35 @@ class CliRunner::Body final : public Attempt::Body {
         attempt.log(),
         2 * kCliMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
     checks_left_ = type_.limits.checks;
+    return {};
+  }
+
+  // An image hides the machine's programs, but for those in folders that are shown.
+  [[nodiscard]] Result<std::string> locate(const Attempt& attempt) const {
+    const Sandbox& sandbox = attempt.ports().sandbox;
+    const SandboxImage& image = attempt.workspace().image();
+    if (image.folder.empty()) return find_cli_program(type_, sandbox);
+    const std::string& name = type_.cli.command[0];
+    if (auto outside = find_cli_program(type_, sandbox); outside.ok()) {
+      for (const std::string& folder : sandbox.read_only()) {
+        if (is_in_folder(*outside, folder)) return outside;
+      }
+    }
+    const std::string found = find_program_in(image, name, last_value(attempt.sandbox_spec(), "PATH"));
+    if (!found.empty()) return found;
+    return Error(Code::AgentProgramMissing,
+                 "the program " + name + " of agent type " + type_.name +
+                     " is neither in the task's image nor in a folder that tasks see (--show)");
+  }
+
+  // The worker writes and mounts below the home folder, which a setup may have filled.
+  [[nodiscard]] Status check_home(const Workspace& workspace) const {
+    std::vector<std::string> paths = type_.cli.sign_in;
+    for (const auto& [path, text] : type_.cli.files) paths.push_back(path);
+    for (const std::string& path : paths) {
+      if (passes_link(workspace.home(), path))
+        return Error(Code::EnvironmentFailed, "the setup left a link on the way to the agent's ~/" + path);
+    }
     return {};
   }
 
@@ -208,7 +233,7 @@ class CliRunner::Body final : public Attempt::Body {
     return {};
   }
 
-  // Ways out of a sandbox without network: to the gateway, the task's MCP servers, the hosts of the type.
+  // Ways out of a sandbox without network: to the gateway and to the task's MCP servers.
   Result<std::vector<std::unique_ptr<GatewayDoor>>> doors(const protocol::WorkItem& item) const {
     std::vector<std::unique_ptr<GatewayDoor>> out;
     if (item.sandbox.network) return out;
@@ -219,7 +244,6 @@ class CliRunner::Body final : public Attempt::Body {
     };
     if (!item.model_gateway.url.empty()) EZ_TRY(add(item.model_gateway.url, kDoorPort));
     if (bridge_) EZ_TRY(add("http://127.0.0.1:" + std::to_string(bridge_->port()), kMcpDoorPort));
-    if (proxy_) EZ_TRY(add(proxy_->url(), kProxyDoorPort));
     return out;
   }
 
@@ -240,7 +264,7 @@ class CliRunner::Body final : public Attempt::Body {
       if (name == "gateway") return item.sandbox.network ? item.model_gateway.url : GatewayDoor::url();
       if (name == "key") return item.model_gateway.key;
       if (name == "mcp") return mcp_text_;
-      if (name == "proxy") return proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
+      if (name == "proxy") return has_proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
       if (name == "max_turns")
         return std::to_string(item.max_turns > 0 ? item.max_turns : std::int64_t{type_.limits.max_turns});
       if (!item.agent_model.empty()) return item.agent_model;
@@ -251,6 +275,7 @@ class CliRunner::Body final : public Attempt::Body {
   [[nodiscard]] Result<SandboxSpec> command_spec(Attempt& attempt, const std::string& prompt) const {
     const protocol::WorkItem& item = attempt.item();
     SandboxSpec spec = attempt.sandbox_spec();
+    if (has_proxy_) use_agent_proxy(spec);
     spec.argv = {program_};
     const std::vector<std::string>& words = type_.cli.command;
     for (std::size_t i = 1; i < words.size(); ++i) {
@@ -287,8 +312,11 @@ class CliRunner::Body final : public Attempt::Body {
     const protocol::WorkItem& item = attempt.item();
     EZ_ASSIGN(SandboxSpec spec, command_spec(attempt, prompt));
     EZ_ASSIGN(auto ways_out, doors(item));
-    spec.prepared = [&ways_out](int inside) -> Status {
+    std::unique_ptr<environments::Egress> proxy;
+    spec.prepared = [&](int inside) -> Status {
       for (const auto& door : ways_out) EZ_TRY(door->open(inside));
+      if (!has_proxy_) return {};
+      EZ_ASSIGN(proxy, serve_agent_proxy(attempt, type_.cli.hosts, inside));
       return {};
     };
     Value::List words;
@@ -338,9 +366,8 @@ class CliRunner::Body final : public Attempt::Body {
     auto ran = attempt.run_command(
         std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
     ways_out.clear();
+    proxy.reset();
     if (bridge_) bridge_->rest();  // whoever is alive could still change what is checked and committed
-    for (const std::string& host : proxy_ ? proxy_->refused() : std::set<std::string>())
-      log_->note("the agent asked for " + host + ", which its type does not name (`hosts`)");
     remove_leaves(attempt, before);
     if (!ran.ok()) return ran.error();
     out.end();
@@ -468,7 +495,7 @@ class CliRunner::Body final : public Attempt::Body {
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
   AgentSignIn sign_in_;
-  std::unique_ptr<HostProxy> proxy_;
+  bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
   std::string mcp_text_;  // the task's servers as its configuration has them
   std::string said_;

@@ -19,7 +19,7 @@ namespace ez::agents {
 
 inline constexpr std::uint16_t kDoorPort = 17'878;
 inline constexpr std::uint16_t kMcpDoorPort = 17'879;    // to the MCP servers of the task (mcp/mcp_bridge.h)
-inline constexpr std::uint16_t kProxyDoorPort = 17'880;  // to the hosts of its type (host_proxy.h)
+inline constexpr std::uint16_t kProxyDoorPort = 17'880;  // to the hosts of its type (environments/egress.h)
 inline constexpr std::size_t kMaxDoorConnections = 64;
 
 class GatewayDoor {

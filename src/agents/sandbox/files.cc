@@ -93,7 +93,8 @@ TreeSize tree_size(const std::string& folder, std::uint64_t max_entries) {
 }
 
 Status remove_tree(const std::string& folder) {
-  ::chmod(folder.c_str(), 0700);
+  struct stat info {};
+  if (::lstat(folder.c_str(), &info) == 0 && S_ISDIR(info.st_mode)) ::chmod(folder.c_str(), 0700);
   const UniqueFd top(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!top.valid()) {
     if (errno == ENOENT) return {};
@@ -163,6 +164,15 @@ Result<UniqueFd> open_beneath(const std::string& folder, const std::string& rela
     return Error(Code::InvalidArgument, relative + " is not a regular file");
   }
   return file;
+}
+
+bool passes_link(const std::string& folder, const std::string& relative) {
+  std::filesystem::path path = folder;
+  std::error_code absent;
+  for (const auto& part : std::filesystem::path(relative)) {
+    if (std::filesystem::is_symlink(path /= part, absent)) return true;
+  }
+  return false;
 }
 
 Result<std::string> read_all(int fd, std::size_t max_bytes) {

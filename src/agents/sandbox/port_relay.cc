@@ -1,32 +1,28 @@
 #include "agents/sandbox/port_relay.h"
 
-#include <fcntl.h>
-#include <linux/nsfs.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <sched.h>
 #include <sys/eventfd.h>
-#include <sys/ioctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <charconv>
 #include <chrono>
-#include <csignal>
 #include <cstring>
 #include <fstream>
 #include <map>
 #include <thread>
 #include <vector>
 
-#include "agents/sandbox/process.h"
+#include "agents/sandbox/process_network.h"
+#include "environments/place.h"
+#include "environments/relay.h"
 
 namespace ez::agents {
 namespace {
 
+using environments::RelayWay;
 using Steady = std::chrono::steady_clock;
 constexpr std::chrono::milliseconds kLookAgain{1'000};
 constexpr int kBacklog = 64;
@@ -35,119 +31,38 @@ Error no_relay(const std::string& what) {
   return Error(Code::SandboxUnavailable, "ports into the sandbox's network: " + what);
 }
 
-RelayTarget address_of(const LocalPort& port, bool loopback_only) {
+RelayTarget address_of(const LocalPort& port) {
   RelayTarget out;
   if (port.six) {
     auto& address = reinterpret_cast<sockaddr_in6&>(out.address);
     address.sin6_family = AF_INET6;
     address.sin6_port = htons(port.port);
-    address.sin6_addr = loopback_only ? in6addr_loopback : in6addr_any;
+    address.sin6_addr = in6addr_loopback;
     out.size = sizeof address;
   } else {
     auto& address = reinterpret_cast<sockaddr_in&>(out.address);
     address.sin_family = AF_INET;
     address.sin_port = htons(port.port);
-    address.sin_addr.s_addr = htonl(loopback_only ? INADDR_LOOPBACK : INADDR_ANY);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     out.size = sizeof address;
   }
   return out;
 }
 
-// What goes between the helper process and us: for each address whether there is a socket, then the sockets.
-struct Handover {
-  std::array<char, kMaxRelayedPorts> there{};
-  std::array<int, kMaxRelayedPorts> sockets{};
-  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int) * kMaxRelayedPorts)> control{};
-  iovec part{};
-  msghdr message{};
-  explicit Handover(std::size_t addresses) {
-    part = {there.data(), addresses};
-    message.msg_iov = &part;
-    message.msg_iovlen = 1;
-    message.msg_control = control.data();
-    message.msg_controllen = control.size();
-  }
-};
-
-int listening_socket(const RelayTarget& at) {
-  const int listener = ::socket(at.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (listener < 0) return -1;
+bool listen_at(int socket, const RelayTarget& at) {
   const int on = 1;
-  if (at.address.ss_family == AF_INET6) ::setsockopt(listener, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
-  if (::bind(listener, reinterpret_cast<const sockaddr*>(&at.address), at.size) == 0 &&
-      ::listen(listener, kBacklog) == 0)
-    return listener;
-  ::close(listener);
-  return -1;
+  if (at.address.ss_family == AF_INET6) ::setsockopt(socket, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
+  return ::bind(socket, reinterpret_cast<const sockaddr*>(&at.address), at.size) == 0 &&
+         ::listen(socket, kBacklog) == 0;
 }
-
-// In the helper process, which has one thread and calls nothing but the kernel: enters the two namespaces and
-// sends listening sockets back. Returns what failed, 0 when nothing did.
-int listen_inside(int user_namespace, int network_namespace, int channel, const std::vector<RelayTarget>& at,
-                  Handover& out) {
-  if (::setns(user_namespace, CLONE_NEWUSER) != 0) return 1;
-  if (::setns(network_namespace, CLONE_NEWNET) != 0) return 2;
-  std::size_t count = 0;
-  for (std::size_t i = 0; i < at.size(); ++i) {
-    const int listener = listening_socket(at[i]);
-    out.there[i] = listener >= 0 ? 1 : 0;
-    if (listener >= 0) out.sockets[count++] = listener;
-  }
-  if (count == 0) {
-    out.message.msg_control = nullptr;
-    out.message.msg_controllen = 0;
-  } else {
-    out.message.msg_controllen = CMSG_SPACE(sizeof(int) * count);
-    cmsghdr* header = CMSG_FIRSTHDR(&out.message);
-    header->cmsg_level = SOL_SOCKET;
-    header->cmsg_type = SCM_RIGHTS;
-    header->cmsg_len = CMSG_LEN(sizeof(int) * count);
-    std::memcpy(CMSG_DATA(header), out.sockets.data(), sizeof(int) * count);
-  }
-  return ::sendmsg(channel, &out.message, MSG_NOSIGNAL) > 0 ? 0 : 3;
-}
-
-// One direction of a connection.
-struct Way {
-  std::vector<char> bytes = std::vector<char>(kRelayBuffer);
-  std::size_t begin = 0;
-  std::size_t end = 0;
-  bool read_over = false;   // nothing more comes
-  bool write_over = false;  // and the other side was told
-
-  [[nodiscard]] bool empty() const { return begin == end; }
-  [[nodiscard]] bool wants_read() const { return !read_over && empty(); }
-  // False: the connection is broken.
-  bool pull(int from) {
-    const ssize_t got = ::recv(from, bytes.data(), bytes.size(), MSG_DONTWAIT);
-    if (got < 0) return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR;
-    begin = 0;
-    end = static_cast<std::size_t>(got);
-    read_over = got == 0;
-    return true;
-  }
-  bool push(int into) {
-    while (!empty()) {
-      const ssize_t put = ::send(into, bytes.data() + begin, end - begin, MSG_DONTWAIT | MSG_NOSIGNAL);
-      if (put < 0 && errno == EINTR) continue;
-      if (put < 0) return errno == EAGAIN || errno == EWOULDBLOCK;
-      begin += static_cast<std::size_t>(put);
-    }
-    if (read_over && !write_over) {
-      ::shutdown(into, SHUT_WR);
-      write_over = true;
-    }
-    return true;
-  }
-};
 
 struct Connection {
   UniqueFd inside;
   UniqueFd outside;
   bool connecting = true;
-  Way out;   // from inside to outside
-  Way back;  // from outside to inside
-  [[nodiscard]] bool over() const { return out.write_over && back.write_over; }
+  RelayWay out;   // from inside to outside
+  RelayWay back;  // from outside to inside
+  [[nodiscard]] bool over() const { return out.over() && back.over(); }
 };
 
 }  // namespace
@@ -192,25 +107,23 @@ class PortRelay::Impl {
 
   Status enter(pid_t inside) {
     inside_ = inside;
-    const std::string at = "/proc/" + std::to_string(inside) + "/ns/net";
-    network_ = UniqueFd(::open(at.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!network_.valid()) return no_relay(at + ": " + std::strerror(errno));
-    user_ = UniqueFd(::ioctl(network_.get(), NS_GET_USERNS));
-    if (!user_.valid()) return no_relay("the namespace of " + at + ": " + std::strerror(errno));
+    EZ_ASSIGN(network_, ProcessNetwork::of(inside));
     stop_ = UniqueFd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
     return stop_.valid() ? Status() : Status(no_relay("eventfd: " + std::string(std::strerror(errno))));
   }
 
   Status open(std::uint16_t port, const RelayTarget& target) {
-    // Any address: there is none but loopback's in there, and it may not be up yet.
-    EZ_ASSIGN(std::vector<UniqueFd> sockets, listen({address_of({port, false}, false)}));
-    if (!sockets[0].valid()) return no_relay("port " + std::to_string(port) + " is taken there");
-    listeners_[{port, false}] = {std::move(sockets[0]), target};
+    EZ_ASSIGN(UniqueFd socket, environments::listen_in(network_.door(), port));
+    listeners_[{port, false}] = {std::move(socket), target};
     thread_ = std::thread([this] { serve(); });
     return {};
   }
 
-  Status share_loopback() {
+  Status share_loopback(pid_t services) {
+    if (auto theirs = ProcessNetwork::of(services); theirs.ok()) {
+      services_network_ = std::move(*theirs);
+      services_ = services;
+    }
     sharing_ = true;
     EZ_TRY(look_again());
     thread_ = std::thread([this] { serve(); });
@@ -221,63 +134,35 @@ class PortRelay::Impl {
   struct Listener {
     UniqueFd socket;
     RelayTarget target;
+    bool of_service = false;
   };
-
-  // One socket for each address; invalid where it is taken.
-  Result<std::vector<UniqueFd>> listen(const std::vector<RelayTarget>& at) {
-    int ends[2];
-    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-      return no_relay("socketpair: " + std::string(std::strerror(errno)));
-    const UniqueFd ours(ends[0]);
-    UniqueFd theirs(ends[1]);
-    Handover handover(at.size());
-    const pid_t helper = ::fork();
-    if (helper < 0) return no_relay("fork: " + std::string(std::strerror(errno)));
-    if (helper == 0) ::_exit(listen_inside(user_.get(), network_.get(), theirs.get(), at, handover));
-    theirs.reset();
-    ssize_t got = 0;
-    do {
-      got = ::recvmsg(ours.get(), &handover.message, MSG_CMSG_CLOEXEC);
-    } while (got < 0 && errno == EINTR);
-    int status = 0;
-    while (::waitpid(helper, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (got != static_cast<ssize_t>(at.size())) {
-      return no_relay("it cannot be entered (step " +
-                      std::to_string(WIFEXITED(status) ? WEXITSTATUS(status) : -1) + ")");
-    }
-    const cmsghdr* header = CMSG_FIRSTHDR(&handover.message);
-    const std::size_t count = header != nullptr && header->cmsg_type == SCM_RIGHTS
-                                  ? (header->cmsg_len - CMSG_LEN(0)) / sizeof(int)
-                                  : 0;
-    if (count > 0) std::memcpy(handover.sockets.data(), CMSG_DATA(header), count * sizeof(int));
-    std::vector<UniqueFd> out(at.size());
-    std::size_t next = 0;
-    for (std::size_t i = 0; i < at.size() && next < count; ++i) {
-      if (handover.there[i] != 0) out[i] = UniqueFd(handover.sockets[next++]);
-    }
-    return out;
-  }
 
   // Makes the shared ports those that are served outside.
   Status look_again() {
-    const std::set<LocalPort> outside = listening_ports(0);
+    const std::set<LocalPort> of_services =
+        services_ == 0 ? std::set<LocalPort>() : listening_ports(services_);
+    std::set<LocalPort> outside = listening_ports(0);
+    // Who asks for a service at `localhost` must not get the machine's server of the other family.
+    for (const LocalPort& port : of_services) outside.erase({port.port, !port.six});
+    outside.insert(of_services.begin(), of_services.end());
     std::erase_if(listeners_, [&](const auto& one) { return !outside.contains(one.first); });
     std::set<LocalPort> inside;
     if (!std::ranges::all_of(outside, [&](const LocalPort& port) { return listeners_.contains(port); }))
       inside = listening_ports(inside_);
     std::vector<LocalPort> wanted;
-    std::vector<RelayTarget> at;
+    std::vector<int> families;
     for (const LocalPort& port : outside) {
       if (listeners_.contains(port) || inside.contains(port)) continue;
-      if (listeners_.size() + wanted.size() >= kMaxRelayedPorts) break;
+      if (listeners_.size() + wanted.size() >= environments::kMaxSockets) break;
       wanted.push_back(port);
-      at.push_back(address_of(port, true));
+      families.push_back(port.six ? AF_INET6 : AF_INET);
     }
     if (wanted.empty()) return {};
-    EZ_ASSIGN(std::vector<UniqueFd> sockets, listen(at));
+    EZ_ASSIGN(std::vector<UniqueFd> sockets, environments::sockets_in(network_.door(), families));
     for (std::size_t i = 0; i < wanted.size(); ++i) {
-      if (sockets[i].valid()) listeners_[wanted[i]] = {std::move(sockets[i]), at[i]};
+      const RelayTarget at = address_of(wanted[i]);
+      if (listen_at(sockets[i].get(), at))
+        listeners_[wanted[i]] = {std::move(sockets[i]), at, of_services.contains(wanted[i])};
     }
     return {};
   }
@@ -319,7 +204,7 @@ class PortRelay::Impl {
   }
 
   // What is waited for at the end that `in` reads from and `other` writes to.
-  static short wanted(const Way& in, const Way& other, const Connection& connection) {
+  static short wanted(const RelayWay& in, const RelayWay& other, const Connection& connection) {
     short events = 0;
     if (in.wants_read()) events |= POLLIN;
     if (!other.empty() && !connection.connecting) events |= POLLOUT;
@@ -351,11 +236,19 @@ class PortRelay::Impl {
     return connection.back.push(connection.inside.get()) && !connection.over();
   }
 
+  UniqueFd socket_towards(const Listener& listener) const {
+    const int family = listener.target.address.ss_family;
+    if (!listener.of_service)
+      return UniqueFd(::socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    auto made = environments::sockets_in(services_network_.door(), {family});
+    return made.ok() ? std::move(made->front()) : UniqueFd();
+  }
+
   void accept_one(const Listener& listener) {
     UniqueFd inside(::accept4(listener.socket.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
     if (!inside.valid() || connections_.size() >= max_connections_) return;
     const RelayTarget& target = listener.target;
-    UniqueFd outside(::socket(target.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    UniqueFd outside = socket_towards(listener);
     if (!outside.valid()) return;
     const int one = 1;
     ::setsockopt(inside.get(), IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
@@ -371,8 +264,9 @@ class PortRelay::Impl {
 
   const std::size_t max_connections_;
   pid_t inside_ = 0;
-  UniqueFd network_;
-  UniqueFd user_;
+  ProcessNetwork network_;
+  pid_t services_ = 0;
+  ProcessNetwork services_network_;
   UniqueFd stop_;
   bool sharing_ = false;
   Steady::time_point next_look_{};
@@ -385,6 +279,6 @@ PortRelay::PortRelay(std::size_t max_connections) : impl_(std::make_unique<Impl>
 PortRelay::~PortRelay() = default;
 Status PortRelay::enter(pid_t inside) { return impl_->enter(inside); }
 Status PortRelay::open(std::uint16_t port, const RelayTarget& target) { return impl_->open(port, target); }
-Status PortRelay::share_loopback() { return impl_->share_loopback(); }
+Status PortRelay::share_loopback(pid_t services) { return impl_->share_loopback(services); }
 
 }  // namespace ez::agents

@@ -4,7 +4,7 @@
 // socket back), but served by a thread of the worker. So nothing of ours runs inside, a port is open before
 // the command starts, and what is behind it cannot be chosen from inside.
 //
-// Bounds: max_connections at once, further ones are closed; two buffers of kRelayBuffer for each.
+// Bounds: max_connections at once, further ones are closed; two buffers (environments/relay.h) for each.
 // Threads: the constructor, open() and the destructor from one thread; the destructor ends all connections.
 #pragma once
 
@@ -21,9 +21,6 @@
 #include "base/result.h"
 
 namespace ez::agents {
-
-inline constexpr std::size_t kRelayBuffer = 64 * 1024;
-inline constexpr std::size_t kMaxRelayedPorts = 250;  // the kernel hands over 253 descriptors at once
 
 // A TCP port of loopback.
 struct LocalPort {
@@ -51,8 +48,8 @@ class PortRelay {
   [[nodiscard]] Status open(std::uint16_t port, const RelayTarget& target);
   // What somebody serves on this machine's loopback is served at the same port of the loopback inside, also
   // what begins later (about a second). A port that is taken inside is left alone. Loopback has to be up
-  // inside.
-  [[nodiscard]] Status share_loopback();
+  // inside. `services`: a process whose loopback is served likewise, and comes first; 0: none.
+  [[nodiscard]] Status share_loopback(pid_t services);
 
  private:
   class Impl;

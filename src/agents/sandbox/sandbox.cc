@@ -90,7 +90,7 @@ class Warden final : public ProcessHooks {
     }
     statvfs_free_ = free_bytes();
     if (own_network_) {
-      auto network = SandboxNetwork::open(init_);
+      auto network = SandboxNetwork::open(init_, spec_.services_process);
       lacks_network_ = !network.ok();
       if (lacks_network_) return network.error();
       network_ = std::move(*network);
@@ -345,6 +345,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
       {RLIMIT_NOFILE, std::min(files.rlim_max, kMaxOpenFiles)},
       {RLIMIT_FSIZE, static_cast<rlim_t>(std::max<std::int64_t>(1, spec.limits.disk_mb)) * kMiB}};
   process.place = spec.place;
+  if (spec.limits.network) process.place.network = -1;  // that of the place leads nowhere
   process.timeout = spec.timeout;
   process.grace = spec.grace;
   process.tick = kWatchTick;

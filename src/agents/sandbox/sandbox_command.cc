@@ -9,6 +9,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "agents/sandbox/sandbox_image.h"
 #include "agents/sandbox/sandbox_network.h"
 
 namespace ez::agents {
@@ -16,10 +17,11 @@ namespace {
 
 // Of /etc: what compilers, interpreters and TLS need. Nothing that names users, hosts or secrets of this
 // machine.
-constexpr const char* kEtc[] = {
-    "ld.so.cache",     "ld.so.conf",    "ld.so.conf.d", "alternatives", "ssl/certs",      "ssl/openssl.cnf",
-    "ca-certificates", "pki/tls/certs", "pki/ca-trust", "localtime",    "mime.types",     "protocols",
-    "services",        "fonts",         "magic",        "bash.bashrc",  "debian_version", "os-release"};
+constexpr const char* kEtc[] = {"ld.so.cache",    "ld.so.conf",      "ld.so.conf.d",    "alternatives",
+                                "ssl/certs",      "ssl/openssl.cnf", "ca-certificates", "pki/tls/certs",
+                                "pki/ca-trust",   "localtime",       "mime.types",      "protocols",
+                                "services",       "fonts",           "magic",           "bash.bashrc",
+                                "debian_version", "os-release",      "maven/m2.conf",   "maven/logging"};
 constexpr std::string_view kEtcPrefixes[] = {"java-", "python3", "perl"};
 constexpr const char* kEtcNetwork[] = {"resolv.conf", "hosts", "host.conf", "gai.conf"};
 
@@ -46,6 +48,30 @@ void system_folders(std::vector<std::string>& out) {
   }
 }
 
+void show_machine(const SandboxSpec& spec, bool own_network, std::vector<std::string>& out) {
+  system_folders(out);
+  for (const char* name : kEtc) show_etc(name, out);
+  if (DIR* etc = ::opendir("/etc")) {
+    while (const dirent* entry = ::readdir(etc)) {
+      for (const std::string_view prefix : kEtcPrefixes) {
+        if (std::string_view(entry->d_name).starts_with(prefix)) show_etc(entry->d_name, out);
+      }
+    }
+    ::closedir(etc);
+  }
+  if (spec.limits.network) {
+    for (const std::string name : kEtcNetwork) {
+      if (!own_network || name != "resolv.conf") show_etc(name, out);
+    }
+  }
+}
+
+std::string machine_file(const char* path) {
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
 }  // namespace
 
 std::string SandboxCommand::packed() const {
@@ -64,25 +90,17 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
   const auto add = [&out](std::initializer_list<std::string> words) { out.insert(out.end(), words); };
   add({"--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--unshare-cgroup-try"});
   if ((!spec.limits.network && !spec.place_network) || own_network) add({"--unshare-net"});
-  add({"--uid", "1000", "--gid", "1000", "--hostname", "ez", "--die-with-parent", "--new-session",
-       "--cap-drop", "ALL"});
+  const std::string user = spec.as_root ? "0" : "1000";
+  add({"--uid", user, "--gid", user, "--hostname", "ez", "--die-with-parent", "--new-session", "--cap-drop",
+       "ALL"});
   add({"--seccomp", std::to_string(kSeccompFd), "--json-status-fd", std::to_string(kStatusFd), "--block-fd",
        std::to_string(kBlockFd)});
 
-  system_folders(out);
-  for (const char* name : kEtc) show_etc(name, out);
-  if (DIR* etc = ::opendir("/etc")) {
-    while (const dirent* entry = ::readdir(etc)) {
-      for (const std::string_view prefix : kEtcPrefixes) {
-        if (std::string_view(entry->d_name).starts_with(prefix)) show_etc(entry->d_name, out);
-      }
-    }
-    ::closedir(etc);
-  }
-  if (spec.limits.network) {
-    for (const std::string name : kEtcNetwork) {
-      if (!own_network || name != "resolv.conf") show_etc(name, out);
-    }
+  const bool has_image = !spec.image.folder.empty();
+  if (has_image) {
+    EZ_TRY(mount_image(spec, options.read_only, out));
+  } else {
+    show_machine(spec, own_network, out);
   }
   // What lies in a mounted folder (in /tmp, for example) comes after it, everything else before, so that
   // nothing shown can cover a mount.
@@ -101,7 +119,7 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
   const std::int64_t shm_mb =
       std::max<std::int64_t>(1, std::min<std::int64_t>(64, spec.limits.memory_mb / 4));
   add({"--perms", "1777", "--size", std::to_string(shm_mb * 1024 * 1024), "--tmpfs", "/dev/shm"});
-  add({"--symlink", "/tmp", "/var/tmp", "--dir", "/run"});
+  if (!has_image) add({"--symlink", "/tmp", "/var/tmp", "--dir", "/run"});
 
   for (const SandboxMount& mount : spec.mounts) {
     if (mount.source.empty() || mount.source[0] != '/' || mount.target.empty() || mount.target[0] != '/') {
@@ -115,15 +133,16 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
 
   std::vector<std::pair<std::string, std::string>> files = spec.files;
   files.emplace_back("/etc/passwd",
-                     "root:x:0:0:root:/nonexistent:/usr/sbin/nologin\nez:x:1000:1000:ez:/home/ez:/bin/sh\n"
+                     "root:x:0:0:root:/home/ez:/usr/sbin/nologin\nez:x:1000:1000:ez:/home/ez:/bin/sh\n"
                      "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n");
   files.emplace_back("/etc/group", "root:x:0:\nez:x:1000:\nnogroup:x:65534:\n");
   files.emplace_back("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
   if (!spec.limits.network) files.emplace_back("/etc/hosts", "127.0.0.1 localhost ez\n::1 localhost ez\n");
+  if (has_image && spec.limits.network) files.emplace_back("/etc/hosts", machine_file("/etc/hosts"));
   if (own_network) {
-    std::ostringstream resolver;
-    resolver << std::ifstream("/etc/resolv.conf").rdbuf();
-    files.emplace_back("/etc/resolv.conf", SandboxNetwork::resolver_file(resolver.str()));
+    files.emplace_back("/etc/resolv.conf", SandboxNetwork::resolver_file(machine_file("/etc/resolv.conf")));
+  } else if (has_image) {  // always covered, so that no command can put a link there
+    files.emplace_back("/etc/resolv.conf", spec.limits.network ? machine_file("/etc/resolv.conf") : "");
   }
   if (files.size() > kMaxFiles) return Error(Code::InvalidArgument, "too many files for one sandbox");
   int number = kFirstFileFd;

@@ -1,9 +1,7 @@
 #include "agents/sandbox/sandbox_network.h"
 
 #include <fcntl.h>
-#include <linux/nsfs.h>
 #include <poll.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -16,6 +14,7 @@
 
 #include "agents/sandbox/port_relay.h"
 #include "agents/sandbox/process.h"
+#include "agents/sandbox/process_network.h"
 
 namespace ez::agents {
 namespace {
@@ -74,12 +73,9 @@ class SandboxNetwork::Impl {
     if (thread_.joinable()) thread_.join();
   }
 
-  Status open(pid_t inside) {
+  Status open(pid_t inside, pid_t services) {
     const std::string at = "/proc/" + std::to_string(inside) + "/ns/net";
-    const UniqueFd network(::open(at.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!network.valid()) return failed(at + ": " + std::strerror(errno));
-    user_ = UniqueFd(::ioctl(network.get(), NS_GET_USERNS));
-    if (!user_.valid()) return failed("the namespace of " + at + ": " + std::strerror(errno));
+    EZ_ASSIGN(network_, ProcessNetwork::of(inside));
     if (!wait_for_loopback(inside)) return failed("its loopback does not come up");
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) return failed("pipe: " + std::string(std::strerror(errno)));
@@ -95,7 +91,7 @@ class SandboxNetwork::Impl {
       return failed(said_.empty() ? "slirp4netns does not begin" : said_);
     }
     EZ_TRY(relay_.enter(inside));
-    return relay_.share_loopback();
+    return relay_.share_loopback(services);
   }
 
  private:
@@ -116,7 +112,7 @@ class SandboxNetwork::Impl {
                  network,
                  "tap0"};
     spec.environment = {"PATH=/usr/bin:/bin"};
-    spec.descriptors = {{ready_.get(), kReadyFd}, {user_.get(), kUserFd}};
+    spec.descriptors = {{ready_.get(), kReadyFd}, {network_.door().user, kUserFd}};
     struct Begun final : ProcessHooks {
       UniqueFd& ready;
       explicit Begun(UniqueFd& fd) : ready(fd) {}
@@ -130,7 +126,7 @@ class SandboxNetwork::Impl {
     said_ = ran.ok() ? ran->err.substr(0, 500) : ran.error().message();
   }
 
-  UniqueFd user_;
+  ProcessNetwork network_;
   UniqueFd ready_;
   Cancellation end_;
   std::string said_;  // read after the thread has ended
@@ -141,9 +137,9 @@ class SandboxNetwork::Impl {
 SandboxNetwork::SandboxNetwork(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 SandboxNetwork::~SandboxNetwork() = default;
 
-Result<std::unique_ptr<SandboxNetwork>> SandboxNetwork::open(pid_t inside) {
+Result<std::unique_ptr<SandboxNetwork>> SandboxNetwork::open(pid_t inside, pid_t services) {
   auto impl = std::make_unique<Impl>();
-  if (const Status opened = impl->open(inside); !opened.ok()) {
+  if (const Status opened = impl->open(inside, services); !opened.ok()) {
     Verdict& known = verdict();
     const std::lock_guard lock(known.mutex);
     known.looked = true;

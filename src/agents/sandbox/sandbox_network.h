@@ -24,8 +24,8 @@ class SandboxNetwork {
   [[nodiscard]] static std::string why_not();
 
   // In the network of that process, which has to be one of its own. SANDBOX_UNAVAILABLE; from then on
-  // why_not() gives the reason.
-  [[nodiscard]] static Result<std::unique_ptr<SandboxNetwork>> open(pid_t inside);
+  // why_not() gives the reason. `services`: as for PortRelay::share_loopback().
+  [[nodiscard]] static Result<std::unique_ptr<SandboxNetwork>> open(pid_t inside, pid_t services);
   ~SandboxNetwork();
 
   // /etc/resolv.conf inside, made of the machine's: names that a server on its loopback looks up.

@@ -110,6 +110,8 @@ const std::vector<std::pair<std::string, std::string>>& fixed_overrides() {
       {"status.submoduleSummary", "false"},
       {"advice.detachedHead", "false"},
       {"index.threads", "2"},
+      {"checkout.workers", std::to_string(std::clamp(std::thread::hardware_concurrency(), 1U, 8U))},
+      {"checkout.thresholdForParallelism", "1000"},
       {"feature.manyFiles", "false"},
       {"core.alternateRefsCommand", ""},
       {"rerere.enabled", "false"}};
@@ -144,6 +146,17 @@ bool ends_with_any(std::string_view key, std::initializer_list<std::string_view>
     if (key.ends_with(ending)) return true;
   }
   return false;
+}
+
+// Words with one ".", "/" or "-" between them: git takes those, and need not be started to say so.
+bool is_plain_branch(std::string_view name) {
+  bool in_word = false;
+  for (const char c : name) {
+    const bool of_word = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+    if (!of_word && (!in_word || (c != '.' && c != '/' && c != '-'))) return false;
+    in_word = of_word;
+  }
+  return in_word && name.find(".lock") == std::string_view::npos;
 }
 
 std::string trimmed(std::string text) {
@@ -479,6 +492,7 @@ Result<std::string> Git::checked_out_at(const std::string& branch, const FileLoc
 }
 
 Status Git::check_branch_name(const std::string& branch) const {
+  if (is_plain_branch(branch)) return {};
   GitCall call;
   call.arguments = {"check-ref-format", "refs/heads/" + branch};
   EZ_ASSIGN(const ProcessOutcome outcome, run(call));

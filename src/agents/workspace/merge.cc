@@ -223,14 +223,18 @@ Result<MergeProblem> WorkspaceManager::merge_trees(const Git& git, const MergeRe
   return problem;
 }
 
-Status WorkspaceManager::look_at(const MergeRequest& request, const std::string& head, const Verify& verify) {
+Result<Workspace> WorkspaceManager::create_for_merge(const MergeRequest& request, const std::string& commit) {
   std::optional<WorkspaceGround> ground;
   if (request.ground) {
-    EZ_ASSIGN(ground, request.ground(head));
+    EZ_ASSIGN(ground, request.ground(commit));
   }
-  EZ_ASSIGN(Workspace checked, create(WorkspaceRequest{WorkspaceMode::kRead, request.run, request.task,
-                                                       request.attempt, request.repository, "", "", "", head},
-                                      std::move(ground)));
+  return create(WorkspaceRequest{WorkspaceMode::kRead, request.run, request.task, request.attempt,
+                                 request.repository, "", "", "", commit},
+                std::move(ground));
+}
+
+Status WorkspaceManager::look_at(const MergeRequest& request, const std::string& head, const Verify& verify) {
+  EZ_ASSIGN(Workspace checked, create_for_merge(request, head));
   const Status verdict = verify(checked);
   EZ_TRY(remove(std::move(checked)));
   return verdict;

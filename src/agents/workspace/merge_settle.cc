@@ -286,7 +286,12 @@ Status WorkspaceManager::lay_out_merge(const Workspace& place, const MergeProble
 Result<std::string> WorkspaceManager::take_resolution(const Workspace& place,
                                                       const MergeProblem& problem) const {
   const Git& git = *place.git_;
-  EZ_ASSIGN(const std::vector<std::string> planted, nested_git(place.tree()));
+  EZ_ASSIGN(std::vector<std::string> planted, nested_git(place.tree()));
+  // Those that a setup has cloned are not its doing, but git is not to open them either.
+  std::erase_if(planted, [&](const std::string& path) {
+    return place.ground_ && ::access((place.ground_->folder() + "/tree/" + path).c_str(), F_OK) == 0 &&
+           remove_tree(place.tree() + "/" + path).ok();
+  });
   if (!planted.empty())
     return Error(Code::MergeConflict, "it made a repository of its own: " + named(planted));
   ::unlink((place.git_dir_ + "/index.lock").c_str());
@@ -311,9 +316,7 @@ Result<std::optional<std::string>> WorkspaceManager::settle(const Git& git, cons
   }
   while (resolver.may_try()) {
     // Read mode: it has no branch, and what a worker that dies leaves of it is thrown away.
-    EZ_ASSIGN(Workspace place,
-              create(WorkspaceRequest{WorkspaceMode::kRead, request.run, request.task, request.attempt,
-                                      request.repository, "", "", "", problem.ours}));
+    EZ_ASSIGN(Workspace place, create_for_merge(request, problem.ours));
     Result<bool> worked = false;
     Result<std::string> tree = std::string();
     if (Status laid = lay_out_merge(place, problem); !laid.ok()) {

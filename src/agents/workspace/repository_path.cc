@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "agents/sandbox/sandbox_image.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
@@ -17,10 +18,6 @@ constexpr std::string_view kInside = "/workspace";
 constexpr std::string_view kTaken[] = {"/workspace", "/git", "/ez",  "/proc",    "/dev",    "/sys",
                                        "/etc",       "/run", "/tmp", "/var/tmp", "/home/ez"};
 constexpr std::string_view kReadOnly[] = {"/usr", "/bin", "/sbin", "/lib", "/lib64", "/lib32", "/libx32"};
-
-bool is_below(std::string_view path, std::string_view folder) {
-  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
-}
 
 // Absolute, without a slash at the end; empty when it cannot stand in a sandbox.
 std::string path_of(const Workspace& workspace) {
@@ -60,7 +57,7 @@ void link_repository_path(const Workspace& workspace) {
 void show_repository_path(const Workspace& workspace, const std::vector<std::string>& shown,
                           SandboxSpec& spec) {
   const std::string path = path_of(workspace);
-  const auto holds_it = [&](std::string_view folder) { return is_below(path, folder); };
+  const auto holds_it = [&](std::string_view folder) { return is_in_folder(path, folder); };
   if (path.empty() || std::any_of(std::begin(kTaken), std::end(kTaken), holds_it)) return;
   if (std::any_of(shown.begin(), shown.end(), holds_it) ||
       std::any_of(std::begin(kReadOnly), std::end(kReadOnly), holds_it)) {
@@ -71,15 +68,24 @@ void show_repository_path(const Workspace& workspace, const std::vector<std::str
     if (pointer != spec.files.end()) spec.files.emplace_back(path + "/.git", std::string(pointer->second));
     return;
   }
+  link_to_workspace(path, shown, spec);
+}
+
+bool link_to_workspace(const std::string& path, const std::vector<std::string>& shown, SandboxSpec& spec) {
   // Objects that it borrows may lie there, or tools that are shown.
   const auto in_the_way = [&](std::string_view other) {
-    return is_below(other, path) || is_below(path, other);
+    return is_in_folder(other, path) || is_in_folder(path, other);
   };
   if (std::any_of(spec.mounts.begin(), spec.mounts.end(),
                   [&](const SandboxMount& mount) { return in_the_way(mount.target); }) ||
-      std::any_of(shown.begin(), shown.end(), in_the_way))
-    return;
+      std::any_of(shown.begin(), shown.end(), in_the_way) ||
+      std::any_of(spec.links.begin(), spec.links.end(),
+                  [&](const auto& link) { return in_the_way(link.second); }) ||
+      std::any_of(std::begin(kTaken), std::end(kTaken), in_the_way) ||
+      std::any_of(std::begin(kReadOnly), std::end(kReadOnly), in_the_way))
+    return false;
   spec.links.emplace_back(std::string(kInside), path);
+  return true;
 }
 
 }  // namespace ez::agents

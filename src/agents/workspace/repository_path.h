@@ -20,4 +20,7 @@ void link_repository_path(const Workspace& workspace);
 void show_repository_path(const Workspace& workspace, const std::vector<std::string>& shown,
                           SandboxSpec& spec);
 
+// Lets an absolute path lead to /workspace. False: something else of the sandbox is in the way.
+bool link_to_workspace(const std::string& path, const std::vector<std::string>& shown, SandboxSpec& spec);
+
 }  // namespace ez::agents

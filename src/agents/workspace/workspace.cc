@@ -206,7 +206,9 @@ Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
   if (!lock.ok()) return lock.error();
   GitCall add;
   add.lock = &*lock;
-  if (request.mode == WorkspaceMode::kWrite || request.commit.empty()) {
+  if (workspace.ground_ && !request.commit.empty()) {
+    workspace.start_ = request.commit;  // the id for which the ground was chosen
+  } else if (request.mode == WorkspaceMode::kWrite || request.commit.empty()) {
     EZ_ASSIGN(const RunBranch run, find_run_branch(git, request.origin()));
     EZ_ASSIGN(workspace.start_, run_start(git, request.origin(), run));
   }
@@ -219,7 +221,7 @@ Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
     add.arguments.insert(add.arguments.end(), {workspace.tree_, workspace.branch_});
     if (reused) add.arguments = {"symbolic-ref", "HEAD", "refs/heads/" + workspace.branch_};
   } else {
-    if (!request.commit.empty()) {
+    if (!request.commit.empty() && !workspace.ground_) {
       EZ_ASSIGN(workspace.start_, git.commit_of(request.commit));
       if (workspace.start_.empty())
         return Error(Code::RepositoryInvalid, "no commit " + request.commit + " in " + request.repository);

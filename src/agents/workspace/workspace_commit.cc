@@ -17,6 +17,7 @@
 #include <array>
 #include <cerrno>
 #include <climits>
+#include <filesystem>
 #include <set>
 
 #include "agents/sandbox/files.h"
@@ -442,6 +443,29 @@ Result<Commit> WorkspaceManager::commit(Workspace& workspace, const std::string&
   EZ_TRY(mend_record(workspace));
   EZ_ASSIGN(const std::string tree, Taking(git, workspace, workspace.git_dir_, commit).take(overrun));
   EZ_TRY(commit_tree(workspace, tree, message, commit));
+  return commit;
+}
+
+Result<Commit> WorkspaceManager::snapshot(const Workspace& workspace) const {
+  const Git& git = *workspace.git_;
+  EZ_TRY(mend_record(workspace));
+  // The index is put back, with the time that git compares files to: the agent's `git diff` stays as it was.
+  const std::string index = workspace.git_dir_ + "/index";
+  const std::string kept = index + ".kept";
+  namespace fs = std::filesystem;
+  std::error_code failed;
+  const fs::file_time_type written = fs::last_write_time(index, failed);
+  if (!failed) fs::copy_file(index, kept, fs::copy_options::overwrite_existing, failed);
+  if (!failed) fs::last_write_time(kept, written, failed);
+  if (failed) return system_error(Code::IoFailed, Code::DiskFull, "copy of " + index, failed.value());
+  Commit commit;
+  const Result<std::string> tree = Taking(git, workspace, workspace.git_dir_, commit).take(false);
+  if (::rename(kept.c_str(), index.c_str()) != 0)
+    return system_error(Code::IoFailed, Code::DiskFull, "rename of " + kept, errno);
+  if (!tree.ok()) return tree.error();
+  EZ_ASSIGN(const std::string before, git.text({"rev-parse", workspace.start_ + "^{tree}"}));
+  if (*tree == before) return commit;
+  EZ_ASSIGN(commit.id, git.text({"commit-tree", *tree, "-p", workspace.start_, "-m", "the work so far"}));
   return commit;
 }
 

@@ -5,6 +5,7 @@
 // prepared. Where the machine allows no places, tree and home are copies, and all is as in other workspaces.
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include "agents/workspace/workspace.h"
 #include "agents/workspace/workspace_parts.h"
 #include "environments/copy.h"
+#include "environments/hazards.h"
 
 namespace ez::agents {
 namespace {
@@ -47,6 +49,62 @@ Status copy_index(const std::string& from, const std::string& to) {
   return write_file(to, bytes);
 }
 
+// What the repository holds itself is its own matter; what a setup has added must not mislead the worker.
+Status check_prepared(const Workspace& workspace) {
+  const auto refused = [](const std::string& what) {
+    return Error(Code::EnvironmentFailed, "what the setup left is refused: " + line_safe(what),
+                 "Remove it at the end of the setup.");
+  };
+  for (const WorkspaceModule& module : workspace.modules()) {
+    if (passes_link(workspace.tree(), module.path))
+      return refused("a link on the way to the submodule " + module.path);
+  }
+  GitCall list = workspace.git_call({"ls-files", "-z"});
+  list.max_output_bytes = kMaxIndexBytes;
+  EZ_ASSIGN(const std::string names, workspace.git()->text(list));
+  const std::vector<std::string> tracked = split_zero(names);  // sorted
+  const auto is_tracked = [&](const std::string& path) {
+    return std::binary_search(tracked.begin(), tracked.end(), path) ||
+           std::any_of(workspace.modules().begin(), workspace.modules().end(),
+                       [&](const WorkspaceModule& module) { return path.starts_with(module.path + "/"); });
+  };
+  std::string hazard = environments::find_hazard(workspace.tree(), "/workspace", is_tracked);
+  if (hazard.empty()) hazard = environments::find_hazard(workspace.home(), "/home/ez", {});
+  return hazard.empty() ? Status() : Status(refused(hazard));
+}
+
+// What an overlay has noted in `changes` as removed, each path ended by NUL; the notes are taken away.
+Result<std::string> take_whiteouts(const std::string& changes) {
+  namespace fs = std::filesystem;
+  std::string removed;
+  std::vector<fs::path> notes;
+  const auto add = [&](const fs::path& path) {
+    if (path != changes) removed.append(path.string().substr(changes.size() + 1)).push_back('\0');
+  };
+  std::error_code failed;
+  for (fs::recursive_directory_iterator it(changes, failed), end; !failed && it != end;
+       it.increment(failed)) {
+    const fs::path& path = it->path();
+    const std::string name = path.filename().string();
+    struct stat info {};
+    char opaque = 0;
+    if (::lstat(path.c_str(), &info) != 0) continue;
+    if (S_ISDIR(info.st_mode)) {  // removed and made again?
+      if (::lgetxattr(path.c_str(), "user.overlay.opaque", &opaque, 1) == 1 && opaque == 'y') add(path);
+    } else if (name.starts_with(".wh.") && protocol::is_safe_path(name.substr(4)) &&
+               info.st_size == 0) {  // of fuse-overlayfs
+      add(name == ".wh..wh..opq" ? path.parent_path() : path.parent_path() / name.substr(4));
+      notes.push_back(path);
+    } else if (S_ISCHR(info.st_mode) && info.st_rdev == makedev(0, 0)) {
+      add(path);
+      notes.push_back(path);
+    }
+  }
+  if (failed) return system_error(Code::IoFailed, Code::DiskFull, changes, failed.value());
+  for (const fs::path& note : notes) ::unlink(note.c_str());
+  return removed;
+}
+
 }  // namespace
 
 GitCall Workspace::git_call(std::vector<std::string> arguments) const {
@@ -59,36 +117,52 @@ GitCall Workspace::git_call(std::vector<std::string> arguments) const {
   return call;
 }
 
+Status WorkspaceManager::clone_ground(Workspace& workspace) const {
+  const std::string& from = workspace.ground_->folder();
+  const std::string& root = workspace.root_;
+  std::vector<environments::PlaceMount> mounts;
+  const auto add = [&](const std::string& name, const std::string& at) {
+    mounts.push_back({from + name, root + "/changes" + name, root + "/work" + name, at});
+  };
+  add("/tree", workspace.tree_);
+  add("/home", root + "/home");
+  if (::access((from + "/image").c_str(), F_OK) == 0) {
+    workspace.image_ = {root + "/image", from + "/image"};
+    EZ_TRY(make_folders(workspace.image_.folder));
+    add("/image", workspace.image_.folder);
+  }
+  workspace.cloning_ = options_.cloning;
+  if (is_mounted(options_.cloning)) {
+    for (const environments::PlaceMount& mount : mounts) {
+      EZ_TRY(make_folders(mount.changes));
+      EZ_TRY(make_folders(mount.work));
+    }
+    auto place = environments::Place::make(mounts, options_.cloning);
+    if (place.ok()) {
+      workspace.place_ = std::move(*place);
+      workspace.seen_tree_ = workspace.place_->seen(0);
+      return {};
+    }
+    workspace.notes_.push_back("prepared files could not be mounted: " + place.error().message());
+    workspace.cloning_ = environments::Cloning::kCopy;
+    EZ_TRY(remove_tree(root + "/changes"));
+  }
+  for (const environments::PlaceMount& mount : mounts) EZ_TRY(environments::copy_tree(mount.below, mount.at));
+  return {};
+}
+
 // On what was prepared, only what differs from its commit is written.
 Status WorkspaceManager::stand_on_ground(Workspace& workspace) const {
   const std::string& from = workspace.ground_->folder();
-  const std::string home = workspace.root_ + "/home";
-  Result<environments::Place> place = Error(Code::SandboxUnavailable, "this machine allows none");
-  if (is_mounted(options_.cloning)) {
-    std::vector<environments::PlaceMount> mounts;
-    for (const auto& [name, at] :
-         {std::pair<std::string, std::string>{"/tree", workspace.tree_}, {"/home", home}}) {
-      mounts.push_back(
-          {from + name, workspace.root_ + "/changes" + name, workspace.root_ + "/work" + name, at});
-      EZ_TRY(make_folders(mounts.back().changes));
-      EZ_TRY(make_folders(mounts.back().work));
-    }
-    place = environments::Place::make(mounts, options_.cloning);
-    if (!place.ok()) EZ_TRY(remove_tree(workspace.root_ + "/changes"));
-  }
-  if (place.ok()) {
-    workspace.place_ = std::move(*place);
-    workspace.seen_tree_ = workspace.place_->seen(0);
-  } else {
-    EZ_TRY(environments::copy_tree(from + "/tree", workspace.tree_));
-    EZ_TRY(environments::copy_tree(from + "/home", home));
-  }
+  EZ_TRY(clone_ground(workspace));
   if (::access((from + "/exclude").c_str(), F_OK) == 0) {
     workspace.excludes_ = workspace.root_ + "/exclude";
     EZ_ASSIGN(const std::string excludes, read_file(from + "/exclude", 2 * kMaxExcludeBytes));
     EZ_TRY(write_file(workspace.excludes_, excludes));
   }
-  EZ_TRY(copy_index(from + "/index", workspace.git_dir_ + "/index"));
+  // One file for all: git replaces an index and never writes into it, and sandboxes only read it.
+  const std::string index = workspace.git_dir_ + "/index";
+  if (::link((from + "/index").c_str(), index.c_str()) != 0) EZ_TRY(copy_index(from + "/index", index));
   EZ_ASSIGN(const std::string prepared, read_file(from + "/commit", 200));
   const Git& git = *workspace.git_;
   if (!workspace.place_) {
@@ -107,6 +181,7 @@ Result<std::vector<std::string>> WorkspaceManager::become_ground(Workspace works
                                                                  const std::string& folder) {
   std::vector<std::string> notes;
   const auto move = [&]() -> Status {
+    EZ_TRY(check_prepared(workspace));
     // What others lay out themselves is not part of it: large files are pointers again, submodules empty.
     if (!workspace.large_.empty()) ::unlink((workspace.git_dir_ + "/index").c_str());
     EZ_TRY(empty_modules(workspace));
@@ -161,24 +236,18 @@ Result<std::string> WorkspaceManager::tree_of_changes(const Workspace& workspace
   EZ_ASSIGN(const std::vector<std::string> planted, nested_git(call.work_tree));
   for (const std::string& path : planted) EZ_TRY(remove_tree(call.work_tree + "/" + path));
   ::unlink((call.work_tree + "/.git").c_str());
-  // What the kernel puts in the place of a removed file.
-  std::string removed;
-  std::error_code failed;
-  namespace fs = std::filesystem;
-  for (fs::recursive_directory_iterator it(call.work_tree, failed), end; !failed && it != end;
-       it.increment(failed)) {
-    struct stat info {};
-    if (::lstat(it->path().c_str(), &info) != 0 || !S_ISCHR(info.st_mode) || info.st_rdev != makedev(0, 0))
-      continue;
-    removed.append(it->path().string().substr(call.work_tree.size() + 1)).push_back('\0');
-    ::unlink(it->path().c_str());
-  }
-  if (failed) return system_error(Code::IoFailed, Code::DiskFull, call.work_tree, failed.value());
+  EZ_ASSIGN(const std::string removed, take_whiteouts(call.work_tree));
   if (!removed.empty()) {
     // A folder that was removed is one name here, and many in the index.
-    call.arguments = {
-        "--literal-pathspecs", "rm", "-r", "-q", "--cached", "--ignore-unmatch", "--pathspec-from-file=-",
-        "--pathspec-file-nul"};
+    call.arguments = {"--literal-pathspecs",
+                      "rm",
+                      "-r",
+                      "-q",
+                      "-f",
+                      "--cached",
+                      "--ignore-unmatch",
+                      "--pathspec-from-file=-",
+                      "--pathspec-file-nul"};
     call.input = removed;
     EZ_ASSIGN([[maybe_unused]] const std::string said, git.text(call));
     call.input.clear();

@@ -14,26 +14,29 @@ bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0;
 
 // The repository's configuration may hold passwords in addresses; only what git needs to read objects is
 // shown.
-std::string shown_config(const Git& git) {
+std::string shown_config(const std::string& commit) {
   // checkStat: files have another owner inside than the index says, and git would read each of them again.
   std::string text =
       "[core]\n\trepositoryformatversion = 1\n\tbare = false\n\thooksPath = /dev/null\n\tcheckStat = "
       "minimal\n"
       "[gc]\n\tauto = 0\n";
-  auto format = git.text({"rev-parse", "--show-object-format"});
-  if (format.ok() && *format != "sha1") text += "[extensions]\n\tobjectFormat = " + *format + "\n";
+  constexpr std::size_t kSha256Digits = 64;
+  if (commit.size() == kSha256Digits) text += "[extensions]\n\tobjectFormat = sha256\n";
   return text;
 }
 
 }  // namespace
 
 std::vector<std::string> Workspace::written() const {
-  if (!place_) return {tree_, root_ + "/home", tmp()};
-  return {root_ + "/changes/tree", root_ + "/changes/home", tmp()};
+  const std::string own = place_ ? root_ + "/changes" : root_;
+  std::vector<std::string> folders = {place_ ? own + "/tree" : tree_, own + "/home", tmp()};
+  if (!image_.folder.empty()) folders.push_back(own + "/image");
+  return folders;
 }
 
 void Workspace::show_in(SandboxSpec& spec) const {
   if (place_) spec.place = place_->door();
+  spec.image = image_;
   spec.mounts.push_back({tree_, "/workspace", true});
   spec.mounts.push_back({root_ + "/home", "/home/ez", true});
   spec.mounts.push_back({tmp(), "/tmp", true});
@@ -54,7 +57,7 @@ void Workspace::show_in(SandboxSpec& spec) const {
       if (!line.empty() && line[0] == '/' && exists(line)) spec.mounts.push_back({line, line, false});
     }
   }
-  std::string config = shown_config(*git_);
+  std::string config = shown_config(start_);
   if (!excludes_.empty()) {
     config += "[core]\n\texcludesFile = /git/exclude\n";
     spec.mounts.push_back({excludes_, "/git/exclude", false});

@@ -2,20 +2,22 @@
 // on the disk.
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <vector>
 
+#include "agents/attempt/environments.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
-#include "environments/store.h"
 
 namespace ez::cli {
 namespace {
 
 constexpr std::int64_t kFilesAFolder = 100;
+constexpr int kCheckoutRounds = 5;
 constexpr std::uint64_t kMaxEntries = 10'000'000;
 
 Status make_files(const std::string& top, std::int64_t count) {
@@ -27,17 +29,30 @@ Status make_files(const std::string& top, std::int64_t count) {
   return {};
 }
 
-Status make_repository(const std::string& path, std::int64_t files) {
-  EZ_TRY(make_files(path, files));
+Status shell_in(const std::string& folder, const std::string& script) {
   agents::ProcessSpec spec;
-  spec.argv = {"/bin/sh", "-ec",
-               "echo /deps/ > .gitignore; git init -q -b main; git add -A; "
-               "git -c user.name=b -c user.email=b@localhost commit -qm first"};
+  spec.argv = {"/bin/sh", "-ec", script};
   spec.environment = {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent"};
-  spec.directory = path;
-  EZ_ASSIGN(const agents::ProcessOutcome made, agents::run_process(spec));
-  if (!made.succeeded()) return Error(Code::GitFailed, "the repository cannot be made: " + made.err);
-  return {};
+  spec.directory = folder;
+  EZ_ASSIGN(const agents::ProcessOutcome ran, agents::run_process(spec));
+  return ran.succeeded() ? Status() : Status(Error(Code::GitFailed, script + ": " + ran.err));
+}
+
+// The branch `later` differs from `main` in one file, and has the same environment.
+Status make_repository(const std::string& path, std::int64_t files, std::int64_t prepared) {
+  EZ_TRY(make_files(path, files));
+  EZ_TRY(agents::make_folders(path + "/.ez"));
+  EZ_TRY(agents::write_file(path + "/lock", std::to_string(prepared) + "\n"));
+  EZ_TRY(agents::write_file(path + "/.ez/environment.yaml", R"(key: [lock]
+setup: |
+  mkdir deps; cd deps; seq $(cat ../lock) | split -l 100 -a 4
+  for list in *; do mkdir d$list; split -l 1 $list d$list/; rm $list; done
+)"));
+  return shell_in(path,
+                  "echo /deps/ > .gitignore; git init -q -b main; git config gc.auto 0\n"
+                  "git config user.name b; git config user.email b@localhost\n"
+                  "git add -A; git commit -qm first; git checkout -qb later\n"
+                  "echo later > d0/f0; git commit -qam later; git repack -qad");
 }
 
 double milliseconds_since(std::chrono::steady_clock::time_point began) {
@@ -55,33 +70,97 @@ struct Times {
   std::vector<std::int64_t> bytes;              // on the disk, of an attempt that changes one file
 };
 
-Result<Times> measure(agents::WorkspaceManager& manager, environments::EnvironmentStore& store,
-                      const std::string& repository, std::int64_t rounds) {
-  Times times;
-  const agents::Sandbox sandbox;
-  for (std::int64_t round = 0; round < rounds; ++round) {
-    const std::string task = "t" + std::to_string(round);
-    auto began = std::chrono::steady_clock::now();
-    EZ_ASSIGN(auto workspace, manager.create({agents::WorkspaceMode::kWrite, "r1", task, 1, repository,
-                                              "main", "ez/r1", "ez/r1/" + task + ".1", ""},
-                                             store.find("bench")));
-    times.ready.push_back(milliseconds_since(began));
-    agents::SandboxSpec spec;
-    workspace.show_in(spec);
-    spec.argv = {"/bin/sh", "-c", "echo changed > /workspace/d0/f0"};
-    began = std::chrono::steady_clock::now();
-    EZ_ASSIGN([[maybe_unused]] const auto ran, sandbox.run(spec, [](std::string_view) {}));
-    times.sandbox.push_back(milliseconds_since(began));
-    std::uint64_t bytes = 0;
-    for (const std::string& folder : workspace.written())
-      bytes += agents::tree_size(folder, kMaxEntries).bytes;
-    times.bytes.push_back(static_cast<std::int64_t>(bytes));
-    began = std::chrono::steady_clock::now();
-    EZ_TRY(manager.remove(std::move(workspace)));
-    times.removal.push_back(milliseconds_since(began));
+class UnreadLog final : public agents::LogPort {
+ public:
+  Result<std::uint64_t> size() override { return std::uint64_t{0}; }
+  Status append(std::uint64_t, std::string_view) override { return {}; }
+};
+
+// Its folder and git's record of it, without the files that it shares with its environment.
+std::int64_t bytes_of_attempt(const agents::Workspace& workspace) {
+  const std::string record = workspace.git_call().git_dir;
+  std::uint64_t bytes =
+      agents::tree_size(workspace.root(), kMaxEntries).bytes + agents::tree_size(record, kMaxEntries).bytes;
+  std::error_code failed;
+  for (const auto& entry : std::filesystem::directory_iterator(record, failed)) {
+    if (entry.is_regular_file(failed) && entry.hard_link_count(failed) > 1)
+      bytes -= std::min(bytes, entry.file_size(failed));
   }
-  return times;
+  return static_cast<std::int64_t>(bytes);
 }
+
+class EnvironmentBench {
+ public:
+  EnvironmentBench(const std::string& folder, environments::Cloning cloning, agents::LogSpool& log)
+      : repository_(folder + "/repository"),
+        log_(log),
+        manager_(options_for(folder, cloning)),
+        environments_(sandbox_, manager_, folder + "/environments") {}
+
+  // Ready: from the work item to a workspace, with the opening of the repository and the look at the key.
+  Result<Times> attempts(const std::string& base, std::int64_t rounds) {
+    Times times;
+    protocol::WorkItem item;
+    item.workspace.repository = repository_;
+    const Cancellation never;
+    for (std::int64_t round = 0; round < rounds; ++round) {
+      agents::WorkspaceRequest request = next_request(base);
+      auto began = std::chrono::steady_clock::now();
+      EZ_ASSIGN(auto prepared, environments_.of(item, request, log_, never));
+      if (!prepared) return Error(Code::Internal, "the repository asks for no environment");
+      EZ_ASSIGN(auto workspace, manager_.create(request, std::move(prepared->ground)));
+      times.ready.push_back(milliseconds_since(began));
+      agents::SandboxSpec spec;
+      workspace.show_in(spec);
+      spec.argv = {"/bin/sh", "-c", "cat /workspace/deps/dxaaaa/aa > /workspace/d0/f0"};
+      began = std::chrono::steady_clock::now();
+      EZ_ASSIGN(const auto ran, sandbox_.run(spec, [](std::string_view) {}));
+      if (!ran.process.succeeded()) return Error(Code::Internal, "the prepared files are not there");
+      times.sandbox.push_back(milliseconds_since(began));
+      times.bytes.push_back(bytes_of_attempt(workspace));
+      began = std::chrono::steady_clock::now();
+      EZ_TRY(manager_.remove(std::move(workspace)));
+      times.removal.push_back(milliseconds_since(began));
+    }
+    return times;
+  }
+
+  // Ours and git's own, in turns. Nothing is removed in between: ext4 is slow to use fresh gaps again.
+  Result<std::pair<double, double>> first_checkouts() {
+    std::vector<double> ours, gits;
+    for (int round = 0; round < kCheckoutRounds; ++round) {
+      auto began = std::chrono::steady_clock::now();
+      EZ_TRY(manager_.create(next_request("main")));
+      ours.push_back(milliseconds_since(began));
+      began = std::chrono::steady_clock::now();
+      EZ_TRY(shell_in(repository_, "git worktree add -q --detach ../own" + std::to_string(round) + " main"));
+      gits.push_back(milliseconds_since(began));
+    }
+    return std::pair(part_of(ours, 50), part_of(gits, 50));
+  }
+
+ private:
+  static agents::WorkspaceManager::Options options_for(const std::string& folder,
+                                                       environments::Cloning cloning) {
+    agents::WorkspaceManager::Options options;
+    options.root = folder + "/workspaces";
+    options.cloning = cloning;
+    return options;
+  }
+
+  agents::WorkspaceRequest next_request(const std::string& base) {
+    const std::string task = "t" + std::to_string(++tasks_);
+    return {agents::WorkspaceMode::kWrite, "r1", task, 1, repository_, base, "ez/r1",
+            "ez/r1/" + task + ".1",        ""};
+  }
+
+  const std::string repository_;
+  agents::LogSpool& log_;
+  const agents::Sandbox sandbox_;
+  agents::WorkspaceManager manager_;
+  agents::Environments environments_;
+  int tasks_ = 0;
+};
 
 Result<int> run_bench_environment(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t files, arguments.number("files", 10'000, 1, 1'000'000));
@@ -89,31 +168,25 @@ Result<int> run_bench_environment(Session& session, const Arguments& arguments) 
   EZ_ASSIGN(const std::int64_t rounds, arguments.number("rounds", 100, 1, 10'000));
   const agents::TemporaryFolder folder("bench");
   if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder can be made");
-  const std::string repository = folder.path() + "/repository";
-  EZ_TRY(make_repository(repository, files));
-  agents::WorkspaceManager::Options options;
-  options.root = folder.path() + "/workspaces";
-  const Status shared = environments::Place::probe(folder.path());
-  options.cloning = environments::find_cloning(folder.path()).best;
-  agents::WorkspaceManager manager(std::move(options));
-  environments::EnvironmentStore store(
-      {folder.path() + "/environments", UINT64_MAX, agents::remove_tree,
-       [](const std::string& made) { return agents::tree_size(made, kMaxEntries).bytes; }});
-  environments::EnvironmentStore::Request request;
-  request.key = "bench";
-  request.make = [&](const std::string& ground) -> Status {
-    EZ_ASSIGN(auto workspace, manager.create({agents::WorkspaceMode::kRead, "r1", "setup", 1, repository, "",
-                                              "", "", "main"}));
-    EZ_TRY(make_files(workspace.tree() + "/deps", prepared));
-    EZ_ASSIGN([[maybe_unused]] const auto notes, manager.become_ground(std::move(workspace), ground));
-    return {};
-  };
-  { EZ_ASSIGN([[maybe_unused]] const auto made, store.get(request)); }
-  EZ_ASSIGN(Times times, measure(manager, store, repository, rounds));
+  EZ_TRY(make_repository(folder.path() + "/repository", files, prepared));
+  const environments::Cloning cloning = environments::find_cloning(folder.path()).best;
+  UnreadLog unread;
+  EZ_ASSIGN(const auto log, agents::LogSpool::open(folder.path() + "/log", unread));
+  EnvironmentBench bench(folder.path(), cloning, *log);
+  EZ_ASSIGN(const Times first, bench.attempts("main", 1));
+  EZ_ASSIGN(Times times, bench.attempts("main", rounds));
+  EZ_ASSIGN(Times later, bench.attempts("later", rounds));
+  EZ_ASSIGN(const auto checkouts, bench.first_checkouts());
   const Value result(Value::Map{{"files", Value(files)},
                                 {"prepared", Value(prepared)},
                                 {"rounds", Value(rounds)},
-                                {"shared", Value(shared.ok())},
+                                {"shared", Value(is_mounted(cloning))},
+                                {"cloning", Value(to_text(cloning))},
+                                {"preparation_ms", Value(first.ready[0])},
+                                {"first_checkout_ms", Value(checkouts.first)},
+                                {"git_checkout_ms", Value(checkouts.second)},
+                                {"later_ready_p50_ms", Value(part_of(later.ready, 50))},
+                                {"later_attempt_p50_bytes", Value(part_of(later.bytes, 50))},
                                 {"ready_p50_ms", Value(part_of(times.ready, 50))},
                                 {"ready_p99_ms", Value(part_of(times.ready, 99))},
                                 {"sandbox_p50_ms", Value(part_of(times.sandbox, 50))},

@@ -13,7 +13,8 @@
 #include "cli/commands/doctor_models.h"
 #include "cli/server_file.h"
 #include "cli/text.h"
-#include "environments/place.h"
+#include "environments/cloning.h"
+#include "environments/egress.h"
 #include "log/disk_posix.h"
 #include "log/inspect.h"
 #include "storage/history.h"
@@ -90,13 +91,19 @@ class Doctor {
   // Where workspaces are; without a data directory yet, in the folder for temporary files.
   void look_at_environments() {
     const std::string folder = fs::is_directory(data_) && ::access(data_.c_str(), W_OK) == 0 ? data_ : "/tmp";
-    const Status works = environments::Place::probe(folder);
-    if (works.ok()) {
-      say(Verdict::kGood, "environments", "attempts share prepared files (overlay)");
+    const environments::CloningTrial trial = environments::find_cloning(folder);
+    const std::string how = (is_mounted(trial.best) ? "attempts share prepared files ("
+                                                    : "prepared files are copied for each attempt (") +
+                            std::string(to_text(trial.best)) + ")";
+    if (trial.why.empty()) {
+      say(Verdict::kGood, "environments", how);
     } else {
-      say(Verdict::kNotice, "environments",
-          "prepared files are copied for each attempt: " + works.error().message(),
+      say(Verdict::kNotice, "environments", how + ": " + trial.why,
           "Let this user make user namespaces, and keep the data directory on a local disk.");
+    }
+    if (const Status site = environments::check_site(environments::site_of_process()); !site.ok()) {
+      say(Verdict::kNotice, "environments", "no host of a network list is reached: " + site.error().message(),
+          "Correct EZ_INTERNAL_HOSTS or HTTPS_PROXY.");
     }
   }
 

@@ -11,12 +11,14 @@
 #include "agents/attempt/environments.h"
 #include "agents/attempt/exec_runner.h"
 #include "agents/sandbox/files.h"
+#include "agents/sandbox/sandbox_image.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/signals.h"
 #include "cli/text.h"
 #include "environments/store.h"
+#include "orchestration/file/parse.h"
 
 namespace ez::cli {
 namespace {
@@ -29,9 +31,10 @@ constexpr std::size_t kShortestPrefix = 4;
 constexpr std::chrono::milliseconds kLookForSignals{200};
 
 Result<std::string> folder_of(const Arguments& arguments) {
-  if (arguments.has("workspaces")) return arguments.text("workspaces") + "/environments";
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  return data + "/environments";
+  std::error_code failed;
+  const std::string own = fs::absolute(arguments.text("workspaces", data), failed).string();
+  return (own.starts_with(data + "/") ? data : own) + "/environments";
 }
 
 Result<EnvironmentStore> store_of(const Arguments& arguments) {
@@ -182,7 +185,8 @@ class ShellBody final : public agents::Attempt::Body {
     spec.argv = {"/bin/sh"};
     spec.input = STDIN_FILENO;
     constexpr const char* kScript = "/usr/bin/script";  // gives the shell a terminal of its own
-    const bool terminal = ::isatty(STDIN_FILENO) == 1 && ::access(kScript, X_OK) == 0;
+    const bool terminal =
+        ::isatty(STDIN_FILENO) == 1 && !agents::find_program_in(spec.image, kScript, "").empty();
     if (terminal) {
       winsize size{};
       ::ioctl(STDIN_FILENO, TIOCGWINSZ, &size);
@@ -192,7 +196,7 @@ class ShellBody final : public agents::Attempt::Body {
                    "stty rows " + std::to_string(size.ws_row) + " cols " + std::to_string(size.ws_col) +
                        "; exec ${SHELL:-/bin/bash} -i",
                    "/dev/null"};
-      spec.environment.emplace_back("SHELL", ::access("/bin/bash", X_OK) == 0 ? "/bin/bash" : "/bin/sh");
+      spec.environment.emplace_back("SHELL", agents::shell_of(spec.image));
     }
     std::optional<RawTerminal> raw;
     if (terminal) raw.emplace();
@@ -215,6 +219,37 @@ class CommandBody final : public agents::Attempt::Body {
     return attempt.run_script(attempt.item().run_command, Code::CommandFailed, "the command failed");
   }
 };
+
+// --setup, or the environment and the network of a task of a workflow file.
+Status take_wish(const Arguments& arguments, protocol::WorkItem& item) {
+  if (arguments.has("setup") && arguments.has("workflow"))
+    return Error(Code::InvalidArgument, "give --setup or --workflow, not both");
+  if (arguments.has("task") && !arguments.has("workflow"))
+    return Error(Code::InvalidArgument, "--task needs --workflow");
+  if (arguments.has("setup")) item.environment = Value::Map{{"setup", Value(arguments.text("setup"))}};
+  if (!arguments.has("workflow")) return {};
+  const std::string file = arguments.text("workflow");
+  std::error_code failed;
+  const std::string path = fs::canonical(file, failed).string();
+  if (failed) return Error(Code::InvalidArgument, file + ": " + failed.message());
+  EZ_ASSIGN(const std::string source, agents::read_file(path, orchestration::kMaxSourceBytes));
+  const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(source);
+  if (parsed.workflow == nullptr)
+    return Error(Code::WorkflowInvalid, file + ":" + parsed.diagnostics.front().to_string());
+  std::shared_ptr<const Value> wish = parsed.workflow->environment;
+  if (arguments.has("task")) {
+    const auto index = parsed.workflow->find_task(arguments.text("task"));
+    if (!index) return Error(Code::InvalidArgument, file + " has no task " + arguments.text("task"));
+    const orchestration::Task& task = parsed.workflow->tasks[*index];
+    wish = task.environment;
+    item.sandbox.network = task.sandbox.network;
+    item.sandbox.shared_ports = task.sandbox.shared_ports;
+    item.sandbox.hosts = task.sandbox.hosts;
+    item.sandbox.memory_mb = task.sandbox.memory_mb;
+  }
+  if (wish != nullptr) item.environment = *wish;
+  return {};
+}
 
 // An attempt of nobody's run on the present commit, with nothing kept of it. Its result, and the exit status
 // of the shell.
@@ -243,7 +278,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   item.workspace.repository =
       fs::absolute(arguments.text("REPOSITORY", "."), failed).lexically_normal().string();
   item.workspace.run_branch = "ez/r0";
-  if (arguments.has("setup")) prepared.set_wish(Value(Value::Map{{"setup", Value(arguments.text("setup"))}}));
+  EZ_TRY(take_wish(arguments, item));
   const agents::AttemptPorts ports{sandbox, workspaces, artifacts, nullptr, &prepared};
   ScreenLog log(session.out);
   ShellBody shell(session.out, status);
@@ -290,6 +325,8 @@ Result<int> rebuild(Session& session, const Arguments& arguments) {
 const OptionSpec kJson{"--json", "", "as JSON"};
 const OptionSpec kWorkspaces{"--workspaces", "DIR", "of an agent that was started with that option"};
 const OptionSpec kShow{"--show", "DIR,…", "more folders of this machine, as for `ez agent`", true};
+const OptionSpec kOfWorkflow{"--workflow", "FILE", "the environment of that workflow"};
+const OptionSpec kOfTask{"--task", "ID", "of that task of it, with its network"};
 const OptionSpec kSetup{"--setup", "SCRIPT", "in place of what the repository says"};
 
 }  // namespace
@@ -328,20 +365,21 @@ Command env_rebuild_command() {
   return {"env rebuild",
           "Prepare the environment of a repository anew",
           "  ez env rebuild\n  ez env rebuild ~/src/shop\n",
-          {kSetup, kShow, kWorkspaces},
+          {kSetup, kOfWorkflow, kOfTask, kShow, kWorkspaces},
           {{"REPOSITORY", "a path in it; the current folder when left out", false}},
           true,
           rebuild};
 }
 
 Command env_try_command() {
-  return {"env try",
-          "A shell in exactly what an attempt sees, environment included; nothing of it is kept",
-          "  ez env try\n  ez env try --run 'npm test'\n  ez env try --setup 'make deps'\n",
-          {{"--run", "COMMAND", "runs it instead of a shell"}, kSetup, kShow, kWorkspaces},
-          {{"REPOSITORY", "a path in it; the current folder when left out", false}},
-          true,
-          try_it};
+  return {
+      "env try",
+      "A shell in exactly what an attempt sees, environment included; nothing of it is kept",
+      "  ez env try\n  ez env try --run 'npm test'\n  ez env try --setup 'make deps'\n",
+      {{"--run", "COMMAND", "runs it instead of a shell"}, kSetup, kOfWorkflow, kOfTask, kShow, kWorkspaces},
+      {{"REPOSITORY", "a path in it; the current folder when left out", false}},
+      true,
+      try_it};
 }
 
 }  // namespace ez::cli

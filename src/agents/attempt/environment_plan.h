@@ -1,0 +1,48 @@
+// What an attempt's environment is to be: what its task says, or else the repository's own file, or else its
+// lock files. Read from a commit, never from a working tree.
+//
+// Threads: any.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agents/attempt/image_cache.h"
+#include "agents/attempt/log_spool.h"
+#include "agents/sandbox/sandbox.h"
+#include "agents/workspace/workspace.h"
+#include "orchestration/file/environment.h"
+#include "protocol/work_item.h"
+
+namespace ez::agents {
+
+struct EnvironmentPlan {
+  orchestration::Environment wish;  // with all that was left out filled in; `env` has those of the image too
+  std::optional<CachedImage> image;
+  std::string folder;  // one more path of the workspace; empty: none
+  std::string start;   // a script for the beginning of each attempt; empty: none
+  std::string key;
+  std::vector<std::string> files;  // of the repository, that decide the key
+  std::string asked_by;            // for the log
+  std::vector<std::string> notes;  // likewise, when it is made
+  bool guessed = false;
+
+  // Its variables and paths, for a command in that workspace. `shown`: Sandbox::read_only().
+  void apply(const Workspace& workspace, const std::vector<std::string>& shown, SandboxSpec& spec) const;
+};
+
+struct PlanSources {
+  const protocol::WorkItem& item;
+  const Git& git;
+  const std::string& commit;
+  const std::vector<std::string>& shown;
+  std::function<Result<CachedImage>(const std::string& name)> image;
+  LogSpool& log;
+};
+
+// Nullopt: it needs none. REQUEST_INVALID, GIT_FAILED, and the errors of `image`.
+[[nodiscard]] Result<std::optional<EnvironmentPlan>> plan_environment(const PlanSources& sources);
+
+}  // namespace ez::agents
