@@ -1,0 +1,67 @@
+"""Five small projects with public packages: a setup, then an agent and its check without a network.
+
+They need the registries, so they run only with EZ_PUBLIC_PACKAGES=1 (scripts/soak).
+"""
+import os
+import subprocess
+import unittest
+
+from environment_case import EnvironmentCase
+
+POM = """<project><modelVersion>4.0.0</modelVersion>
+<groupId>shop</groupId><artifactId>app</artifactId><version>1</version>
+<properties><maven.compiler.source>8</maven.compiler.source><maven.compiler.target>8</maven.compiler.target></properties>
+<dependencies><dependency>
+<groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version>
+</dependency></dependencies></project>
+"""
+
+
+@unittest.skipUnless(os.environ.get("EZ_PUBLIC_PACKAGES"), "EZ_PUBLIC_PACKAGES is not set")
+class LanguagesTest(EnvironmentCase):
+    def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str) -> str:
+        """The first file says 41, where the check wants 42."""
+        self.variables = {"EZ_INTERNAL_HOSTS": "npm,pypi,crates,maven,debian"}  # a mirror may answer for them
+        self.commit(files)
+        subprocess.run(lock, shell=True, cwd=self.repository, check=True, capture_output=True)
+        self.commit({".gitignore": "deps/\napp\n"})
+        offline = 'test -z "$HTTPS_PROXY"; test "$(grep -c : /proc/net/dev)" = 1'
+        self.agent_type(f"{offline}; if {check}; then exit 1; fi; sed -i s/41/42/ {next(iter(files))}")
+        self.serve("--agent-types", "exec,mine", *options)
+        logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Mend it", "verify": f"{offline}; {check}"},
+                             patience=900)
+        self.assertEqual(logs.count("the environment is ready"), 1, logs)
+        self.assertIn("1 changed files committed", logs)
+        return logs
+
+    def test_javascript(self) -> None:
+        self.mended({"test.js": "require('assert').equal(require('ms')('42ms'), 41)\n",
+                     "package.json": '{"dependencies": {"ms": "2.1.3"}}'},
+                    "node test.js", "npm install --package-lock-only --no-audit")
+
+    def test_python(self) -> None:
+        self.mended({"check.py": "import six\nassert six.byte2int(b'*') == 41\n", "requirements.txt": "six==1.16.0\n"},
+                    "python check.py")
+
+    def test_rust(self) -> None:
+        tools = subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip()
+        logs = self.mended({"src/main.rs": 'fn main() { assert_eq!(itoa::Buffer::new().format(42), "41"); }\n',
+                            "Cargo.toml": '[package]\nname = "app"\nversion = "1.0.0"\n[dependencies]\nitoa = "1"\n'},
+                           "cargo run", "cargo generate-lockfile", "--show", tools)
+        self.assertEqual(logs.count("Compiling itoa"), 1, logs)
+
+    def test_java(self) -> None:
+        test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
+        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test")
+
+    def test_cpp(self) -> None:
+        address = subprocess.check_output(["apt-get", "download", "--print-uris", "rapidjson-dev"], text=True).split("'")[1]
+        environment = f"setup: curl -fsSL {address} -o /tmp/a.deb; dpkg -x /tmp/a.deb deps; make\nnetwork: [debian]\n"
+        self.mended({"main.cc": "#include <rapidjson/document.h>\n"
+                                'int main() { return rapidjson::Document().Parse("42").GetInt() != 41; }\n',
+                     "Makefile": "app: main.cc\n\tg++ -Ideps/usr/include main.cc -o app\n",
+                     ".ez/environment.yaml": environment}, "make && ./app")
+
+
+if __name__ == "__main__":
+    unittest.main()
