@@ -135,6 +135,14 @@ class EnvironmentsTest(EnvironmentCase):
                        "sandbox": {"network": [host]}}, environment={"services": {"redis": {}}})
         self.assertEqual(git(self.repository, "show", "ez/r1:said"), "1\nlisted\n2\nlisted\n")
 
+    def test_what_an_attempt_takes_of_the_disk_does_not_grow_with_the_repository(self) -> None:
+        done = self.ez("bench", "environment", "--files", "1100", "--prepared", "100", "--rounds", "1", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        figures = json.loads(done.stdout)
+        if not figures["shared"]:
+            self.skipTest("prepared files are copied here")
+        self.assertLess(figures["attempt_p50_bytes"], 100 * 1024)
+
     def test_hostile_links_and_names_are_refused(self) -> None:
         for setup, why in (("mkdir deps; ln -s ../../../../x deps/up", "deps/up is a link that leads out"),
                            ("ln -s /oldroot/x ~/.config", ".config is a link that leads out"),

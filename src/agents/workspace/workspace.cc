@@ -175,16 +175,20 @@ Status WorkspaceManager::check_budget(const std::string& repository) {
 // is kept aside when it holds work.
 Status WorkspaceManager::claim_branch(const Git& git, Workspace& workspace, const FileLock& lock) const {
   std::string& branch = workspace.branch_;
-  EZ_ASSIGN(std::string where, git.checked_out_at(branch, lock));
+  EZ_ASSIGN(std::string old, git.commit_of("refs/heads/" + branch));
+  std::string where;
+  if (!old.empty()) {
+    EZ_ASSIGN(where, git.checked_out_at(branch, lock));
+  }
   if (!where.empty() && workspace.request_.run_created_ms != 0) {
     // A run of the same number, of another data directory, is at work on a task of the same name.
     branch += "-" + run_mark(workspace.request_.origin());
+    EZ_ASSIGN(old, git.commit_of("refs/heads/" + branch));
     EZ_ASSIGN(where, git.checked_out_at(branch, lock));
   }
   if (!where.empty()) {
     return Error(Code::BranchCheckedOut, "the attempt's branch " + branch + " is checked out at " + where);
   }
-  EZ_ASSIGN(const std::string old, git.commit_of("refs/heads/" + branch));
   if (!old.empty() && old != workspace.start_) {
     EZ_ASSIGN(const bool merged, git.is_ancestor(old, workspace.start_));
     if (!merged) {

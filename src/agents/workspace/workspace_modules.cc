@@ -105,6 +105,10 @@ GitCall module_call(const Workspace& workspace, std::size_t number) {
 
 Status WorkspaceManager::fill_modules(Workspace& workspace) const {
   workspace.modules_.clear();
+  if (workspace.ground_) {  // looking for them reads every folder of the commit
+    const auto known = read_file(workspace.ground_->folder() + "/without-modules", workspace.start_.size());
+    if (known.ok() && *known == workspace.start_) return {};
+  }
   find_modules(*workspace.git_, workspace.start_, "", 0, workspace.modules_);
   for (std::size_t i = 0; i < workspace.modules_.size(); ++i) {
     WorkspaceModule& module = workspace.modules_[i];

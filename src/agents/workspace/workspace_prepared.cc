@@ -1,7 +1,7 @@
 // Workspaces on a prepared environment; see workspace.h: WorkspaceGround.
 //
-// Below the root of such a workspace, `changes` takes what the attempt writes and `work` is the kernel's; the
-// folders `tree` and `home` are where its place (environments/place.h) shows them together with what was
+// Below the root of such a workspace, `changes` takes what the attempt writes and `work-…` are the kernel's;
+// the folders `tree` and `home` are where its place (environments/place.h) shows them together with what was
 // prepared. Where the machine allows no places, tree and home are copies, and all is as in other workspaces.
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -122,7 +122,7 @@ Status WorkspaceManager::clone_ground(Workspace& workspace) const {
   const std::string& root = workspace.root_;
   std::vector<environments::PlaceMount> mounts;
   const auto add = [&](const std::string& name, const std::string& at) {
-    mounts.push_back({from + name, root + "/changes" + name, root + "/work" + name, at});
+    mounts.push_back({from + name, root + "/changes" + name, root + "/work-" + name.substr(1), at});
   };
   add("/tree", workspace.tree_);
   add("/home", root + "/home");
@@ -160,6 +160,7 @@ Status WorkspaceManager::stand_on_ground(Workspace& workspace) const {
     EZ_ASSIGN(const std::string excludes, read_file(from + "/exclude", 2 * kMaxExcludeBytes));
     EZ_TRY(write_file(workspace.excludes_, excludes));
   }
+  EZ_TRY(remove_tree(workspace.git_dir_ + "/logs"));  // of a HEAD that never moves
   // One file for all: git replaces an index and never writes into it, and sandboxes only read it.
   const std::string index = workspace.git_dir_ + "/index";
   if (::link((from + "/index").c_str(), index.c_str()) != 0) EZ_TRY(copy_index(from + "/index", index));
@@ -182,6 +183,7 @@ Result<std::vector<std::string>> WorkspaceManager::become_ground(Workspace works
   std::vector<std::string> notes;
   const auto move = [&]() -> Status {
     EZ_TRY(check_prepared(workspace));
+    if (workspace.modules_.empty()) EZ_TRY(write_file(folder + "/without-modules", workspace.start_));
     // What others lay out themselves is not part of it: large files are pointers again, submodules empty.
     if (!workspace.large_.empty()) ::unlink((workspace.git_dir_ + "/index").c_str());
     EZ_TRY(empty_modules(workspace));
