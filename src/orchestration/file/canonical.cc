@@ -199,6 +199,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
                    [](auto& inner, auto& value) { describe_sub_workflow(inner, value); });
   io.object_if_set("wait", task.wait, [](auto& inner, auto& value) { describe_wait(inner, value); });
   io.value_if_set("output_schema", task.output_schema);
+  io.value_if_set("checks", task.checks);
   io.value_if_set("mcp", task.mcp);
   io.number_if_set("compensate", task.compensate, static_cast<std::int64_t>(kMaxTasks));
   bool has_resolver = task.resolver != nullptr;

@@ -518,8 +518,10 @@ bool read_dependencies(Decoder& decoder, const std::vector<NodeId>& nodes, Workf
 bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults, Workflow& workflow) {
   const SourceTree& tree = decoder.tree;
   Settings settings;
+  Task judged;
   if (defaults) {
     if (tree.kind(*defaults) == SourceTree::Kind::kMap) {
+      read_checks(decoder, Fields(decoder, *defaults), judged);
       read_settings(decoder, Fields(decoder, *defaults, "`defaults`", schema_keys("workflow.defaults")),
                     settings);
     } else {
@@ -536,6 +538,8 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
       continue;
     }
     workflow.tasks.push_back(TaskReader(decoder, workflow, nodes[i], i, settings).read());
+    workflow.tasks.back().checks = judged.checks;
+    settle_checks(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     workflow.by_id.push_back(i);
   }
   const auto by_id = [&](std::uint32_t a, std::uint32_t b) {

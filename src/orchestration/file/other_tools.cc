@@ -29,7 +29,7 @@ const std::vector<Entry>& entries() {
        {"instructions", "instruction", "goal", "task", "description", "message", "ask"},
        {"`prompt`", "Write `prompt: Fix the failing test.`, with an `agent` that is a model."}},
       {"a task",
-       {"check", "checks", "test", "tests", "validate", "validation", "verification", "assert"},
+       {"checks", "test", "tests", "validate", "validation", "verification", "assert"},
        {"`verify`", "Write `verify: make test`: the task is done only when that passes."}},
       {"a task",
        {"matrix", "strategy", "foreach", "for-each", "forEach", "each", "loop", "with_items", "items", "map"},

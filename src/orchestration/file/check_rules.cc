@@ -1,0 +1,71 @@
+#include "orchestration/file/check_rules.h"
+
+#include <algorithm>
+
+#include "orchestration/file/definition.h"
+
+namespace ez::orchestration {
+namespace {
+
+void set_rule_texts(Value& map, std::string_view key, const std::vector<std::string>& texts) {
+  if (!texts.empty()) map.set(key, Value::List(texts.begin(), texts.end()));
+}
+
+std::vector<std::string> rule_texts(const Value& map, std::string_view key, std::size_t most) {
+  std::vector<std::string> texts;
+  const Value* list = map.find(key);
+  if (list == nullptr || !list->is_list()) return texts;
+  for (const Value& each : list->as_list()) {
+    if (each.is_string() && texts.size() < most) texts.push_back(each.as_string());
+  }
+  return texts;
+}
+
+}  // namespace
+
+Value check_rules_value(const CheckRules& rules) {
+  Value out(Value::Map{});
+  if (!rules.protect) out.set("protect", false);
+  set_rule_texts(out, "patterns", rules.patterns);
+  if (rules.red_green) out.set("red_green", true);
+  if (rules.write)
+    out.set("write", Value::Map{{"agent", rules.write->agent}, {"approve", rules.write->approve}});
+  if (rules.review) {
+    Value review(Value::Map{{"rounds", std::int64_t{rules.review->rounds}}});
+    set_rule_texts(review, "agents", rules.review->agents);
+    set_rule_texts(review, "focus", rules.review->focus);
+    out.set("review", std::move(review));
+  }
+  set_rule_texts(out, "candidates", rules.candidates);
+  if (!rules.test.empty()) out.set("test", rules.test);
+  return out;
+}
+
+CheckRules check_rules_of(const Value& value) {
+  CheckRules rules;
+  rules.protect = value.bool_or("protect", true);
+  rules.patterns = rule_texts(value, "patterns", kMaxProtectPatterns);
+  rules.red_green = value.bool_or("red_green", false);
+  if (const Value* write = value.find("write"))
+    rules.write = TestWriting{std::string(write->string_or("agent", "")), write->bool_or("approve", false)};
+  if (const Value* given = value.find("review")) {
+    ReviewRules& review = rules.review.emplace();
+    review.agents = rule_texts(*given, "agents", kMaxReviewers);
+    review.focus = rule_texts(*given, "focus", kMaxReviewFocus);
+    review.rounds = static_cast<std::uint32_t>(
+        std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
+  }
+  rules.candidates = rule_texts(value, "candidates", kMaxTaskCandidates);
+  rules.test = value.string_or("test", "");
+  return rules;
+}
+
+std::optional<CheckRules> rules_in_force(const Task& task) {
+  if (!task.verify || (task.checks.is_null() && !task.prompt)) return std::nullopt;
+  CheckRules rules = check_rules_of(task.checks);
+  if (!rules.protect && !rules.red_green && !rules.write && !rules.review && rules.candidates.empty())
+    return std::nullopt;
+  return rules;
+}
+
+}  // namespace ez::orchestration

@@ -1,0 +1,51 @@
+// How the work of a task is judged: its keys `protect`, `proof`, `check`, `review` and `candidates`
+// (docs/workflows/checks.md). Definitions and work items hold them as the Value that is written here.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/value.h"
+
+namespace ez::orchestration {
+
+struct Task;
+
+inline constexpr std::uint32_t kMaxTaskCandidates = 5;
+inline constexpr std::uint32_t kMaxReviewers = 4;
+inline constexpr std::uint32_t kMaxReviewRounds = 5;
+inline constexpr std::uint32_t kMaxReviewFocus = 20;
+inline constexpr std::uint32_t kMaxProtectPatterns = 100;
+
+struct TestWriting {
+  std::string agent;     // a type; empty: the worker chooses
+  bool approve = false;  // a person looks at the test before the work begins
+};
+
+struct ReviewRules {
+  std::vector<std::string> agents;  // types; empty: the worker chooses one
+  std::vector<std::string> focus;
+  std::uint32_t rounds = 2;
+};
+
+struct CheckRules {
+  bool protect = true;
+  std::vector<std::string> patterns;  // besides the conventions; "!…" frees
+  bool red_green = false;
+  std::optional<TestWriting> write;
+  std::optional<ReviewRules> review;
+  std::vector<std::string> candidates;  // their types, "" is the task's own; empty: one author
+  std::string test;  // in work items: the branch of the approved test; for the author its commit
+};
+
+// A map without what is as by default.
+[[nodiscard]] Value check_rules_value(const CheckRules& rules);
+// What is absent or of another kind is as by default; what is beyond a bound is cut.
+[[nodiscard]] CheckRules check_rules_of(const Value& value);
+// Those that hold for a task: its own, or the default ones where an agent's work has a `verify`. Nullopt:
+// `verify` in the task's own workspace is all.
+[[nodiscard]] std::optional<CheckRules> rules_in_force(const Task& task);
+
+}  // namespace ez::orchestration
