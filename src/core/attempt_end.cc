@@ -3,6 +3,7 @@
 #include "core/budget.h"
 #include "core/command.pb.h"
 #include "core/delay.h"
+#include "core/held_work.h"
 #include "core/progress.h"
 #include "core/ready.h"
 
@@ -48,6 +49,7 @@ void take_output(TaskDetail& detail, const pb::ReportResult& command) {
   detail.conflict.clear();
   detail.resolution = nullptr;
   detail.findings.clear();
+  detail.evidence = command.evidence();
 }
 
 // What the resolver did is kept with the task, its transcripts beside what the attempt left.
@@ -77,11 +79,31 @@ bool lost(const pb::ReportResult& command) {
   return command.outcome() == pb::ReportResult::CANCELLED || command.error_code() == "SHUTTING_DOWN";
 }
 
+// Whether the attempt leaves its work to a person.
+bool hold(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& command) {
+  if (command.outcome() != pb::ReportResult::CONFLICT || !holds_work(command.error_code()) ||
+      command.branch().empty() ||
+      run.definition_of(run.tasks[index]).workspace != orchestration::WorkspaceMode::kWrite)
+    return false;
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  take_output(*detail, command);
+  detail->conflict = bounded(command.conflict(), kMaxInlineBytes);
+  detail->error = error_of(command);
+  // For the next attempt, should the person ask for one.
+  if (command.error_code() == kReviewNeeded)
+    detail->findings = "The work was not taken: " + detail->error.message;
+  task.detail = std::move(detail);
+  move(context, run, index, TaskEvent::kConflictFound);
+  return true;
+}
+
 void executed(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   const std::uint32_t index = lease.task;
   // All attempts before the first merge begin with the same commit, also when the repository moves on.
   if (context.semantics >= 4 && run.start_commit.empty() && run.head.empty())
     run.start_commit = command.base();
+  if (hold(context, run, index, command)) return;
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
     if (command.keep_artifacts()) {
       Task& task = run.tasks.write(index);
@@ -131,6 +153,7 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
   switch (command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
       detail->head = command.head();
+      detail->merge_evidence = command.evidence();
       detail->conflict.clear();
       run.head = command.head();
       task.detail = std::move(detail);

@@ -67,6 +67,9 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   out.set_concurrency_key(detail.concurrency_key);
   out.set_child(detail.child.value);
   out.set_findings(detail.findings);
+  if (!detail.evidence.empty()) out.set_evidence(detail.evidence);
+  if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
+  if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
 }
 
 Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
@@ -84,6 +87,9 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->head = in.head();
   detail->changed_files = in.changed_files();
   detail->conflict = in.conflict();
+  detail->evidence = in.evidence();
+  detail->merge_evidence = in.merge_evidence();
+  detail->approved_test = in.approved_test();
   if (in.has_resolution()) {
     Resolution resolution{in.resolution().agent_type(), {}};
     for (const auto& slot : in.resolution().tries())

@@ -47,6 +47,7 @@ constexpr Row kTable[] = {
     {S::kRunning, E::kBackOff, S::kBackoff},
     {S::kRunning, E::kFail, S::kFailed},
     {S::kRunning, E::kPause, S::kPaused},
+    {S::kRunning, E::kConflictFound, S::kConflict},  // held_work.h
     {S::kRunning, E::kCancel, S::kCancelled},
 
     {S::kMergeQueued, E::kEnqueueMerge, S::kMergeReady},
@@ -143,11 +144,10 @@ std::optional<TaskState> next_state(TaskState from, TaskEvent event) {
 }
 
 std::string_view to_text(TaskState state) {
-  constexpr std::string_view kNames[kTaskStates] = {"waiting",   "approval",     "throttled",   "ready",
-                                                    "running",   "merge_queued", "merge_ready", "merging",
-                                                    "backoff",   "conflict",     "paused",      "expanded",
-                                                    "succeeded", "failed",       "skipped",     "cancelled",
-                                                    "timer",     "signal",       "child"};
+  constexpr std::string_view kNames[kTaskStates] = {
+      "waiting", "approval",  "throttled", "ready",  "running",  "merge_queued", "merge_ready",
+      "merging", "backoff",   "conflict",  "paused", "expanded", "succeeded",    "failed",
+      "skipped", "cancelled", "timer",     "signal", "child"};
   return kNames[static_cast<int>(state)];
 }
 

@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/held_work.h"
 #include "core/variables.h"
 
 namespace ez::core {
@@ -25,6 +26,7 @@ Value artifact_list(const Task& task) {
 std::string approval_message(const Run& run, const Task& task) {
   const auto& definition = run.definition_of(task);
   if (task.state == TaskState::kConflict) {
+    if (holds_work(task.get().error.code)) return held_work_message(task.get());
     const bool check = task.get().error.code == "VERIFY_FAILED";
     return "The work of this task does not merge into " + run.branch +
            (check ? ": its check fails on the merged tree. Settle it on " : ". Settle the conflict on ") +
@@ -221,6 +223,10 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"group", task.instance == kNoInstance ? Value() : Value(definition.id)},
                  {"instances", group ? number(task.child_count) : Value()},
                  {"item", task.instance == kNoInstance ? Value() : item_of(run, task)}};
+  if (!detail.evidence.empty()) {
+    if (auto evidence = parse_json(detail.evidence); evidence.ok())
+      map.emplace_back("evidence", std::move(*evidence));
+  }
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));
   if (waits_for_person(task.state)) map.emplace_back("message", Value(approval_message(run, task)));

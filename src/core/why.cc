@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "core/budget.h"
+#include "core/held_work.h"
 #include "core/ready.h"
 #include "core/why_agents.h"
 
@@ -93,6 +94,8 @@ class Why {
                        "); the next one begins at " + format_time(task_.due_ms) + ".",
                    {{"until", text(format_time(task_.due_ms))}, {"error", error()}});
       case TaskState::kConflict:
+        if (holds_work(task_.get().error.code))
+          return add("conflict", held_work_message(task_.get()), {{"branch", text(task_.get().branch)}});
         return add("conflict", "Its work does not merge into " + run_.branch + "; a person has to settle it.",
                    {{"branch", text(task_.get().branch)}});
       case TaskState::kPaused:

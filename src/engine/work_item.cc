@@ -1,7 +1,9 @@
 #include "engine/work_item.h"
 
+#include "base/json.h"
 #include "core/variables.h"
 #include "core/view.h"
+#include "orchestration/file/check_rules.h"
 
 namespace ez::engine {
 namespace {
@@ -141,6 +143,15 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   }
   set_agent(item, definition.agent);
   item.output_schema = definition.output_schema;
+  if (auto rules = orchestration::rules_in_force(definition)) {
+    rules->test = task.get().approved_test;
+    if (rules->write && !rules->test.empty()) {
+      // Who was chosen to write it stays on record.
+      const auto earlier = parse_json(task.get().evidence);
+      if (earlier.ok()) rules->write->agent = earlier->string_or("test_writer", "");
+    }
+    item.checks = orchestration::check_rules_value(*rules);
+  }
   item.mcp = definition.mcp;
   set_workspace(item, run, lease, definition.workspace);
   if (definition.environment != nullptr) item.environment = *definition.environment;

@@ -1,6 +1,7 @@
 #include "engine/work_result.h"
 
 #include "base/json.h"
+#include "core/held_work.h"
 #include "core/run.h"
 #include "orchestration/file/definition.h"
 
@@ -85,6 +86,7 @@ ReportResult report_of(RunId run, TaskResult result) {
     out.set_agent_rests(result.agent_rests);
   }
   if (!result.output.is_null()) out.set_output(to_json(result.output));
+  if (!result.evidence.is_null()) out.set_evidence(to_json(result.evidence));
   set_text(result.output_blob, [&](std::string text) { out.set_output_blob(std::move(text)); });
   set_text(result.error_code, [&](std::string text) { out.set_error_code(std::move(text)); });
   set_text(result.error_message, [&](std::string text) { out.set_error_message(std::move(text)); });
@@ -122,8 +124,9 @@ Result<WorkResult> take_result(TaskResult result, const std::string& where, cons
   WorkResult out;
   out.attempt = {*run, std::move(result.task), static_cast<std::uint32_t>(result.attempt)};
   out.merge = result.kind == protocol::WorkKind::kMerge;
-  const bool goes_on = result.outcome == Outcome::kConflict ||
-                       (result.outcome == Outcome::kSucceeded && !out.merge && !result.commit.empty());
+  const bool goes_on =
+      (result.outcome == Outcome::kConflict && result.error_code != core::kTestReviewNeeded) ||
+      (result.outcome == Outcome::kSucceeded && !out.merge && !result.commit.empty());
   out.ends = !goes_on;
   out.report = report_of(*run, std::move(result));
   EZ_TRY(check_stored(blobs, where, out.report));

@@ -48,6 +48,11 @@ void describe_artifacts(Io& io, Artifacts& artifacts) {
   });
 }
 
+// It stands deep inside of runs and proofs.
+bool is_evidence(const Value& value) {
+  return value.is_map() && parse_json(to_json(value), {kMaxEvidenceBytes, 8, kMaxEvidenceBytes}).ok();
+}
+
 template <typename Io, typename Remarks>
 void describe_remarks(Io& io, Remarks& remarks) {
   const auto describe_remark = [](auto& each, auto& remark) {
@@ -93,6 +98,11 @@ void describe(Io& io, Message& result) {
   io.number("exit_code", result.exit_code, INT32_MIN, INT32_MAX);
   describe_artifacts(io, result.artifacts);
   describe_remarks(io, result.remarks);
+  io.value("evidence", result.evidence);
+  if constexpr (Io::kReads) {
+    if (!result.evidence.is_null() && !is_evidence(result.evidence))
+      io.fail("evidence", "must be an object of at most 16 KiB and 8 levels");
+  }
   if (result.kind == WorkKind::kMerge) describe_resolver(io, result);
   io.line("branch", result.branch, kMaxRefBytes);
   io.object_name("commit", result.commit);

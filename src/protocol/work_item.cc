@@ -158,6 +158,7 @@ void describe(Io& io, Item& item) {
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });
   io.text("verify", item.verify);
+  io.value("checks", item.checks);
   io.text("run_command", item.run_command);
   io.text("prompt", item.prompt);
   io.text_map("env", item.env, kMaxListed);

@@ -1,5 +1,6 @@
 #include "core/attempt_end.h"
 #include "core/commands/command.h"
+#include "core/held_work.h"
 #include "core/ready.h"
 
 namespace ez::core {
@@ -19,8 +20,18 @@ std::optional<Error> approve(Context& context, Run& run, std::uint32_t index) {
     // The person settled it on the task's branch: whatever stands there now is merged.
     auto detail = task.edit();
     detail->commit.clear();
+    const bool is_test = detail->error.code == kTestReviewNeeded;
+    if (is_test) detail->approved_test = detail->branch;
+    if (holds_work(detail->error.code)) {
+      detail->error = {};
+      detail->findings.clear();
+    }
     task.detail = std::move(detail);
-    queue_merge(context, run, index);
+    if (is_test) {
+      retry_task(context, run, index);
+    } else {
+      queue_merge(context, run, index);
+    }
     return std::nullopt;
   }
   if (task.state != TaskState::kApproval) {
