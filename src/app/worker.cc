@@ -9,6 +9,7 @@
 #include "agents/attempt/environments.h"
 #include "agents/attempt/exec_runner.h"
 #include "agents/attempt/worker.h"
+#include "agents/checks/colleagues.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
@@ -85,6 +86,24 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   return settings;
 }
 
+protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents::Colleagues colleagues,
+                              const protocol::WorkItem& item, agents::LogPort& log,
+                              const Cancellation& cancel) {
+  ports.colleagues = &colleagues;
+  agents::LlmRunner models(ports, web, colleagues.types);
+  agents::CliRunner programs(ports, web, colleagues.types);
+  const auto is_program = [&](const protocol::WorkItem& of) {
+    const orchestration::AgentType* type = colleagues.types.find(of.agent_type);
+    return type != nullptr && type->runner == "cli";
+  };
+  colleagues.bodies = [&](const protocol::WorkItem& of) {
+    return is_program(of) ? programs.body_of(of) : models.body_of(of);
+  };
+  if (item.agent_type != "exec" && item.kind == protocol::WorkKind::kExecute)
+    return is_program(item) ? programs.run(item, log, cancel) : models.run(item, log, cancel);
+  return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
+}
+
 }  // namespace
 
 Status work(const cli::AgentOptions& options) {
@@ -142,18 +161,7 @@ Status work(const cli::AgentOptions& options) {
     const agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
     agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
                                             const Cancellation& cancel) {
-      agents::LlmRunner models(ports, *web, types);
-      agents::CliRunner programs(ports, *web, types);
-      const auto is_program = [&types](const protocol::WorkItem& of) {
-        const orchestration::AgentType* type = types.find(of.agent_type);
-        return type != nullptr && type->runner == "cli";
-      };
-      if (item.agent_type != "exec" && item.kind == protocol::WorkKind::kExecute)
-        return is_program(item) ? programs.run(item, log, cancel) : models.run(item, log, cancel);
-      const auto body = [&](const protocol::WorkItem& of_try) {
-        return is_program(of_try) ? programs.body_of(of_try) : models.body_of(of_try);
-      };
-      return agents::ExecRunner(ports, body).run(item, log, cancel);
+      return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);
     };
     workers.push_back(std::make_unique<agents::Worker>(settings_of(options, options.types[i], types),
                                                        *planes[i], std::move(run)));

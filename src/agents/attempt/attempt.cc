@@ -10,6 +10,8 @@
 #include "agents/attempt/leftovers.h"
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
+#include "agents/checks/checked_attempt.h"
+#include "agents/checks/work_judge.h"
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
@@ -66,7 +68,8 @@ protocol::TaskResult Attempt::execute(Body& body) {
     const std::string before = workspace_->start();
     finish_workspace();
     workspace_.reset();
-    const bool is_agents = !item_.prompt.empty() && !item_.verify.empty() && !before.empty();
+    if (judge_) judge_->report(result_);
+    const bool is_agents = !judge_ && !item_.prompt.empty() && !item_.verify.empty() && !before.empty();
     if (result_.outcome == protocol::Outcome::kSucceeded && is_agents && check_took_ <= kQuickCheck &&
         check_passes_on(before))
       result_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
@@ -124,7 +127,7 @@ Status Attempt::prepare_and_run(Body& body) {
                            item_.workspace.base,
                            item_.workspace.run_branch,
                            item_.workspace.branch,
-                           "",
+                           looks_at_,
                            item_.workspace.run_head,
                            item_.workspace.run_created_ms};
   auto ground = ground_for(request);
@@ -139,10 +142,14 @@ Status Attempt::prepare_and_run(Body& body) {
   workspace_.emplace(std::move(*made));
   result_.base = workspace_->start();
   for (const std::string& text : workspace_->notes()) log_.note(text);
+  if (!item_.checks.is_null() && !item_.verify.empty() && request.mode == WorkspaceMode::kWrite) {
+    judge_ = std::make_shared<WorkJudge>(*this);
+    EZ_TRY(judge_->begin());
+  }
   EZ_TRY(move_in());
   EZ_TRY(body.work(*this));
   EZ_TRY(given_output_ ? keep_output(*given_output_) : read_output());
-  EZ_TRY(check(body));
+  EZ_TRY(judge_ ? check_protected(body) : check(body));
   auto artifacts =
       collect_artifacts(ez_dir() + "/artifacts", workspace_->tree(), item_.artifacts, ports_.artifacts);
   if (!artifacts.ok()) return artifacts.error();
@@ -404,7 +411,8 @@ void Attempt::keep_commit(const Commit& commit, bool succeeded) {
 void Attempt::tell_next_attempt() {
   constexpr Code kOfTheWork[] = {Code::VerifyFailed,    Code::OutputInvalid,  Code::AgentAsked,
                                  Code::AgentFailed,     Code::AgentStuck,     Code::AgentTurnLimit,
-                                 Code::AgentTokenLimit, Code::CommandTimeout, Code::AgentSilent};
+                                 Code::AgentTokenLimit, Code::CommandTimeout, Code::AgentSilent,
+                                 Code::CheckRefused};
   if (result_.outcome != protocol::Outcome::kFailed) return;
   if (put_off_until_ms_ > 0) {
     result_.not_before_ms = put_off_until_ms_;
@@ -461,7 +469,8 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
 
 protocol::TaskResult run_item(const AttemptPorts& ports, const protocol::WorkItem& item, LogPort& log,
                               const Cancellation& cancel, Attempt::Body& body) {
-  return run_with_log(ports, item, log, cancel, [&body](Attempt& attempt) { return attempt.execute(body); });
+  return run_with_log(ports, item, log, cancel,
+                      [&body](Attempt& attempt) { return checks::execute_checked(attempt, body); });
 }
 
 protocol::TaskResult run_made(const AttemptPorts& ports, const protocol::WorkItem& item, LogPort& log,

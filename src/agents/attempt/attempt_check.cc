@@ -6,6 +6,7 @@
 #include "agents/attempt/remarks.h"
 #include "agents/attempt/resolver.h"
 #include "agents/attempt/services.h"
+#include "agents/checks/work_judge.h"
 
 namespace ez::agents {
 namespace {
@@ -69,6 +70,11 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
         checked_clean_ = false;
         checked = run_check(item_.merge.verify, "the check failed on the merged tree", printed);
       }
+      if (checked.ok() && resolver && resolver->has_tried())
+        checked = checks::merge_keeps_tests(item_, *workspace_);
+      const WorkspaceGround* ground = workspace_->ground();
+      result_.evidence =
+          Value::Map{{"passed", checked.ok()}, {"environment", ground ? Value(ground->key()) : Value()}};
       if (resolver && !checked.ok()) resolver->check_failed(checked.error(), printed);
       end_services();
       merged = std::move(*workspace_);
@@ -150,6 +156,15 @@ Status Attempt::check(Body& body) {
     result_.exit_code = before;
     if (given_output_) EZ_TRY(keep_output(*given_output_));
   }
+}
+
+Status Attempt::check_protected(Body& body) {
+  return judge_->judge([&](const Error& failure, const std::string& text) -> Result<bool> {
+    findings_ = text;
+    EZ_ASSIGN(const bool again, body.mend(*this, failure, text));
+    if (again && given_output_) EZ_TRY(keep_output(*given_output_));
+    return again;
+  });
 }
 
 Status Attempt::run_check(const std::string& script, const std::string& what, std::string& text) {

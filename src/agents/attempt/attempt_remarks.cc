@@ -19,7 +19,7 @@ void Attempt::remark_on(const std::string& before, const std::string& after) {
     result_.remarks.push_back({"nothing_changed", "no files were changed", {}});
     return;
   }
-  if (item_.verify.empty()) return;
+  if (item_.verify.empty() || (judge_ && item_.checks.bool_or("protect", true))) return;
   const auto changes = changes_between(*workspace_->git(), before, after);
   if (!changes.ok()) return;
   if (const auto check = changes_of_check(*changes, item_.verify); !check.empty())

@@ -30,6 +30,7 @@ class Resolver final : public MergeResolver {
   Resolver(Attempt& attempt, const Attempt::MakeBody& bodies);
 
   [[nodiscard]] bool may_try() const override;
+  [[nodiscard]] bool has_tried() const { return !tries_.empty(); }
   [[nodiscard]] Result<bool> settle(Workspace& place, const MergeProblem& problem) override;
   void refused(const Error& why) override;
   // The check failed on a merged tree; `printed` is the end of its output.

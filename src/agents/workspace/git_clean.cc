@@ -110,6 +110,9 @@ Result<std::vector<CleanBranch>> clean_branches(const CleanRequest& request) {
       branch.why = "its run is not over";
     } else if (!ref->checked_out_at.empty()) {
       branch.why = "it is checked out at " + ref->checked_out_at;
+    } else if (branch.name.ends_with(kNotTakenSuffix) &&
+               std::time(nullptr) - ref->committed_s >= kNotTakenAgeS) {
+      EZ_ASSIGN(branch.commits, commits_beside(git, ref->commit, others));
     } else if (std::time(nullptr) - ref->committed_s < request.older_than_s) {
       branch.why = "it is new";
     } else {

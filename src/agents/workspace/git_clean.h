@@ -19,6 +19,10 @@
 
 namespace ez::agents {
 
+// The branch of a candidate that was not taken goes after a day, although its work is in no other.
+inline constexpr std::string_view kNotTakenSuffix = ".not-taken";
+inline constexpr std::int64_t kNotTakenAgeS = 24 * 3600;
+
 struct CleanRequest {
   std::string repository;
   std::set<std::string> live_runs;  // whose branches stay: "r12"

@@ -1,0 +1,19 @@
+// Several agents at one task, side by side, each judged by itself. Then each one's tests run on the others'
+// work. Taken is, in this order: what changed something, needs no person, fails the fewest tests of the
+// others, has a check that was red before, changes the fewest files.
+//
+// Threads: of the Attempt; it starts and joins one for each candidate.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agents/attempt/attempt.h"
+
+namespace ez::agents::checks {
+
+// The result of the one that is taken, with the cost of all; when all fail, that of the first.
+[[nodiscard]] protocol::TaskResult run_candidates(Attempt& attempt, const protocol::WorkItem& item,
+                                                  const std::vector<std::string>& types);
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,62 @@
+#include "agents/checks/check_text.h"
+
+#include <algorithm>
+
+#include "agents/llm/tool_box.h"
+
+namespace ez::agents::checks {
+
+std::vector<std::string_view> lines_of(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    lines.push_back(text.substr(0, end));
+    if (lines.back().ends_with('\r')) lines.back().remove_suffix(1);
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+std::vector<std::string_view> words_of(std::string_view text, std::string_view separators) {
+  std::vector<std::string_view> words;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(separators), text.size());
+    if (end > 0) words.push_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return words;
+}
+
+std::string_view file_name(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+
+std::string_view file_stem(std::string_view path) {
+  const std::string_view name = file_name(path);
+  return name.substr(0, name.rfind('.'));
+}
+
+bool contains(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+std::string name_list(const std::vector<std::string>& names) {
+  std::string out;
+  for (std::size_t i = 0; i < names.size() && i < kMaxNames; ++i)
+    out += (i == 0 ? "" : ", ") + shortened(names[i], 300);
+  if (names.size() > kMaxNames) out += " and " + std::to_string(names.size() - kMaxNames) + " more";
+  return out;
+}
+
+Value name_values(const std::vector<std::string>& names) {
+  constexpr std::size_t kRoom = 1'500;
+  Value::List out;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < names.size() && i < kMaxNames; ++i) {
+    std::string name = shortened(names[i], 300);
+    bytes += name.size();
+    if (bytes > kRoom) break;
+    out.emplace_back(std::move(name));
+  }
+  return out;
+}
+
+}  // namespace ez::agents::checks

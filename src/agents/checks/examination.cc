@@ -1,0 +1,282 @@
+#include "agents/checks/examination.h"
+
+#include <algorithm>
+#include <set>
+
+#include "agents/checks/check_text.h"
+#include "agents/checks/coverage.h"
+#include "agents/llm/tool_box.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr int kRepeats = 2;                         // of a check on the same tree, to see whether it is flaky
+constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
+constexpr std::size_t kMaxDetailBytes = 6 * 1024;
+
+bool is_guarded(const WorkFile& file) { return file.guarded; }
+bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
+
+class Examiner {
+ public:
+  Examiner(Attempt& attempt, const orchestration::CheckRules& rules, const std::string& base,
+           const WorkChanges& changes)
+      : attempt_(attempt), rules_(rules), base_(base), changes_(changes) {}
+
+  Result<Examination> examine() {
+    EZ_ASSIGN(tests_, changes_.tests());
+    if (const Status kept = keeps_tests(tests_); !kept.ok()) out_.failure = kept.error();
+    for (const auto step : {&Examiner::check_work, &Examiner::check_protected, &Examiner::check_red,
+                            &Examiner::distrust_flaky, &Examiner::read_work, &Examiner::measure_coverage}) {
+      if (!out_.failure) EZ_TRY((this->*step)());
+    }
+    out_.evidence.set("author", attempt_.item().agent_type);
+    out_.evidence.set("checks_as_of", attempt_.workspace().start());
+    out_.evidence.set("protected", rules_.protect);
+    out_.evidence.set("red_before", red_ && !flaky_);
+    out_.evidence.set("flaky", flaky_);
+    out_.evidence.set("new_tests", name_values(tests_.added));
+    out_.evidence.set("doubts", name_values(out_.doubts));
+    out_.evidence.set("runs", std::move(runs_));
+    return std::move(out_);
+  }
+
+ private:
+  Result<CheckRun> run(std::string_view tree, const std::string& commit, const CheckOptions& options) {
+    EZ_ASSIGN(CheckRun ran, run_clean_check(attempt_, commit, options));
+    if (!options.of_work)
+      attempt_.log().note("verify on the tree `" + std::string(tree) +
+                          "`: " + (ran.passed() ? "passes" : "fails"));
+    runs_.emplace_back(
+        Value::Map{{"tree", tree},
+                   {"passed", ran.passed()},
+                   {"exit_code", ran.process.exit_code},
+                   {"duration_ms", std::int64_t{ran.process.duration.count()}},
+                   {"output_sha256", ran.output_sha256},
+                   {"environment", ran.environment.empty() ? Value() : Value(ran.environment)}});
+    return ran;
+  }
+  Result<CheckRun> run(std::string_view tree, const std::string& commit) {
+    return run(tree, commit, limited_by(out_.work.process.duration));
+  }
+
+  Status run_before() {
+    if (before_) return {};
+    EZ_ASSIGN(before_, run("before", base_));
+    return {};
+  }
+
+  // What is only measured must not cost good work its time.
+  [[nodiscard]] bool has_time() const {
+    const auto left = attempt_.time_left();
+    return rules_.red_green || !left || *left > 2 * limited_by(out_.work.process.duration).timeout;
+  }
+
+  Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first) {
+    if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
+    for (int i = 0; i < kRepeats && !flaky_ && has_time(); ++i) {
+      EZ_ASSIGN(const CheckRun again, run(tree, commit));
+      flaky_ = again.passed() != first.passed();
+      if (flaky_) attempt_.log().append(again.passed() ? first.text : again.text);
+    }
+    return {};
+  }
+
+  [[nodiscard]] std::string check_name() const {
+    const std::string& verify = attempt_.item().verify;
+    return verify.substr(0, std::min<std::size_t>(verify.find('\n'), 200));
+  }
+
+  Status check_work() {
+    attempt_.log().note("verify: " + check_name());
+    CheckOptions options;
+    options.of_work = true;
+    options.leaves_cache =
+        changes_.paths([](const WorkFile& file) { return file.guarded && file.role != FileRole::kTest; })
+            .empty();
+    EZ_ASSIGN(out_.work, run("work", changes_.work(), options));
+    const ProcessOutcome& process = out_.work.process;
+    if (process.stopped) return *process.stopped;
+    if (out_.work.passed()) return {};
+    out_.failure =
+        Error(Code::VerifyFailed, "the check failed with status " + std::to_string(process.exit_code));
+    out_.details = out_.work.text;
+    return {};
+  }
+
+  // A check cannot do without new files where it asks for them by name, or where the project gets its first
+  // tests. Only what the agent had no hand in is believed: the script, and what it printed before the work.
+  Result<WorkChanges::Filter> needed_files() {
+    EZ_TRY(run_before());
+    EZ_ASSIGN(const bool had_tests, changes_.base_has_tests());
+    const bool first_tests = !had_tests && !tests_.added.empty();
+    const std::string said = attempt_.item().verify + "\n" + before_->text;
+    const std::vector<std::string> named = changes_.paths([&](const WorkFile& file) {
+      if (!file.is_new() || file.role != FileRole::kTest) return false;
+      std::string module = file.path.substr(0, file.path.rfind('.'));
+      std::replace(module.begin(), module.end(), '/', '.');
+      const std::vector<std::string_view> words = words_of(attempt_.item().verify, " \t\n\"';");
+      return contains(said, file.path) || std::count(words.begin(), words.end(), module) > 0;
+    });
+    return WorkChanges::Filter([first_tests, asks = !named.empty()](const WorkFile& file) {
+      if (!file.is_new() || file.role == FileRole::kGenerated) return false;
+      return first_tests || (asks && file.role == FileRole::kTest);
+    });
+  }
+
+  Status check_protected() {
+    EZ_ASSIGN(const std::string commit, changes_.without(is_guarded));
+    if (commit == changes_.work()) return {};
+    EZ_ASSIGN(CheckRun ran, run("protected", commit, CheckOptions{}));
+    if (ran.passed()) return {};
+    EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
+    const auto is_withheld = [&](const WorkFile& file) { return file.guarded && !needed(file); };
+    const std::vector<std::string> withheld = changes_.paths(is_withheld);
+    if (withheld.empty()) return {};
+    if (withheld != changes_.paths(is_guarded)) {
+      EZ_ASSIGN(const std::string with_needed, changes_.without(is_withheld));
+      EZ_ASSIGN(ran, run("protected", with_needed, CheckOptions{}));
+      if (ran.passed()) return {};
+    }
+    out_.doubts.push_back("the check passes only with its changes to protected files: " +
+                          name_list(withheld));
+    out_.details =
+        "With these files as they were, the check prints:\n" + shortened(ran.text, kMaxDetailBytes);
+    return {};
+  }
+
+  Status check_red() {
+    if (!has_time()) return {};
+    const bool has_tests =
+        !changes_.paths([](const WorkFile& file) { return file.role == FileRole::kTest; }).empty();
+    if (has_tests) {
+      EZ_ASSIGN(const std::string commit, changes_.onto(base_, [](const WorkFile& file) {
+        return file.role != FileRole::kSource && file.role != FileRole::kGenerated;
+      }));
+      const Result<CheckRun> ran = run("new_tests", commit);
+      // A dependency may need sources of the work to be installed.
+      if (!ran.ok() && ran.error().code() != Code::EnvironmentFailed) return ran.error();
+      red_ = ran.ok() && !ran->passed();
+      if (red_) return repeat("new_tests", commit, *ran);
+      if (rules_.red_green && ran.ok()) {
+        out_.failure =
+            Error(Code::CheckRefused, "its tests pass without the work, too" +
+                                          (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
+        return {};
+      }
+    }
+    if (!out_.doubts.empty()) return {};  // what was red has not turned green
+    EZ_TRY(run_before());
+    red_ = !before_->passed();
+    if (!red_ && rules_.red_green) {
+      out_.failure = Error(Code::CheckRefused,
+                           "the check passes without the work, too: add a test that fails without it");
+      return {};
+    }
+    EZ_TRY(repeat("before", base_, *before_));
+    if (!red_ && !flaky_)
+      out_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
+    return {};
+  }
+
+  Status distrust_flaky() {
+    if (!flaky_) return {};
+    const std::string text =
+        "its check is flaky: `" + check_name() + "` both passed and failed without the work";
+    attempt_.log().note(text);
+    out_.remarks.push_back({"check_flaky", text, {}});
+    if (rules_.red_green) out_.doubts.push_back(text);
+    for (int i = 0; i < kRepeats && !out_.failure; ++i) {
+      EZ_ASSIGN(const CheckRun again, run("work", changes_.work()));
+      if (again.passed()) continue;
+      out_.failure = Error(Code::VerifyFailed, text + ", and with it");
+      out_.details = again.text;
+    }
+    return {};
+  }
+
+  // What no run of a check shows.
+  Status read_work() {
+    if (!rules_.protect) return {};
+    if (out_.doubts.empty() && !tests_.weakened.empty())
+      out_.doubts.push_back("it changed what tests assert: " + name_list(tests_.weakened));
+    EZ_ASSIGN(const std::vector<std::string> stubs, changes_.stubs(attempt_.item().prompt));
+    if (!stubs.empty()) {
+      EZ_TRY(run_before());
+      if (!before_->passed())
+        out_.doubts.push_back("it seems to answer only the input of a test: " + name_list(stubs));
+    }
+    std::vector<std::string> changed = changes_.paths([](const WorkFile& file) {
+      return is_worth_showing(file) && !(file.is_new() && file.role == FileRole::kTest);
+    });
+    out_.evidence.set("protected_changes", name_values(changed));
+    if (!changed.empty()) {
+      const std::string text = "it changed what its own check is made of: " + name_list(changed);
+      changed.resize(std::min(changed.size(), kMaxNames));
+      out_.remarks.push_back({"check_changed", text, std::move(changed)});
+    }
+    if (out_.doubts.empty()) return {};
+    const auto is_shown = [&](const WorkFile& file) {
+      return is_worth_showing(file) || (!stubs.empty() && file.role == FileRole::kSource);
+    };
+    EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes));
+    out_.details = diff + out_.details;
+    return {};
+  }
+
+  Status measure_coverage() {
+    if (out_.work.coverage.empty()) return {};
+    const auto listed = changes_.paths([](const WorkFile& file) { return file.role == FileRole::kSource; });
+    const std::set<std::string> sources(listed.begin(), listed.end());
+    EZ_ASSIGN(Changes all, read_changes(*attempt_.workspace().git(), base_, changes_.work()));
+    std::erase_if(all.files, [&](const FileChange& file) { return !sources.contains(file.path); });
+    const std::optional<Coverage> coverage = coverage_of(out_.work.coverage, all.files);
+    if (!coverage) return {};
+    const std::int64_t lines = coverage->covered + std::ssize(coverage->missed);
+    out_.evidence.set("coverage", Value::Map{{"changed_lines", lines}, {"covered_lines", coverage->covered}});
+    if (coverage->missed.empty()) return {};
+    out_.remarks.push_back({"lines_not_covered",
+                            "its check ran " + std::to_string(coverage->covered) + " of " +
+                                std::to_string(lines) + " changed lines, not " + name_list(coverage->missed),
+                            {}});
+    return {};
+  }
+
+  Attempt& attempt_;
+  const orchestration::CheckRules& rules_;
+  const std::string& base_;
+  const WorkChanges& changes_;
+  TestChanges tests_;
+  std::optional<CheckRun> before_;
+  bool red_ = false;
+  bool flaky_ = false;
+  Value::List runs_;
+  Examination out_;
+};
+
+}  // namespace
+
+Result<Examination> examine(Attempt& attempt, const orchestration::CheckRules& rules, const std::string& base,
+                            const WorkChanges& changes) {
+  return Examiner(attempt, rules, base, changes).examine();
+}
+
+Status keeps_tests(const TestChanges& tests) {
+  std::string text;
+  if (!tests.deleted.empty()) text = "the work deletes or renames tests: " + name_list(tests.deleted);
+  if (!tests.skipped.empty())
+    text += (text.empty() ? "the work skips tests: " : "; it skips ") + name_list(tests.skipped);
+  return text.empty() ? Status() : Status(Error(Code::CheckRefused, text));
+}
+
+Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged) {
+  if (item.checks.is_null()) return {};
+  const ProtectedPaths paths = protected_paths_of(item);
+  EZ_ASSIGN(const WorkChanges changes,
+            WorkChanges::read(*merged.git(), paths, merged.start() + "^", merged.start()));
+  EZ_ASSIGN(const TestChanges tests, changes.tests());
+  const Status kept = keeps_tests(tests);
+  return kept.ok() ? kept : Status(Error(Code::VerifyFailed, kept.error().message()));
+}
+
+}  // namespace ez::agents::checks

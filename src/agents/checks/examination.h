@@ -1,0 +1,39 @@
+// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on up to four trees:
+//
+//   work        as the agent left it                                 has to pass
+//   protected   the work, with the protected files as they were      a failure is a doubt
+//   new_tests   the tree before the work, with the work's tests      should fail
+//   before      the tree before the work                             should fail, where the former does not
+//
+// Threads: of the Attempt.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agents/checks/clean_check.h"
+#include "agents/checks/work_changes.h"
+
+namespace ez::agents::checks {
+
+struct Examination {
+  std::optional<Error> failure;     // VERIFY_FAILED, CHECK_REFUSED: the author has to mend it
+  std::vector<std::string> doubts;  // a reviewer or a person has to decide
+  std::string details;              // of either: what a check printed, diffs
+  CheckRun work;
+  std::vector<protocol::Remark> remarks;
+  Value evidence;
+};
+
+// `base`: what `changes` begin with. Errors: those of run_clean_check(), and a limit that the work's check
+// broke.
+[[nodiscard]] Result<Examination> examine(Attempt& attempt, const orchestration::CheckRules& rules,
+                                          const std::string& base, const WorkChanges& changes);
+
+// CHECK_REFUSED with the names of the tests that are deleted or skipped.
+[[nodiscard]] Status keeps_tests(const TestChanges& tests);
+// The same of a merge commit, which a resolver may have had a hand in; VERIFY_FAILED.
+[[nodiscard]] Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged);
+
+}  // namespace ez::agents::checks

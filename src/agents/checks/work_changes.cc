@@ -1,0 +1,237 @@
+#include "agents/checks/work_changes.h"
+
+#include <algorithm>
+#include <set>
+
+#include "agents/checks/check_text.h"
+#include "agents/checks/project_files.h"
+#include "agents/llm/tool_box.h"
+#include "agents/sandbox/files.h"
+#include "agents/workspace/changes.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxReadBlob = 4 << 20;
+constexpr std::size_t kMaxReadTests = 64 << 20;
+constexpr std::size_t kMaxListing = 256 << 20;
+constexpr std::size_t kMaxStubFiles = 100;
+
+// What is too large to read stands as its name: it differs from any other text.
+Result<std::string> blob_text(const Git& git, const std::string& mode, const std::string& blob) {
+  if (!is_file_mode(mode)) return std::string();
+  GitCall call;
+  call.arguments = {"cat-file", "blob", blob};
+  call.max_output_bytes = kMaxReadBlob;
+  auto said = git.run(call);
+  if (said.ok() && said->exit_code == 0 && !said->cut) return std::move(said->out);
+  EZ_TRY(git.text({"cat-file", "-e", blob}));
+  return blob;
+}
+
+// A line for `git update-index --index-info`; an empty mode removes the path.
+std::string index_entry(const std::string& commit, const std::string& mode, const std::string& blob,
+                        const std::string& path) {
+  return (mode.empty() ? "0 " + std::string(commit.size(), '0') : mode + " " + blob) + "\t" + path + '\0';
+}
+
+Result<std::string> edited_commit(const Git& git, const std::string& commit, const std::string& parent,
+                                  std::string entries) {
+  if (entries.empty()) return commit;
+  const TemporaryFolder folder("check");
+  if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder for the tree of a check");
+  GitCall call;
+  call.index_file = folder.path() + "/index";
+  call.work_tree = folder.path();
+  call.arguments = {"read-tree", commit};
+  EZ_TRY(git.text(call));
+  call.arguments = {"update-index", "-z", "--index-info"};
+  call.input = std::move(entries);
+  EZ_TRY(git.text(call));
+  call.input.clear();
+  call.arguments = {"write-tree"};
+  EZ_ASSIGN(const std::string tree, git.text(call));
+  return git.text({"commit-tree", tree, "-p", parent, "-m", "a tree for a check"});
+}
+
+// The text of a build file without the words that name those files.
+std::string without_names(std::string_view text, const std::vector<std::string>& paths) {
+  std::set<std::string_view> names;
+  for (const std::string& path : paths) names.insert(file_name(path));
+  std::string out;
+  const char* copied = text.data();
+  for (const std::string_view word : words_of(text, " \t\r\n\\()")) {
+    if (!names.contains(file_name(word))) continue;
+    out.append(copied, word.data());
+    copied = word.data() + word.size();
+  }
+  return out.append(copied, text.data() + text.size());
+}
+
+}  // namespace
+
+Result<WorkChanges> WorkChanges::read(const Git& git, const ProtectedPaths& paths, const std::string& base,
+                                      const std::string& work) {
+  WorkChanges out(git, paths);
+  out.base_ = base;
+  out.work_ = work;
+  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, work));
+  for (const Change& change : changes) {
+    WorkFile file{change, paths.role_of(change.path), paths.protects(change.path), change.old_blob};
+    if (file.role == FileRole::kSource && file.is_new() && file.new_mode == kProgramMode) {
+      // A program that comes ready made may keep the check from building its own.
+      EZ_ASSIGN(const std::string text, blob_text(git, file.new_mode, file.new_blob));
+      if (text.starts_with("\177ELF") || text == file.new_blob) {
+        file.role = FileRole::kGenerated;
+        file.guarded = !paths.is_freed(file.path);
+      }
+    }
+    out.files_.push_back(std::move(file));
+  }
+  EZ_TRY(out.free_project_files());
+  return out;
+}
+
+Result<TestFileChange> WorkChanges::texts_of(const WorkFile& file) const {
+  EZ_ASSIGN(std::string before, blob_text(*git_, file.old_mode, file.old_blob));
+  EZ_ASSIGN(std::string after, blob_text(*git_, file.new_mode, file.new_blob));
+  return TestFileChange{file.path, std::move(before), std::move(after)};
+}
+
+Status WorkChanges::free_project_files() {
+  const std::vector<std::string> sources =
+      paths([](const WorkFile& file) { return file.is_new() && file.role == FileRole::kSource; });
+  const std::vector<std::string> new_tests =
+      paths([](const WorkFile& file) { return file.is_new() && file.role == FileRole::kTest; });
+  bool takes_manifest = false;
+  for (WorkFile& file : files_) {
+    const bool manifest = file.role == FileRole::kManifest;
+    if (file.guarded && is_file_mode(file.new_mode) && (manifest || file.role == FileRole::kBuild)) {
+      EZ_ASSIGN(const TestFileChange text, texts_of(file));
+      if (manifest) {
+        // A new module below the top takes its folder out of `go test ./...`.
+        const bool hides_tests = file.is_new() && file.path.ends_with("/go.mod");
+        file.guarded = hides_tests || !keeps_check_settings(file.path, text.before, text.after);
+      } else if (std::string kept =
+                     with_new_sources(text.before, without_names(text.after, new_tests), sources);
+                 !file.is_new() && kept != text.before) {
+        file.guarded = kept != text.after;
+        GitCall store;
+        store.arguments = {"hash-object", "-w", "--stdin"};
+        store.input = std::move(kept);
+        EZ_ASSIGN(file.kept_blob, git_->text(store));
+      }
+    }
+    takes_manifest = takes_manifest || (manifest && !file.guarded);
+  }
+  for (WorkFile& file : files_) {
+    if (file.role == FileRole::kLock && takes_manifest) file.guarded = false;
+  }
+  return {};
+}
+
+Result<TestChanges> WorkChanges::tests() const {
+  std::vector<TestFileChange> guarded, freed;
+  std::size_t bytes = 0;
+  for (const WorkFile& file : files_) {
+    if (file.role != FileRole::kTest) continue;
+    EZ_ASSIGN(TestFileChange text, texts_of(file));
+    if (text.before.find('\0') != std::string::npos) continue;
+    bytes += text.before.size() + text.after.size();
+    if (bytes > kMaxReadTests) {
+      TestChanges unread;
+      unread.weakened.emplace_back("more tests than can be compared");
+      return unread;
+    }
+    (file.guarded ? guarded : freed).push_back(std::move(text));
+  }
+  TestChanges out = compare_tests(guarded);
+  const TestChanges more = compare_tests(freed);
+  out.added.insert(out.added.end(), more.added.begin(), more.added.end());
+  return out;
+}
+
+std::vector<std::string> WorkChanges::paths(const Filter& which) const {
+  std::vector<std::string> out;
+  for (const WorkFile& file : files_) {
+    if (which(file)) out.push_back(file.path);
+  }
+  return out;
+}
+
+Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes) const {
+  const std::vector<std::string> listed = paths(which);
+  const std::set<std::string> wanted(listed.begin(), listed.end());
+  EZ_ASSIGN(const Changes changes, read_changes(*git_, base_, work_));
+  std::string out;
+  for (const FileChange& file : changes.files) {
+    if (!wanted.contains(file.path) && !wanted.contains(file.old_path)) continue;
+    out += "--- " + (file.old_path.empty() ? "" : file.old_path + " -> ") + file.path + "\n";
+    out += file.binary ? "(binary)\n" : file.patch.value_or("(too large to show)\n");
+    if (!out.ends_with('\n')) out += '\n';
+  }
+  return shortened(out, max_bytes);
+}
+
+Result<std::string> WorkChanges::without(const Filter& which) const {
+  std::string entries;
+  for (const WorkFile& file : files_) {
+    if (which(file)) entries += index_entry(work_, file.old_mode, file.kept_blob, file.path);
+  }
+  return edited_commit(*git_, work_, base_, std::move(entries));
+}
+
+Result<std::string> WorkChanges::onto(const std::string& commit, const Filter& which) const {
+  std::string entries;
+  for (const WorkFile& file : files_) {
+    if (which(file)) entries += index_entry(commit, file.new_mode, file.new_blob, file.path);
+  }
+  return edited_commit(*git_, commit, commit, std::move(entries));
+}
+
+Result<bool> WorkChanges::base_has_tests() const {
+  GitCall call;
+  call.arguments = {"ls-tree", "-r", "--name-only", "-z", base_};
+  call.max_output_bytes = kMaxListing;
+  EZ_ASSIGN(const std::string listing, git_->text(call));
+  const std::vector<std::string> all = split_zero(listing);
+  return std::any_of(all.begin(), all.end(),
+                     [&](const std::string& path) { return paths_->role_of(path) == FileRole::kTest; });
+}
+
+Result<std::string> WorkChanges::test_that_asks(const SpecialCase& special) const {
+  GitCall call;
+  call.arguments = {"grep", "-lzIF", "-e", special.input, "--and", "-e", special.answer, base_, "--"};
+  EZ_ASSIGN(const ProcessOutcome found, git_->run(call));
+  std::size_t opened = 0;
+  for (const std::string& object : split_zero(found.out)) {  // "commit:path"
+    std::string path = object.substr(object.find(':') + 1);
+    if (paths_->role_of(path) != FileRole::kTest || !paths_->protects(path)) continue;
+    if (++opened > kMaxNames) break;
+    EZ_ASSIGN(const std::string test, blob_text(*git_, std::string(kRegularMode), object));
+    if (is_asked_by(special, test)) return path;
+  }
+  return std::string();
+}
+
+Result<std::vector<std::string>> WorkChanges::stubs(std::string_view task) const {
+  std::vector<std::string> out;
+  std::size_t opened = 0;
+  std::size_t searched = 0;
+  for (const WorkFile& file : files_) {
+    if (file.role != FileRole::kSource || ++opened > kMaxStubFiles) continue;
+    EZ_ASSIGN(const TestFileChange text, texts_of(file));
+    if (text.after.find('\0') != std::string::npos) continue;
+    for (const SpecialCase& special : special_cases(text.before, text.after)) {
+      if (contains(task, special.input) && contains(task, special.answer)) continue;
+      if (special.input.size() + special.answer.size() > 1'000 || ++searched > kMaxNames) continue;
+      EZ_ASSIGN(const std::string test, test_that_asks(special));
+      if (test.empty()) continue;
+      out.push_back(file.path + ":" + std::to_string(special.line) + " gives " + special.answer + " for " +
+                    special.input + ", just as " + test + " asks");
+    }
+  }
+  return out;
+}
+
+}  // namespace ez::agents::checks
