@@ -26,6 +26,7 @@ void Api::add_routes(Router& router) {
   add_workflow_routes(router, context);
   add_run_routes(router, context);
   add_check_routes(router, context);
+  add_proof_routes(router, context);
   add_change_routes(router, context);
   add_batch_routes(router, context);
   add_export_routes(router, context);

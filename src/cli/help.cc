@@ -27,7 +27,7 @@ const std::vector<Group>& groups() {
       {"Look at runs", {"ps", "follow", "top", "open", "why", "graph", "artifacts", "cost", "query"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
-      {"Check and undo finished runs", {"test", "validate", "rollback", "clean"}},
+      {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
       {"Models", {"models", "prices"}},
       {"Teams and security", {"login", "logout", "account", "key", "auth", "audit"}},

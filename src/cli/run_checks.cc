@@ -83,9 +83,8 @@ bool is_verdict(std::string_view code) {
   return std::find(std::begin(kVerdicts), std::end(kVerdicts), code) != std::end(kVerdicts);
 }
 
-Result<std::vector<Check>> read_checks(Api& api, const std::string& run,
+Result<std::vector<Check>> read_checks(const Value::List& items, const std::string& run,
                                        const std::vector<std::string>& tasks) {
-  EZ_ASSIGN(const Value::List items, list_all(api, run_target(run, "/checks"), kMaxChecks));
   std::vector<Check> checks;
   std::set<std::string> found;
   for (const Value& item : items) {
@@ -110,6 +109,12 @@ Result<std::vector<Check>> read_checks(Api& api, const std::string& run,
     leased.set("lease", std::move(lease));
     leased.set("fence", Value(1));
     EZ_ASSIGN(check.work, protocol::parse_work_item(to_json(leased)));
+    if (item.bool_or("incomplete", false) && !check.work.merge.verify.empty()) {
+      return Error(Code::InvalidArgument,
+                   "the check of " + check.task + " needs variables or files that a proof does not hold",
+                   "Repeat it where the run's record is (ez proof " + run +
+                       " --rerun), or name other tasks with --task.");
+    }
     checks.push_back(std::move(check));
   }
   for (const std::string& task : tasks) {
@@ -204,19 +209,14 @@ std::string last_lines(const std::string& text) {
 
 class Checker {
  public:
-  Checker(Session& session, Api& api, const Arguments& arguments, RunCheck what)
-      : session_(session), api_(api), arguments_(arguments), what_(what), artifacts_(api) {
+  Checker(Session& session, agents::ArtifactPort& artifacts, const Arguments& arguments, RunCheck what)
+      : session_(session), arguments_(arguments), what_(what), artifacts_(artifacts) {
     limits_.color = wants_color();
     limits_.unicode = writes_utf8();
   }
 
-  Result<int> check(const std::string& run) {
-    EZ_ASSIGN(const Value view, api_.get(run_target(run, "?tasks=false")));
-    if (!is_over(view.string_or("state", ""))) {
-      return Error(Code::WrongState, run + " is not over: it is " + std::string(view.string_or("state", "")),
-                   "`ez follow " + run + "` waits for its end.");
-    }
-    EZ_ASSIGN(checks_, read_checks(api_, run, arguments_.list("task")));
+  Result<int> check(const std::string& run, const Value& view, const Value::List& items) {
+    EZ_ASSIGN(checks_, read_checks(items, run, arguments_.list("task")));
     if (checks_.empty()) return nothing(run + " merged no work");
     const bool any = std::any_of(checks_.begin(), checks_.end(),
                                  [](const Check& check) { return !check.work.merge.verify.empty(); });
@@ -359,10 +359,9 @@ class Checker {
 
   StopSignals signals_;
   Session& session_;
-  Api& api_;
   const Arguments& arguments_;
   const RunCheck what_;
-  ApiArtifacts artifacts_;
+  agents::ArtifactPort& artifacts_;
   FrameLimits limits_;
   Place place_;
   std::vector<Check> checks_;
@@ -380,7 +379,21 @@ std::vector<OptionSpec> run_check_options() {
 
 Result<int> check_run(Session& session, const Arguments& arguments, const std::string& run, RunCheck what) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  return Checker(session, *api, arguments, what).check(run);
+  EZ_ASSIGN(const Value view, api->get(run_target(run, "?tasks=false")));
+  if (!is_over(view.string_or("state", ""))) {
+    return Error(Code::WrongState, run + " is not over: it is " + std::string(view.string_or("state", "")),
+                 "`ez follow " + run + "` waits for its end.");
+  }
+  EZ_ASSIGN(const Value::List items, list_all(*api, run_target(run, "/checks"), kMaxChecks));
+  ApiArtifacts artifacts(*api);
+  return Checker(session, artifacts, arguments, what).check(run, view, items);
+}
+
+Result<int> validate_listed(Session& session, const Arguments& arguments, const Value& view,
+                            const Value::List& items) {
+  NoArtifacts artifacts;
+  return Checker(session, artifacts, arguments, RunCheck::kValidate)
+      .check(std::string(view.string_or("run", "")), view, items);
 }
 
 }  // namespace ez::cli

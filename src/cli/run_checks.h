@@ -26,4 +26,9 @@ enum class RunCheck { kValidate, kTest };
 [[nodiscard]] Result<int> check_run(Session& session, const Arguments& arguments, const std::string& run,
                                     RunCheck what);
 
+// `ez validate` without a server. `view`: run, branch, created_at. `items`: as GET /v1/runs/{run}/checks
+// lists them; one that says `incomplete` cannot be run (INVALID_ARGUMENT).
+[[nodiscard]] Result<int> validate_listed(Session& session, const Arguments& arguments, const Value& view,
+                                          const Value::List& items);
+
 }  // namespace ez::cli

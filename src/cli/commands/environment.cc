@@ -14,6 +14,7 @@
 #include "agents/sandbox/sandbox_image.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "cli/api_artifacts.h"
 #include "cli/commands/commands.h"
 #include "cli/signals.h"
 #include "cli/text.h"
@@ -149,14 +150,6 @@ class ScreenLog final : public agents::LogPort {
 };
 
 // Nothing is kept of it.
-class NoArtifacts final : public agents::ArtifactPort {
- public:
-  Status fetch(const std::string& sha256, const std::string&) override {
-    return Error(Code::BlobNotFound, sha256);
-  }
-  Result<protocol::ArtifactRef> store(const std::string&) override { return protocol::ArtifactRef{}; }
-};
-
 // Keys go to the program inside as they are typed.
 class RawTerminal {
  public:

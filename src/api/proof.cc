@@ -1,0 +1,147 @@
+// GET /v1/runs/{run}/proof: the record of a finished run as a signed statement. Nothing is stored: the same
+// record and key give the same bytes.
+#include "protocol/proof.h"
+
+#include <map>
+
+#include "agents/workspace/file_lock.h"
+#include "api/context.h"
+#include "base/json.h"
+#include "engine/work_item.h"
+#include "security/crypto/dsse.h"
+
+namespace ez::api {
+namespace {
+
+struct TaskSpending {
+  std::int64_t microusd = 0;
+  std::set<std::string> models;
+};
+
+Value stored_evidence(const std::string& json) {
+  auto value = parse_json(json.empty() ? "null" : json);
+  return value.ok() ? std::move(*value) : Value();
+}
+
+// What repeats the check elsewhere. A proof travels, so it holds no variables, inputs or files: null where
+// the check needs these.
+Result<Value> repeat_settings(const protocol::WorkItem& item) {
+  const auto uses = [&](std::string_view name) { return item.verify.find(name) != std::string::npos; };
+  if (!item.env.empty() || !item.secrets.empty() || uses("EZ_FILES") || uses("EZ_INPUT") ||
+      uses("EZ_DEPENDENCIES") || uses("/ez/"))
+    return Value();
+  EZ_ASSIGN(const Value whole, parse_json(to_json(item)));
+  Value out(Value::Map{});
+  for (const std::string_view key : {"lease", "sandbox", "environment"}) {
+    if (const Value* part = whole.find(key)) out.set(key, *part);
+  }
+  return out;
+}
+
+Result<Value> proven_change(const core::Run& run, std::uint32_t index, const TaskSpending& spent) {
+  EZ_ASSIGN(const protocol::WorkItem item, engine::check_item(run, index));
+  EZ_ASSIGN(Value repeat, repeat_settings(item));
+  const core::TaskDetail& detail = run.tasks[index].get();
+  const auto or_null = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
+  return Value(Value::Map{{"task", item.task},
+                          {"attempt", static_cast<std::int64_t>(item.attempt)},
+                          {"base", or_null(detail.base)},
+                          {"commit", or_null(detail.commit)},
+                          {"merge", detail.head},
+                          {"verify", or_null(item.verify)},
+                          {"evidence", stored_evidence(detail.evidence)},
+                          {"merge_check", stored_evidence(detail.merge_evidence)},
+                          {"agent_type", item.agent_type},
+                          {"resolver", detail.resolution ? Value(detail.resolution->agent_type) : Value()},
+                          {"models", Value::List(spent.models.begin(), spent.models.end())},
+                          {"cost_microusd", spent.microusd},
+                          {"decided_by", or_null(detail.decided_by)},
+                          {"repeat", std::move(repeat)}});
+}
+
+Result<Value::List> proven_changes(const core::Run& run) {
+  std::map<std::uint32_t, TaskSpending> spent;
+  if (run.costs) {
+    for (const auto& [key, sum] : *run.costs) {
+      spent[key.task].microusd += sum.microusd;
+      if (key.source == core::CostSource::kGateway) spent[key.task].models.insert(key.model);
+    }
+  }
+  Value::List changes;
+  std::size_t bytes = 0;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].get().head.empty()) continue;
+    EZ_ASSIGN(Value change, proven_change(run, i, spent[i]));
+    bytes += to_json(change).size();
+    if (bytes > protocol::kMaxStatementBytes) {
+      return Error(Code::PayloadTooLarge, "the proof of this run would have more than 5 MiB",
+                   "Its tasks have the same facts as `evidence`: ez show --json.");
+    }
+    changes.push_back(std::move(change));
+  }
+  return changes;
+}
+
+// The first proof makes it; two at once must not make one each.
+Result<security::Key> proof_key(const Services& services) {
+  const std::string path = services.data_dir / protocol::kProofKeyFile;
+  EZ_ASSIGN(const agents::FileLock lock, agents::FileLock::acquire(path + ".lock", std::chrono::seconds(10)));
+  return security::Key::load_or_create(path, security::KeyType::kEd25519);
+}
+
+Result<Value> signed_proof(const Services& services, const core::Run& run) {
+  const std::string id = to_text(run.id);
+  if (!core::is_terminal(run.state))
+    return Error(Code::WrongState, id + " is not over", "`ez follow " + id + "` waits for its end.");
+  EZ_ASSIGN(Value::List changes, proven_changes(run));
+  if (changes.empty()) return Error(Code::NothingToCheck, id + " merged no work");
+  Value::Map files;
+  for (const core::ShippedFile& file : run.workflow->files) files.emplace_back(file.path, file.sha256);
+  const Value predicate(Value::Map{{"run", id},
+                                   {"state", core::to_text(run.state)},
+                                   {"workflow", run.definition().name},
+                                   {"version", std::int64_t{run.workflow->version}},
+                                   {"files", std::move(files)},
+                                   {"branch", run.branch},
+                                   {"head", run.head},
+                                   {"created_at", format_time(run.created_ms)},
+                                   {"finished_at", format_time(run.finished_ms)},
+                                   {"cost_microusd", run.cost_microusd},
+                                   {"changes", std::move(changes)}});
+  Value subjects;
+  subjects.push(Value::Map{{"name", run.branch}, {"digest", Value::Map{{"gitCommit", run.head}}}});
+  const Value statement(Value::Map{{"_type", protocol::kStatementType},
+                                   {"subject", subjects},
+                                   {"predicateType", protocol::kProofPredicateType},
+                                   {"predicate", predicate}});
+  EZ_ASSIGN(const security::Key key, proof_key(services));
+  EZ_ASSIGN(Value envelope, security::sign_envelope(key, security::kInTotoPayloadType, to_json(statement)));
+  return Value(Value::Map{{"envelope", std::move(envelope)}, {"public_key", key.public_pem()}});
+}
+
+Status show_proof(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const RunId run, run_of(request));
+  with_run(context, answer, run, security::Permission::kRunRead,
+           [&context, answer](const Cow<core::Run>& found) {
+             transfer(context, answer, [&context, answer, found] {
+               const Result<Value> proof = signed_proof(context.services, *found);
+               if (proof.ok()) {
+                 answer->json(200, *proof);
+               } else {
+                 answer->problem(proof.error());
+               }
+             });
+           });
+  return {};
+}
+
+}  // namespace
+
+void add_proof_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kGet, "/v1/runs/{run}/proof", security::Permission::kRunRead,
+             "The signed proof of a finished run", show_proof});
+}
+
+}  // namespace ez::api

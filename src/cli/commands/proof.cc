@@ -1,0 +1,200 @@
+// proof: the signed statement of a run, from its server or from a file; verified, printed, its checks
+// repeated.
+#include "protocol/proof.h"
+
+#include "base/ids.h"
+#include "base/json.h"
+#include "base/output_file.h"
+#include "cli/commands/commands.h"
+#include "cli/run_checks.h"
+#include "cli/text.h"
+#include "cli/workflow_file.h"
+#include "security/crypto/dsse.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kMaxProofKeyBytes = 64 * 1024;
+
+Value proof_part(const Value& map, std::string_view key) {
+  const Value* found = map.find(key);
+  return found == nullptr ? Value() : *found;
+}
+
+Value::List proof_items(const Value& map, std::string_view key) {
+  const Value list = proof_part(map, key);
+  return list.is_list() ? list.as_list() : Value::List();
+}
+
+std::string proof_names(const Value& map, std::string_view key) {
+  std::string out;
+  for (const Value& name : proof_items(map, key)) {
+    if (name.is_string()) out += (out.empty() ? "" : ", ") + name.as_string();
+  }
+  return out;
+}
+
+// {envelope, public_key}. A file never brings the key that it is verified with.
+Result<Value> fetch_proof(Session& session, const Arguments& arguments, const std::string& name) {
+  if (parse_run_id(name)) {
+    EZ_ASSIGN(const auto api, session.connect(arguments));
+    return api->get(run_target(name, "/proof"));
+  }
+  EZ_ASSIGN(const std::string text, read_file(name, JsonLimits{}.max_bytes, Code::ProofInvalid));
+  const Result<Value> envelope = parse_json(text);
+  if (!envelope.ok()) return Error(Code::ProofInvalid, name + ": " + envelope.error().message());
+  return Value(Value::Map{{"envelope", *envelope}});
+}
+
+Result<security::Key> trusted_key(const Arguments& arguments, const Value& proof) {
+  std::string pem(proof.string_or("public_key", ""));
+  if (arguments.has("key")) {
+    EZ_ASSIGN(pem, read_file(arguments.text("key"), kMaxProofKeyBytes, Code::KeyInvalid));
+  } else if (pem.empty()) {
+    EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+    auto own =
+        read_file(data + "/" + std::string(protocol::kProofKeyFile), kMaxProofKeyBytes, Code::KeyInvalid);
+    if (!own.ok()) {
+      return Error(Code::InvalidArgument, "there is no key to verify the proof with",
+                   "Give --key FILE; `ez proof RUN --save-key FILE` writes it where the run was made.");
+    }
+    pem = std::move(*own);
+  }
+  return security::Key::from_pem(pem);
+}
+
+Result<Value> verified_statement(const security::Key& key, const Value& envelope, const std::string& name) {
+  const auto payload = security::open_envelope(key, security::kInTotoPayloadType, envelope);
+  if (!payload.ok()) return Error(Code::ProofInvalid, name + ": " + payload.error().message());
+  auto statement = parse_json(*payload);
+  if (!statement.ok() || statement->string_or("_type", "") != protocol::kStatementType ||
+      statement->string_or("predicateType", "") != protocol::kProofPredicateType)
+    return Error(Code::ProofInvalid, name + ": it is signed, but no proof of a run");
+  return statement;
+}
+
+Status save_proof_file(const std::string& path, const std::string& text) {
+  EZ_ASSIGN(const auto file, OutputFile::create(path));
+  EZ_TRY(file->write(text));
+  return file->finish();
+}
+
+std::string check_results_text(const Value& change) {
+  std::string out, last;
+  const auto add = [&](const std::string& part) {
+    if (part != last) out += (out.empty() ? "" : ", ") + part;
+    last = part;
+  };
+  for (const Value& run : proof_items(proof_part(change, "evidence"), "runs"))
+    add(std::string(run.string_or("tree", "")) + (run.bool_or("passed", false) ? ": passed" : ": failed"));
+  if (proof_part(change, "merge_check").bool_or("passed", false)) add("merge: passed");
+  return out;
+}
+
+void print_proven_change(std::ostream& out, const Value& change) {
+  const auto line = [&](std::string_view title, std::string_view text) {
+    if (!text.empty()) out << "  " << padded(title, 13) << clipped(printable(text), 300) << "\n";
+  };
+  const Value evidence = proof_part(change, "evidence");
+  out << "\n" << printable(change.string_or("task", "")) << "\n";
+  line("merged as", change.string_or("merge", "").substr(0, 12));
+  line("by", std::string(evidence.string_or("author", change.string_or("agent_type", ""))) + " for " +
+                 money_text(change.int_or("cost_microusd", 0)));
+  line("models", proof_names(change, "models"));
+  line("check", change.string_or("verify", "none"));
+  if (evidence.bool_or("protected", false))
+    line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
+  line("results", check_results_text(change));
+  line("environment", proof_part(change, "merge_check").string_or("environment", ""));
+  if (!evidence.is_null()) {
+    line("red before", evidence.bool_or("red_before", false) ? "yes"
+                       : evidence.bool_or("flaky", false)    ? "not known: the check is flaky"
+                                                             : "no");
+  }
+  line("new tests", proof_names(evidence, "new_tests"));
+  line("test by", evidence.string_or("test_writer", ""));
+  line("also changed", proof_names(evidence, "protected_changes"));
+  if (const Value* coverage = evidence.find("coverage")) {
+    line("coverage", std::to_string(coverage->int_or("covered_lines", 0)) + " of " +
+                         std::to_string(coverage->int_or("changed_lines", 0)) + " changed lines");
+  }
+  line("doubts", proof_names(evidence, "doubts"));
+  for (const Value& review : proof_items(evidence, "reviews"))
+    line("review", std::string(review.string_or("agent_type", "")) + ": " +
+                       std::string(review.string_or("verdict", "")));
+  line("decided by", change.string_or("decided_by", ""));
+}
+
+void print_proof(std::ostream& out, const Value& predicate, const security::Key& key) {
+  const auto text = [&](std::string_view name) { return printable(predicate.string_or(name, "")); };
+  out << text("run") << " of " << text("workflow") << " " << text("state") << " for "
+      << money_text(predicate.int_or("cost_microusd", 0)) << ": " << text("branch") << " at " << text("head")
+      << "\nThe signature is good: key " << security::dsse_key_id(key).substr(0, 16) << "\n";
+  for (const Value& change : proof_items(predicate, "changes")) print_proven_change(out, change);
+}
+
+// As GET /v1/runs/{run}/checks lists them, with the repository that the person stands in.
+Value::List checks_of_proof(const Value& predicate) {
+  Value::List items;
+  for (const Value& change : proof_items(predicate, "changes")) {
+    Value work = proof_part(change, "repeat");
+    const bool incomplete = !work.is_map();
+    if (incomplete) work = {};
+    work.set("run", proof_part(predicate, "run"));
+    for (const std::string_view key : {"task", "attempt"}) work.set(key, proof_part(change, key));
+    work.set("kind", "merge");
+    work.set("workspace", Value::Map{{"mode", "write"}, {"repository", "."}});
+    work.set("merge", Value::Map{{"commit", proof_part(change, "merge")},
+                                 {"into", proof_part(predicate, "branch")},
+                                 {"verify", proof_part(change, "verify")}});
+    items.emplace_back(Value::Map{{"task", proof_part(change, "task")},
+                                  {"commit", proof_part(change, "commit")},
+                                  {"merged_head", proof_part(change, "merge")},
+                                  {"incomplete", incomplete},
+                                  {"work", std::move(work)}});
+  }
+  return items;
+}
+
+Result<int> run_proof(Session& session, const Arguments& arguments) {
+  const std::string name = arguments.text("RUN");
+  EZ_ASSIGN(const Value proof, fetch_proof(session, arguments, name));
+  EZ_ASSIGN(const security::Key key, trusted_key(arguments, proof));
+  const Value envelope = proof_part(proof, "envelope");
+  EZ_ASSIGN(const Value statement, verified_statement(key, envelope, name));
+  if (arguments.has("output")) EZ_TRY(save_proof_file(arguments.text("output"), to_json(envelope) + "\n"));
+  if (arguments.has("save-key")) EZ_TRY(save_proof_file(arguments.text("save-key"), key.public_pem()));
+  const Value predicate = proof_part(statement, "predicate");
+  if (!arguments.has("json")) print_proof(session.out, predicate, key);
+  if (!arguments.has("rerun")) {
+    if (arguments.has("json")) session.out << to_json(statement) << "\n";
+    return kExitOk;
+  }
+  if (!arguments.has("json")) session.out << "\n";
+  if (parse_run_id(name)) return check_run(session, arguments, name, RunCheck::kValidate);
+  Arguments here = arguments;
+  if (!here.has("repository")) here.add("repository", ".");
+  return validate_listed(session, here, predicate, checks_of_proof(predicate));
+}
+
+}  // namespace
+
+Command proof_command() {
+  std::vector<OptionSpec> options{{"-o,--output", "FILE", "write the signed proof there"},
+                                  {"--save-key", "FILE", "write the public key there"},
+                                  {"--key", "FILE", "the public key that has to have signed it"},
+                                  {"--rerun", "", "run the checks again, each on the tree of its merge"}};
+  for (const OptionSpec& option : run_check_options()) options.push_back(option);
+  options.push_back({"--json", "", "the statement as JSON; with --rerun the verdicts"});
+  return {"proof",
+          "Verify and print the signed proof of a run, and run its checks again",
+          "  ez proof r12\n  ez proof r12 --output r12.proof.json --save-key ez.pub\n"
+          "  ez proof r12.proof.json --key ez.pub --rerun\n",
+          std::move(options),
+          {{"RUN", "the run, for example r12, or a file with its proof"}},
+          true,
+          run_proof,
+          WhenIdle::kRead};
+}
+
+}  // namespace ez::cli
