@@ -246,6 +246,8 @@ struct StreamClient::Impl {
       curl_easy_setopt(easy, CURLOPT_POST, 1L);
       curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(call.request.body.size()));
       curl_easy_setopt(easy, CURLOPT_POSTFIELDS, call.request.body.data());
+    } else if (call.request.method != "GET") {
+      curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, call.request.method.c_str());
     }
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, call.headers);
     const CallId id = call.id;
