@@ -2,6 +2,7 @@
 
 #include "api/context.h"
 #include "api/queue_consumers.h"
+#include "api/secrets.h"
 
 namespace ez::api {
 
@@ -50,6 +51,8 @@ void Api::add_routes(Router& router) {
   add_identity_routes(router, context);
   add_agent_routes(router, context);
   add_work_routes(router, context);
+  add_secret_routes(router, context);
+  add_gateway_key_routes(router, context);
   add_artifact_routes(router, context);
   add_queue_routes(router, context);
   add_trigger_routes(router, context);

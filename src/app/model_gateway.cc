@@ -12,6 +12,7 @@
 namespace ez::app {
 Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOptions& options,
                                                           engine::Engine& engine,
+                                                          secrets::GatewayKeys& generated,
                                                           telemetry::Registry& metrics) {
   EZ_ASSIGN(const ModelsSource source, read_models_source(options.models_file, options.data));
   std::set<std::string> taken;  // variables that hold keys
@@ -37,7 +38,7 @@ Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOption
   settings.http.user_agent = "ez/" + options.version;
   EZ_ASSIGN(std::string secret, security::load_or_create_token(options.data + "/gateway.secret"));
 
-  std::unique_ptr<ModelGateway> made(new ModelGateway(engine));
+  std::unique_ptr<ModelGateway> made(new ModelGateway(engine, generated));
   made->keys_ = std::make_shared<const security::LeaseKeys>(std::move(secret));
   std::string providers;
   for (const models::Provider& provider : settings.config.providers) {

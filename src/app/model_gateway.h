@@ -5,6 +5,7 @@
 #include <string>
 
 #include "api/engine_bank.h"
+#include "api/key_bank.h"
 #include "base/result.h"
 #include "cli/ports.h"
 #include "engine/engine.h"
@@ -22,18 +23,24 @@ class ModelGateway {
   // TOKEN_FILE_UNSAFE (<data>/gateway.secret), those of the cassette.
   [[nodiscard]] static Result<std::unique_ptr<ModelGateway>> start(const cli::ServeOptions& options,
                                                                    engine::Engine& engine,
+                                                                   secrets::GatewayKeys& generated,
                                                                    telemetry::Registry& metrics);
 
   [[nodiscard]] models::Gateway& gateway() { return *gateway_; }
   [[nodiscard]] const std::shared_ptr<const security::LeaseKeys>& keys() const { return keys_; }
   // Before the engine stops.
-  void stop() { gateway_->stop(); }
+  void stop() {
+    gateway_->stop();
+    bank_.stop();
+  }
 
  private:
-  explicit ModelGateway(engine::Engine& engine) : bank_(engine) {}
+  ModelGateway(engine::Engine& engine, secrets::GatewayKeys& generated)
+      : leases_(engine), bank_(generated, leases_) {}
   void collect(telemetry::Registry& metrics);
 
-  api::EngineBank bank_;
+  api::EngineBank leases_;
+  api::KeyBank bank_;
   std::shared_ptr<const security::LeaseKeys> keys_;
   std::unique_ptr<models::Gateway> gateway_;
   std::vector<telemetry::CollectHandle> collected_;

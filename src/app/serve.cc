@@ -11,6 +11,7 @@
 
 #include "api/api.h"
 #include "api/console.h"
+#include "api/secrets.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
 #include "app/model_gateway.h"
@@ -27,6 +28,7 @@
 #include "identity/authenticator.h"
 #include "identity/identity.h"
 #include "messaging/dispatch.h"
+#include "secrets/master_key.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
 #include "telemetry/metrics.h"
@@ -131,7 +133,11 @@ class Running {
                                          stores_.blobs.get(), system_clock(), jitter_);
     engine_->on_failure([&signals](const Error&) { signals.wake(); });
     stores_.queue->on_failure([&signals](const Error&) { signals.wake(); });
-    EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, *metrics_));
+    EZ_ASSIGN(auto secret_store,
+              secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
+    secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
+    secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
+    EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
     EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
     queues.folder = options.data;
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
@@ -139,6 +145,7 @@ class Running {
     engine_->tell(events_.get());
     EZ_TRY(engine_->start());
     if (events_) events_->live();
+    secrets_->start(*engine_);
     triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_);
     EZ_TRY(triggers_->start());
     dispatch_ = std::make_unique<messaging::Dispatch>(
@@ -153,6 +160,7 @@ class Running {
     services.security_file = security_file_path(options);
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
+    services.secrets = secrets_.get();
     services.gateway_url = options.gateway_url;
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
@@ -174,7 +182,8 @@ class Running {
         identity_->realm, std::make_shared<security::TokenAuthenticator>(token));
     const auto authenticator = std::make_shared<security::LeaseAuthenticator>(models_->keys(), accounts);
     EZ_ASSIGN(server_,
-              http::Server::start(std::move(settings), std::move(router), http::Gate(authenticator, gate)));
+              http::Server::start(std::move(settings), std::move(router),
+                                  http::Gate(secrets::with_gateway_keys(gateway_keys, authenticator), gate)));
     api_->observe(server_.get());
     url_ = url_of(listen.address, server_->port());
     data_ = options.data;
@@ -196,6 +205,7 @@ class Running {
     if (api_) api_->observe(nullptr);
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
+    if (secrets_) secrets_->stop();
     if (models_) models_->stop();
     if (triggers_) triggers_->stop();
     if (dispatch_) dispatch_->stop();
@@ -229,8 +239,7 @@ class Running {
 
  private:
   Status open_identity(const security::SecurityFile& file, const std::string& data) {
-    EZ_ASSIGN(const std::string token, security::read_token(data + "/token"));
-    const auto master = security::master_key_of(token);
+    EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
     return {};
   }
@@ -265,6 +274,7 @@ class Running {
   SeededRandom jitter_{system_random().next()};
   std::unique_ptr<telemetry::Registry> metrics_;
   std::unique_ptr<engine::Engine> engine_;
+  std::unique_ptr<api::SecretServices> secrets_;
   std::unique_ptr<ModelGateway> models_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;

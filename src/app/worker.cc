@@ -19,6 +19,8 @@
 #include "agents/workspace/workspace.h"
 #include "app/api_over_http.h"
 #include "app/control_plane_over_http.h"
+#include "app/sealed_inputs.h"
+#include "app/secrets_over_http.h"
 #include "cli/agent_types_file.h"
 #include "cli/signals.h"
 #include "http/web.h"
@@ -121,6 +123,9 @@ Status work(const cli::AgentOptions& options) {
   }
   EZ_ASSIGN(http::ClientOptions client, client_options(options.endpoint));
   client.user_agent = "ez-agent/" + options.version;
+  EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
+  EZ_ASSIGN(const InputOpener sealed_inputs,
+            InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
       planes;  // one each: a worker that stops interrupts its own
   for (std::size_t i = 0; i < options.types.size(); ++i) {
@@ -158,7 +163,9 @@ Status work(const cli::AgentOptions& options) {
   const agents::McpSignIns sign_ins(options.sign_ins);
   std::vector<std::unique_ptr<agents::Worker>> workers;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    const agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
+    agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
+    ports.secret_source = secret_source.get();
+    ports.sealed_inputs = &sealed_inputs;
     agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
                                             const Cancellation& cancel) {
       return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);

@@ -30,7 +30,7 @@ const std::vector<Group>& groups() {
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
       {"Models", {"models", "prices"}},
-      {"Teams and security", {"login", "logout", "account", "key", "auth", "audit"}},
+      {"Teams and security", {"login", "logout", "account", "key", "secrets", "auth", "audit"}},
       {"Servers, agents, messages",
        {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "bench", "completion",
         "version"}}};
@@ -64,6 +64,7 @@ std::string group_summary(std::string_view group) {
       {"prices", "What calls to models cost: list, update, set"},
       {"queue", "Messages: publish, take, watch, and topics"},
       {"schedule", "Runs that start by the calendar"},
+      {"secrets", "Secrets of tasks, and keys of the model gateway"},
       {"trigger", "Runs that start when a message comes"},
       {"workflow", "Check, register and list workflows"}};
   const auto found = kSummaries.find(group);

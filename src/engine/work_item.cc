@@ -141,6 +141,9 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
     item.model_gateway.url = models->url;
     item.model_gateway.key = models->key;
   }
+  for (const orchestration::SecretNeed& need : definition.secrets)
+    item.secrets.push_back({need.name, need.variable, need.as_file});
+  if (models != nullptr && !item.secrets.empty()) item.secrets_key = models->key;
   set_agent(item, definition.agent);
   item.output_schema = definition.output_schema;
   if (auto rules = orchestration::rules_in_force(definition)) {

@@ -111,6 +111,18 @@ void describe_dependencies(Io& io, Dependencies& dependencies) {
   });
 }
 
+template <typename Io, typename Item>
+void describe_secrets(Io& io, Item& item) {
+  const auto describe_need = [](auto& each, auto& need) {
+    each.text("name", need.name, Unset::kWritten);
+    each.text("env", need.variable, Unset::kWritten);
+    if constexpr (Io::kReads) check_path(each, "env", need.variable);
+    each.flag("file", need.as_file);
+  };
+  io.list("secrets", item.secrets, kMaxListed, describe_need, Unset::kLeftOut);
+  io.text("secrets_key", item.secrets_key);
+}
+
 void check(JsonReader& io, const WorkItem& item) {
   if (!parse_run_id(item.run)) io.fail("run", "must be the id of a run");
   if (!is_task_id(item.task)) io.fail("task", "must be the id of a task");
@@ -162,6 +174,7 @@ void describe(Io& io, Item& item) {
   io.text("run_command", item.run_command);
   io.text("prompt", item.prompt);
   io.text_map("env", item.env, kMaxListed);
+  describe_secrets(io, item);
   io.value("inputs", item.inputs, Unset::kWritten);
   io.value("item", item.item, item.index.is_null() ? Unset::kLeftOut : Unset::kWritten);
   io.value("index", item.index);

@@ -15,7 +15,10 @@
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/secrets/attempt_secrets.h"
+#include "agents/secrets/tree_secrets.h"
 #include "agents/workspace/repository_path.h"
+#include "agents/workspace/secret_mark.h"
 #include "base/json.h"
 #include "orchestration/file/shell_place.h"
 
@@ -167,6 +170,7 @@ Status Attempt::prepare_and_run(Body& body) {
 
 Status Attempt::write_inputs() const {
   const std::string base = ez_dir();
+  if (ports_.secrets != nullptr) EZ_TRY(write_file(secret_mark(*workspace_), ""));
   link_repository_path(*workspace_);
   for (const char* name : {"/artifacts", "/out", "/dependencies", "/files"})
     EZ_TRY(make_folders(base + name));
@@ -219,6 +223,7 @@ SandboxSpec Attempt::sandbox_spec() const {
       {"PATH", "/usr/local/bin:/usr/bin:/bin"}, {"LANG", "C.UTF-8"}, {"TMPDIR", "/tmp"}, {"USER", "ez"}};
   if (plan_) plan_->apply(*workspace_, ports_.sandbox.read_only(), spec);
   spec.environment.insert(spec.environment.end(), item_.env.begin(), item_.env.end());
+  if (ports_.secrets != nullptr && !item_.secrets.empty()) ports_.secrets->show_in(spec);
   // After the task's own variables, so that it cannot be misled about itself.
   spec.environment.insert(spec.environment.end(), {{"HOME", "/home/ez"},
                                                    {"EZ_RUN", item_.run},
@@ -262,7 +267,8 @@ Result<SandboxOutcome> Attempt::run_command(SandboxSpec spec, milliseconds timeo
   if (remaining && remaining->count() <= 0) return timed_out();
   const bool own_end = remaining && (timeout.count() == 0 || *remaining <= timeout);
   if (own_end) spec.timeout = *remaining;
-  auto outcome = ports_.sandbox.run(spec, sink, &cancel_);
+  auto outcome = ports_.secrets != nullptr ? ports_.secrets->run(ports_.sandbox, spec, sink, cancel_)
+                                           : ports_.sandbox.run(spec, sink, &cancel_);
   if (left != nullptr) *left = take_leftovers(ez_dir());
   if (!outcome.ok()) return outcome.error();
   ports_.workspaces.note_usage(*workspace_, outcome->disk_bytes);
@@ -316,7 +322,8 @@ Status Attempt::read_output() {
   return keep_output(*value);
 }
 
-Status Attempt::keep_output(const Value& value) {
+Status Attempt::keep_output(const Value& given) {
+  const Value value = ports_.secrets != nullptr ? ports_.secrets->mask().value(given) : given;
   const std::string compact = to_json(value);
   result_.output = {};
   result_.output_blob.clear();
@@ -339,9 +346,16 @@ Status Attempt::keep_output(const Value& value) {
 // Keeps the work and clears the place. What fails here turns a success into a failure only when work would
 // be lost.
 void Attempt::finish_workspace() {
+  const Status clean = keep_secrets_out(*this);
+  if (!clean.ok() && result_.outcome == protocol::Outcome::kSucceeded) {
+    fail(clean.error());
+  } else if (!clean.ok()) {
+    log_.note(clean.error().to_string());
+  }
+  const bool may_commit = clean.ok() || clean.error().code() == Code::SecretInWork;
   const bool succeeded = result_.outcome == protocol::Outcome::kSucceeded;
   if (disk_overrun_) note_largest();
-  if (workspace_->request().mode == WorkspaceMode::kWrite) {
+  if (workspace_->request().mode == WorkspaceMode::kWrite && may_commit) {
     const std::string message =
         item_.task + (succeeded ? ": work of " + item_.run : ": unfinished work of " + item_.run);
     const std::string before = workspace_->start();
@@ -350,6 +364,7 @@ void Attempt::finish_workspace() {
       if (succeeded) fail(commit.error());
       log_.note("the work could not be committed (" + commit.error().message() + "); it stays in " +
                 workspace_->written()[0] + ", and a worker that starts there tries again");
+      ::unlink(secret_mark(*workspace_).c_str());  // they are cut out
       ports_.workspaces.leave(std::move(*workspace_));
       return;
     }
@@ -412,7 +427,7 @@ void Attempt::tell_next_attempt() {
   constexpr Code kOfTheWork[] = {Code::VerifyFailed,    Code::OutputInvalid,  Code::AgentAsked,
                                  Code::AgentFailed,     Code::AgentStuck,     Code::AgentTurnLimit,
                                  Code::AgentTokenLimit, Code::CommandTimeout, Code::AgentSilent,
-                                 Code::CheckRefused};
+                                 Code::CheckRefused,    Code::SecretInWork};
   if (result_.outcome != protocol::Outcome::kFailed) return;
   if (put_off_until_ms_ > 0) {
     result_.not_before_ms = put_off_until_ms_;
@@ -443,6 +458,7 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
   protocol::TaskResult result;
   // The log lies outside of the workspace, which is removed before the upload ends; the name goes at once.
   char name[] = "/tmp/ez-log-XXXXXX";
+  AttemptSecrets secrets;
   std::unique_ptr<LogSpool> spool;
   if (const char* folder = ::mkdtemp(name)) {
     const std::string path = std::string(folder) + "/log";
@@ -455,8 +471,11 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
     result = failure_of(item, protocol::Outcome::kFailed,
                         Error(Code::IoFailed, "no place for the task's log in /tmp"));
   } else {
-    Attempt attempt(ports, item, *spool, cancel, began);
-    result = work(attempt);
+    const auto begin = [&](const AttemptPorts& with_secrets, const protocol::WorkItem& opened) {
+      Attempt attempt(with_secrets, opened, *spool, cancel, began);
+      return work(attempt);
+    };
+    result = secrets.around(ports, item, *spool, cancel, begin);
     // A log that did not arrive whole does not undo the work; the control plane sees what is missing by its
     // size.
     [[maybe_unused]] const Status arrived = spool->finish(kLogWait);

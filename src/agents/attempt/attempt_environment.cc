@@ -5,6 +5,7 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/sandbox/sandbox_network.h"
+#include "agents/secrets/tree_secrets.h"
 #include "environments/key.h"
 
 namespace ez::agents {
@@ -78,6 +79,7 @@ Status Attempt::check_in_new_environment(const Error& failure, std::string& text
       key_stamps() == key_stamps_)
     return failure;
   services_.reset();  // nobody may be alive in the tree
+  EZ_TRY(keep_secrets_out(*this));
   EZ_ASSIGN(const Commit work, ports_.workspaces.snapshot(*workspace_));
   Attempt inner(ports_, item_, log_, cancel_, began_);
   const auto look = [&]() -> Status {

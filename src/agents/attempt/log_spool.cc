@@ -8,6 +8,8 @@
 #include <optional>
 #include <vector>
 
+#include "agents/secrets/secret_mask.h"
+
 namespace ez::agents {
 namespace {
 
@@ -33,8 +35,18 @@ LogSpool::~LogSpool() {
     const Status dropped = finish(std::chrono::milliseconds(0));
 }
 
+void LogSpool::mask(const SecretMask& secrets) {
+  std::lock_guard lock(mutex_);
+  masked_ = std::make_shared<MaskedStream>(secrets);
+}
+
 void LogSpool::append(std::string_view bytes) {
   std::lock_guard lock(mutex_);
+  if (masked_) return write(masked_->feed(bytes));
+  write(bytes);
+}
+
+void LogSpool::write(std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t wrote = ::pwrite(file_.get(), bytes.data(), bytes.size(), static_cast<off_t>(written_));
     if (wrote < 0 && errno == EINTR) continue;
@@ -54,6 +66,7 @@ void LogSpool::note(std::string_view text) { append("[ez] " + std::string(text) 
 Status LogSpool::finish(std::chrono::milliseconds wait) {
   {
     std::lock_guard lock(mutex_);
+    if (masked_) write(masked_->finish());
     closing_ = true;
     give_up_ = std::chrono::steady_clock::now() + wait;
   }

@@ -101,6 +101,7 @@ protocol::WorkItem Resolver::item_of_try(const Workspace& place, const MergeProb
   item.workspace.mode = "write";
   item.output_schema = {};
   item.mcp = {};
+  item.secrets.clear();
   item.artifacts.clear();
   item.start_to_close_ms = need_.timeout_ms;
   if (const auto left = attempt_.time_left()) {

@@ -2,6 +2,7 @@
 
 #include "agents/checks/check_text.h"
 #include "agents/checks/colleagues.h"
+#include "agents/secrets/tree_secrets.h"
 
 namespace ez::agents {
 namespace {
@@ -45,6 +46,7 @@ Status WorkJudge::judge(const Mend& mend) {
 
 Result<bool> WorkJudge::judge_once(const Mend& mend) {
   last_ = {};
+  EZ_TRY(keep_secrets_out(attempt_));
   EZ_ASSIGN(const Commit work, attempt_.ports().workspaces.snapshot(attempt_.workspace()));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
   judged_ = work.id.empty() ? attempt_.workspace().start() : work.id;

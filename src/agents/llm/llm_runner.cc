@@ -17,6 +17,7 @@
 #include "agents/llm/question.h"
 #include "agents/llm/transcript.h"
 #include "agents/mcp/mcp_tools.h"
+#include "agents/secrets/attempt_secrets.h"
 #include "base/json.h"
 
 namespace ez::agents {
@@ -121,6 +122,7 @@ class LlmRunner::Body final : public Attempt::Body {
     const Cancellation& cancel = attempt.cancel();
     EZ_TRY(add_file_tools(tools_, TreeFiles(attempt.workspace().tree()), limits,
                           [&cancel] { return cancel.cancelled(); }));
+    secrets_ = attempt.ports().secrets;
     EZ_TRY(add_command_tool(tools_, attempt, *log_, milliseconds(type_.limits.command_timeout_ms)));
     mcp_ = std::make_unique<McpTools>(attempt, web_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
@@ -229,6 +231,7 @@ class LlmRunner::Body final : public Attempt::Body {
       // After one that ends the attempt the others do not run.
       const bool ended = !answers.empty() && answers.back().fatal;
       ToolAnswer answer = ended ? answers.back() : tools_.run(call);
+      if (secrets_ != nullptr) answer.text = secrets_->mask().text(answer.text);
       if (answer.is_error) log_->note("  " + call.name + " failed: " + answer.text);
       transcript_->add("tool", Value::Map{{"id", call.id},
                                           {"name", call.name},
@@ -249,6 +252,7 @@ class LlmRunner::Body final : public Attempt::Body {
   std::unique_ptr<ModelClient> client_;
   std::unique_ptr<McpTools> mcp_;
   ToolBox tools_;
+  const AttemptSecrets* secrets_ = nullptr;
   std::optional<Loop> loop_;
   std::uint32_t checks_left_ = 0;
 };

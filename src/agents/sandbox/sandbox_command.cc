@@ -150,7 +150,8 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
     EZ_ASSIGN(UniqueFd file, memory_file("sandbox-file", bytes));
     command.descriptors.emplace_back(file.get(), number);
     command.held.push_back(std::move(file));
-    add({"--perms", "0444", "--ro-bind-data", std::to_string(number), target});
+    const char* mode = target.starts_with(kSecretFiles) ? "0400" : "0444";
+    add({"--perms", mode, "--ro-bind-data", std::to_string(number), target});
     ++number;
   }
 

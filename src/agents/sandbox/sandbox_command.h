@@ -26,6 +26,8 @@ inline constexpr int kStatusFd = 5;
 inline constexpr int kBlockFd = 6;
 inline constexpr int kFirstFileFd = 10;
 inline constexpr std::size_t kMaxFiles = 64;
+// Files below it are for their owner alone, as ssh and its kin demand.
+inline constexpr std::string_view kSecretFiles = "/ez/secrets/";
 
 // `own_network`: spec.limits.network will be a SandboxNetwork. INVALID_ARGUMENT: a zero byte in a value, a
 // relative path, too many files. IO_FAILED.

@@ -16,6 +16,7 @@
 
 #include "agents/sandbox/files.h"
 #include "agents/workspace/file_lock.h"
+#include "agents/workspace/secret_mark.h"
 #include "agents/workspace/workspace_parts.h"
 #include "base/random.h"
 
@@ -410,7 +411,7 @@ Status WorkspaceManager::discard(Workspace& workspace) {
 }
 
 Status WorkspaceManager::remove(Workspace workspace) {
-  if (park(workspace)) return {};
+  if (!holds_secrets(workspace) && park(workspace)) return {};
   return discard(workspace);
 }
 
@@ -435,6 +436,7 @@ void WorkspaceManager::take_up_left() {
 
 // What a worker that died had not committed yet becomes a commit on the attempt's branch, which stays.
 Status WorkspaceManager::keep_unfinished(Workspace& workspace) {
+  if (holds_secrets(workspace)) return {};
   struct stat info {};
   if (::lstat(workspace.tree_.c_str(), &info) != 0 && errno == ENOENT) return {};
   EZ_ASSIGN(const std::string head, workspace.git_->commit_of("refs/heads/" + workspace.branch_));

@@ -68,6 +68,9 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
                  "--workspaces and --name do not give a folder: " + options.workspaces);
   }
   options.sign_ins = data + std::string(agents::kMcpSignInsFolder);
+  options.payload_keys = arguments.all("payload-key");
+  options.trusted_signers = arguments.all("trust");
+  options.opened_payloads = data + "/sealed-inputs";
   options.shown = arguments.list("show");
   EZ_TRY(check_shown(options.shown));
   options.log_level = arguments.text("log-level", options.log_level);
@@ -90,6 +93,8 @@ Command agent_command() {
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
            {"--capacity", "N", "tasks at once of each type (one a core)"},
            {"--capabilities", "A,B", "what it can do; tasks ask for it", true},
+           {"--payload-key", "FILE", "a private key that opens sealed inputs", true},
+           {"--trust", "FILE", "the public key of somebody who may seal them", true},
            {"--show", "A,B", "more folders that tasks see, read-only: tool chains", true},
            {"--workspaces", "DIR", "where tasks work (<data>/agents/<name>)"},
            {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"}},

@@ -2,6 +2,7 @@
 
 #include "cli/command_line.h"
 #include "cli/commands/identity.h"
+#include "cli/commands/secrets.h"
 
 namespace ez::cli {
 
@@ -81,6 +82,17 @@ const std::vector<Command>& all_commands() {
                                              namespace_list_command(),
                                              namespace_set_command(),
                                              migrate_command(),
+                                             secrets_set_command(),
+                                             secrets_list_command(),
+                                             secrets_show_command(),
+                                             secrets_rotate_command(),
+                                             secrets_remove_command(),
+                                             secrets_rekey_command(),
+                                             secrets_transit_command(),
+                                             secrets_generate_command(),
+                                             secrets_keys_command(),
+                                             secrets_revoke_command(),
+                                             secrets_keygen_command(),
                                              schedule_set_command(),
                                              schedule_list_command(),
                                              schedule_show_command(),

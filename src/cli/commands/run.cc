@@ -11,6 +11,7 @@
 #include "cli/follow.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
+#include "cli/seal_inputs.h"
 #include "cli/server_file.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -50,6 +51,7 @@ Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& fi
   EZ_ASSIGN(
       const Value registered,
       register_workflow(api, file, Session::name_space(arguments, file.parsed.workflow->namespace_name)));
+  EZ_TRY(seal_inputs(arguments, *file.parsed.workflow, registered, inputs));
   Value body(Value::Map{{"workflow", Value(registered.string_or("name", ""))},
                         {"version", Value(registered.int_or("version", 0))},
                         {"namespace", Value(registered.string_or("namespace", "default"))},
@@ -121,7 +123,7 @@ Status check_from(const Arguments& arguments) {
     return Error(Code::InvalidArgument, "--task, --keep and --redo go together with --from RUN");
   if (!from) return {};
   if (arguments.has("FILE") || arguments.has("input") || arguments.has("with-changes") ||
-      arguments.has("priority") || arguments.has("label"))
+      arguments.has("priority") || arguments.has("label") || arguments.has("seal"))
     return Error(Code::InvalidArgument, "--from takes workflow, inputs, labels and priority of that run");
   if (arguments.list("task").empty()) return Error(Code::InvalidArgument, "--from needs at least one --task");
   if (arguments.has("keep") && arguments.has("redo"))
@@ -193,6 +195,10 @@ Command run_command() {
        {"--label", "NAME=VALUE", "a label that the run is found by", true},
        {"--priority", "PRIORITY", "critical, high, normal, low or deferred"},
        {"--idempotency-key", "KEY", "the same key again gives the same run"},
+       {"--seal", "NAME", "encrypt this input, so that the server cannot read it", true},
+       {"--seal-for", "FILE", "with --seal: the public key of the worker"},
+       {"--sign-with", "FILE", "with --seal: your private key"},
+       {"--seal-ttl", "DURATION", "with --seal: how long it can be opened, at most 30d (7d)"},
        {"--from", "RUN", "instead of a FILE: do tasks of that finished run again, in a new run"},
        {"--task", "TASK", "with --from: a task to do again", true},
        {"--redo", "", "with --from: everything after those tasks too (this is the default)"},

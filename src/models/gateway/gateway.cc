@@ -71,6 +71,7 @@ std::string Gateway::list_models(const Account& account) const {
   const auto add = [&](const std::string& id, const std::string& owner) {
     if (models.size() >= kMaxListed || id.find('*') != std::string::npos) return;
     if (!config.allow(account.info.agent_type, account.info.models, id).ok()) return;
+    if (!account.info.provider.empty() && account.info.provider != owner) return;
     if (seen.insert(id).second) models.push_back({id, owner, id, 0});
   };
   for (const ModelName& name : config.names) add(name.name, name.targets.front().provider);

@@ -146,7 +146,11 @@ Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const Leas
     estimate = estimate_request(plan.request);
   }
   plan.input_likely = estimate.input_likely;
-  EZ_ASSIGN(const std::vector<Target> targets, config.resolve(plan.model));
+  EZ_ASSIGN(std::vector<Target> targets, config.resolve(plan.model));
+  if (!lease.provider.empty()) {
+    std::erase_if(targets, [&lease](const Target& target) { return target.provider != lease.provider; });
+    if (targets.empty()) return Error(Code::ModelNotAllowed, "this key may only call " + lease.provider);
+  }
   EZ_TRY(config.allow(lease.agent_type, lease.models, plan.model));
   for (const Target& target : targets) {
     auto planned = plan_target(config, plan, target, estimate);

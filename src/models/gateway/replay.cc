@@ -47,7 +47,7 @@ bool Call::replayed() {
   const CassetteMode mode = core_.cassette->mode();
   if (mode == CassetteMode::kReplay || mode == CassetteMode::kStrict) {
     const LeaseInfo& info = request_.account->info;
-    const std::string scope = info.fence.valid() ? to_text(info.run) : info.agent;
+    const std::string scope = info.run.valid() ? to_text(info.run) : info.agent;
     auto played = core_.cassette->cassette().play(scope, recorded_request(), request_.substitutions);
     if (played.ok()) {
       give_replay(*played->answer, usage_of(*played->answer, plan_.client));

@@ -16,8 +16,12 @@ std::int64_t wanted(std::int64_t need, std::int64_t limit) {
   return limit < 0 ? want : std::max(need, std::min(want, limit / kShare));
 }
 
+std::string holder_of(const LeaseInfo& info) {
+  return info.task.empty() ? info.agent : "task " + info.task + " of " + to_text(info.run);
+}
+
 Error stale(const LeaseInfo& info) {
-  return Error(Code::LeaseStale, "the work of task " + info.task + " of " + to_text(info.run) + " is over");
+  return Error(Code::LeaseStale, "the work of " + holder_of(info) + " is over");
 }
 
 }  // namespace
@@ -86,8 +90,7 @@ void Ledger::reserve(const AccountPtr& account, std::int64_t microusd,
   if (account->closed_) {
     refused = stale(info);
   } else if (info.limit_microusd >= 0 && microusd > info.limit_microusd) {
-    refused = Error(Code::BudgetExceeded, "the call may cost more than all that task " + info.task + " of " +
-                                              to_text(info.run) + " may");
+    refused = Error(Code::BudgetExceeded, "the call may cost more than all that " + holder_of(info) + " may");
   } else if (account->waiters_.size() >= kMaxWaiters) {
     refused = Error(Code::Overloaded, "too many calls of this task wait for money");
   }

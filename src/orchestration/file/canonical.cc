@@ -202,6 +202,15 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.value_if_set("checks", task.checks);
   io.value_if_set("mcp", task.mcp);
   io.number_if_set("compensate", task.compensate, static_cast<std::int64_t>(kMaxTasks));
+  bool has_secrets = !task.secrets.empty();
+  if constexpr (Io::kReads) has_secrets = io.find("secrets") != nullptr;
+  if (has_secrets) {
+    io.objects("secrets", task.secrets, [](auto& inner, auto& need) {
+      inner.text("name", need.name);
+      inner.text("env", need.variable);
+      inner.flag_if_set("file", need.as_file);
+    });
+  }
   bool has_resolver = task.resolver != nullptr;
   if constexpr (Io::kReads) has_resolver = io.find("resolver") != nullptr;
   if (has_resolver) setting(io, "resolver", task.resolver, tables.resolvers);

@@ -15,22 +15,23 @@ namespace {
 using Names = std::span<const std::string_view>;
 
 // What a task that only waits for a person has no use for.
-constexpr std::array<std::string_view, 17> kRunOnlyKeys{
-    "for_each",  "max_parallel",  "agent",      "env",      "verify",  "workspace",
-    "artifacts", "concurrency",   "retry",      "priority", "sandbox", "budget",
-    "rate",      "output_schema", "compensate", "mcp",      "resolver"};
+constexpr std::array<std::string_view, 18> kRunOnlyKeys{
+    "for_each",  "max_parallel",  "agent",      "env",      "verify",   "workspace",
+    "artifacts", "concurrency",   "retry",      "priority", "sandbox",  "budget",
+    "rate",      "output_schema", "compensate", "mcp",      "resolver", "secrets"};
 // What a task that waits for time or a signal has no use for.
-constexpr std::array<std::string_view, 21> kNoWaitKeys{
-    "run",     "prompt",    "approval",  "workflow",      "max_parallel", "agent", "env",
-    "verify",  "workspace", "artifacts", "timeout",       "concurrency",  "retry", "priority",
-    "sandbox", "budget",    "rate",      "output_schema", "compensate",   "mcp",   "resolver"};
+constexpr std::array<std::string_view, 22> kNoWaitKeys{
+    "run",        "prompt",   "approval",  "workflow",  "max_parallel", "agent",
+    "env",        "verify",   "workspace", "artifacts", "timeout",      "concurrency",
+    "retry",      "priority", "sandbox",   "budget",    "rate",         "output_schema",
+    "compensate", "mcp",      "resolver",  "secrets"};
 // What a task that starts another workflow has no use for.
-constexpr std::array<std::string_view, 12> kNoChildKeys{
-    "run",       "prompt",      "agent",   "env",           "verify", "workspace",
-    "artifacts", "concurrency", "sandbox", "output_schema", "mcp",    "resolver"};
+constexpr std::array<std::string_view, 13> kNoChildKeys{
+    "run",         "prompt",  "agent",         "env", "verify",   "workspace", "artifacts",
+    "concurrency", "sandbox", "output_schema", "mcp", "resolver", "secrets"};
 // Of a compensation that stands inside its task.
-constexpr std::array<std::string_view, 10> kCompensateKeys{
-    "name", "run", "prompt", "env", "agent", "retry", "timeout", "sandbox", "when", "workspace"};
+constexpr std::array<std::string_view, 11> kCompensateKeys{
+    "name", "run", "prompt", "env", "agent", "retry", "timeout", "sandbox", "when", "workspace", "secrets"};
 constexpr std::array<std::string_view, 2> kWhenLost{"retry", "fail"};
 constexpr std::array<std::string_view, 4> kPolicies{"pause", "fail", "continue", "rollback"};
 constexpr std::array<std::string_view, 3> kModes{"none", "read", "write"};
@@ -177,6 +178,7 @@ class TaskReader {
     check_kind();
     read_for_each();
     read_environment(has_item);
+    read_secrets(decoder_, fields_, task);
     read_workspace(has_item);
     read_prepared();
     task.concurrency = read_concurrency(decoder_, fields_, scope("`concurrency.key`", has_item));

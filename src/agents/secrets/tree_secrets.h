@@ -1,0 +1,13 @@
+// Keeps secrets out of the repository.
+#pragma once
+
+#include "agents/attempt/attempt.h"
+
+namespace ez::agents {
+
+// Looks at all that a commit of the workspace would add or change. Values are cut out of files; what has one
+// in its name, or links to one, is removed. Nothing may run in the workspace meanwhile.
+// SECRET_IN_WORK, with the names: it had to, and the tree may be committed now. Any other error: it may not.
+[[nodiscard]] Status keep_secrets_out(const Attempt& attempt);
+
+}  // namespace ez::agents
