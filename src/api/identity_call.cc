@@ -22,9 +22,10 @@ Result<identity::Caller> identity_caller(const Request& request) {
   return caller;
 }
 
-Background& threads_of(Context& context, IdentityLane lane) {
-  if (lane == IdentityLane::kStore) return context.transfers;
-  return lane == IdentityLane::kPasswords ? *context.password_checks : *context.provider_calls;
+Background& threads_of(Context& context, const IdentityEndpoint& endpoint) {
+  if (endpoint.method == Method::kGet) return context.renders;  // reads memory only
+  if (endpoint.lane == IdentityLane::kStore) return context.transfers;
+  return endpoint.lane == IdentityLane::kPasswords ? *context.password_checks : *context.provider_calls;
 }
 
 void answer_identity_call(const IdentityEndpoint& endpoint, IdentityCall call) {
@@ -51,7 +52,7 @@ Status post_identity_call(Context& context, const IdentityEndpoint& endpoint, Re
     answer_identity_call(
         endpoint, {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path)});
   };
-  if (threads_of(context, endpoint.lane).post(task)) return {};
+  if (threads_of(context, endpoint).post(task)) return {};
   return Error(Code::Overloaded, "too many requests about accounts are waiting");
 }
 

@@ -9,6 +9,7 @@ const PAGES = {
   home: "/", waiting: "/waiting", runs: "/runs", run: `/runs/${runs.ship}`, task: `/runs/${runs.done}/tasks/api`, review: `/runs/${runs.done}/tasks/api?tab=changes`,
   split: `/runs/${runs.done}/changes?view=split`, failed: `/runs/${runs.broken}/tasks/check`, costs: `/runs/${runs.done}/costs`, files: `/runs/${runs.done}/files`, about: `/runs/${runs.done}/about`,
   start: "/start", form: "/start/ship", agents: "/agents", queues: "/queues", schedules: "/schedules", money: "/costs",
+  accounts: "/security", audit: "/security/audit",
 };
 
 mkdirSync(folder, { recursive: true });

@@ -41,6 +41,8 @@ async function hasCookieSession(): Promise<boolean> {
 }
 
 export async function arrive(): Promise<Arrival> {
+  // A link that is pasted over the same address loads nothing by itself.
+  addEventListener("hashchange", () => { if (location.hash.startsWith("#invitation=")) location.reload(); });
   const invitation = new URLSearchParams(location.hash.slice(1)).get("invitation");
   if (invitation !== null) {
     history.replaceState(null, "", "/");
