@@ -153,7 +153,7 @@ struct Client::Impl {
       WaitLimits connecting = limits;
       connecting.deadline_us = std::min(
           limits.deadline_us, system_clock().monotonic_us() + options.connect_timeout.count() * 1000);
-      EZ_ASSIGN(wire, Wire::connect(address, connecting));
+      EZ_ASSIGN(wire, Wire::connect(address, options, connecting));
     }
     bool reusable = true;
     EZ_TRY(send_request(wire, request, upload, limits, attempt, reusable));
@@ -246,6 +246,7 @@ Result<std::unique_ptr<Client>> Client::create(ClientOptions options) {
   EZ_ASSIGN(impl->address, parse_server_address(options.server));
   if (has_control(options.token))
     return Error(Code::InvalidArgument, "the token holds spaces or control characters");
+  if (impl->address.secure && !options.tls) options.tls = TlsContext::for_client({});
   impl->options = std::move(options);
   return std::unique_ptr<Client>(new Client(std::move(impl)));
 }

@@ -50,11 +50,12 @@ void Connection::begin() {
     ::close(fd_);
     return shard_.bury(*this);
   }
-  shard_.set_deadline(*this, Deadline::kIdle);
+  shard_.set_deadline(*this, awaits_handshake() ? Deadline::kHead : Deadline::kIdle);
 }
 
 void Connection::refuse(const Error& error) {
   if (phase_ == Phase::kClosed) return;
+  if (awaits_handshake()) return close();  // not worth one
   answer_problem(error, "", false, shard_.fresh_request_id());
 }
 
@@ -95,12 +96,14 @@ void Connection::read_ready() {
     return;
   }
   if (n == 0) return peer_left();
-  const std::string_view bytes(buffer, static_cast<std::size_t>(n));
+  std::string_view bytes(buffer, static_cast<std::size_t>(n));
   if (phase_ == Phase::kLingering) {
     progress_bytes_ += static_cast<std::uint32_t>(bytes.size());
     if (progress_bytes_ > kLingerBytes) close();
     return;
   }
+  if (shard_.options().tls) bytes = decrypt(bytes);
+  if (bytes.empty()) return;
   if (receiving && pending_.empty()) {
     const std::size_t used = consume(bytes);
     if (phase_ != Phase::kClosed && phase_ != Phase::kLingering) pending_.assign(bytes.substr(used));
@@ -186,6 +189,7 @@ void Connection::head_complete() {
   keep_alive_ = head.keep_alive;
   http11_ = head.http11;
   method_ = head.method;
+  describe_peer(incoming.request);
   incoming.admit(shard_.shared().router, shard_.shared().gate, shard_.options(), shard_.fresh_request_id());
   head_only_ = method_ == Method::kHead;
   route_ = incoming.request.route == nullptr ? std::string_view()
@@ -271,6 +275,10 @@ void Connection::write_head(std::string& out, const Answer& answer, std::uint64_
   }
   out.append("\r\nX-Request-Id: ").append(exchange_->id).append("\r\n");
   if (answer.headers.find("Cache-Control:") == std::string::npos) out.append("Cache-Control: no-store\r\n");
+  // A page says itself what it may load; everything else is no page.
+  if (answer.headers.find("Content-Security-Policy:") == std::string::npos)
+    out.append("Content-Security-Policy: default-src 'none'; frame-ancestors 'none'\r\n");
+  if (strict_transport_) out.append("Strict-Transport-Security: max-age=31536000\r\n");
   out.append(answer.headers);
   if (!keep_alive_) {
     out.append("Connection: close\r\n");
@@ -373,7 +381,7 @@ void Connection::pump_stream() {
 }
 
 // Gives the bytes to the kernel; what it does not take waits in out_.
-void Connection::transmit(std::string_view first, std::string_view second) {
+void Connection::transmit_raw(std::string_view first, std::string_view second) {
   if (phase_ == Phase::kClosed) return;
   std::size_t sent = 0;
   if (out_.empty()) {
@@ -450,6 +458,7 @@ void Connection::answer_done() {
 // Closing at once would make the kernel send a reset when unread bytes are left, and the client might lose
 // the answer.
 void Connection::linger() {
+  if (tls_) end_tls();
   if (peer_closed_ || ::shutdown(fd_, SHUT_WR) != 0) return close();
   phase_ = Phase::kLingering;
   progress_bytes_ = 0;
@@ -473,6 +482,7 @@ void Connection::peer_left() {
 }
 
 void Connection::timed_out(Deadline deadline) {
+  if (awaits_handshake()) return close();
   switch (deadline) {
     case Deadline::kHead:
     case Deadline::kBody: {

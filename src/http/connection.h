@@ -14,6 +14,7 @@
 #include "http/event_loop.h"
 #include "http/exchange.h"
 #include "http/incoming.h"
+#include "http/tls.h"
 
 namespace ez::http {
 
@@ -40,6 +41,7 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
 
   std::size_t slot = 0;       // in the shard's list
   bool beyond_limit = false;  // one that is only told SERVER_BUSY
+  std::string peer_address;
 
  private:
   enum class Phase : std::uint8_t {
@@ -67,6 +69,11 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   void end_stream();
   void frame(std::string& out, std::string_view piece) const;
   void transmit(std::string_view first, std::string_view second);
+  void transmit_raw(std::string_view first, std::string_view second);
+  [[nodiscard]] bool awaits_handshake() const;
+  [[nodiscard]] std::string_view decrypt(std::string_view came);  // empty: nothing for HTTP
+  void end_tls();
+  void describe_peer(Request& request);
   void flush();
   void written();
   void answer_done();
@@ -79,7 +86,7 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   Phase phase_ = Phase::kReceiving;
   bool keep_alive_ = true, head_only_ = false, http11_ = true, chunked_ = false, sized_ = false,
        last_piece_ = false;
-  bool consuming_ = false, peer_closed_ = false;
+  bool consuming_ = false, peer_closed_ = false, strict_transport_ = false;
   std::uint32_t events_ = 0;  // what epoll watches for
   std::uint32_t progress_bytes_ = 0;
   std::uint64_t source_left_ = 0;
@@ -87,6 +94,7 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   std::string pending_;  // received, not yet used
   std::string out_;      // answered, not yet taken by the kernel, from out_at_ on
   std::size_t out_at_ = 0;
+  std::unique_ptr<TlsSession> tls_;  // from the first byte of a handshake on
   std::unique_ptr<Incoming> incoming_;
   std::shared_ptr<Exchange> exchange_;
   Source source_;

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include "base/check.h"
+#include "http/limiter.h"
 #include "http/router.h"
 #include "http/session_cookie.h"
 
@@ -29,7 +30,9 @@ Result<std::string_view> credential(const Request& request, const Route& route) 
   const auto header = request.headers.find("authorization");
   if (!header) {
     if (const auto session = session_of_cookie(request.headers)) return *session;
-    return Error(Code::Unauthenticated, "the request carries no Authorization header");
+    return Error(Code::Unauthenticated,
+                 std::string("the request carries no Authorization header") +
+                     (request.secure ? ", and no certificate that is still valid" : ""));
   }
   if (request.headers.count("authorization") != 1) {
     return Error(Code::Unauthenticated, "the request carries several Authorization headers");
@@ -108,13 +111,24 @@ Status Gate::identify(Request& request, const Route& route, std::string_view aut
   EZ_TRY(check_host(authority));
   EZ_TRY(check_origin(request, authority));
   if (!route.permission) return {};
-  EZ_ASSIGN(const std::string_view token, credential(request, route));
-  EZ_ASSIGN(request.principal, authenticator_->authenticate(token));
+  const Result<std::string_view> token = credential(request, route);
+  if (!token.ok() && request.certified && request.headers.count("authorization") == 0) {
+    request.principal = request.certified;
+    return {};
+  }
+  if (!token.ok()) return token.error();
+  EZ_ASSIGN(request.principal, authenticator_->authenticate(*token));
   return {};
 }
 
 Status Gate::admit(Request& request, const Route& route, std::string_view authority) const {
-  if (Status known = identify(request, route, authority); !known.ok()) {
+  Status known = identify(request, route, authority);
+  // Before anything is recorded, so that a flood does not fill the audit's disk.
+  if (Limiter* limiter = options_.limiter.get()) {
+    EZ_TRY(request.principal ? limiter->admit_principal(request.principal->id, request.peer_address)
+                             : limiter->admit_stranger(request.peer_address, !known.ok()));
+  }
+  if (!known.ok()) {
     (void)options_.authorizer->audit().record({.action = "request.authenticate",
                                                .resource = request.path,
                                                .allowed = false,

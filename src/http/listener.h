@@ -20,6 +20,7 @@ class Listener final : public Watcher {
   ~Listener() override;
 
   [[nodiscard]] std::uint16_t port() const { return port_; }
+  [[nodiscard]] int fd() const { return fd_; }  // for one who accepts without shards
   // `shards` outlive the listening. Before the first shard runs.
   [[nodiscard]] Status start(std::vector<std::unique_ptr<Shard>>& shards);
   void stop();  // on the first shard's loop

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "http/limiter.h"
 
 namespace ez::http {
 namespace {
@@ -70,6 +71,14 @@ Shard::Shard(std::shared_ptr<EventLoop> loop, ServerShared& shared)
 Shard::~Shard() = default;
 
 void Shard::adopt(int fd, bool beyond_limit) {
+  std::string address = peer_address_of(fd);
+  const bool has_its_share =
+      !draining_ && !beyond_limit && options().limiter && !options().limiter->connect(address);
+  if (has_its_share) {
+    beyond_limit = true;
+    --shared_.connections;
+    ++shared_.refused;
+  }
   if (draining_ || (beyond_limit && beyond_limit_ >= kMaxBeyondLimit)) {
     ::close(fd);
     if (!beyond_limit) --shared_.connections;
@@ -78,11 +87,15 @@ void Shard::adopt(int fd, bool beyond_limit) {
   auto connection = std::make_unique<Connection>(*this, fd);
   Connection& adopted = *connection;
   adopted.beyond_limit = beyond_limit;
+  adopted.peer_address = std::move(address);
   adopted.slot = connections_.size();
   connections_.push_back(std::move(connection));
   if (beyond_limit) ++beyond_limit_;
   adopted.begin();
-  if (beyond_limit) {
+  if (has_its_share) {
+    adopted.refuse(
+        Error(Code::ServerBusy, adopted.peer_address + " has all the connections that one address gets"));
+  } else if (beyond_limit) {
     adopted.refuse(Error(Code::ServerBusy, "the server has its " + std::to_string(options().max_connections) +
                                                " connections already"));
   }
@@ -100,6 +113,7 @@ void Shard::bury(Connection& connection) {
     --beyond_limit_;
   } else {
     --shared_.connections;
+    if (options().limiter) options().limiter->disconnect(connection.peer_address);
   }
   buried_.push_back(std::move(connections_[slot]));
   if (slot + 1 != connections_.size()) {

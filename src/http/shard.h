@@ -56,6 +56,7 @@ class Shard final : public LoopOwner {
   void bury(Connection& connection);
 
   std::unique_ptr<char[]> read_buffer;  // kReadBytes, for the connection that reads just now
+  std::string decrypted;                // what TLS made of it
   std::string write_buffer;             // for the connection that answers just now
 
  private:

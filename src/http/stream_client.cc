@@ -127,6 +127,11 @@ struct StreamClient::Impl {
 
   // ---- libcurl's callbacks, on the thread ----
 
+  static curl_socket_t open_allowed_socket(void* call, curlsocktype, curl_sockaddr* to) {
+    if (!static_cast<Call*>(call)->request.may_connect(to->addr)) return CURL_SOCKET_BAD;
+    return ::socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
+  }
+
   static int on_socket(CURL*, curl_socket_t fd, int what, void* self, void* known) {
     Impl& impl = *static_cast<Impl*>(self);
     if (what == CURL_POLL_REMOVE) {
@@ -234,6 +239,10 @@ struct StreamClient::Impl {
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, secure ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1);
     if (secure) curl_easy_setopt(easy, CURLOPT_PIPEWAIT, 1L);
     if (!options.ca_file.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, options.ca_file.c_str());
+    if (call.request.may_connect) {
+      curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, &Impl::open_allowed_socket);
+      curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, &call);
+    }
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, &Impl::on_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Impl::on_body);

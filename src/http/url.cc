@@ -168,14 +168,16 @@ std::string ServerAddress::authority() const {
 Result<ServerAddress> parse_server_address(std::string_view url) {
   const auto bad = [&](const std::string& why) {
     return Error(Code::InvalidArgument, "server address '" + std::string(url) + "' " + why,
-                 "Give it as http://HOST:PORT.");
+                 "Give it as http://HOST:PORT or https://HOST:PORT.");
   };
   std::string_view rest = url;
-  if (!rest.starts_with("http://")) return bad("does not begin with http://");
-  rest.remove_prefix(7);
+  ServerAddress address;
+  address.secure = rest.starts_with("https://");
+  if (!address.secure && !rest.starts_with("http://")) return bad("does not begin with http:// or https://");
+  if (address.secure) address.port = 443;
+  rest.remove_prefix(address.secure ? 8 : 7);
   if (rest.ends_with('/')) rest.remove_suffix(1);
   if (rest.find_first_of("/?#@ ") != std::string_view::npos) return bad("holds more than a host and a port");
-  ServerAddress address;
   std::string_view port;
   if (rest.starts_with('[')) {
     const std::size_t close = rest.find(']');

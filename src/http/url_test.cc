@@ -75,7 +75,7 @@ TEST(ServerAddress, ReadsWhatPeopleType) {
   EXPECT_EQ(parse_server_address("http://example")->port, 80);
   EXPECT_EQ(parse_server_address("http://[::1]:80")->authority(), "[::1]:80");
   for (const char* bad :
-       {"", "localhost:1", "https://x", "http://", "http://:1", "http://a:0", "http://a:99999", "http://a:x",
+       {"", "localhost:1", "ftp://x", "http://", "http://:1", "http://a:0", "http://a:99999", "http://a:x",
         "http://a/b", "http://u@a", "http://[::1", "http://[::1]x"}) {
     EXPECT_EQ(parse_server_address(bad).error().code(), Code::InvalidArgument) << bad;
   }

@@ -15,11 +15,16 @@ constexpr std::size_t kMaxServers = 256;  // of one worker's life; more are refu
 Web::Web(std::string user_agent, std::size_t calls) : user_agent_(std::move(user_agent)), calls_(calls) {}
 Web::~Web() = default;
 
+void Web::set_guard(AddressGuard guard) {
+  guarded_ = std::make_unique<Web>(user_agent_, calls_);
+  guarded_->guard_ = std::move(guard);
+}
+
 Result<WebAnswer> Web::send(const WebRequest& request) {
   constexpr std::string_view kScheme = "http://";
   if (request.url.starts_with("https://")) {
     EZ_ASSIGN(SecureWeb * secure, secure_web());
-    return secure->send(request);
+    return secure->send(request, guard_);
   }
   if (!request.url.starts_with(kScheme))
     return Error(Code::InvalidArgument, request.url + ": only http:// and https:// addresses can be called");
@@ -73,6 +78,7 @@ Result<Client*> Web::client_for(const std::string& server) {
   ClientOptions options;
   options.server = server;
   options.user_agent = user_agent_;
+  options.guard = guard_;
   options.max_connections = calls_;
   EZ_ASSIGN(auto client, Client::create(std::move(options)));
   return clients_.emplace(server, std::move(client)).first->second.get();

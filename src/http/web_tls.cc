@@ -9,6 +9,8 @@
 #include <optional>
 #include <utility>
 
+#include <curl/curl.h>
+#include <netdb.h>
 #include "base/unique_fd.h"
 
 namespace ez::http {
@@ -90,6 +92,37 @@ Error error_of(CallEnd end, const std::string& detail, const WebRequest& request
   }
 }
 
+// As libcurl reads it, so that no URL means one host to the guard and another to the connection.
+Result<std::string> host_to_be_called(const std::string& url) {
+  const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parts(curl_url(), curl_url_cleanup);
+  char* found = nullptr;
+  if (curl_url_set(parts.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK ||
+      curl_url_get(parts.get(), CURLUPART_HOST, &found, CURLU_PUNYCODE) != CURLUE_OK)
+    return Error(Code::InvalidArgument, url.substr(0, url.find('?')) + " is no URL");
+  const std::string host = found;
+  curl_free(found);
+  return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+}
+
+Status guard_call(StreamCall& call, const AddressGuard& guard) {
+  EZ_ASSIGN(const std::string host, host_to_be_called(call.url));
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  // libcurl takes every name below localhost for it, without a look-up.
+  const bool local = same_name(host.substr(host.rfind('.') + 1), "localhost");
+  if (::getaddrinfo(local ? "127.0.0.1" : host.c_str(), nullptr, &hints, &found) == 0) {
+    const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
+    for (const addrinfo* one = found; one != nullptr; one = one->ai_next) EZ_TRY(guard(host, *one->ai_addr));
+  }
+  // The name may lead elsewhere a moment later, so the connection asks again; but not one to a proxy.
+  for (const char* name : {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}) {
+    if (const char* proxy = std::getenv(name); proxy != nullptr && *proxy != '\0') return {};
+  }
+  call.may_connect = [host, guard](const sockaddr& address) { return guard(host, address).ok(); };
+  return {};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<SecureWeb>> SecureWeb::start(const std::string& user_agent, std::size_t calls) {
@@ -103,11 +136,12 @@ Result<std::unique_ptr<SecureWeb>> SecureWeb::start(const std::string& user_agen
   return std::unique_ptr<SecureWeb>(new SecureWeb(std::move(client)));
 }
 
-Result<WebAnswer> SecureWeb::send(const WebRequest& request) {
+Result<WebAnswer> SecureWeb::send(const WebRequest& request, const AddressGuard& guard) {
   const auto inbox = std::make_shared<Inbox>();
   StreamCall call;
   call.method = request.method;
   call.url = request.url;
+  if (guard) EZ_TRY(guard_call(call, guard));
   for (const auto& [name, value] : request.headers) call.headers.emplace_back(name, value);
   if (!request.body.empty()) call.headers.emplace_back("Content-Type", request.content_type);
   call.body = request.body;

@@ -14,7 +14,7 @@ class SecureWeb {
   [[nodiscard]] static Result<std::unique_ptr<SecureWeb>> start(const std::string& user_agent,
                                                                 std::size_t calls);
   // As Web::send(). Any thread.
-  [[nodiscard]] Result<WebAnswer> send(const WebRequest& request);
+  [[nodiscard]] Result<WebAnswer> send(const WebRequest& request, const AddressGuard& guard);
 
  private:
   explicit SecureWeb(std::unique_ptr<StreamClient> client) : client_(std::move(client)) {}

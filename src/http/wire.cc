@@ -21,6 +21,7 @@ namespace ez::http {
 namespace {
 
 constexpr std::size_t kMaxCancellations = 3;
+constexpr std::size_t kWireReadBytes = 64 * 1024;
 
 Error broken(const std::string& what, int number) {
   return Error(Code::ServerUnreachable, what + ": " + std::strerror(number));
@@ -50,17 +51,21 @@ Result<short> Wire::wait(short events, const WaitLimits& limits) const {
   }
 }
 
-Result<Wire> Wire::connect(const ServerAddress& address, const WaitLimits& limits) {
+Result<Wire> Wire::connect(const ServerAddress& address, const ClientOptions& options,
+                           const WaitLimits& limits) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICSERV;
   addrinfo* found = nullptr;
-  const std::string where = "no connection to http://" + address.authority();
+  const std::string where =
+      (address.secure ? "no connection to https://" : "no connection to http://") + address.authority();
   const int failed =
       ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
   if (failed != 0) return Error(Code::ServerUnreachable, where + ": " + ::gai_strerror(failed));
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
+  for (const addrinfo* one = found; one != nullptr && options.guard; one = one->ai_next)
+    EZ_TRY(options.guard(address.host, *one->ai_addr));
   Error last(Code::ServerUnreachable, where);
   for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
     Wire wire(::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -88,12 +93,44 @@ Result<Wire> Wire::connect(const ServerAddress& address, const WaitLimits& limit
     }
     const int one_flag = 1;
     (void)::setsockopt(wire.fd_.get(), IPPROTO_TCP, TCP_NODELAY, &one_flag, sizeof one_flag);
+    if (!address.secure) return wire;
+    if (const Status shaken = wire.shake_hands(*options.tls, address.host, limits); !shaken.ok())
+      return shaken.error().in(where);
     return wire;
   }
   return last;
 }
 
+Status Wire::shake_hands(const TlsContext& context, const std::string& host, const WaitLimits& limits) {
+  tls_ = std::make_unique<TlsSession>(context, host);
+  EZ_TRY(tls_->receive({}, unread_, unsent_));
+  for (;;) {
+    EZ_TRY(send_all({}, limits));
+    if (tls_->established()) return {};
+    EZ_TRY(wait(POLLIN, limits));
+    EZ_ASSIGN(const bool open, receive_ready(unread_));
+    if (!open) return Error(Code::ServerUnreachable, "the server closed the connection during the handshake");
+  }
+}
+
 Result<std::size_t> Wire::send(std::string_view bytes, const WaitLimits& limits) {
+  return write(bytes, limits, true);
+}
+
+Status Wire::send_all(std::string_view bytes, const WaitLimits& limits) {
+  EZ_TRY(write(bytes, limits, false));
+  return {};
+}
+
+Result<std::size_t> Wire::write(std::string_view bytes, const WaitLimits& limits, bool until_answer) {
+  if (!tls_) return write_raw(bytes, limits, until_answer);
+  std::string wire = std::exchange(unsent_, {});
+  if (!tls_->send(bytes, wire)) return broken("the connection broke while sending", EPROTO);
+  EZ_ASSIGN(const std::size_t sent, write_raw(wire, limits, until_answer));
+  return sent == wire.size() ? bytes.size() : std::min(sent, bytes.size() - 1);
+}
+
+Result<std::size_t> Wire::write_raw(std::string_view bytes, const WaitLimits& limits, bool until_answer) {
   std::size_t sent = 0;
   while (sent < bytes.size()) {
     const ssize_t n = ::send(fd_.get(), bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
@@ -103,14 +140,44 @@ Result<std::size_t> Wire::send(std::string_view bytes, const WaitLimits& limits)
     }
     if (errno == EINTR) continue;
     if (errno != EAGAIN) return broken("the connection broke while sending", errno);
-    EZ_ASSIGN(const short ready, wait(POLLOUT | POLLIN, limits));
-    if ((ready & POLLIN) != 0)
-      return sent;  // an answer before the end of the request, or the end of the connection
+    EZ_ASSIGN(const short ready, wait(until_answer ? POLLOUT | POLLIN : POLLOUT, limits));
+    if ((ready & POLLIN) == 0) continue;
+    // An answer before the end of the request, or the end of the connection, unless only TLS has spoken.
+    if (!tls_) return sent;
+    EZ_ASSIGN(const bool open, receive_ready(unread_));
+    if (!open || !unread_.empty()) return sent;
   }
   return sent;
 }
 
+Result<bool> Wire::receive_ready(std::string& bytes) {
+  char buffer[kWireReadBytes];
+  const ssize_t n = ::recv(fd_.get(), buffer, sizeof buffer, 0);
+  if (n < 0 && errno != EINTR && errno != EAGAIN) return broken("the connection broke", errno);
+  if (n <= 0) return n < 0;
+  const std::string_view came(buffer, static_cast<std::size_t>(n));
+  if (!tls_) {
+    bytes.append(came);
+    return true;
+  }
+  const Status received = tls_->receive(came, bytes, unsent_);
+  if (received.ok()) return !tls_->closed_by_peer();
+  // After the handshake a request may have left: the connection is broken like any other.
+  return tls_->established() ? Error(Code::ServerUnreachable, received.error().message()) : received.error();
+}
+
 Result<std::size_t> Wire::receive(char* buffer, std::size_t size, const WaitLimits& limits) {
+  if (tls_) {
+    while (unread_.empty() && !tls_->closed_by_peer()) {
+      EZ_TRY(wait(POLLIN, limits));
+      EZ_ASSIGN(const bool open, receive_ready(unread_));
+      if (!open && !tls_->closed_by_peer())
+        return Error(Code::ServerUnreachable, "the server closed the connection");
+    }
+    const std::size_t taken = unread_.copy(buffer, size);
+    unread_.erase(0, taken);
+    return taken;
+  }
   for (;;) {
     if (const Result<short> ready = wait(POLLIN, limits); !ready.ok()) return ready.error();
     const ssize_t n = ::recv(fd_.get(), buffer, size, 0);
@@ -120,6 +187,7 @@ Result<std::size_t> Wire::receive(char* buffer, std::size_t size, const WaitLimi
 }
 
 bool Wire::fresh() const {
+  if (tls_ && (!unread_.empty() || tls_->closed_by_peer() || tls_->outdated())) return false;
   char byte = 0;
   return ::recv(fd_.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && errno == EAGAIN;
 }

@@ -1,5 +1,4 @@
-// Wire: one TCP connection of the client with deadlines and cancellation. Internal to http/. One thread at a
-// time.
+// Wire: one connection of the client, plain or TLS, with deadlines and cancellation. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +8,7 @@
 #include "base/result.h"
 #include "base/unique_fd.h"
 #include "http/client.h"
+#include "http/tls.h"
 #include "http/url.h"
 
 namespace ez::http {
@@ -22,11 +22,13 @@ struct WaitLimits {
 class Wire {
  public:
   Wire() = default;
+  explicit Wire(int fd) : fd_(fd) {}  // a connected socket that does not block
 
   // Tries the addresses of the host one after the other. Errors: SERVER_UNREACHABLE, CALL_CANCELLED. The
   // look-up of a name (not of a literal address) may take longer than the deadline: the system's resolver
-  // cannot be interrupted.
-  [[nodiscard]] static Result<Wire> connect(const ServerAddress& address, const WaitLimits& limits);
+  // cannot be interrupted. The options outlive it; by them also TLS_FAILED, ADDRESS_REFUSED.
+  [[nodiscard]] static Result<Wire> connect(const ServerAddress& address, const ClientOptions& options,
+                                            const WaitLimits& limits);
 
   // Errors of both: SERVER_UNREACHABLE (broken or too late), CALL_CANCELLED.
   // Sends as much as it can; returns early with what was sent when the peer has already answered.
@@ -34,15 +36,30 @@ class Wire {
   // At least one byte, or 0 when the peer has closed.
   [[nodiscard]] Result<std::size_t> receive(char* buffer, std::size_t size, const WaitLimits& limits);
 
+  // For those who wait for fd() themselves. Appends what has come, perhaps nothing; false: the peer has
+  // closed.
+  [[nodiscard]] Result<bool> receive_ready(std::string& bytes);
+  [[nodiscard]] Status send_all(std::string_view bytes, const WaitLimits& limits);
+  [[nodiscard]] int fd() const { return fd_.get(); }
+
   // Whether an unused connection is still open and silent.
   [[nodiscard]] bool fresh() const;
   [[nodiscard]] explicit operator bool() const { return fd_.valid(); }
   std::int64_t idle_since_us = 0;
 
  private:
-  explicit Wire(int fd) : fd_(fd) {}
+  [[nodiscard]] Status shake_hands(const TlsContext& context, const std::string& host,
+                                   const WaitLimits& limits);
+  // `until_answer`: as send().
+  [[nodiscard]] Result<std::size_t> write(std::string_view bytes, const WaitLimits& limits,
+                                          bool until_answer);
+  [[nodiscard]] Result<std::size_t> write_raw(std::string_view bytes, const WaitLimits& limits,
+                                              bool until_answer);
   [[nodiscard]] Result<short> wait(short events, const WaitLimits& limits) const;
   UniqueFd fd_;
+  std::unique_ptr<TlsSession> tls_;
+  std::string unread_;  // decrypted
+  std::string unsent_;  // what TLS itself has to say; goes with the next write
 };
 
 }  // namespace ez::http

@@ -1,0 +1,43 @@
+// TlsTunnel: a port of the loopback whose connections are carried over TLS to one server, for programs that
+// cannot be taught whom to trust. It adds no credential.
+//
+// A thread for each connection, at most max_connections; further ones are closed. The destructor ends all.
+#pragma once
+
+#include <atomic>
+#include <list>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "http/listener.h"
+#include "http/wire.h"
+
+namespace ez::http {
+
+class TlsTunnel {
+ public:
+  // Of the options count server, tls, connect_timeout and max_connections. INVALID_ARGUMENT, IO_FAILED.
+  [[nodiscard]] static Result<std::unique_ptr<TlsTunnel>> start(ClientOptions options);
+  ~TlsTunnel();
+  [[nodiscard]] std::string url() const;
+
+ private:
+  struct Carrier {
+    std::atomic<bool> done{false};
+    std::jthread thread;
+  };
+
+  TlsTunnel() = default;
+  void accept_all();
+  [[nodiscard]] Status carry(Wire near) const;
+
+  ClientOptions options_;
+  ServerAddress server_;
+  std::unique_ptr<Listener> listener_;
+  Cancellation stop_;
+  std::list<Carrier> carriers_;  // of the acceptor
+  std::jthread acceptor_;
+};
+
+}  // namespace ez::http
