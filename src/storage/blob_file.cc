@@ -9,12 +9,14 @@
 #include <cstring>
 
 #include "base/sha256.h"
+#include "security/crypto/sealed_stream.h"
 #include "storage/zstd_stream.h"
 
 namespace ez::storage {
 namespace {
 
 constexpr std::string_view kMagic = "EZB1";
+constexpr char kBlobSealContext[] = "blob";  // which one it is, its hash shows
 constexpr std::size_t kCheckBytes = 8;
 constexpr std::uint64_t kReserveCheckBytes = 4 * 1024 * 1024;
 
@@ -36,7 +38,8 @@ void set_time(int fd, std::int64_t ms) {
 std::string encode_blob_header(const BlobHeader& header) {
   std::string out(kMagic);
   out.push_back(static_cast<char>(header.encoding));
-  out.append(3, '\0');
+  out.push_back(header.encrypted ? 1 : 0);
+  out.append(2, '\0');
   for (int i = 0; i < 8; ++i) out.push_back(static_cast<char>(header.bytes >> (8 * i)));
   return out + sha256_hex(out).substr(0, kCheckBytes);
 }
@@ -45,9 +48,11 @@ bool decode_blob_header(std::string_view bytes, BlobHeader& header) {
   if (bytes.size() != kBlobHeaderBytes || !bytes.starts_with(kMagic)) return false;
   const std::string_view plain = bytes.substr(0, kBlobHeaderBytes - kCheckBytes);
   if (sha256_hex(plain).substr(0, kCheckBytes) != bytes.substr(plain.size())) return false;
-  if (static_cast<unsigned char>(bytes[4]) > 1 || bytes[5] != 0 || bytes[6] != 0 || bytes[7] != 0)
+  if (static_cast<unsigned char>(bytes[4]) > 1 || static_cast<unsigned char>(bytes[5]) > 1 || bytes[6] != 0 ||
+      bytes[7] != 0)
     return false;
   header.encoding = static_cast<BlobEncoding>(bytes[4]);
+  header.encrypted = bytes[5] == 1;
   header.bytes = 0;
   for (int i = 7; i >= 0; --i) header.bytes = header.bytes << 8 | static_cast<unsigned char>(bytes[8 + i]);
   return true;
@@ -80,7 +85,8 @@ Result<BlobInfo> BlobStore::State::inspect(std::string_view sha256, UniqueFd& fd
   EZ_ASSIGN(const std::string bytes, read_at(fd.get(), 0, kBlobHeaderBytes, name));
   if (!decode_blob_header(bytes, header)) return damaged_error(sha256, "its header is not readable");
   const auto stored = static_cast<std::uint64_t>(info.st_size);
-  if (header.encoding == BlobEncoding::kRaw && stored - kBlobHeaderBytes != header.bytes) {
+  const std::uint64_t raw = header.encrypted ? security::sealed_stream_bytes(header.bytes) : header.bytes;
+  if (header.encoding == BlobEncoding::kRaw && stored - kBlobHeaderBytes != raw) {
     return damaged_error(sha256, "its file has " + std::to_string(stored) + " bytes");
   }
   return BlobInfo{std::string(sha256), header.bytes, stored};
@@ -100,6 +106,7 @@ Result<std::optional<BlobInfo>> BlobStore::State::renew(std::string_view sha256)
     if (found.error().code() == Code::IoFailed) return found.error();
     return std::optional<BlobInfo>();  // absent or damaged: write it
   }
+  if (keys != nullptr && !header.encrypted) return std::optional<BlobInfo>();  // write it anew
   set_time(fd.get(), clock->now_ms());
   if (::fsync(fd.get()) != 0) return file_error("fsync", path(sha256), errno);
   return std::optional<BlobInfo>(std::move(*found));
@@ -114,6 +121,7 @@ struct BlobWriter::State {
   BlobHeader header;
   std::string first;  // the start of the blob, until it is clear whether packing helps
   std::unique_ptr<ZstdPacker> packer;
+  std::optional<security::StreamSealer> sealer;
   std::uint64_t plain = 0;
   std::uint64_t stored = 0;
   std::uint64_t since_reserve_check = 0;
@@ -127,7 +135,9 @@ struct BlobWriter::State {
     if (store != nullptr) store->release(stored);
   }
 
-  Status put(std::string_view bytes) {
+  Status put(std::string_view bytes) { return sealer ? append(sealer->add(bytes)) : append(bytes); }
+
+  Status append(std::string_view bytes) {
     EZ_TRY(store->charge(bytes.size()));
     stored += bytes.size();
     since_reserve_check += bytes.size();
@@ -147,7 +157,9 @@ struct BlobWriter::State {
   // Decides by the first 64 KiB: packed when that saves at least a tenth.
   Status start(bool whole) {
     started = true;
-    EZ_TRY(put(std::string(kBlobHeaderBytes, '\0')));
+    EZ_TRY(append(std::string(kBlobHeaderBytes, '\0')));
+    header.encrypted = store->keys != nullptr;
+    if (header.encrypted) sealer.emplace(*store->keys, kBlobSealContext);
     std::string packed = zstd_pack(first);
     if (packed.size() < first.size() / 10 * 9) header.encoding = BlobEncoding::kZstd;
     Status status;
@@ -226,6 +238,7 @@ Result<BlobInfo> BlobWriter::commit() {
   } else if (s.packer) {
     EZ_TRY(s.pack({}, true));
   }
+  if (s.sealer) EZ_TRY(s.append(s.sealer->finish()));
   s.header.bytes = s.plain;
   const std::string header = encode_blob_header(s.header);
   if (::pwrite(s.fd.get(), header.data(), header.size(), 0) != static_cast<ssize_t>(header.size())) {
@@ -240,7 +253,7 @@ Result<BlobInfo> BlobWriter::commit() {
   if (found.has_value()) return std::move(*found);
   const std::string name = store.path(sha256);
   struct stat old {};
-  const bool replaces = ::lstat(name.c_str(), &old) == 0;  // a damaged file
+  const bool replaces = ::lstat(name.c_str(), &old) == 0;  // a damaged file, or a plain one
   if (::rename(s.path.c_str(), name.c_str()) != 0) return file_error("rename", name, errno);
   s.kept = true;
   if (replaces) {
@@ -261,6 +274,7 @@ struct BlobReader::State {
   std::string path;
   Sha256 hash;
   std::unique_ptr<ZstdUnpacker> unpacker;
+  std::optional<security::StreamOpener> opener;
   std::string buffer;       // packed bytes that were read
   std::string_view packed;  // the part of buffer that is not yet unpacked
   std::uint64_t offset = kBlobHeaderBytes;
@@ -272,18 +286,25 @@ struct BlobReader::State {
     return damaged_error(info.sha256, why);
   }
 
+  Result<std::string> next_stored(std::size_t limit) {
+    EZ_ASSIGN(std::string bytes, read_at(fd.get(), offset, limit, path));
+    offset += bytes.size();
+    return bytes;
+  }
+
+  Result<std::string> next_decrypted(std::size_t limit) {
+    auto bytes = opener ? opener->read(limit) : next_stored(limit);
+    if (!bytes.ok() && bytes.error().code() == Code::DecryptionFailed) return fail(bytes.error().message());
+    return bytes;
+  }
+
   Result<std::string> next(std::size_t limit) {
-    if (!unpacker) {
-      EZ_ASSIGN(std::string bytes, read_at(fd.get(), offset, limit, path));
-      offset += bytes.size();
-      return bytes;
-    }
+    if (!unpacker) return next_decrypted(limit);
     std::string out;
     while (out.empty() && !unpacker->ended()) {
       if (packed.empty()) {
-        EZ_ASSIGN(buffer, read_at(fd.get(), offset, kBlobChunkBytes, path));
+        EZ_ASSIGN(buffer, next_decrypted(kBlobChunkBytes));
         if (buffer.empty()) return fail("its file ends early");
-        offset += buffer.size();
         packed = buffer;
       }
       if (!unpacker->unpack(packed, limit, out)) return fail("its packed bytes do not unpack");
@@ -311,6 +332,11 @@ Result<BlobReader> BlobStore::open_blob(std::string_view sha256) const {
     return info.error();
   }
   reader->info = std::move(*info);
+  if (reader->header.encrypted) {
+    if (state_->keys == nullptr) return security::keys_missing("blob " + std::string(sha256));
+    reader->opener.emplace(*state_->keys, kBlobSealContext,
+                           [from = reader.get()](std::size_t limit) { return from->next_stored(limit); });
+  }
   if (reader->header.encoding == BlobEncoding::kZstd) reader->unpacker = std::make_unique<ZstdUnpacker>();
   return BlobReader(std::move(reader));
 }
@@ -326,7 +352,7 @@ Result<std::string> BlobReader::read(std::size_t limit) {
     return bytes;
   }
   if (s.unpacker) {
-    EZ_ASSIGN(const std::string more, read_at(s.fd.get(), s.offset, 1, s.path));
+    EZ_ASSIGN(const std::string more, s.next_decrypted(1));
     if (!s.packed.empty() || !more.empty()) return s.fail("its file is longer than its packed bytes");
   }
   if (s.plain != s.header.bytes) return s.fail("it is shorter than its header says");

@@ -26,6 +26,7 @@ enum class BlobEncoding : std::uint8_t { kRaw = 0, kZstd = 1 };
 struct BlobHeader {
   BlobEncoding encoding = BlobEncoding::kRaw;
   std::uint64_t bytes = 0;
+  bool encrypted = false;
 };
 
 [[nodiscard]] std::string encode_blob_header(const BlobHeader& header);
@@ -36,6 +37,7 @@ struct BlobStore::State {
   std::string folder;  // …/blobs
   BlobLimits limits;
   Clock* clock = nullptr;
+  const security::Keyring* keys = nullptr;
   std::atomic<std::uint64_t> used_bytes{0};  // with what writers have written so far
   std::atomic<std::uint64_t> blobs{0};
   std::atomic<std::uint64_t> next_write{0};

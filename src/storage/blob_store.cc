@@ -97,6 +97,8 @@ Status open_references(BlobStore::State& state, const std::string& path) {
 BlobStore::BlobStore(std::unique_ptr<State> state) : state_(std::move(state)) {}
 BlobStore::~BlobStore() = default;
 
+void BlobStore::encrypt_with(const security::Keyring& keys) { state_->keys = &keys; }
+
 Result<std::unique_ptr<BlobStore>> BlobStore::open(const std::string& folder, const BlobLimits& limits,
                                                    Clock& clock) {
   auto state = std::make_unique<State>();

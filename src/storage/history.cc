@@ -6,6 +6,7 @@
 #include <mutex>
 
 #include "base/json.h"
+#include "security/crypto/sealed_stream.h"
 #include "storage/files.h"
 #include "storage/history_rows.h"
 #include "storage/sqlite.h"
@@ -46,6 +47,7 @@ constexpr char kSearchSchema[] = R"sql(
 constexpr std::size_t kPackAbove = 512;
 constexpr std::int64_t kRaw = 0;
 constexpr std::int64_t kZstd = 1;
+constexpr std::int64_t kSealedRecord = 2;  // added to either
 constexpr std::string_view kRebuildHint =
     "Check it with `ez doctor`. When it is damaged, stop ez and move history.db, history.db-wal and "
     "history.db-shm away: "
@@ -98,6 +100,18 @@ Result<std::string> unpack_record(std::int64_t encoding, std::string_view bytes,
                "the record of run " + to_text(id) + " has the unknown encoding " + std::to_string(encoding));
 }
 
+bool is_sealed_record(std::int64_t encoding) { return (encoding & ~kZstd) == kSealedRecord; }
+std::string record_context(RunId id) { return "history/" + to_text(id); }
+
+Result<std::string> open_record(const security::Keyring* keys, std::int64_t encoding, std::string_view bytes,
+                                RunId id) {
+  if (!is_sealed_record(encoding)) return unpack_record(encoding, bytes, id);
+  if (keys == nullptr) return security::keys_missing("the record of run " + to_text(id));
+  const auto plain = keys->unseal(bytes, record_context(id));
+  if (!plain.ok()) return plain.error().in("the record of run " + to_text(id));
+  return unpack_record(encoding - kSealedRecord, *plain, id);
+}
+
 // "1" and the two numbers in 16 hexadecimal digits each.
 std::string encode_cursor(const Place& place) {
   static constexpr char kHex[] = "0123456789abcdef";
@@ -143,6 +157,7 @@ void bind(Statement& statement, const HistoryFilter& filter) {
 
 struct History::State {
   std::string path;
+  const security::Keyring* keys = nullptr;
 
   std::mutex write_mutex;
   std::unique_ptr<Database> writer;
@@ -221,6 +236,8 @@ struct History::State {
 History::History(std::unique_ptr<State> state) : state_(std::move(state)) {}
 History::~History() = default;
 
+void History::encrypt_with(const security::Keyring& keys) { state_->keys = &keys; }
+
 Result<std::unique_ptr<History>> History::open(const std::string& folder) {
   auto opened = [&]() -> Result<std::unique_ptr<State>> {
     EZ_TRY(make_folders(folder));
@@ -297,8 +314,9 @@ Status History::append(std::span<const HistoryRow> rows, LogIndex applied) {
       number(row.tasks.failed);
       number(row.tasks.skipped);
       number(row.tasks.cancelled);
-      number(smaller ? kZstd : kRaw);
-      s.insert.bind_blob(++column, smaller ? packed : row.record);
+      number((smaller ? kZstd : kRaw) + (s.keys != nullptr ? kSealedRecord : 0));
+      if (s.keys != nullptr) packed = s.keys->seal(smaller ? packed : row.record, record_context(row.id));
+      s.insert.bind_blob(++column, smaller || s.keys != nullptr ? packed : row.record);
       EZ_TRY(s.insert.run());
     }
     EZ_TRY(s.move_position.bind(1, to_sql(applied.value)).run());
@@ -321,8 +339,8 @@ Result<HistoryRow> History::get(RunId id) const {
     EZ_ASSIGN(const bool found, select.bind(1, to_sql(id.value)).step());
     if (!found) return Error(Code::RunNotFound, "no run " + to_text(id) + " in the history");
     HistoryRow row = read_row(select);
-    EZ_ASSIGN(row.record,
-              unpack_record(select.integer(kRowColumnCount), select.blob(kRowColumnCount + 1), id));
+    EZ_ASSIGN(row.record, open_record(state_->keys, select.integer(kRowColumnCount),
+                                      select.blob(kRowColumnCount + 1), id));
     return row;
   }();
   if (!got.ok()) return advise(got.error());
@@ -463,7 +481,10 @@ Status History::check() const {
     for (;;) {
       EZ_ASSIGN(const bool row, select.step());
       if (!row) return {};
-      EZ_TRY(unpack_record(select.integer(1), select.blob(2), RunId{from_sql(select.integer(0))}));
+      if (state_->keys == nullptr && is_sealed_record(select.integer(1)))
+        continue;  // `ez doctor` has no keys
+      EZ_TRY(
+          open_record(state_->keys, select.integer(1), select.blob(2), RunId{from_sql(select.integer(0))}));
     }
   }();
   if (!status.ok()) return advise(status.error());
