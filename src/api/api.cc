@@ -24,6 +24,8 @@ Api::~Api() {
 void Api::add_routes(Router& router) {
   Context& context = *context_;
   add_status_routes(router, context);
+  add_tls_routes(router, context);
+  add_encryption_routes(router, context);
   add_workflow_routes(router, context);
   add_run_routes(router, context);
   add_check_routes(router, context);

@@ -6,13 +6,14 @@
 #include "agents/workspace/git_start.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
+#include "security/confinement.h"
 
 namespace ez::api {
 namespace {
 
-Status check_path(const std::string& path) {
+Status check_path(const std::string& path, const std::vector<std::string>& roots) {
   if (path.find('\0') != std::string::npos) return Error(Code::RepositoryInvalid, "the path contains U+0000");
-  if (path.starts_with('/')) return {};
+  if (path.starts_with('/')) return security::confine_repository(path, roots);
   return Error(Code::RepositoryInvalid, "'" + path.substr(0, 512) + "' is not an absolute path",
                "Give the full path of the repository on the server's machine.");
 }
@@ -39,7 +40,7 @@ bool names_repositories(const core::WorkflowVersion& workflow) {
 }
 
 Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion>& workflow,
-                               const Value& given, bool with_changes) {
+                               const Value& given, bool with_changes, const std::vector<std::string>& roots) {
   core::Run draft;
   draft.workflow = workflow;
   EZ_ASSIGN(draft.inputs, orchestration::bind_inputs(draft.definition(), given));
@@ -47,7 +48,7 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   for (const orchestration::Input& input : draft.definition().inputs) {
     const Value* value = draft.inputs.find(input.name);
     if (input.type != orchestration::InputType::kGit || value == nullptr || !value->is_string()) continue;
-    Status usable = check_path(value->as_string());
+    Status usable = check_path(value->as_string(), roots);
     if (usable.ok() && value->as_string() != repository) {
       const auto opened = agents::Git::open(value->as_string());
       if (!opened.ok()) usable = opened.error();
@@ -56,7 +57,8 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   }
   StartPoint point;
   if (!draft.definition().repository) return point;
-  if (const Status usable = check_path(repository); !usable.ok()) return usable.error().in("repository");
+  if (const Status usable = check_path(repository, roots); !usable.ok())
+    return usable.error().in("repository");
   agents::StartQuestion question{repository, "", "", writes(draft.definition())};
   EZ_ASSIGN(question.base, rendered(draft, draft.definition().base));
   EZ_ASSIGN(question.branch, rendered(draft, draft.definition().branch));

@@ -22,8 +22,9 @@ struct StartPoint {
 // with them (agents/workspace/git_start.h). `with_changes`: what is changed in its working tree and not
 // committed becomes part of the run. Errors: INPUT_INVALID, REPOSITORY_INVALID, BRANCH_CHECKED_OUT,
 // INVALID_ARGUMENT, GIT_FAILED, EXPRESSION_FAILED, EXPRESSION_COST. Reads the file system and starts short
-// gits.
+// gits. `roots`: security/confinement.h.
 [[nodiscard]] Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion>& workflow,
-                                             const Value& given, bool with_changes);
+                                             const Value& given, bool with_changes,
+                                             const std::vector<std::string>& roots);
 
 }  // namespace ez::api

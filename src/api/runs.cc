@@ -101,7 +101,7 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
     if (repeated || !workflow || !names_repositories(*workflow))
       return propose_start(context, answer, std::move(*shared));
     render(context, answer, [&context, answer, shared, workflow, inputs, with_changes] {
-      const auto point = check_start(workflow, inputs, with_changes);
+      const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
       if (!point.ok()) {
         answer->problem(point.error());
         return;

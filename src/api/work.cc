@@ -80,7 +80,8 @@ void close_logs(Context& context, const std::vector<WorkBody::Ending>& endings,
 // The agent reaches the gateway where it reached us.
 std::string gateway_url(const Context& context, const Request& request) {
   if (!context.services.gateway_url.empty()) return context.services.gateway_url;
-  return "http://" + std::string(request.headers.find("host").value_or("127.0.0.1"));
+  return (request.secure ? "https://" : "http://") +
+         std::string(request.headers.find("host").value_or("127.0.0.1"));
 }
 
 Status work(Context& context, Request& request, const DeferredPtr& answer) {

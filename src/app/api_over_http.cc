@@ -2,6 +2,8 @@
 
 #include "base/json.h"
 #include "http/sse_client.h"
+#include "http/tls.h"
+#include "security/crypto/private_file.h"
 #include "security/token_file.h"
 
 namespace ez::app {
@@ -81,11 +83,27 @@ class HttpApi final : public cli::Api {
   const std::unique_ptr<http::Client> client_;
 };
 
+Result<http::TlsTrust> trust_of(const cli::Endpoint& endpoint) {
+  http::TlsTrust trust;
+  trust.system = endpoint.ca_file.empty();
+  const std::string file = trust.system ? endpoint.data + "/tls/ca.pem" : endpoint.ca_file;
+  if (trust.system && (endpoint.data.empty() || security::is_absent(file))) return trust;
+  EZ_ASSIGN(const std::string pem, security::read_private_file(file));
+  auto authorities = security::Certificate::from_pem(pem);
+  if (!authorities.ok()) return authorities.error().in(file);
+  trust.authorities = std::move(*authorities);
+  return trust;
+}
+
 }  // namespace
 
 Result<http::ClientOptions> client_options(const cli::Endpoint& endpoint) {
   http::ClientOptions options;
   options.server = endpoint.url;
+  if (endpoint.url.starts_with("https://")) {
+    EZ_ASSIGN(const http::TlsTrust trust, trust_of(endpoint));
+    options.tls = http::TlsContext::for_client(trust);
+  }
   options.token = endpoint.token;
   if (options.token.empty() && !endpoint.token_file.empty()) {
     EZ_ASSIGN(options.token, security::read_token(endpoint.token_file));

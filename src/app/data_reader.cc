@@ -4,6 +4,8 @@
 
 #include "api/api.h"
 #include "app/api_over_http.h"
+#include "app/encrypted_log.h"
+#include "app/stores.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "engine/engine.h"
@@ -39,6 +41,12 @@ class DataReader final : public cli::Api {
       EZ_ASSIGN(logs_, storage::AttemptLogs::open(data, {}));
     }
     EZ_ASSIGN(auto log, log::open_read_only_log(log::posix_disk(), data + "/log"));
+    EZ_ASSIGN(keys_, existing_data_keys(data));
+    log = encrypted_log(std::move(log), keys_.get(), "log");
+    if (keys_) {
+      history_->encrypt_with(*keys_);
+      blobs_->encrypt_with(*keys_);
+    }
     engine_ = std::make_unique<engine::Engine>(engine::KernelOptions{}, std::move(log), *history_, nullptr,
                                                system_clock(), system_random());
     EZ_TRY(engine_->start());
@@ -83,6 +91,7 @@ class DataReader final : public cli::Api {
 
  private:
   telemetry::Registry metrics_;
+  std::unique_ptr<security::Keyring> keys_;
   std::unique_ptr<storage::History> history_;
   std::unique_ptr<storage::BlobStore> blobs_;
   std::unique_ptr<storage::AttemptLogs> logs_;

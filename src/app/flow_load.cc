@@ -25,6 +25,7 @@
 #include "http/client.h"
 #include "http/parser.h"
 #include "http/problem.h"
+#include "http/tls.h"
 #include "http/url.h"
 
 namespace ez::app {
@@ -79,6 +80,7 @@ class FlowLoad {
       return {};
     }
     int fd = -1;
+    std::unique_ptr<http::TlsSession> tls;
     http::Parser parser{http::Parser::Kind::kResponse};
     std::string unread;  // of a head that is not whole
     std::string answer;
@@ -98,6 +100,7 @@ class FlowLoad {
   Status open() {
     EZ_ASSIGN(const http::ClientOptions client, client_options(options_.endpoint));
     EZ_ASSIGN(address_, http::parse_server_address(client.server));
+    tls_ = client.tls;
     head_ = " HTTP/1.1\r\nHost: " + address_.authority() + "\r\n";
     if (!client.token.empty()) head_ += "Authorization: Bearer " + client.token + "\r\n";
     head_ += "Content-Type: application/json\r\nContent-Length: ";
@@ -137,7 +140,18 @@ class FlowLoad {
       return system_error(Code::IoFailed, Code::IoFailed, "watch a connection", errno);
     }
     connections_.push_back(std::move(connection));
-    return {};
+    return tls_ ? shake_hands(*connections_.back()) : Status();
+  }
+
+  Status shake_hands(Connection& connection) {
+    connection.tls = std::make_unique<http::TlsSession>(*tls_, address_.host);
+    for (ssize_t n = 0;;) {
+      EZ_TRY(connection.tls->receive({buffer_.get(), to_index(n)}, decrypted_, connection.unsent));
+      EZ_TRY(flush(connection));
+      if (connection.tls->established()) return {};
+      n = ::recv(connection.fd, buffer_.get(), kReadBytes, 0);
+      if (n <= 0) return broken();
+    }
   }
 
   // ---- requests ----
@@ -221,7 +235,8 @@ class FlowLoad {
     out.append(body);
     connection.parser.reset();
     connection.answer.clear();
-    return send(connection, out);
+    if (!connection.tls) return send(connection, out);
+    return connection.tls->send(out, connection.unsent) ? flush(connection) : Status(broken());
   }
 
   Status send(Connection& connection, std::string_view bytes) {
@@ -262,6 +277,12 @@ class FlowLoad {
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) return {};
     if (n <= 0) return n < 0 ? broken() : Error(Code::ServerUnreachable, "the server closed a connection");
     std::string_view bytes(buffer_.get(), to_index(n));
+    if (connection.tls) {
+      decrypted_.clear();
+      EZ_TRY(connection.tls->receive(bytes, decrypted_, connection.unsent));
+      if (decrypted_.empty()) return {};
+      bytes = decrypted_;
+    }
     std::string joined;
     if (!connection.unread.empty()) {
       joined = std::exchange(connection.unread, {}) + std::string(bytes);
@@ -319,6 +340,8 @@ class FlowLoad {
   }
 
   const cli::BenchFlowOptions& options_;
+  std::shared_ptr<const http::TlsContext> tls_;
+  std::string decrypted_;
   http::ServerAddress address_;
   std::string head_;  // of each request, from behind its target to the length of its body
   std::string query_;

@@ -12,11 +12,13 @@
 #include "api/api.h"
 #include "api/console.h"
 #include "api/secrets.h"
+#include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
 #include "app/served_types.h"
+#include "app/server_tls.h"
 #include "app/stores.h"
 #include "base/json.h"
 #include "base/random.h"
@@ -67,12 +69,12 @@ Result<Listen> parse_listen(const std::string& text) {
   return Listen{std::move(address), static_cast<std::uint16_t>(number)};
 }
 
-std::string url_of(const std::string& address, std::uint16_t port) {
+std::string url_of(const std::string& address, std::uint16_t port, bool tls) {
   std::string host = address;
   if (address == "0.0.0.0") host = "127.0.0.1";
   if (address == "::") host = "::1";
   if (host.find(':') != std::string::npos) host = "[" + host + "]";
-  return "http://" + host + ":" + std::to_string(port);
+  return (tls ? "https://" : "http://") + host + ":" + std::to_string(port);
 }
 
 telemetry::LogOptions log_options(const cli::ServeOptions& options) {
@@ -110,6 +112,8 @@ std::vector<std::string> agent_command(const cli::ServeOptions& options, const s
   add_list("--capabilities", options.capabilities);
   add_list("--type", options.agent_types);
   add_list("--show", options.shown);
+  if (!options.security_file.empty()) argv.insert(argv.end(), {"--security", options.security_file});
+  if (options.tls) argv.insert(argv.end(), {"--ca-file", options.data + "/tls/ca.pem"});
   std::error_code failed;
   if (const std::string file = options.data + "/agents.yaml"; std::filesystem::exists(file, failed))
     argv.insert(argv.end(), {"--agents-file", file});
@@ -122,7 +126,9 @@ class Running {
   Status start(const cli::ServeOptions& options, cli::StopSignals& signals) {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
     EZ_ASSIGN(const security::SecurityFile security_file, load_security_file(options));
-    EZ_ASSIGN(stores_, open_stores(options.data, system_clock()));
+    EZ_ASSIGN(const AbuseLimits limits, read_abuse_limits(security_file, options.tls));
+    EZ_ASSIGN(stores_, open_stores(options.data, security_file, system_clock()));
+    EZ_ASSIGN(tls_, ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
     EZ_ASSIGN(access_, start_access_control(security_file, options));
     authorizer_ = access_.authorizer;
@@ -162,6 +168,9 @@ class Running {
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
     services.gateway_url = options.gateway_url;
+    services.authority = tls_ ? tls_->authority().get() : nullptr;
+    services.data_keys = stores_.keys.get();
+    services.repository_roots = limits.repository_roots;
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
@@ -172,10 +181,16 @@ class Running {
     http::ServerOptions settings;
     settings.address = listen.address;
     settings.port = listen.port;
+    settings.limiter = std::make_shared<http::Limiter>(limits.callers, system_clock());
+    if (tls_) {
+      settings.tls = tls_->context();
+      settings.authority = tls_->authority();
+    }
     settings.io_threads = options.io_threads;
     settings.upload_dir = options.data + "/uploads";
     settings.on_access = api_->on_access();
     http::GateOptions gate{options.hosts, options.origins};
+    gate.limiter = settings.limiter;
     gate.hosts.push_back(listen.address);
     gate.authorizer = authorizer_;
     const auto accounts = std::make_shared<identity::AccountAuthenticator>(
@@ -185,7 +200,7 @@ class Running {
               http::Server::start(std::move(settings), std::move(router),
                                   http::Gate(secrets::with_gateway_keys(gateway_keys, authenticator), gate)));
     api_->observe(server_.get());
-    url_ = url_of(listen.address, server_->port());
+    url_ = url_of(listen.address, server_->port(), options.tls);
     data_ = options.data;
     retain_days_ = options.retain_days;
     retain_runs_ = options.retain_runs;
@@ -266,6 +281,7 @@ class Running {
   std::int64_t retain_days_ = 0;
   std::int64_t retain_runs_ = 0;
   std::string data_, url_;
+  std::unique_ptr<ServerTls> tls_;
   Stores stores_;
   AccessControl access_;
   std::shared_ptr<security::Authorizer> authorizer_;

@@ -4,14 +4,50 @@
 #include <filesystem>
 #include <vector>
 
+#include "app/encrypted_log.h"
 #include "log/disk_posix.h"
 #include "log/local_log.h"
+#include "secrets/master_key.h"
+#include "security/crypto/private_file.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
 namespace fs = std::filesystem;
 
-Result<Stores> open_stores(const std::string& data, Clock& clock) {
+namespace {
+
+using DataKeys = std::unique_ptr<security::Keyring>;
+constexpr char kDataKeysFile[] = "/data.keys";
+
+Result<DataKeys> open_data_keys(const std::string& data, const security::SecurityFile& file) {
+  EZ_ASSIGN(auto master, secrets::open_master_key(file, data));
+  return security::Keyring::open(data + kDataKeysFile, std::move(master));
+}
+
+// A directory that has keys stays encrypted, also when the file does not mention it.
+Result<DataKeys> configured_data_keys(const std::string& data, const security::SecurityFile& file) {
+  const bool has_keys = !security::is_absent(data + kDataKeysFile);
+  security::Section section = file.section("encryption");
+  const bool wanted = section.flag("at_rest").value_or(has_keys);
+  if (has_keys && !wanted)
+    section.fail("at_rest", "cannot be switched off: this data directory is encrypted");
+  EZ_TRY(section.done());
+  if (!wanted) return DataKeys();
+  if (!file.section("master_key").present())
+    EZ_LOG(kWarning, "up", "the master key lies beside the data that it protects: set master_key");
+  return open_data_keys(data, file);
+}
+
+}  // namespace
+
+Result<DataKeys> existing_data_keys(const std::string& data) {
+  if (security::is_absent(data + kDataKeysFile)) return DataKeys();
+  EZ_ASSIGN(const auto file, security::SecurityFile::load(data + "/security.yaml"));
+  return open_data_keys(data, file);
+}
+
+Result<Stores> open_stores(const std::string& data, const security::SecurityFile& security_file,
+                           Clock& clock) {
   std::error_code failed;
   fs::create_directories(data, failed);
   if (failed) return Error(Code::DataDirUnusable, "create " + data + ": " + failed.message());
@@ -24,8 +60,14 @@ Result<Stores> open_stores(const std::string& data, Clock& clock) {
     EZ_LOG(kWarning, "up", "the log ended in an unfinished write, which was never acknowledged",
            {"file", report.torn_file}, {"offset", report.torn_offset}, {"bytes", report.torn_bytes});
   }
+  EZ_ASSIGN(stores.keys, configured_data_keys(data, security_file));
+  stores.log = encrypted_log(std::move(stores.log), stores.keys.get(), "log");
   EZ_ASSIGN(stores.history, storage::History::open(data));
   EZ_ASSIGN(stores.blobs, storage::BlobStore::open(data, {}, clock));
+  if (stores.keys) {
+    stores.history->encrypt_with(*stores.keys);
+    stores.blobs->encrypt_with(*stores.keys);
+  }
   EZ_ASSIGN(stores.logs, storage::AttemptLogs::open(data, {}));
   log::OpenReport queue_report;
   EZ_ASSIGN(auto queue_log, log::open_local_log(log::posix_disk(), data + "/queue",
@@ -35,6 +77,7 @@ Result<Stores> open_stores(const std::string& data, Clock& clock) {
            {"file", queue_report.torn_file}, {"offset", queue_report.torn_offset},
            {"bytes", queue_report.torn_bytes});
   }
+  queue_log = encrypted_log(std::move(queue_log), stores.keys.get(), "queue");
   EZ_ASSIGN(stores.queue, queue::EmbeddedBus::open(std::move(queue_log)));
   // Bodies that were under way when an earlier server ended.
   fs::remove_all(data + "/uploads", failed);

@@ -10,6 +10,8 @@
 #include "base/result.h"
 #include "log/log.h"
 #include "queue/embedded/embedded_bus.h"
+#include "security/crypto/keyring.h"
+#include "security/security_file.h"
 #include "storage/attempt_logs.h"
 #include "storage/blob_store.h"
 #include "storage/history.h"
@@ -18,7 +20,8 @@
 namespace ez::app {
 
 struct Stores {
-  std::unique_ptr<log::Log> log;  // taken by the engine; holds the lock of the directory
+  std::unique_ptr<security::Keyring> keys;  // null: nothing is encrypted
+  std::unique_ptr<log::Log> log;            // taken by the engine; holds the lock of the directory
   std::unique_ptr<storage::History> history;
   std::unique_ptr<storage::BlobStore> blobs;
   std::unique_ptr<storage::AttemptLogs> logs;
@@ -27,7 +30,11 @@ struct Stores {
 
 // Opens or creates everything below `data`, the log with its lock first. Errors: DATA_DIR_LOCKED,
 // DATA_DIR_UNUSABLE, LOG_DAMAGED and the other errors of the stores.
-[[nodiscard]] Result<Stores> open_stores(const std::string& data, Clock& clock);
+[[nodiscard]] Result<Stores> open_stores(const std::string& data, const security::SecurityFile& security_file,
+                                         Clock& clock);
+
+// The keys that the data is encrypted with; null when it has none. Errors: those of the master key.
+[[nodiscard]] Result<std::unique_ptr<security::Keyring>> existing_data_keys(const std::string& data);
 
 // The housekeeping of one server: finished runs that need not be kept, blobs that nothing refers to, and the
 // logs of the oldest finished runs when they take more than their share. Each step() does a bounded amount of

@@ -17,13 +17,16 @@
 #include "agents/sandbox/process_cgroup.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
-#include "app/api_over_http.h"
+#include "app/abuse_limits.h"
 #include "app/control_plane_over_http.h"
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
+#include "app/server_link.h"
 #include "cli/agent_types_file.h"
 #include "cli/signals.h"
 #include "http/web.h"
+#include "security/confinement.h"
+#include "security/crypto/private_file.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -106,6 +109,29 @@ protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents
   return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
 }
 
+Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
+  const std::string& named = options.security_file;
+  if (!named.empty() && security::is_absent(named))
+    return Error(Code::SecurityConfigInvalid, named + ": there is no such file");
+  EZ_ASSIGN(const auto file,
+            security::SecurityFile::load(named.empty() ? options.endpoint.data + "/security.yaml" : named));
+  return read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
+}
+
+// What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
+agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLimits& limits,
+                                     const ServerLink& link) {
+  return [&limits, &link, run = std::move(inner)](protocol::WorkItem item, agents::LogPort& log,
+                                                  const Cancellation& cancel) {
+    const std::string& repository = item.workspace.repository;
+    const Status confined =
+        repository.empty() ? Status() : security::confine_repository(repository, limits.repository_roots);
+    if (!confined.ok()) return protocol::failure_of(item, protocol::Outcome::kFailed, confined.error());
+    item.model_gateway.url = link.gateway_url(item.model_gateway.url);
+    return run(item, log, cancel);
+  };
+}
+
 }  // namespace
 
 Status work(const cli::AgentOptions& options) {
@@ -121,7 +147,9 @@ Status work(const cli::AgentOptions& options) {
     if (type != "exec" && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
-  EZ_ASSIGN(http::ClientOptions client, client_options(options.endpoint));
+  EZ_ASSIGN(const AbuseLimits limits, limits_of_worker(options));
+  EZ_ASSIGN(const auto link, ServerLink::open(options));
+  http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
   EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
   EZ_ASSIGN(const InputOpener sealed_inputs,
@@ -160,6 +188,7 @@ Status work(const cli::AgentOptions& options) {
   const auto web =
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
+  web->set_guard(limits.outbound);
   const agents::McpSignIns sign_ins(options.sign_ins);
   std::vector<std::unique_ptr<agents::Worker>> workers;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
@@ -171,7 +200,8 @@ Status work(const cli::AgentOptions& options) {
       return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);
     };
     workers.push_back(std::make_unique<agents::Worker>(settings_of(options, options.types[i], types),
-                                                       *planes[i], std::move(run)));
+                                                       *planes[i],
+                                                       within_bounds(std::move(run), limits, *link)));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();

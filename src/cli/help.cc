@@ -30,7 +30,8 @@ const std::vector<Group>& groups() {
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
       {"Models", {"models", "prices"}},
-      {"Teams and security", {"login", "logout", "account", "key", "secrets", "auth", "audit"}},
+      {"Teams and security",
+       {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
        {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "bench", "completion",
         "version"}}};
@@ -56,6 +57,8 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
+      {"tls", "Workers with certificates: invite, list, revoke"},
+      {"encryption", "The keys of the data on disk: look, rotate"},
       {"dlq", "Messages that could not be delivered: look, send again, discard"},
       {"account", "People and services: add, list, roles, passwords, second factors"},
       {"key", "API keys: create, list, rotate, revoke"},

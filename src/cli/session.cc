@@ -87,6 +87,8 @@ Result<Endpoint> Session::endpoint(const Arguments& arguments) { return personal
 Result<Endpoint> machine_endpoint(const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Endpoint endpoint;
+  endpoint.data = data;
+  endpoint.ca_file = arguments.text("ca-file", environment("EZ_CA_FILE"));
   endpoint.url = arguments.text("server", environment("EZ_SERVER"));
   if (endpoint.url.empty()) {
     EZ_ASSIGN(const auto found, find_server(data));

@@ -48,7 +48,7 @@ bool wants(const McpServer& server, const std::string& tool) {
 Status McpTools::start(Server& server) {
   std::unique_ptr<McpTransport> transport;
   if (server.spec.command.empty()) {
-    transport = std::make_unique<McpHttp>(web_, server.spec, attempt_.ports().mcp_sign_ins);
+    transport = std::make_unique<McpHttp>(web_.guarded(), server.spec, attempt_.ports().mcp_sign_ins);
   } else {
     EZ_ASSIGN(transport, McpStdio::start(attempt_, server.spec));
   }

@@ -4,10 +4,12 @@
 #include <filesystem>
 #include <thread>
 
+#include <cstdlib>
 #include "agents/mcp/mcp_sign_in.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/logins.h"
+#include "cli/saved_text.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -50,6 +52,9 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   const std::int64_t cores = std::max(1U, std::thread::hardware_concurrency());
   EZ_ASSIGN(options.capacity, arguments.number("capacity", std::min(cores, kMaxCapacity), 1, kMaxCapacity));
   options.name = arguments.text("name", host_name());
+  const char* invitation = std::getenv("EZ_JOIN_TOKEN");
+  options.join_token = trimmed(arguments.text("join", invitation != nullptr ? invitation : ""));
+  options.security_file = arguments.text("security");
   if (arguments.has("type")) options.types = arguments.list("type");
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     if (std::count(options.types.begin(), options.types.end(), options.types[i]) > 1)
@@ -88,6 +93,8 @@ Command agent_command() {
           "  ez agent --type claude,gpt --capacity 2\n"
           "  EZ_TOKEN=… ez agent --server http://build.example:7878 --name linux-1 --capabilities cpp,rust\n",
           {{"--name", "NAME", "stable name of this worker (the host's name)"},
+           {"--join", "TOKEN", "of `ez tls invite`: use a certificate from now on (EZ_JOIN_TOKEN)"},
+           {"--security", "FILE", "hosts and repositories that tasks may name (<data>/security.yaml)"},
            {"--type", "A,B", "agent types of the tasks that it takes (exec)", true},
            {"--list-types", "", "show the agent types that it knows, and end"},
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},

@@ -198,7 +198,7 @@ Result<int> finish_new(Session& session, const Arguments& arguments, const std::
   const bool wanted = arguments.has("run") || (can_ask && !arguments.has("yes"));
   if (wanted && (arguments.has("yes") || ask_to_run(session, path))) {
     session.out.flush();
-    Arguments run = arguments.only({"server", "token-file", "data", "namespace", "input"});
+    Arguments run = arguments.only({"server", "token-file", "ca-file", "data", "namespace", "input"});
     run.add("FILE", path);
     run.add("follow", "");
     return run_file(session, run);

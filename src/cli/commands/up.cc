@@ -23,6 +23,7 @@ Status make_room(Session& session, const std::string& data) {
   const Error runs(Code::DataDirLocked, "a server runs on " + data + " already, at " + server.url,
                    "Every command finds it; `ez down` ends it.");
   Endpoint endpoint;
+  endpoint.data = data;
   endpoint.url = server.url;
   endpoint.token_file = data + "/token";
   const auto api = server.background ? session.ports.connect(endpoint) : Result<std::unique_ptr<Api>>(runs);
@@ -32,6 +33,19 @@ Status make_room(Session& session, const std::string& data) {
   session.err << "Takes over from the server at " << server.url
               << ", which an earlier command had started.\n";
   return stop_server(server.pid);
+}
+
+Status read_tls(const Arguments& arguments, ServeOptions& options) {
+  options.tls_certificate = absolute(arguments.text("tls-cert"));
+  options.tls_key = absolute(arguments.text("tls-key"));
+  const bool own = arguments.has("tls-cert") || arguments.has("tls-key");
+  if (own && (options.tls_certificate.empty() || options.tls_key.empty()))
+    return Error(Code::InvalidArgument, "--tls-cert and --tls-key go together, each with a file");
+  const std::string mode = arguments.text("tls", own ? "auto" : "off");
+  options.tls = mode == "auto";
+  if (!options.tls && (mode != "off" || own))
+    return Error(Code::InvalidArgument, "--tls takes auto, or off when no certificate is given");
+  return {};
 }
 
 Result<int> run_up(Session& session, const Arguments& arguments) {
@@ -56,6 +70,7 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.gateway_url = arguments.text("gateway-url");
   options.hosts = arguments.list("host");
   options.origins = arguments.list("origin");
+  EZ_TRY(read_tls(arguments, options));
   options.capabilities = arguments.list("capabilities");
   if (arguments.has("agent-types")) options.agent_types = arguments.list("agent-types");
   options.shown = arguments.list("show");
@@ -77,7 +92,7 @@ Command up_command() {
       "up",
       "Start a server on this machine, with a worker of its own",
       "  ez up\n"
-      "  ez up --listen 0.0.0.0:7878 --host build.example --agents 0\n"
+      "  ez up --listen 0.0.0.0:7878 --host build.example --tls auto --agents 0\n"
       "  ez up --data /var/lib/ez --agents 8 --capabilities cpp,rust\n"
       "  ez up --agent-types exec,claude,gpt --agents 2\n"
       "  ez up --queue 'redis://ez@127.0.0.1:6379?password_file=/etc/ez/redis.password'\n"
@@ -89,6 +104,9 @@ Command up_command() {
        {"--agent-types", "A,B",
         "agent types that it serves, --agents of each (those whose program or key is here)", true},
        {"--show", "A,B", "more folders that its tasks see, read-only: tool chains", true},
+       {"--tls", "MODE", "auto: TLS 1.3 with certificates of a built-in authority; or off (off)"},
+       {"--tls-cert", "FILE", "TLS with your certificate and its chain, in PEM; read again when it changes"},
+       {"--tls-key", "FILE", "the private key of that certificate"},
        {"--host", "NAME", "a further name that clients use for this server", true},
        {"--origin", "URL", "a further site whose pages may call", true},
        {"--io-threads", "N", "threads that serve connections (1)"},

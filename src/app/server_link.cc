@@ -1,0 +1,121 @@
+#include "app/server_link.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "agents/programs/gateway_door.h"
+#include "app/api_over_http.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "base/thread_name.h"
+#include "security/crypto/private_file.h"
+#include "security/tls/authority.h"
+#include "telemetry/log.h"
+
+namespace ez::app {
+
+Result<std::unique_ptr<ServerLink>> ServerLink::open(const cli::AgentOptions& options) {
+  std::unique_ptr<ServerLink> link(new ServerLink);
+  EZ_ASSIGN(const http::ServerAddress server, http::parse_server_address(options.endpoint.url));
+  link->origin_ = server.authority();
+  link->file_ = options.endpoint.data + "/tls/workers/" + options.name + ".pem";
+  link->client_.server = options.endpoint.url;
+  if (!options.join_token.empty()) {
+    if (!server.secure)
+      return Error(Code::InvalidArgument, "--join needs a server whose address begins with https://");
+    EZ_TRY(link->join(options.join_token));
+  }
+  http::ClientOptions tunnel;
+  if (server.secure && !security::is_absent(link->file_)) {
+    EZ_ASSIGN(tunnel.tls, link->use_certificate());
+  } else {
+    EZ_ASSIGN(link->client_, client_options(options.endpoint));
+    tunnel.tls = link->client_.tls;
+  }
+  if (!server.secure) return link;
+  tunnel.server = options.endpoint.url;
+  tunnel.connect_timeout = std::chrono::seconds(30);
+  tunnel.max_connections =
+      agents::kMaxDoorConnections * (static_cast<std::size_t>(options.capacity) * options.types.size() + 1);
+  EZ_ASSIGN(link->tunnel_, http::TlsTunnel::start(std::move(tunnel)));
+  return link;
+}
+
+std::string ServerLink::gateway_url(const std::string& named) const {
+  const auto gateway = http::parse_server_address(named);
+  return tunnel_ && gateway.ok() && gateway->secure && gateway->authority() == origin_ ? tunnel_->url()
+                                                                                       : named;
+}
+
+Status ServerLink::join(const std::string& token) {
+  http::TlsTrust trust;
+  EZ_ASSIGN(trust.thumbprint, security::authority_of_join_token(token));
+  heading_ = "Joined with the token whose SHA-256 is " + sha256_hex(token) + "\n";
+  if (const auto stored = security::read_private_file(file_); stored.ok() && stored->starts_with(heading_))
+    return {};
+  // The token is not spent on a certificate that cannot be kept.
+  EZ_TRY(security::replace_private_file(file_ + ".trial", heading_));
+  std::remove((file_ + ".trial").c_str());
+  client_.tls = http::TlsContext::for_client(trust);
+  const auto joined = obtain("/v1/join", Value::Map{{"token", token}});
+  if (joined.ok()) return {};
+  if (joined.error().code() != Code::TlsFailed) return joined.error();
+  return Error(
+      Code::TlsFailed, joined.error().message(),
+      "The token was not sent. Call the server that made it, by a name that it was given with --host.");
+}
+
+Result<std::shared_ptr<const http::TlsContext>> ServerLink::use_certificate() {
+  EZ_ASSIGN(const std::string pem, security::read_private_file(file_));
+  heading_ = pem.substr(0, pem.find("-----"));
+  const auto key = security::CertifiedKey::from_pem(pem, pem, system_clock().now_ms());
+  if (!key.ok()) {
+    return Error(key.error().code(), file_ + ": " + key.error().message(),
+                 "Join again: --join with a new token of `ez tls invite NAME`.");
+  }
+  const http::TlsTrust trust{false, {key->chain.back()}};
+  const auto context = http::TlsContext::for_client(trust);
+  context->present(*key);
+  client_.tls = context;
+  thread_ = std::jthread([this, context, first = key->chain.front()] { keep_fresh(first, *context); });
+  return std::shared_ptr<const http::TlsContext>(http::TlsContext::for_client(trust));
+}
+
+Result<security::CertifiedKey> ServerLink::obtain(const std::string& target, Value body) {
+  const auto key = security::Key::generate(security::KeyType::kP256);
+  body.set("public_key", key.public_pem());
+  http::ClientRequest request;
+  request.method = http::Method::kPost;
+  request.target = target;
+  request.body = to_json(body);
+  request.cancellation = &stop_;
+  EZ_ASSIGN(const auto client, http::Client::create(client_));
+  EZ_ASSIGN(const http::ClientAnswer answer, client->send(request));
+  EZ_ASSIGN(const Value json, parse_json(answer.body));
+  EZ_ASSIGN(auto certified, security::CertifiedKey::from_pem(json.string_or("certificate", ""),
+                                                             key.private_pem(), system_clock().now_ms()));
+  EZ_TRY(security::replace_private_file(file_, heading_ + certified.pem()));
+  EZ_LOG(kInfo, "agent", "new certificate", {"until", format_time(certified.chain.front().not_after_ms())});
+  return certified;
+}
+
+void ServerLink::keep_fresh(security::Certificate current, http::TlsContext& context) {
+  name_thread("ez-tls");
+  const auto pause = [&current] {
+    return std::chrono::milliseconds(
+        std::clamp<std::int64_t>((current.not_after_ms() - current.renew_at_ms()) / 20, 250, 60'000));
+  };
+  do {
+    if (system_clock().now_ms() < current.renew_at_ms()) continue;
+    auto next = obtain("/v1/tls/renew", {});
+    if (next.ok()) {
+      current = next->chain.front();
+      context.present(std::move(*next));
+    } else if (!stop_.cancelled()) {
+      EZ_LOG(kWarning, "agent", "the certificate is not renewed",
+             {"until", format_time(current.not_after_ms())}, {"error", next.error().to_string()});
+    }
+  } while (!stop_.wait_for(pause()));
+}
+
+}  // namespace ez::app
