@@ -42,6 +42,8 @@ add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-
   $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
   # GCC 12 reports false positives of these two inside the standard library (GCC bugs 105329, 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)
+# Clang reports what the standard library of GCC 12 uses itself, in std::stable_sort.
+add_compile_options($<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Sanitize>>:-Wno-deprecated-declarations>)
 if(EZ_UNITY)
   include_directories(${CMAKE_SOURCE_DIR})  # for the units only; the tidy test refuses includes that begin with src/
   # A source that is included looks like a header to GCC, where anonymous types of members would be a mistake.

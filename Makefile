@@ -14,6 +14,7 @@ demo: setup    ## Build, run the main job on this repository, print where to loo
 	@scripts/demo
 test: setup    ## Build and run every test
 	@scripts/setup scripts/packages.test
+	@scripts/setup scripts/packages.lint
 	@scripts/test
 screenshots: build ## Every page of the console as PNG, in build/screenshots
 	@scripts/setup scripts/packages.test

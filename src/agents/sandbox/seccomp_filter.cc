@@ -79,7 +79,7 @@ Result<UniqueFd> seccomp_filter(bool accounted_memory_only) {
       if (const int rc = deny(name, ENOSYS); rc != 0) return failed(name, -rc);
     }
     const int rc = seccomp_rule_add(context.get(), SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(shmget), 1,
-                                    SCMP_A1(SCMP_CMP_GT, kMaxSegmentBytes));
+                                    SCMP_A1(SCMP_CMP_GT, kMaxSegmentBytes, 0));
     if (rc != 0) return failed("shmget", -rc);
   }
   if (const int rc = deny("clone3", ENOSYS); rc != 0) return failed("clone3", -rc);
