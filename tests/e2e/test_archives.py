@@ -23,7 +23,8 @@ class Archives(unittest.TestCase):
 
     def opened(self, server: Server) -> None:
         runs = {run["id"]: run for run in server.call("GET", "/v1/runs")["items"]}
-        self.assertEqual([run["state"] for name, run in sorted(runs.items()) if name != "r4"], ["succeeded"] * 3)
+        # Beside these there may be a run of the schedule, which makes up for the night that it missed.
+        self.assertEqual([runs[name]["state"] for name in ("r1", "r2", "r3")], ["succeeded"] * 3)
         self.assertNotIn(runs["r4"]["state"], ("succeeded", "failed", "cancelled"))
         tasks = {task["id"]: task for task in server.call("GET", "/v1/runs/r4/tasks")["items"]}
         self.assertEqual(tasks["change"]["state"], "succeeded")
