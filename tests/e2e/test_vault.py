@@ -31,7 +31,8 @@ class TokenReview(BaseHTTPRequestHandler):
         self.rfile.read(int(self.headers["Content-Length"]))
         self.send_response(201)
         self.end_headers()
-        self.wfile.write(json.dumps({"status": {"authenticated": True, "user": {"username": ACCOUNT, "uid": "1"}}}).encode())
+        status = {"authenticated": True, "audiences": ["vault"], "user": {"username": ACCOUNT, "uid": "1"}}
+        self.wfile.write(json.dumps({"status": status}).encode())
 
     def log_message(self, *_: object) -> None:
         pass
