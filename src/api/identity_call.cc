@@ -1,5 +1,6 @@
 #include "api/identity_call.h"
 
+#include "http/limiter.h"
 #include "http/session_cookie.h"
 #include "security/crypto/primitives.h"
 
@@ -7,6 +8,8 @@ namespace ez::api {
 namespace {
 
 constexpr std::size_t kWaitingSignIns = 64;
+// For each route. A lane has five routes, so one address cannot fill it.
+constexpr std::int64_t kWaitingSignInsOfAddress = 12;
 
 Result<identity::Caller> identity_caller(const Request& request) {
   identity::Caller caller{.address = request.peer_address, .request_id = request.id};
@@ -40,7 +43,8 @@ void answer_identity_call(const IdentityEndpoint& endpoint, IdentityCall call) {
   call.answer.problem(result.error());
 }
 
-Status post_identity_call(Context& context, const IdentityEndpoint& endpoint, Request& request,
+Status post_identity_call(Context& context, const IdentityEndpoint& endpoint,
+                          const std::shared_ptr<http::Limiter>& places, Request& request,
                           const DeferredPtr& answer) {
   identity::Identity* const served = context.services.identity;
   if (served == nullptr)
@@ -48,11 +52,15 @@ Status post_identity_call(Context& context, const IdentityEndpoint& endpoint, Re
   EZ_ASSIGN(const identity::Caller caller, identity_caller(request));
   EZ_ASSIGN(const Value body, request.json_object());
   const std::string parameter = request.parameters.empty() ? "" : request.parameters.front().second;
+  if (!places->connect(caller.address))
+    return Error(Code::Overloaded, "too many sign-ins from " + caller.address + " are waiting");
   const auto task = [=] {
+    places->disconnect(caller.address);
     answer_identity_call(
         endpoint, {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path)});
   };
   if (threads_of(context, endpoint).post(task)) return {};
+  places->disconnect(caller.address);
   return Error(Code::Overloaded, "too many requests about accounts are waiting");
 }
 
@@ -66,8 +74,12 @@ void add_identity_route(Router& router, Context& context, const IdentityEndpoint
   route.guarded = true;
   route.summary = endpoint.summary;
   route.body_limit = kSmallBody;
-  route.handler = handler(context, [&context, endpoint](Request& request, const DeferredPtr& answer) {
-    return post_identity_call(context, endpoint, request, answer);
+  const http::CallerLimits share{
+      .connections_per_address = endpoint.lane == IdentityLane::kStore ? 0 : kWaitingSignInsOfAddress,
+      .exempt = {}};
+  const auto places = std::make_shared<http::Limiter>(share, context.services.clock);
+  route.handler = handler(context, [&context, endpoint, places](Request& request, const DeferredPtr& answer) {
+    return post_identity_call(context, endpoint, places, request, answer);
   });
   router.add(std::move(route));
 }

@@ -153,6 +153,19 @@ class People(AccountTest):
         for name in ("ada", "nobody"):
             self.refused("SIGN_IN_THROTTLED", self.sign_in, name)
 
+    def test_one_address_cannot_fill_the_queue_of_sign_ins(self) -> None:
+        invite(self.server, "ada", "viewer")
+        crowd = [http.client.HTTPConnection(self.server.url.removeprefix("http://"), timeout=120, source_address=("127.0.0.2", 0))
+                 for _ in range(100)]
+        for number, connection in enumerate(crowd):
+            self.addCleanup(connection.close)
+            connection.request("POST", "/v1/signin/password", json.dumps({"name": f"guest-{number}", "password": "wrong"}))
+        self.assertEqual(self.sign_in()["state"], "signed_in")
+        self.assertEqual({json.load(connection.getresponse())["detail"] for connection in crowd},
+                         {"the name or the password is wrong", "too many sign-ins from 127.0.0.2 are waiting"})
+        crowd[0].request("POST", "/v1/signin/password", json.dumps({"name": "ada", "password": PASSWORD}))
+        self.assertEqual(crowd[0].getresponse().status, 200)
+
     def test_ways_to_end_sessions(self) -> None:
         bob = invite(self.server, "bob", "viewer")
         ada = invite(self.server, "ada", "viewer")
