@@ -187,6 +187,17 @@ TEST_F(IdentityTest, AStrangersGuessesLockNobodyElseOut) {
   EXPECT_EQ(from("192.0.2.1", kPassword).error().code(), Code::SignInThrottled);
 }
 
+TEST_F(IdentityTest, GuessesFromOneIpv6NetworkCountTogether) {
+  ASSERT_TRUE(accept().ok());
+  const auto from = [&](const std::string& address, const char* password) {
+    return identity_->passwords.sign_in({.address = address}, "ada", password, "");
+  };
+  for (int i = 0; i < Throttle::kFreeTries; ++i)
+    EXPECT_FALSE(from("2001:db8::" + std::to_string(i), "guess").ok());
+  EXPECT_EQ(from("2001:db8::ffff:0:0:1", "guess").error().code(), Code::SignInThrottled);
+  EXPECT_TRUE(from("2001:db8:0:1::1", kPassword).ok());
+}
+
 TEST_F(IdentityTest, WhatCannotBeAuditedDoesNotHappen) {
   audit_ = Error(Code::AuditUnavailable, "the disk is full");
   EXPECT_EQ(accept().error().code(), Code::AuditUnavailable);

@@ -1,6 +1,7 @@
 #include "identity/passwords.h"
 
 #include <argon2.h>
+#include <arpa/inet.h>
 
 #include <algorithm>
 
@@ -36,6 +37,13 @@ Result<std::string> hash_new_password(const std::string& password) {
   return argon_hash(password);
 }
 
+// One machine may use every address of its IPv6 /64.
+std::string guesser_key(const std::string& address, const std::string& name) {
+  char six[sizeof(in6_addr)];
+  if (::inet_pton(AF_INET6, address.c_str(), six) != 1) return address + " " + name;
+  return std::string(six, 8) + "/64 " + name;
+}
+
 Error wrong_password() { return Error(Code::SignInFailed, "the name or the password is wrong"); }
 
 Result<Account> invited_account(const Records& records, const std::string& invitation, std::int64_t now_ms) {
@@ -50,7 +58,7 @@ Result<Account> invited_account(const Records& records, const std::string& invit
 
 Result<Account> Passwords::verify(const Caller& caller, const std::string& name,
                                   const std::string& password) {
-  const std::string guesser = caller.address + " " + name;
+  const std::string guesser = guesser_key(caller.address, name);
   EZ_TRY(throttle_.attempt(guesser, realm_.clock.now_ms()));
   auto account = realm_.store.read([&](const Records& records) { return records.account(name); });
   if (!account.ok() || account->password_hash.empty()) {
@@ -90,7 +98,7 @@ Result<SignedIn> Passwords::accept_invitation(const Caller& caller, const std::s
     EZ_ASSIGN(Account account, invited_account(records, invitation, realm_.clock.now_ms()));
     EZ_ASSIGN(account.password_hash, hash_new_password(password));
     account.invitation_hash.clear();
-    throttle_.forget(caller.address + " " + account.name);
+    throttle_.forget(guesser_key(caller.address, account.name));
     EZ_ASSIGN(signed_in, sessions_.begin(records, change, caller, account, {"invitation"}));
     return {};
   };

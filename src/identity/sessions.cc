@@ -114,6 +114,14 @@ Result<SignedIn> Sessions::refresh(Caller caller, const Self& checked) {
     }
     now->session.sealed_provider_token = checked.session.sealed_provider_token;
     now->account.profile = checked.account.profile;
+    // Who could not sign in does not stay: rules of the policy also reach those without a role.
+    if (!now->account.is_local() && realm_.settings.roles_of(now->account).empty()) {
+      outcome = session_over("no rule gives you a role here any more");
+      change.accounts[now->account.name] = now->account;
+      change.end_sessions(records, now->account.name);
+      return realm_.record(caller, "account.update", "account/" + now->account.name,
+                           Value::Map{{"principal", caller.principal}, {"roles", Value::List{}}});
+    }
     outcome = issue(now->session, now->account, true);
     change.sessions[id] = now->session;
     change.accounts[now->account.name] = now->account;

@@ -122,6 +122,14 @@ class Oidc(ProviderTest):
             self.assertRegex(self.laptop.ez("ps").stderr, said)
         self.refused("UNAUTHENTICATED", Client(self.server, self.laptop.login()["token"]).me)
 
+    def test_a_terminal_is_signed_out_with_its_last_role(self) -> None:
+        begun = self.stranger.post("/v1/signin/device", provider="corp")
+        visit(begun["url"], username="ada")
+        login = self.stranger.post("/v1/signin/device/finish", ticket=begun["ticket"])
+        self.corp.control(people={"ada": {"groups": []}})
+        self.assertIn("no rule", self.refused("SIGN_IN_FAILED", self.stranger.post, "/v1/signin/refresh", refresh_token=login["refresh_token"]))
+        self.refused("UNAUTHENTICATED", Client(self.server, login["token"]).me)
+
     def test_a_device_waits_and_hears_a_refusal(self) -> None:
         begun = self.stranger.post("/v1/signin/device", provider="corp")
         self.assertEqual(self.stranger.post("/v1/signin/device/finish", ticket=begun["ticket"]), {"state": "pending"})
