@@ -136,8 +136,15 @@ Decision Policy::decide(const Question& asked, std::int64_t now_ms) const {
   const Holding held = holding(question);
   Attributes attributes(question, now_ms, [&] { return role_names(held.here); });
   const RoleSet& concerned = question.name_space == "*" ? held.anywhere : held.here;
-  if (const Match denial = find_rule(Effect::kDeny, question, concerned, attributes);
-      denial.rule != nullptr) {
+  Match denial = find_rule(Effect::kDeny, question, concerned, attributes);
+  // For a request about all namespaces, a condition also sees the roles that are held in each of them.
+  for (const Grant& grant : principal.roles) {
+    if (denial.rule != nullptr || concerned == held.here) break;
+    const RoleSet there = holding({principal, question.permission, grant.name_space}).here;
+    Attributes seen_there(question, now_ms, [&] { return role_names(there); });
+    if (there != held.here) denial = find_rule(Effect::kDeny, question, there, seen_there);
+  }
+  if (denial.rule != nullptr) {
     return decided(false, question,
                    {": the rule ", denial.rule->name, " denies it",
                     denial.trouble.empty() ? "" : ", since its condition has no answer: ", denial.trouble});

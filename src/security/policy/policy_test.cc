@@ -74,8 +74,8 @@ TEST_F(PolicyTest, RolesInheritInAnyOrderOfWriting) {
 }
 
 TEST_F(PolicyTest, DenyWinsAndAskingForAllNamespacesDoesNotPassIt) {
-  for (const std::string limit :
-       {"namespaces: prod", "when: resource.namespace == 'prod'", "roles: auditor"}) {
+  for (const std::string limit : {"namespaces: prod", "when: resource.namespace == 'prod'", "roles: auditor",
+                                  "when: \"'auditor' in principal.roles\""}) {
     use("rules: [{allow: '*'}, {deny: run.read, " + limit + "}]");
     const Principal who = ada({"maintainer", "auditor@prod"});
     EXPECT_TRUE(may(who, "run.read", "test")) << limit;
