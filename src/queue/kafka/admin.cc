@@ -43,6 +43,12 @@ Partitions list_of_partitions(const std::string& topic, int count, std::int64_t 
 
 Queue new_queue(const Client& client) { return Queue(::rd_kafka_queue_new(client.get())); }
 
+// A cluster makes its topic of offsets when the first group asks, and reads it anew after a restart.
+bool has_no_coordinator_yet(int code) {
+  return code == RD_KAFKA_RESP_ERR_NOT_COORDINATOR || code == RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE ||
+         code == RD_KAFKA_RESP_ERR_COORDINATOR_LOAD_IN_PROGRESS;
+}
+
 }  // namespace
 
 Result<Event> Client::answer(rd_kafka_queue_s* queue, int type, const char* what) {
@@ -258,7 +264,12 @@ Result<int> Client::ask_to_delete(const std::string& topic, const std::vector<st
 
 Result<std::vector<Client::Committed>> Client::committed(const std::string& topic, int count) {
   const Partitions list = list_of_partitions(topic, count, RD_KAFKA_OFFSET_INVALID);
-  const auto code = ::rd_kafka_committed(get(), list.get(), patience_ms());
+  const std::int64_t end = system_clock().monotonic_us() + std::int64_t{patience_ms()} * 1000;
+  auto code = ::rd_kafka_committed(get(), list.get(), patience_ms());
+  while (has_no_coordinator_yet(code) && system_clock().monotonic_us() < end) {
+    ::rd_kafka_poll(get(), kAskAgainMs);
+    code = ::rd_kafka_committed(get(), list.get(), patience_ms());
+  }
   EZ_TRY(check());
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return to_error(code, "offsets of " + topic);
   std::vector<Committed> out(static_cast<std::size_t>(count));
