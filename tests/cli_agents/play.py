@@ -14,7 +14,7 @@ import pairs  # noqa: E402  (provider.py has its folder on the path)
 
 # What the stand-in speaks, as a row of docs/reference/pairs.md names it.
 VENDORS = {"anthropic-messages": "Anthropic Messages", "openai-responses": "OpenAI Responses", "openai-chat": "OpenAI Chat Completions"}
-TOLD = ("claude-code", "codex", "gemini-cli")  # agents that have rows there
+
 
 WORKFLOW = """
 name: coding
@@ -68,8 +68,7 @@ class AgentTest(unittest.TestCase):
         self.assertEqual(provider.refused, [])
         self.assertEqual(log.count("  that failed"), 0, log)
         self.assertGreaterEqual(len(provider.seen), 2 * (turns + 1))
-        if agent_type in TOLD:
-            pairs.check(f"`{agent_type}`", VENDORS[dialect], "scripted-1", pairs.left_out(server.log, "one"))
+        pairs.check(f"`{agent_type}`", VENDORS[dialect], "scripted-1", pairs.left_out(server.log, "one"))
 
         # No key is anywhere: not the provider's, and not the attempt's own.
         names = {item["name"]: item["sha256"] for item in server.call("GET", f"/v1/runs/{run}/artifacts")["items"]}
