@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 
 #include "base/json.h"
 #include "base/sha256.h"
@@ -36,31 +35,31 @@ class HttpLog final : public agents::LogPort {
                 "/logs"),
         fence_(item.fence) {}
 
+  // By appending nothing: the role agent may not read logs.
   Result<std::uint64_t> size() override {
-    http::ClientRequest request;
-    request.target = target_ + "?offset=0&limit=1";
-    request.timeout = kCallTimeout;
-    EZ_ASSIGN(const http::ClientAnswer answer, client_.send(request));
-    const auto header = answer.headers.find("Ez-Log-Size");
-    std::uint64_t size = 0;
-    if (!header || std::from_chars(header->data(), header->data() + header->size(), size).ec != std::errc()) {
-      return Error(Code::ServerUnreachable, "the server does not say how long the log is");
-    }
-    return size;
+    EZ_ASSIGN(const http::ClientAnswer answer, post(0, ""));
+    EZ_ASSIGN(const Value json, understood(parse_json(answer.body)));
+    const std::int64_t size = json.int_or("size", -1);
+    if (size < 0) return Error(Code::ServerUnreachable, "the server does not say how long the log is");
+    return static_cast<std::uint64_t>(size);
   }
 
   Status append(std::uint64_t offset, std::string_view bytes) override {
+    EZ_TRY(post(offset, bytes));
+    return {};
+  }
+
+ private:
+  Result<http::ClientAnswer> post(std::uint64_t offset, std::string_view bytes) {
     http::ClientRequest request;
     request.method = http::Method::kPost;
     request.target = target_ + "?fence=" + std::to_string(fence_.value) + "&offset=" + std::to_string(offset);
     request.body = bytes;
     request.content_type = "application/octet-stream";
     request.timeout = kCallTimeout;
-    EZ_TRY(client_.send(request));
-    return {};
+    return client_.send(request);
   }
 
- private:
   http::Client& client_;
   const std::string target_;
   const Fence fence_;
