@@ -36,23 +36,35 @@ Result<int> auth_whoami(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<Value> question_of(Api& api, const Arguments& arguments) {
-  const std::vector<std::string> groups = arguments.all("group");
-  const std::vector<std::string> named_roles = arguments.list("role");
-  Value::List roles(named_roles.begin(), named_roles.end());
-  Value body(Value::Map{{"action", arguments.text("PERMISSION")},
-                        {"groups", Value::List(groups.begin(), groups.end())},
-                        {"workflow", arguments.text("workflow")},
-                        {"started_by", arguments.text("started-by")},
-                        {"address", arguments.text("address")}});
-  if (arguments.has("as")) {
-    EZ_ASSIGN(const Value account, api.get("/v1/accounts/" + encode(arguments.text("as"))));
-    body.set("principal", account.string_or("principal", ""));
-    if (const Value* held = account.find("roles"); held != nullptr && held->is_list())
-      roles.insert(roles.end(), held->as_list().begin(), held->as_list().end());
+Result<Value> account_named(Api& api, const std::string& name) {
+  EZ_ASSIGN(const Value::List accounts, list_all(api, "/v1/accounts", 10'000));
+  for (const Value& account : accounts) {
+    if (account.string_or("name", "") != name && account.string_or("principal", "") != name) continue;
+    if (account.string_or("state", "") == "disabled")
+      return Error(Code::WrongState, name + " is disabled, and may do nothing");
+    return account;
   }
-  body.set("roles", std::move(roles));
-  return body;
+  return Error(Code::AccountNotFound, "there is no account " + name);
+}
+
+Result<Value> question_of(Api& api, const Arguments& arguments) {
+  Value account;
+  if (arguments.has("as")) {
+    EZ_ASSIGN(account, account_named(api, arguments.text("as")));
+  }
+  const auto joined = [&](std::string_view field, const std::vector<std::string>& given) {
+    const Value* held = account.find(field);
+    Value::List all = held != nullptr && held->is_list() ? held->as_list() : Value::List{};
+    all.insert(all.end(), given.begin(), given.end());
+    return all;
+  };
+  return Value(Value::Map{{"action", arguments.text("PERMISSION")},
+                          {"principal", account.string_or("principal", "")},
+                          {"roles", joined("effective_roles", arguments.list("role"))},
+                          {"groups", joined("groups", arguments.all("group"))},
+                          {"workflow", arguments.text("workflow")},
+                          {"started_by", arguments.text("started-by")},
+                          {"address", arguments.text("address")}});
 }
 
 Result<int> auth_why(Session& session, const Arguments& arguments) {
