@@ -4,6 +4,7 @@ import { path, request } from "../api/client";
 import type { Task } from "../api/types";
 import { useLive } from "../lib/live";
 import { plain } from "../lib/text";
+import { conflictKind } from "../run/actions";
 import { Mark } from "../ui/state";
 
 const TAIL = 256 * 1024; // bytes of the log's end
@@ -34,7 +35,8 @@ export function CheckResult({ run, task, attempt }: { run: string; task: Task; a
   const check = useLive(`check ${run} ${task.id} ${attempt} ${task.state}`, (signal) => lastCheck(run, task.id, attempt, signal)).data;
   if (check === undefined) return null;
   if (check === null) return <aside class="check"><p class="soft">This task has no check.</p></aside>;
-  const failed = attempt < task.attempt || task.error !== null || task.conflict !== null;
+  const held = conflictKind(task.error) === "review"; // it has passed
+  const failed = attempt < task.attempt || (!held && (task.error !== null || task.conflict !== null));
   const running = task.state === "running" || task.state === "merging";
   return (
     <aside class="check" aria-label="The check">

@@ -114,7 +114,20 @@ export function sendBack(run: Pick<Run, "id" | "state">, task: string, given = "
   };
 }
 
-export function decisions(run: string, task: string, kind: "approval" | "conflict" | "failure", after?: () => void): Action[] {
+const APPROVED = {
+  approval: "The run goes on.",
+  conflict: "The task's branch is merged as it stands now: settle the conflict there first.",
+  review: "The work is merged as it stands on the task's branch.",
+  test: "The work begins, and has to pass the test as it stands on the task's branch.",
+};
+
+// Work that is held for a person has the state of a conflict; its error tells them apart.
+export function conflictKind(error: Task["error"]): "conflict" | "review" | "test" {
+  if (error?.code === "REVIEW_NEEDED") return "review";
+  return error?.code === "TEST_REVIEW_NEEDED" ? "test" : "conflict";
+}
+
+export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure", after?: () => void): Action[] {
   const done = after ? { after } : {};
   const reject: Action = {
     name: "Reject", icon: "cross", kind: "danger",
@@ -126,7 +139,8 @@ export function decisions(run: string, task: string, kind: "approval" | "conflic
   const retry: Action = {
     name: "Retry", icon: "again", kind: kind === "failure" ? "main" : "plain",
     question: {
-      title: `Try ${task} again?`, text: "It gets new attempts. The agent reads your comment.", confirm: "Try again", comment: "What should be different",
+      title: `Try ${task} again?`, confirm: "Try again", comment: "What should be different",
+      text: `${kind === "test" ? "Another test is written" : "It gets new attempts"}. The agent reads your comment.`,
       command: withComment(`ez retry ${run} ${task}`), act: taskAction(run, task, "retry", `${task} is tried again`), ...done,
     },
   };
@@ -135,12 +149,12 @@ export function decisions(run: string, task: string, kind: "approval" | "conflic
     name: "Approve", icon: "check", kind: "main",
     question: {
       title: `Approve ${task}?`,
-      text: kind === "conflict" ? "The task's branch is merged as it stands now: settle the conflict there first." : "The run goes on.",
+      text: APPROVED[kind],
       confirm: "Approve", comment: "Comment", command: withComment(`ez approve ${run} ${task}`),
       act: taskAction(run, task, "approve", `${task} is approved`), ...done,
     },
   };
-  return kind === "conflict" ? [approve, retry, reject] : [approve, reject];
+  return kind === "approval" ? [approve, reject] : [approve, retry, reject];
 }
 
 const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded"]);
@@ -148,7 +162,7 @@ const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queue
 export function taskActions(run: Run, task: Task, after?: () => void): Action[] {
   if (!isOver(run.state)) {
     if (task.state === "approval") return decisions(run.id, task.id, "approval", after);
-    if (task.state === "conflict") return decisions(run.id, task.id, "conflict", after);
+    if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error), after);
     if (task.state === "paused") return decisions(run.id, task.id, "failure", after);
     if (ACTIVE.has(task.state)) {
       return [{
