@@ -80,15 +80,30 @@ echo .npmrc > .gitignore; echo "$TOKEN" > .npmrc; rm numbers.txt
         worker.stop()
         self.assert_nowhere(run, self.repository)
 
-    def test_transcripts_and_what_a_model_is_told(self) -> None:
-        provider = Provider([("run_command", {"command": SPILL + 'spill; echo "$TOKEN" > note'}), ("read_file", {"path": "note"}),
-                             ("run_command", {"command": "echo fine > note"}), ("finish", {"summary": "it is " + PLANTED})])
+    def plant_with_model(self, provider: Provider) -> None:
         self.addCleanup(provider.close)
         (self.box.data / "agents.yaml").write_text(
             "version: 1\ntypes:\n  tester: {runner: llm, models: [scripted-1], limits: {max_output_tokens: 1000}}\n")
         self.server.wrapper = ["env", "EZ_TEST_KEY=" + SECRET]
         self.server.extra = ["--models", provider.configure(self.box.root), "--agent-types", "exec,tester"]
         self.plant()
+
+    def test_the_last_words_of_a_service(self) -> None:
+        provider = Provider([("write_file", {"path": "README.md", "content": "strict"}), ("finish", {"summary": "changed"}),
+                             ("write_file", {"path": "README.md", "content": "fine"}), ("finish", {"summary": "mended"})])
+        self.plant_with_model(provider)
+        works = 'test -z "$WORD" || ! grep -q strict README.md'
+        service = {"run": works + ' || { echo "refused: $WORD"; exit 1; }; exec tail -f /dev/null', "ready": works}
+        run = self.start_task(self.repository, agent={"type": "tester"}, prompt="Change it.", verify="grep fine README.md", secrets=["word"],
+                              environment={"services": {"picky": service}})
+        self.log_at_end(run)
+        self.assertIn("refused: [redacted]", provider.told()[1])
+        self.assert_clean(json.dumps(provider.requests), "requests to the model")
+
+    def test_transcripts_and_what_a_model_is_told(self) -> None:
+        provider = Provider([("run_command", {"command": SPILL + 'spill; echo "$TOKEN" > note'}), ("read_file", {"path": "note"}),
+                             ("run_command", {"command": "echo fine > note"}), ("finish", {"summary": "it is " + PLANTED})])
+        self.plant_with_model(provider)
         run = self.start_task(self.repository, agent={"type": "tester"}, prompt="Look around.", verify="grep fine note", secrets=["token"])
         self.assertIn("it is [redacted]", self.log_at_end(run))
         for told in provider.told()[:2]:
