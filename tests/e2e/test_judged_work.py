@@ -6,8 +6,8 @@ import subprocess
 import unittest
 from unittest import mock
 
-from harness import Sandbox, Server, ez, git, make_repository
-from llm_provider import SECRET, Provider
+from harness import Sandbox, Server, ez, git, make_repository, wait_until
+from llm_provider import SECRET, Provider, messages_stream
 from scripted_agents import ScriptedAgents, answers, writes
 
 VERIFY = 'for t in tests/*.sh; do sh "$t"; done'
@@ -36,6 +36,20 @@ class ProtectedTest(ScriptedAgents):
         mends = f'if grep -q "protected files" $PROMPT; then git diff | grep -q "^+true"; {writes(RED)}{FIX}else {BEND}fi'
         self.assert_merged(self.play(RED, {"mender": mends}, verify=VERIFY))
         self.assertEqual(self.merged("word"), "good\n")
+
+    def test_what_an_agent_changes_before_it_gives_up_is_checked(self) -> None:
+        spoils = f'if grep -q "protected files" $PROMPT; then touch broken; exit 1; else {BEND}fi'
+        self.assert_stopped(self.play(RED, {"mender": spoils}, verify="test ! -e broken; " + VERIFY), "VERIFY_FAILED", "status 1")
+
+    def test_what_cannot_be_installed_goes_back_to_the_agent(self) -> None:
+        mends = f'if grep -q "no package god" $PROMPT; then {FIX}else echo god > word; fi'
+        environment = {"setup": 'grep -qE "good|bad" word || { echo no package $(cat word); exit 1; }', "key": ["word"]}
+        self.assert_merged(self.play(RED, {"mender": mends}, verify=VERIFY, environment=environment))
+
+    def test_work_that_installs_only_with_its_protected_files_waits_for_a_person(self) -> None:
+        task = self.play({**RED, "go.sum": "bad\n"}, {"author": FIX + "cp word go.sum"}, verify=VERIFY,
+                         environment={"setup": "cmp word go.sum", "key": ["word", "go.sum"]})
+        self.assert_stopped(task, "REVIEW_NEEDED", "go.sum")
 
     def test_the_task_says_what_is_protected(self) -> None:
         for protect in ("none", ["!tests/"]):
@@ -144,17 +158,32 @@ class ColleaguesTest(ScriptedAgents):
 
 
 class ModelReviewTest(unittest.TestCase):
-    def test_vendors_without_a_provider_are_passed_over_and_the_task_pays(self) -> None:
+    def serve(self, provider: Provider) -> tuple[Sandbox, Server]:
         box = Sandbox()
         self.addCleanup(box.close)
-        provider = Provider([("write_file", {"path": "word", "content": "good\n"}), ("finish", {"summary": "written"}),
-                             ("finish", {"summary": "read", "output": {"approved": True, "findings": []}})])
         self.addCleanup(provider.close)
         box.data.mkdir()
         (box.data / "agents.yaml").write_text("version: 1\ntypes:\n  own: {runner: llm, models: [scripted-1], limits: {max_output_tokens: 1000}}\n")
         server = Server(box.data, agents=1, wrapper=["env", "-i", "PATH=" + os.environ["PATH"], "EZ_TEST_KEY=" + SECRET],
                         extra=["--models", provider.configure(box.root), "--agent-types", "exec,own"]).start()
         self.addCleanup(server.stop)
+        return box, server
+
+    def test_work_in_doubt_waits_for_a_person_when_the_budget_is_used_up(self) -> None:
+        def costly(turn: int, name: str, arguments: dict) -> str:
+            return messages_stream(turn, name, arguments).replace('"output_tokens": 20', '"output_tokens": 1000')
+
+        box, server = self.serve(Provider([("write_file", {"path": "word", "content": "good\n"}), ("finish", {"summary": "written"})], costly))
+        server.register(f"name: x\nrepository: {make_repository(box.root / 'repo')}\ntasks:\n"
+                        "- {id: a, agent: {type: own}, prompt: Write it., verify: grep good word, protect: [word], budget: {cost_usd: 0.03}}\n")
+        run = server.start_run("x")
+        error = wait_until(lambda: server.run(run)["tasks"][0]["error"], "the end of the attempt", 180)
+        self.assertIn("BUDGET_EXCEEDED", ez("logs", run, "a", data=box.data).stdout)
+        self.assertEqual(error["code"], "REVIEW_NEEDED")
+
+    def test_vendors_without_a_provider_are_passed_over_and_the_task_pays(self) -> None:
+        box, server = self.serve(Provider([("write_file", {"path": "word", "content": "good\n"}), ("finish", {"summary": "written"}),
+                                           ("finish", {"summary": "read", "output": {"approved": True, "findings": []}})]))
         server.register(f"name: x\nrepository: {make_repository(box.root / 'repo')}\ntasks:\n"
                         "- {id: a, agent: {type: own}, prompt: Write it., verify: grep good word, review: {}, budget: {cost_usd: 1}}\n")
         run = server.start_run("x")

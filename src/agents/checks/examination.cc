@@ -17,6 +17,11 @@ constexpr std::size_t kMaxDetailBytes = 6 * 1024;
 bool is_guarded(const WorkFile& file) { return file.guarded; }
 bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
 
+bool lacks_environment(const Result<CheckRun>& ran) {
+  return !ran.ok() &&
+         (ran.error().code() == Code::EnvironmentFailed || ran.error().code() == Code::RequestInvalid);
+}
+
 class Examiner {
  public:
   Examiner(Attempt& attempt, const orchestration::CheckRules& rules, const std::string& base,
@@ -94,7 +99,13 @@ class Examiner {
     options.leaves_cache =
         changes_.paths([](const WorkFile& file) { return file.guarded && file.role != FileRole::kTest; })
             .empty();
-    EZ_ASSIGN(out_.work, run("work", changes_.work(), options));
+    Result<CheckRun> ran = run("work", changes_.work(), options);
+    if (lacks_environment(ran)) {  // for the author to mend: it has begun in one that worked
+      out_.failure = Error(Code::VerifyFailed, "the check failed: the work's environment cannot be prepared");
+      out_.details = ran.error().message();
+      return {};
+    }
+    EZ_ASSIGN(out_.work, std::move(ran));
     const ProcessOutcome& process = out_.work.process;
     if (process.stopped) return *process.stopped;
     if (out_.work.passed()) return {};
@@ -124,10 +135,20 @@ class Examiner {
     });
   }
 
+  // Without its protected files the work may not even be installed; that is a doubt like a failed check.
+  Result<CheckRun> run_protected(const std::string& commit) {
+    Result<CheckRun> ran = run("protected", commit, CheckOptions{});
+    if (!lacks_environment(ran)) return ran;
+    CheckRun failed;
+    failed.process.exit_code = 1;
+    failed.text = ran.error().message();
+    return failed;
+  }
+
   Status check_protected() {
     EZ_ASSIGN(const std::string commit, changes_.without(is_guarded));
     if (commit == changes_.work()) return {};
-    EZ_ASSIGN(CheckRun ran, run("protected", commit, CheckOptions{}));
+    EZ_ASSIGN(CheckRun ran, run_protected(commit));
     if (ran.passed()) return {};
     EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
     const auto is_withheld = [&](const WorkFile& file) { return file.guarded && !needed(file); };
@@ -135,7 +156,7 @@ class Examiner {
     if (withheld.empty()) return {};
     if (withheld != changes_.paths(is_guarded)) {
       EZ_ASSIGN(const std::string with_needed, changes_.without(is_withheld));
-      EZ_ASSIGN(ran, run("protected", with_needed, CheckOptions{}));
+      EZ_ASSIGN(ran, run_protected(with_needed));
       if (ran.passed()) return {};
     }
     out_.doubts.push_back("the check passes only with its changes to protected files: " +
@@ -155,7 +176,7 @@ class Examiner {
       }));
       const Result<CheckRun> ran = run("new_tests", commit);
       // A dependency may need sources of the work to be installed.
-      if (!ran.ok() && ran.error().code() != Code::EnvironmentFailed) return ran.error();
+      if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       red_ = ran.ok() && !ran->passed();
       if (red_) return repeat("new_tests", commit, *ran);
       if (rules_.red_green && ran.ok()) {

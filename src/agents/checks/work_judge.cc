@@ -3,6 +3,7 @@
 #include "agents/checks/check_text.h"
 #include "agents/checks/colleagues.h"
 #include "agents/secrets/tree_secrets.h"
+#include "agents/workspace/git_diff.h"
 
 namespace ez::agents {
 namespace {
@@ -11,6 +12,15 @@ std::string doubts_text(const checks::Examination& examination) {
   std::string out;
   for (const std::string& doubt : examination.doubts) out += (out.empty() ? "" : "; ") + doubt;
   return out;
+}
+
+Result<bool> has_changed_since(Attempt& attempt, const std::string& commit) {
+  const Workspace& workspace = attempt.workspace();
+  EZ_TRY(keep_secrets_out(attempt));
+  EZ_ASSIGN(const Commit now, attempt.ports().workspaces.snapshot(workspace));
+  EZ_ASSIGN(const std::vector<Change> changes,
+            diff_trees(*workspace.git(), commit, now.id.empty() ? workspace.start() : now.id));
+  return !changes.empty();
 }
 
 }  // namespace
@@ -35,8 +45,19 @@ Status WorkJudge::begin() {
 }
 
 Status WorkJudge::judge(const Mend& mend) {
+  bool gave_up = false;
+  // Work that passes does not fail because its author cannot answer doubts, but what the author has changed
+  // before it stopped is judged anew.
+  const Mend ask_author = [&](const Error& why, const std::string& text) -> Result<bool> {
+    if (gave_up) return false;
+    Result<bool> mended = mend(why, text);
+    gave_up = mended.ok() ? !*mended : mended.error().code() == Code::BudgetExceeded;
+    if (last_.failure || !gave_up) return mended;
+    if (!mended.ok()) attempt_.log().note(mended.error().to_string());
+    return has_changed_since(attempt_, judged_);
+  };
   while (true) {
-    EZ_ASSIGN(const bool again, judge_once(mend));
+    EZ_ASSIGN(const bool again, judge_once(ask_author));
     if (!again) break;
   }
   if (!last_.failure) return {};
