@@ -124,7 +124,7 @@ test("an authenticator app is set up, and a recovery code stands in for it", asy
   await accessible("account");
 });
 
-test("an administrator makes and revokes a key, and sees the audit record", async () => {
+test("an administrator makes and revokes a key, and sees secrets and the audit record", async () => {
   await follow("Security");
   await press("Add a service");
   await fill("Name", "nightly");
@@ -142,6 +142,9 @@ test("an administrator makes and revokes a key, and sees the audit record", asyn
   await press("Revoke", dialog);
   await see("No API keys yet");
   assert.equal((await fetch(`${world.url}/v1/runs`, { headers })).status, 401);
+  await api("POST", "/v1/secrets/npm-token", { value: "not for a browser" });
+  await follow("Secrets");
+  await page.getByRole("row", { name: /npm-token 1/ }).locator("time").waitFor();
   await follow("Audit");
   await page.getByRole("row", { name: /user:grace key.revoke/ }).waitFor();
   await accessible("audit");
