@@ -5,6 +5,7 @@
 #include "core/budget.h"
 #include "core/ready.h"
 #include "core/start.h"
+#include "core/trace_ids.h"
 #include "core/variables.h"
 #include "orchestration/file/text.h"
 
@@ -77,6 +78,7 @@ Status prepare_child(Context& context, const Run& parent, std::uint32_t index, R
   EZ_TRY(check_lineage(context.state, parent, child));
   child.priority = definition.priority.value_or(parent.priority);
   child.principal = parent.principal;
+  child.traceparent = child_traceparent(parent, child.lineage->task);
   const std::int64_t limit =
       parent.budget_microusd != 0 ? task.reserve_microusd : definition.budget_microusd.value_or(0);
   child.budget_microusd = smaller_limit(child.budget_microusd, limit);

@@ -229,6 +229,7 @@ struct Run {
   std::string principal;
   std::shared_ptr<const orchestration::Labels> labels;  // null: none
   RunId resumed_from;
+  std::string traceparent;                                   // of whoever started it; may be empty
   std::string schedule;                                      // that started it; empty: none
   std::int64_t schedule_ms = 0;                              // the instant that it is for
   std::string concurrency_key;                               // of the whole run; empty: none

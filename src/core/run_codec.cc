@@ -1,6 +1,7 @@
 #include "core/run_codec.h"
 
 #include "base/json.h"
+#include "core/trace_ids.h"
 
 namespace ez::core {
 namespace {
@@ -272,6 +273,8 @@ void encode_run(const Run& run, pb::Run& out) {
   out.set_branch(run.branch);
   out.set_base(run.base);
   out.set_start_commit(run.start_commit);
+  if (!run.traceparent.empty() && (!run.lineage || is_terminal(run.state)))
+    out.set_traceparent(run.traceparent);
   out.set_head(run.head);
   out.set_error_code(run.error.code);
   out.set_error_message(run.error.message);
@@ -357,6 +360,8 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   run.branch = in.branch();
   run.base = in.base();
   run.start_commit = in.start_commit();
+  const Run* above = is_terminal(run.state) ? nullptr : state.find_run(RunId{in.parent()});
+  run.traceparent = above != nullptr ? child_traceparent(*above, in.parent_task()) : in.traceparent();
   run.head = in.head();
   run.error = {in.error_code(), in.error_message(), in.error_final()};
   run.principal = in.principal();

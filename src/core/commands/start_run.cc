@@ -104,6 +104,7 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   if (command.priority() != 0 && command.priority() <= 5)
     run.priority = static_cast<orchestration::Priority>(command.priority() - 1);
   run.principal = command.principal();
+  run.traceparent = command.traceparent();
   run.resumed_from = RunId{command.resumed_from()};
   run.schedule = command.schedule();
   run.schedule_ms = command.schedule_ms();
