@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include <shared_mutex>
 #include "base/check.h"
 #include "base/thread_name.h"
 #include "telemetry/log_line.h"
@@ -64,6 +65,8 @@ struct Logger::State {
   LogSink sink;  // used by the writer thread
   const LineLimits limits;
   Redactor redactor;
+  std::shared_mutex tap_mutex;
+  LogTap* tap = nullptr;
 
   struct Repeat {
     Level level;
@@ -141,9 +144,23 @@ struct Logger::State {
     return false;
   }
 
-  std::string held_back_line(const Repeat& repeat) {
+  void say_held_back(const Repeat& repeat) {
     const Field fields[] = {{"held_back", repeat.held_back}, {"window_ms", options.repeat_window_ms}};
-    return line(repeat.level, repeat.component, repeat.message, fields);
+    say(repeat.level, repeat.component, repeat.message, fields);
+  }
+
+  void say(Level level, std::string_view component, std::string_view message, std::span<const Field> given) {
+    std::shared_lock lock(tap_mutex);
+    if (tap == nullptr) return put(line(level, component, message, given));
+    std::vector<Field> fields(given.begin(), given.end());
+    const auto about = std::ranges::find(given, "run", &Field::key);
+    const auto* id = about == given.end() ? nullptr : std::get_if<std::string_view>(&about->value);
+    const std::string trace = id == nullptr ? "" : tap->trace_of(*id);
+    if (!trace.empty()) fields.emplace_back("trace_id", trace);
+    std::string json =
+        format_line(LogFormat::kJson, limits, redactor, clock.now_ms(), level, component, message, fields);
+    put(options.format == LogFormat::kJson ? json : line(level, component, message, fields));
+    tap->line(std::move(json));
   }
 
   void put(std::string_view text) {
@@ -213,7 +230,7 @@ Logger::~Logger() {
     std::lock_guard lock(s.repeat_mutex);
     s.sweep(0, true, over);
   }
-  for (const State::Repeat& repeat : over) s.put(s.held_back_line(repeat));
+  for (const State::Repeat& repeat : over) s.say_held_back(repeat);
   {
     std::unique_lock lock(s.mutex);
     s.stopping = true;
@@ -229,8 +246,13 @@ void Logger::write(Level level, std::string_view component, std::string_view mes
   State& s = *state_;
   std::vector<State::Repeat> over;
   const bool admitted = s.admit(level, component, message, over);
-  for (const State::Repeat& repeat : over) s.put(s.held_back_line(repeat));
-  if (admitted) s.put(s.line(level, component, message, std::span(fields.begin(), fields.size())));
+  for (const State::Repeat& repeat : over) s.say_held_back(repeat);
+  if (admitted) s.say(level, component, message, std::span(fields.begin(), fields.size()));
+}
+
+void Logger::set_tap(LogTap* tap) {
+  std::unique_lock lock(state_->tap_mutex);
+  state_->tap = tap;
 }
 
 void Logger::flush() {

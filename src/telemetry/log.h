@@ -78,6 +78,16 @@ struct LogOptions {
   std::int64_t repeat_window_ms = 10'000;
 };
 
+// Who gets the lines too. Called on the thread that logs: quick, and without logging.
+class LogTap {
+ public:
+  virtual ~LogTap() = default;
+  // For the field trace_id of lines about that run; empty: not known.
+  [[nodiscard]] virtual std::string trace_of(std::string_view run) = 0;
+  // Redacted, and JSON whatever the log's format is.
+  virtual void line(std::string json) = 0;
+};
+
 class Logger {
  public:
   // IO_FAILED when the file cannot be opened for appending. The clock outlives the logger.
@@ -89,6 +99,9 @@ class Logger {
 
   [[nodiscard]] bool enabled(Level level) const { return level >= level_.load(std::memory_order_relaxed); }
   void set_level(Level level) { level_.store(level, std::memory_order_relaxed); }
+
+  // Null: none. The one before is not in use any more when this returns.
+  void set_tap(LogTap* tap);
 
   // Call it through EZ_LOG. Invalid UTF-8 becomes U+FFFD.
   void write(Level level, std::string_view component, std::string_view message,

@@ -90,6 +90,20 @@ void append_labels(std::string& out, const std::vector<std::string>& names,
   out += '}';
 }
 
+void append_exemplar(std::string& out, const Exemplar& exemplar) {
+  out += " # {trace_id=\"" + trace_id_text(exemplar.context.trace) + "\"} ";
+  append_number(out, exemplar.value);
+  out += ' ';
+  append_scaled(out, static_cast<std::uint64_t>(exemplar.at_ms), 1000);
+}
+
+SeriesSnapshot& add_series(FamilySnapshot& family, const std::vector<std::string>& names,
+                           const std::vector<std::string>& values) {
+  SeriesSnapshot& series = family.series.emplace_back();
+  for (std::size_t i = 0; i < names.size(); ++i) series.labels[names[i]] = values[i];
+  return series;
+}
+
 std::vector<std::string> clean_values(std::span<const std::string_view> values) {
   std::vector<std::string> out;
   out.reserve(values.size());
@@ -162,6 +176,17 @@ void Histogram::observe(double value) {
   const auto at = std::isnan(value) ? bounds_.end() : std::lower_bound(bounds_.begin(), bounds_.end(), value);
   buckets_[static_cast<std::size_t>(at - bounds_.begin())].fetch_add(1, std::memory_order_relaxed);
   sum_.fetch_add(value, std::memory_order_relaxed);
+}
+
+void Histogram::set_exemplar(const Exemplar& exemplar) {
+  const auto bound = std::lower_bound(bounds_.begin(), bounds_.end(), exemplar.value);
+  std::lock_guard lock(exemplar_mutex_);
+  exemplars_[static_cast<std::size_t>(bound - bounds_.begin())] = exemplar;
+}
+
+Exemplars Histogram::exemplars() const {
+  std::lock_guard lock(exemplar_mutex_);
+  return exemplars_;
 }
 
 std::uint64_t Histogram::count() const {
@@ -314,21 +339,64 @@ std::vector<std::string> Registry::names() const {
   return out;
 }
 
-std::string Registry::expose() {
-  // Callbacks run without mutex_, so that they may resolve handles; collect_mutex_ keeps their entries alive.
-  std::lock_guard running(collect_mutex_);
+// Callbacks run without mutex_, so that they may resolve handles; collect_mutex_ keeps their entries alive.
+std::vector<std::pair<const std::string*, Registry::Entry*>> Registry::all_entries() const {
+  std::lock_guard lock(mutex_);
   std::vector<std::pair<const std::string*, Entry*>> entries;
-  {
-    std::lock_guard lock(mutex_);
-    for (const auto& [name, at] : entries_) entries.emplace_back(&name, at.get());
+  for (const auto& [name, at] : entries_) entries.emplace_back(&name, at.get());
+  return entries;
+}
+
+std::vector<FamilySnapshot> Registry::snapshot() {
+  std::lock_guard running(collect_mutex_);
+  std::vector<FamilySnapshot> families;
+  for (const auto& [name, at] : all_entries()) {
+    FamilySnapshot out{*name, at->help, "gauge", {}, {}};
+    if (auto* counters = std::get_if<std::unique_ptr<Family<Counter>>>(&at->content)) {
+      out.type = "counter";
+      std::lock_guard lock((*counters)->mutex_);
+      for (const auto& [values, counter] : (*counters)->series_)
+        add_series(out, (*counters)->labels_, values).value =
+            static_cast<double>(counter->value()) / static_cast<double>(at->divisor);
+    } else if (auto* gauges = std::get_if<std::unique_ptr<Family<Gauge>>>(&at->content)) {
+      std::lock_guard lock((*gauges)->mutex_);
+      for (const auto& [values, gauge] : (*gauges)->series_)
+        add_series(out, (*gauges)->labels_, values).value = gauge->value();
+    } else if (auto* histograms = std::get_if<std::unique_ptr<Family<Histogram>>>(&at->content)) {
+      out.type = "histogram";
+      std::lock_guard lock((*histograms)->mutex_);
+      for (const auto& [values, histogram] : (*histograms)->series_) {
+        out.bounds = histogram->bounds();
+        SeriesSnapshot& series = add_series(out, (*histograms)->labels_, values);
+        series.value = histogram->sum();
+        series.exemplars = histogram->exemplars();
+        for (std::size_t i = 0; i <= out.bounds.size(); ++i) series.buckets.push_back(histogram->bucket(i));
+      }
+    } else if (auto* collector = std::get_if<std::unique_ptr<Collector>>(&at->content)) {
+      if ((*collector)->kind == CollectKind::kCounter) out.type = "counter";
+      SampleMap samples((*collector)->labels.size(), (*collector)->max_series);
+      (*collector)->collect(samples);
+      for (const auto& [values, value] : samples.take())
+        add_series(out, (*collector)->labels, values).value = value;
+    }
+    if (!out.series.empty()) families.push_back(std::move(out));
   }
+  return families;
+}
+
+std::string Registry::expose(Exposition format) {
+  constexpr std::string_view kTotal = "_total";
+  const bool open_metrics = format == Exposition::kOpenMetrics;
+  std::lock_guard running(collect_mutex_);
   std::string out;
-  for (const auto& [name_at, at] : entries) {
+  for (const auto& [name_at, at] : all_entries()) {
     const std::string& name = *name_at;
     const auto head = [&](std::string_view type) {
-      out += "# HELP " + name + " ";
-      append_escaped(out, at->help, false);
-      out += "\n# TYPE " + name + " ";
+      const bool cut = open_metrics && type == "counter" && name.ends_with(kTotal);
+      const std::string title = name.substr(0, name.size() - (cut ? kTotal.size() : 0));
+      out += "# HELP " + title + " ";
+      append_escaped(out, at->help, open_metrics);
+      out += "\n# TYPE " + title + " ";
       out += type;
       out += '\n';
     };
@@ -359,6 +427,7 @@ std::string Registry::expose() {
       head("histogram");
       std::lock_guard lock(family.mutex_);
       for (const auto& [values, histogram] : family.series_) {
+        const Exemplars exemplars = open_metrics ? histogram->exemplars() : Exemplars();
         std::uint64_t total = 0;
         for (std::size_t i = 0; i <= histogram->bounds().size(); ++i) {
           total += histogram->bucket(i);
@@ -372,6 +441,7 @@ std::string Registry::expose() {
           append_labels(out, family.labels_, values, le);
           out += ' ';
           append_number(out, total);
+          if (exemplars.contains(i)) append_exemplar(out, exemplars.at(i));
           out += '\n';
         }
         out += name + "_sum";
@@ -397,6 +467,7 @@ std::string Registry::expose() {
       }
     }
   }
+  if (open_metrics) out += "# EOF\n";
   return out;
 }
 

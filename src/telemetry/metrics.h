@@ -25,6 +25,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "base/trace_context.h"
 
 namespace ez::telemetry {
 
@@ -51,12 +52,22 @@ class alignas(64) Gauge {
   std::atomic<double> value_{0};
 };
 
+// An observation whose trace can be looked up.
+struct Exemplar {
+  double value = 0;
+  std::int64_t at_ms = 0;
+  TraceContext context;
+};
+using Exemplars = std::map<std::size_t, Exemplar>;  // the newest of each bucket
+
 // Cumulative buckets are summed when they are read: an observation touches one bucket and the sum.
 class alignas(64) Histogram {
  public:
   // `bounds` are the inclusive upper bounds, strictly ascending, without +Inf.
   explicit Histogram(std::vector<double> bounds);
   void observe(double value);
+  void set_exemplar(const Exemplar& exemplar);  // takes a lock
+  [[nodiscard]] Exemplars exemplars() const;
   [[nodiscard]] std::uint64_t count() const;
   [[nodiscard]] double sum() const { return sum_.load(std::memory_order_relaxed); }
   [[nodiscard]] const std::vector<double>& bounds() const { return bounds_; }
@@ -69,6 +80,8 @@ class alignas(64) Histogram {
   const std::vector<double> bounds_;
   const std::unique_ptr<std::atomic<std::uint64_t>[]> buckets_;
   std::atomic<double> sum_{0};
+  mutable std::mutex exemplar_mutex_;
+  Exemplars exemplars_;
 };
 
 // 1 ms to about 1 minute, doubling; for latencies in seconds.
@@ -130,6 +143,23 @@ struct FamilyOptions {
 
 enum class CollectKind { kGauge, kCounter };
 
+struct SeriesSnapshot {
+  std::map<std::string, std::string> labels;
+  double value = 0;                    // of a histogram: its sum
+  std::vector<std::uint64_t> buckets;  // each alone
+  Exemplars exemplars;
+};
+
+struct FamilySnapshot {
+  std::string name;
+  std::string help;
+  std::string_view type;  // "counter", "gauge", "histogram"
+  std::vector<double> bounds;
+  std::vector<SeriesSnapshot> series;
+};
+
+enum class Exposition { kPrometheus, kOpenMetrics };  // only OpenMetrics has exemplars
+
 class Registry {
  public:
   Registry();
@@ -157,9 +187,14 @@ class Registry {
                                       FamilyOptions options = {});
 
   // The exposition text, families sorted by name, series by label values: equal values give equal bytes.
-  [[nodiscard]] std::string expose();
+  [[nodiscard]] std::string expose(Exposition format = Exposition::kPrometheus);
   // Content-Type of that text.
-  [[nodiscard]] static std::string_view content_type() { return "text/plain; version=0.0.4; charset=utf-8"; }
+  [[nodiscard]] static std::string_view content_type(Exposition format = Exposition::kPrometheus) {
+    return format == Exposition::kPrometheus ? "text/plain; version=0.0.4; charset=utf-8"
+                                             : "application/openmetrics-text; version=1.0.0; charset=utf-8";
+  }
+  // The same values as data; without families that have no series.
+  [[nodiscard]] std::vector<FamilySnapshot> snapshot();
   // The names of all families, sorted; for the golden file of names.
   [[nodiscard]] std::vector<std::string> names() const;
 
@@ -167,6 +202,7 @@ class Registry {
   friend class CollectHandle;
   struct Entry;
   Entry& entry(std::string_view name, std::string_view help, std::string_view shape);
+  [[nodiscard]] std::vector<std::pair<const std::string*, Entry*>> all_entries() const;
   void remove_collect(const std::string& name);
 
   mutable std::mutex mutex_;  // the map of families
