@@ -1,0 +1,3 @@
+apiVersion: 1
+providers:
+  - {name: ez, folder: Ez Aigent, type: file, options: {path: /etc/grafana/dashboards}}
