@@ -1,8 +1,10 @@
 #include "api/api.h"
 
 #include "api/context.h"
+#include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/secrets.h"
+#include "api/traces.h"
 
 namespace ez::api {
 
@@ -45,6 +47,8 @@ void Api::add_routes(Router& router) {
   add_audit_routes(router, context);
   add_event_routes(router, context);
   add_log_routes(router, context);
+  add_trace_routes(router, context);
+  add_monitoring_routes(router, context);
   add_namespace_routes(router, context);
   add_migrate_routes(router, context);
   add_schedule_routes(router, context);

@@ -37,6 +37,10 @@ struct Identity;
 namespace ez::models {
 class Gateway;
 }
+namespace ez::observability {
+class Observer;
+class Store;
+}  // namespace ez::observability
 namespace ez::queue {
 class Manager;
 }
@@ -79,6 +83,9 @@ struct Services {
   security::AuditLog* audit_log = nullptr;  // null: its endpoints say so
   std::string security_file = {};           // where the policy is read again
   identity::Identity* identity = nullptr;   // null: the endpoints of accounts say so
+  // Both null: telemetry is off. Without a server there is the store alone.
+  observability::Observer* observer = nullptr;
+  observability::Store* telemetry_store = nullptr;
   // Calls of models; null: those endpoints do not exist here.
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway

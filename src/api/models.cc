@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "api/context.h"
+#include "api/traces.h"
 #include "base/json.h"
 #include "models/dialect/provider_error.h"
 #include "models/gateway/gateway.h"
@@ -113,6 +114,7 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
   models::CallRequest call;
   call.endpoint = endpoint;
   call.id = request.id;
+  trace_call(context, call);
   call.body = std::move(request.body);
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
     const auto [name, value] = request.headers.at(i);

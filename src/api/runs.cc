@@ -6,6 +6,7 @@
 #include "api/run_list.h"
 #include "api/task_control.h"
 #include "base/json.h"
+#include "base/trace_context.h"
 #include "core/view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
@@ -83,6 +84,8 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
                                             " are allowed");
   }
   read_idempotency_key(request, fields, start);
+  if (const auto caller = parse_traceparent(request.headers.find("traceparent").value_or("")))
+    start.set_traceparent(traceparent_text(*caller));
   const bool with_changes = fields.flag("with_changes", false);
   EZ_TRY(fields.done());
   EZ_TRY(answer->permit(Permission::kRunStart, start.namespace_(),

@@ -1,5 +1,6 @@
 // Is it alive, is it ready, how does it do: /healthz, /readyz, /metrics, /v1/status.
 #include "api/context.h"
+#include "api/monitoring.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "storage/files.h"
@@ -24,10 +25,13 @@ std::optional<Error> not_ready(Context& context) {
   return std::nullopt;
 }
 
-Status show_metrics(Context& context, Request&, const DeferredPtr& answer) {
+Status show_metrics(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(answer->permit(Permission::kMetricsRead, "*"));  // their labels name what is in every namespace
-  transfer(context, answer, [&context, answer] {
-    answer->responder().bytes(200, telemetry::Registry::content_type(), context.services.metrics.expose());
+  const auto format = request.accepts("application/openmetrics-text") ? telemetry::Exposition::kOpenMetrics
+                                                                      : telemetry::Exposition::kPrometheus;
+  transfer(context, answer, [&context, answer, format] {
+    answer->responder().bytes(200, telemetry::Registry::content_type(format),
+                              context.services.metrics.expose(format));
   });
   return {};
 }
@@ -65,6 +69,7 @@ Status show_status(Context& context, Request&, const DeferredPtr& answer) {
                                                 {"blob_bytes", number(services.blobs.stored_bytes())},
                                                 {"log_bytes", number(services.logs.stored_bytes())}})},
                    {"event_streams", number(context.followers.load())}});
+    add_monitoring_status(context, *answer, view);
     answer->json(200, view);
   });
   return {};

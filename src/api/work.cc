@@ -3,6 +3,7 @@
 
 #include "api/context.h"
 #include "api/long_poll.h"
+#include "api/traces.h"
 #include "api/work_request.h"
 #include "engine/work_item.h"
 #include "engine/work_result.h"
@@ -30,10 +31,10 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   engine::ModelAccess models;
   const bool gateway = context.services.gateway != nullptr;
   if (gateway) models = {gateway_url, context.services.lease_keys->make(task.lease.run, task.lease.fence)};
-  EZ_ASSIGN(const protocol::WorkItem item,
-            engine::work_item(*task.run, task.lease, gateway ? &models : nullptr));
+  EZ_ASSIGN(protocol::WorkItem item, engine::work_item(*task.run, task.lease, gateway ? &models : nullptr));
   std::string out;
   out.reserve(kUsualItemBytes);
+  item.takes_spans = takes_agent_spans(context);
   append_json(out, item);
   if (out.size() <= kMaxWorkAnswerBytes) return out;
   return Error(Code::PayloadTooLarge,
@@ -93,6 +94,7 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
       context.services.gateway->ledger().close(Fence{result.fence()});
     }
   }
+  trace_steps(context, read.steps);
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   auto waiting = context.services.engine.work(

@@ -17,8 +17,10 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
   out.wait_ms = request.wait_ms;
   out.request.results.reserve(request.results.size());
   for (std::size_t i = 0; i < request.results.size(); ++i) {
+    const Value spans = request.results[i].spans;
     EZ_ASSIGN(engine::WorkResult result, engine::take_result(std::move(request.results[i]),
                                                              "results[" + std::to_string(i) + "]", blobs));
+    if (!spans.is_null()) out.steps.push_back({result.attempt, result.merge, spans});
     if (result.ends) out.endings.push_back({Fence{result.report.fence()}, std::move(result.attempt)});
     out.request.results.push_back(std::move(result.report));
   }

@@ -22,6 +22,13 @@ struct WorkBody {
     storage::AttemptId attempt;
   };
   std::vector<Ending> endings;
+  // Of results that have `spans`.
+  struct Steps {
+    storage::AttemptId attempt;
+    bool merge;
+    Value spans;
+  };
+  std::vector<Steps> steps;
 };
 
 // Blobs that a result names must be stored. Errors: JSON_INVALID, REQUEST_INVALID with the field,

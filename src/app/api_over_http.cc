@@ -1,6 +1,8 @@
 #include "app/api_over_http.h"
 
+#include <cstdlib>
 #include "base/json.h"
+#include "base/trace_context.h"
 #include "http/sse_client.h"
 #include "http/tls.h"
 #include "security/crypto/private_file.h"
@@ -29,6 +31,9 @@ class HttpApi final : public cli::Api {
     request.method = http::Method::kPost;
     request.target = target;
     request.body = to_json(body);
+    const char* given = std::getenv("TRACEPARENT");
+    if (const auto caller = parse_traceparent(given != nullptr ? given : ""))
+      request.headers.emplace_back("traceparent", traceparent_text(*caller));
     return call(std::move(request));
   }
 

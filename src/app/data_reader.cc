@@ -12,6 +12,7 @@
 #include "http/server.h"
 #include "log/disk_posix.h"
 #include "log/read_only_log.h"
+#include "observability/store.h"
 #include "security/token_file.h"
 #include "telemetry/metrics.h"
 
@@ -51,6 +52,8 @@ class DataReader final : public cli::Api {
                                                system_clock(), system_random());
     EZ_TRY(engine_->start());
     api::Services services{*engine_, *history_, *blobs_, *logs_, metrics_, system_clock(), version, data};
+    telemetry_store_ = std::make_unique<observability::Store>(data, observability::Store::Mode::kReadOnly);
+    services.telemetry_store = telemetry_store_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
     http::Router router;
     api_->add_routes(router);
@@ -95,6 +98,7 @@ class DataReader final : public cli::Api {
   std::unique_ptr<storage::History> history_;
   std::unique_ptr<storage::BlobStore> blobs_;
   std::unique_ptr<storage::AttemptLogs> logs_;
+  std::unique_ptr<observability::Store> telemetry_store_;
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<api::Api> api_;
   std::unique_ptr<http::Server> server_;

@@ -30,6 +30,7 @@
 #include "identity/authenticator.h"
 #include "identity/identity.h"
 #include "messaging/dispatch.h"
+#include "observability/observer.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
@@ -149,6 +150,7 @@ class Running {
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
     events_ = start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
+    EZ_TRY(make_observer(options));
     EZ_TRY(engine_->start());
     if (events_) events_->live();
     secrets_->start(*engine_);
@@ -174,10 +176,13 @@ class Running {
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
+    services.observer = observer_.get();
+    services.telemetry_store = telemetry_store_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
     http::Router router;
     api::add_console_routes(router);
     api_->add_routes(router);
+    if (observer_) observer_->start();
     http::ServerOptions settings;
     settings.address = listen.address;
     settings.port = listen.port;
@@ -227,6 +232,7 @@ class Running {
     if (engine_) engine_->stop();
     if (queue_manager_) queue_manager_->on_switch({});
     if (events_) events_->stop();
+    if (observer_) observer_->stop();
   }
 
   ~Running() {
@@ -256,6 +262,22 @@ class Running {
   Status open_identity(const security::SecurityFile& file, const std::string& data) {
     EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
+    return {};
+  }
+
+  Status make_observer(const cli::ServeOptions& options) {
+    std::error_code failed;
+    const std::string usual = options.data + "/telemetry.yaml";
+    const bool take_usual = options.telemetry_file.empty() && std::filesystem::exists(usual, failed);
+    EZ_ASSIGN(observability::Config config,
+              observability::load_config(take_usual ? usual : options.telemetry_file));
+    if (!config.enabled) return {};
+    telemetry_store_ =
+        std::make_unique<observability::Store>(options.data, observability::Store::Mode::kReadWrite);
+    observer_ = std::make_unique<observability::Observer>(
+        std::move(config), options.version,
+        observability::Observer::Ports{*engine_, *telemetry_store_, *stores_.logs, *metrics_,
+                                       system_clock()});
     return {};
   }
 
@@ -289,6 +311,8 @@ class Running {
   // Each command takes some for its jitter: that needs no call of the system, and need not be a secret.
   SeededRandom jitter_{system_random().next()};
   std::unique_ptr<telemetry::Registry> metrics_;
+  std::unique_ptr<observability::Store> telemetry_store_;
+  std::unique_ptr<observability::Observer> observer_;
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<api::SecretServices> secrets_;
   std::unique_ptr<ModelGateway> models_;

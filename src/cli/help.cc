@@ -24,7 +24,9 @@ struct Group {
 const std::vector<Group>& groups() {
   static const std::vector<Group> all{
       {"Begin here", {"init", "run", "show", "logs", "up"}},
-      {"Look at runs", {"ps", "follow", "top", "open", "why", "graph", "artifacts", "cost", "query"}},
+      {"Look at runs",
+       {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
+      {"Watch the server", {"status", "alerts"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
@@ -43,7 +45,7 @@ std::string_view first_word(std::string_view path) { return path.substr(0, path.
 // Words of other tools for what ez calls otherwise.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 24> kElsewhere{
     {{"log", "logs"},    {"tail", "logs"},    {"ls", "ps"},          {"list", "ps"},
-     {"status", "ps"},   {"runs", "ps"},      {"describe", "show"},  {"inspect", "show"},
+     {"jobs", "ps"},     {"runs", "ps"},      {"describe", "show"},  {"inspect", "show"},
      {"get", "show"},    {"watch", "follow"}, {"attach", "follow"},  {"serve", "up"},
      {"server", "up"},   {"start", "run"},    {"exec", "run"},       {"submit", "run"},
      {"apply", "run"},   {"stop", "down"},    {"kill", "cancel"},    {"abort", "cancel"},

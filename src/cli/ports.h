@@ -46,14 +46,15 @@ struct ServeOptions {
   int io_threads = 1;
   std::int64_t retain_days = 0;  // of finished runs; 0: no limit
   std::int64_t retain_runs = 0;
-  std::string security_file;  // absolute; empty: <data>/security.yaml when it is there
-  std::string queues_file;    // absolute; empty: <data>/queues.yaml when it is there
-  std::string queue_url;      // the broker that is every topic's primary; not with queues_file
-  std::string models_file;    // absolute; empty: <data>/models.yaml when it is there
-  std::string cassette_file;  // absolute; empty: as the models file says
-  std::string cassette_mode;  // record, replay or strict; empty: replay
-  std::string gateway_url;    // what agents are told; empty: where they reached this server
-  std::string log_file;       // empty: standard error
+  std::string security_file;   // absolute; empty: <data>/security.yaml when it is there
+  std::string telemetry_file;  // absolute; empty: <data>/telemetry.yaml when it is there
+  std::string queues_file;     // absolute; empty: <data>/queues.yaml when it is there
+  std::string queue_url;       // the broker that is every topic's primary; not with queues_file
+  std::string models_file;     // absolute; empty: <data>/models.yaml when it is there
+  std::string cassette_file;   // absolute; empty: as the models file says
+  std::string cassette_mode;   // record, replay or strict; empty: replay
+  std::string gateway_url;     // what agents are told; empty: where they reached this server
+  std::string log_file;        // empty: standard error
   std::string log_level = "info";
   int report_fd = -1;   // see report() in app/serve.h
   std::string program;  // of this ez, to start the worker

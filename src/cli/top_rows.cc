@@ -5,6 +5,7 @@
 #include "base/utf8.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -214,6 +215,12 @@ std::vector<std::string> top_figures(const TopData& data, std::int64_t now_ms) {
             std::to_string(count_at(status, "tasks", "ready")) + " ready";
   if (asks > 0) second += ", " + std::to_string(asks) + " ask";
   second += "  agents " + std::to_string(busy) + "/" + std::to_string(capacity) + " busy";
+  std::string alerts;
+  for (const Value& alert : view_items(status, "alerts")) {
+    const std::string name = printable(alert.string_or("name", "")) + " ";
+    if (alert.string_or("state", "") == "firing" && !alerts.ends_with(name)) alerts += name;
+  }
+  if (!alerts.empty()) first = "ALERT " + alerts + " " + first;
   return {first, second};
 }
 

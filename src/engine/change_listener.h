@@ -1,4 +1,4 @@
-// ChangeListener: who is told of everything that changes, in the order of the log. The engine knows one.
+// ChangeListener: who is told of everything that changes, in the order of the log.
 #pragma once
 
 #include <cstdint>

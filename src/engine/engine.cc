@@ -175,7 +175,7 @@ void Engine::propose(core::pb::Command command, Done done) {
   if (command.has_start_run() && projector_.full()) {
     return done(Error(Code::Overloaded, "finished runs wait to be written to history"));
   }
-  if (listener_ != nullptr && command.has_start_run() && listener_->full()) {
+  if (command.has_start_run() && std::ranges::any_of(listeners_, &ChangeListener::full)) {
     return done(Error(Code::Overloaded, "events wait to be written to the queue"));
   }
   if (std::this_thread::get_id() == loop_id_.load()) {
@@ -405,12 +405,12 @@ std::shared_ptr<Waiting> Engine::heartbeat(AgentId agent, std::vector<Fence> fen
 
 void Engine::changed(std::span<const core::RunEvent> events, std::uint64_t first_id) {
   events_.publish(events, first_id);
-  if (listener_ != nullptr) listener_->changed(kernel_.state(), events, first_id);
+  for (ChangeListener* listener : listeners_) listener->changed(kernel_.state(), events, first_id);
 }
 
 void Engine::finished(const Cow<core::Run>& run, LogIndex index) {
   projector_.finished(run, index);
-  if (listener_ != nullptr) listener_->finished(run);
+  for (ChangeListener* listener : listeners_) listener->finished(run);
 }
 
 void Engine::blobs_referenced(const std::string& owner, const std::vector<std::string>& sha256s) {
@@ -469,7 +469,7 @@ void Engine::begin_snapshot() {
     const auto write = [&]() -> Status {
       // History first: the log behind a snapshot may go, so what it finished must be durable elsewhere.
       EZ_TRY(projector_.flush(frozen->applied));
-      if (listener_ != nullptr) EZ_TRY(listener_->flush());
+      for (ChangeListener* listener : listeners_) EZ_TRY(listener->flush());
       EZ_ASSIGN(auto writer, log_->begin_snapshot(frozen->applied, epoch));
       EZ_TRY(core::encode_snapshot(*frozen, [&](std::string_view piece) { return writer->write(piece); }));
       return writer->commit();

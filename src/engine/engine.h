@@ -117,7 +117,9 @@ class Engine final : private KernelListener {
   [[nodiscard]] std::optional<Error> failure() const;
   void on_failure(std::function<void(const Error&)> callback);
   // Publishes changes from the next start() on; outlives it.
-  void tell(ChangeListener* listener) { listener_ = listener; }
+  void tell(ChangeListener* listener) {
+    if (listener != nullptr) listeners_.push_back(listener);
+  }
   // Called on the loop's thread for every lease whose work no longer matters: it ended, or was cancelled. Set
   // before start(), outlives it.
   void on_lease_over(std::function<void(Fence)> callback) { on_lease_over_ = std::move(callback); }
@@ -147,7 +149,7 @@ class Engine final : private KernelListener {
 
   const std::unique_ptr<log::Log> log_;
   std::function<void(Fence)> on_lease_over_;
-  ChangeListener* listener_ = nullptr;
+  std::vector<ChangeListener*> listeners_;
   storage::History& history_;
   storage::BlobStore* const blobs_;
   Projector projector_;

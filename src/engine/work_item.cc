@@ -1,6 +1,7 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
 #include "orchestration/file/check_rules.h"
@@ -128,6 +129,8 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.task = lease.task_key;
   item.attempt = lease.attempt;
   item.fence = lease.fence;
+  item.traceparent = traceparent_text(core::lease_context(
+      core::task_context(core::run_context(run), lease.task_key), lease.attempt, lease.merge));
   item.kind = lease.merge ? protocol::WorkKind::kMerge : protocol::WorkKind::kExecute;
   item.namespace_name = run.workflow->namespace_name;
   item.workflow = run.definition().name;

@@ -216,12 +216,14 @@ TEST_F(DispatchTest, ATaskGoesOutAndItsResultComesBack) {
   EXPECT_EQ(whole.message.id, "task/" + to_text(run) + "/draw/1/" + fence);
   EXPECT_EQ(whole.message.key, "");
   EXPECT_EQ(whole.message.priority, queue::Priority::kHigh);
-  EXPECT_EQ(whole.message.headers, (queue::Headers{{"run", to_text(run)},
-                                                   {"task", "draw"},
-                                                   {"attempt", "1"},
-                                                   {"fence", fence},
-                                                   {"kind", "execute"},
-                                                   {"agent-type", "renderer"}}));
+  EXPECT_EQ(whole.message.headers,
+            (queue::Headers{{"run", to_text(run)},
+                            {"task", "draw"},
+                            {"attempt", "1"},
+                            {"fence", fence},
+                            {"kind", "execute"},
+                            {"agent-type", "renderer"},
+                            {"traceparent", std::string(task.string_or("traceparent", "none"))}}));
   Value progress = answer_to(task, "");
   progress.set("kind", Value("progress"));
   progress.set("log", Value("half of it\n"));

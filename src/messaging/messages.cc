@@ -40,6 +40,7 @@ Result<queue::Message> task_message(const engine::WorkTask& task, const queue::D
   item.reply_topic = config.replies;
   out.payload = to_json(item);
   out.headers = headers_of(task.lease, config);
+  out.headers.emplace_back("traceparent", item.traceparent);
   out.priority = priority_of(*task.run, task.run->tasks[task.lease.task]);
   return out;
 }

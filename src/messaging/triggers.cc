@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/thread_name.h"
+#include "base/trace_context.h"
 #include "queue/topic.h"
 #include "queue/wait_for.h"
 
@@ -345,6 +346,10 @@ void Triggers::handle(Job job) {
   start.set_inputs(to_json(inputs));
   start.set_idempotency_key("trigger/" + trigger.spec.name + "/" + job.delivery.message.id);
   start.set_principal(trigger.spec.principal);
+  for (const auto& [name, value] : job.delivery.message.headers) {
+    const auto sender = name == "traceparent" ? parse_traceparent(value) : std::nullopt;
+    if (sender) start.set_traceparent(traceparent_text(*sender));
+  }
   const auto shared = std::make_shared<const Job>(std::move(job));
   {
     std::lock_guard lock(mutex_);

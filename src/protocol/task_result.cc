@@ -115,6 +115,7 @@ void describe(Io& io, Message& result) {
   io.prose("findings", result.findings, kMaxFindings);
   io.number("cost_microusd", result.cost_microusd, 0, kMaxMicrousd);
   io.prose("conflict", result.conflict, kMaxConflictBytes);
+  io.value("spans", result.spans);
 }
 
 template void describe(JsonReader& io, TaskResult& result);

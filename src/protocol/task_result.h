@@ -27,6 +27,7 @@ inline constexpr std::size_t kMaxRemarks = 16;
 inline constexpr std::size_t kMaxRemarkBytes = 1'000;
 inline constexpr std::size_t kMaxRemarkFiles = 20;  // that are kept
 inline constexpr std::size_t kMaxResolverTries = 10;
+inline constexpr int kMaxResultSpans = 1'000;  // that are kept
 
 enum class Outcome { kSucceeded, kFailed, kCancelled, kConflict };
 inline constexpr std::pair<Outcome, std::string_view> kOutcomes[] = {{Outcome::kSucceeded, "succeeded"},
@@ -80,6 +81,7 @@ struct TaskResult {
   std::vector<ResolverTry> resolver_tries;
   std::vector<Remark> remarks;
   Value evidence;  // what its checks said (docs/formats/proof.md); null: nothing
+  Value spans;     // its steps, for the trace; null: none
 
   // For those who run the work; not in the JSON.
   bool merged = false;  // false: the work was on the branch already

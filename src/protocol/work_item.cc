@@ -188,6 +188,8 @@ void describe(Io& io, Item& item) {
     each.need_sha256("sha256", file.sha256);
     each.number("mode", file.mode, 0, 0777);
   });
+  io.line("traceparent", item.traceparent, 256);
+  io.flag("takes_spans", item.takes_spans, Unset::kLeftOut);
   io.text("reply_topic", item.reply_topic);
   if constexpr (Io::kReads) check(io, item);
 }

@@ -131,7 +131,9 @@ struct WorkItem {
   SandboxLimits sandbox;
   Value environment;  // as the workflow has it; null: the repository says it
   std::vector<WorkflowFile> files;
-  std::string reply_topic;  // of a dispatched task: where its result goes
+  std::string traceparent;   // W3C: the span of this attempt or merge
+  bool takes_spans = false;  // the gateway takes the agent's own, by OTLP
+  std::string reply_topic;   // of a dispatched task: where its result goes
 };
 
 // Ids and paths are within the bounds of the contract, so that they may be used as parts of paths and

@@ -85,7 +85,7 @@ bool Section::has(std::string_view key) { return field(key).has_value(); }
 int Section::line() const { return node_ ? reading_->tree().position(*node_).line : 0; }
 
 std::string Section::where(std::string_view key) const {
-  return key.empty() ? where_ : where_ + "." + std::string(key);
+  return where_ + (key.empty() || where_.empty() ? "" : ".") + std::string(key);
 }
 
 std::optional<NodeId> Section::field(std::string_view key) {
@@ -209,7 +209,7 @@ Status Section::done() {
   if (reading_->mistake) return *reading_->mistake;
   for (const auto& [node, opened] : reading_->maps) {
     const std::vector<std::string_view> known(opened.asked.begin(), opened.asked.end());
-    EZ_TRY(reading_->source->only(node, opened.where + ".", known));
+    EZ_TRY(reading_->source->only(node, opened.where.empty() ? "" : opened.where + ".", known));
   }
   return {};
 }
@@ -228,9 +228,17 @@ Result<SecurityFile> SecurityFile::load(const std::string& path) {
 }
 
 Result<SecurityFile> SecurityFile::parse(std::string_view text, std::string path) {
-  if (text.size() > kMaxSecurityFileBytes) return mistake_at(path, {}, "is larger than 1 MiB");
+  EZ_ASSIGN(const Section whole, Section::of_file(text, std::move(path)));
   SecurityFile file;
-  if (says_nothing(text)) return file;
+  file.source_ = whole.reading_->source;
+  if (whole.node_) EZ_TRY(file.source_->only(*whole.node_, "", kSectionNames));
+  return file;
+}
+
+Result<Section> Section::of_file(std::string_view text, std::string path) {
+  if (text.size() > kMaxSecurityFileBytes) return mistake_at(path, {}, "is larger than 1 MiB");
+  auto reading = std::make_shared<Reading>();
+  if (says_nothing(text)) return Section(reading, std::nullopt, "");
   auto source = std::make_shared<Section::Source>();
   source->path = std::move(path);
   orchestration::SourceError error;
@@ -239,9 +247,8 @@ Result<SecurityFile> SecurityFile::parse(std::string_view text, std::string path
   const NodeId root = source->tree->root();
   if (source->tree->kind(root) != SourceTree::Kind::kMap)
     return mistake_at(source->path, source->tree->position(root), "must be a map of sections");
-  EZ_TRY(source->only(root, "", kSectionNames));
-  file.source_ = std::move(source);
-  return file;
+  reading->source = std::move(source);
+  return Section(reading, root, "");
 }
 
 Section SecurityFile::section(std::string_view name) const {

@@ -25,6 +25,9 @@ namespace ez::security {
 // the first mistake is kept for done().
 class Section {
  public:
+  // The whole of another file of settings, read in the same way. Errors: SECURITY_CONFIG_INVALID.
+  [[nodiscard]] static Result<Section> of_file(std::string_view text, std::string path);
+
   [[nodiscard]] bool present() const;
   [[nodiscard]] bool has(std::string_view key);
 

@@ -10,6 +10,7 @@
 #include "agents/attempt/leftovers.h"
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
+#include "agents/attempt/steps.h"
 #include "agents/checks/checked_attempt.h"
 #include "agents/checks/work_judge.h"
 #include "agents/llm/tool_box.h"
@@ -85,7 +86,7 @@ Attempt::Guest Attempt::work_in(Workspace& place, Body& body) {
   Guest guest;
   workspace_.emplace(std::move(place));
   guest.status = move_in();
-  if (guest.status.ok()) guest.status = body.work(*this);
+  if (guest.status.ok()) guest.status = TimedStep(body.step(), item_.agent_type).ends_with(body.work(*this));
   end_services();
   body.finish(*this);
   guest.final = result_.final;
@@ -150,7 +151,7 @@ Status Attempt::prepare_and_run(Body& body) {
     EZ_TRY(judge_->begin());
   }
   EZ_TRY(move_in());
-  EZ_TRY(body.work(*this));
+  EZ_TRY(TimedStep(body.step(), item_.agent_type).ends_with(body.work(*this)));
   EZ_TRY(given_output_ ? keep_output(*given_output_) : read_output());
   EZ_TRY(judge_ ? check_protected(body) : check(body));
   auto artifacts =
@@ -222,6 +223,7 @@ SandboxSpec Attempt::sandbox_spec() const {
   spec.environment = {
       {"PATH", "/usr/local/bin:/usr/bin:/bin"}, {"LANG", "C.UTF-8"}, {"TMPDIR", "/tmp"}, {"USER", "ez"}};
   if (plan_) plan_->apply(*workspace_, ports_.sandbox.read_only(), spec);
+  if (!item_.traceparent.empty()) spec.environment.emplace_back("TRACEPARENT", item_.traceparent);
   spec.environment.insert(spec.environment.end(), item_.env.begin(), item_.env.end());
   if (ports_.secrets != nullptr && !item_.secrets.empty()) ports_.secrets->show_in(spec);
   // After the task's own variables, so that it cannot be misled about itself.
@@ -261,6 +263,7 @@ Result<SandboxOutcome> Attempt::run_shell(const std::string& script, millisecond
 
 Result<SandboxOutcome> Attempt::run_command(SandboxSpec spec, milliseconds timeout, const Sandbox::Sink& sink,
                                             std::vector<std::string>* left) {
+  const TimedStep step("sandbox");
   if (left != nullptr) watch_leftovers(spec);
   spec.timeout = timeout;
   const std::optional<milliseconds> remaining = time_left();
@@ -455,6 +458,7 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
                                   const Cancellation& cancel,
                                   const std::function<protocol::TaskResult(Attempt&)>& work) {
   const auto began = Steady::now();
+  StepRecorder steps;
   protocol::TaskResult result;
   // The log lies outside of the workspace, which is removed before the upload ends; the name goes at once.
   char name[] = "/tmp/ez-log-XXXXXX";
@@ -480,6 +484,7 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
     // size.
     [[maybe_unused]] const Status arrived = spool->finish(kLogWait);
   }
+  result.spans = steps.spans();
   result.duration_ms = std::chrono::duration_cast<milliseconds>(Steady::now() - began).count();
   return result;
 }

@@ -70,6 +70,8 @@ class Attempt {
    public:
     virtual ~Body() = default;
     virtual Status work(Attempt& attempt) = 0;
+    // What its work is called in the trace (steps.h).
+    [[nodiscard]] virtual std::string_view step() const { return "agent"; }
     // The check failed; `text` is the end of what it printed. True: there is new work, check it again.
     virtual Result<bool> mend(Attempt&, const Error& failure, const std::string& text) {
       (void)failure;

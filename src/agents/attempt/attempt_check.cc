@@ -6,6 +6,7 @@
 #include "agents/attempt/remarks.h"
 #include "agents/attempt/resolver.h"
 #include "agents/attempt/services.h"
+#include "agents/attempt/steps.h"
 #include "agents/checks/work_judge.h"
 
 namespace ez::agents {
@@ -151,7 +152,8 @@ Status Attempt::check(Body& body) {
     check_took_ = std::chrono::duration_cast<milliseconds>(Steady::now() - began);
     if (checked.ok() || checked.error().code() != Code::VerifyFailed) return checked;
     findings_ = text;
-    EZ_ASSIGN(const bool again, body.mend(*this, checked.error(), text));
+    EZ_ASSIGN(const bool again,
+              TimedStep(body.step(), item_.agent_type).ends_with(body.mend(*this, checked.error(), text)));
     if (!again) return checked;
     result_.exit_code = before;
     if (given_output_) EZ_TRY(keep_output(*given_output_));
@@ -161,7 +163,8 @@ Status Attempt::check(Body& body) {
 Status Attempt::check_protected(Body& body) {
   return judge_->judge([&](const Error& failure, const std::string& text) -> Result<bool> {
     findings_ = text;
-    EZ_ASSIGN(const bool again, body.mend(*this, failure, text));
+    EZ_ASSIGN(const bool again,
+              TimedStep(body.step(), item_.agent_type).ends_with(body.mend(*this, failure, text)));
     if (again && given_output_) EZ_TRY(keep_output(*given_output_));
     return again;
   });
@@ -172,7 +175,7 @@ Status Attempt::run_check(const std::string& script, const std::string& what, st
   WorkspaceManager& workspaces = ports_.workspaces;
   const std::vector<std::string> brought = workspaces.bring_ignored(*workspace_);
   if (!brought.empty()) log_.note("left by an earlier check of this run: " + names_of(brought));
-  Status checked = run_script(script, Code::VerifyFailed, what, &text);
+  Status checked = TimedStep("verify").ends_with(run_script(script, Code::VerifyFailed, what, &text));
   if (!checked.ok() && checked.error().code() == Code::VerifyFailed && !brought.empty() && !checked_clean_) {
     checked_clean_ = true;
     log_.note("the check failed; once more without what the earlier one had left");

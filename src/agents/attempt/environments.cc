@@ -4,6 +4,7 @@
 
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
+#include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
 #include "environments/copy.h"
@@ -73,6 +74,7 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
                                                                const Cancellation& cancel) {
   if (request.mode == WorkspaceMode::kNone || item.environment == Value("none"))
     return std::optional<Prepared>();
+  const TimedStep timed("environment");
   EZ_ASSIGN(request.git, Git::open(request.repository));
   const Git& git = *request.git;
   EZ_ASSIGN(const std::string commit, workspaces_.start_of(git, request));

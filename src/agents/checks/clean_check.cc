@@ -29,6 +29,7 @@ class CleanCheck final : public Attempt::Body {
   CleanCheck(const Attempt& author, const CheckOptions& options, CheckRun& run)
       : author_(author), options_(options), run_(run) {}
 
+  [[nodiscard]] std::string_view step() const override { return "verify"; }
   Status work(Attempt& place) override {
     const std::string& tree = place.workspace().tree();
     std::vector<std::string> reports;  // one that came with the work is not believed

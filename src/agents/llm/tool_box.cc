@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/attempt/steps.h"
 #include "base/utf8.h"
 
 namespace ez::agents {
@@ -70,7 +71,12 @@ ToolAnswer ToolBox::run(const ToolCall& call) const {
   if (!call.bad_input.empty()) return tool_error("the input of the call cannot be read: " + call.bad_input);
   std::vector<std::string> wrong;
   if (found->second.check) wrong = found->second.check->check(call.input);
-  if (wrong.empty()) return found->second.run(call.input);
+  if (wrong.empty()) {
+    TimedStep step("tool", call.name);
+    ToolAnswer answer = found->second.run(call.input);
+    if (answer.is_error) step.fail("tool_error");
+    return answer;
+  }
   std::string text = "the input does not fit the tool's schema:";
   for (const std::string& each : wrong) text += "\n" + each;
   return tool_error(std::move(text));

@@ -172,6 +172,7 @@ class CliRunner::Body final : public Attempt::Body {
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(attempt.workspace()));
     if (!item.mcp.is_null()) EZ_TRY(start_mcp(attempt));
+    if (sends_spans(attempt)) otel_text_ = filled(type_.cli.otel, item, "");
     for (const auto& [path, text] : type_.cli.files) {
       const std::string whole = attempt.workspace().home() + "/" + path;
       EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
@@ -265,11 +266,17 @@ class CliRunner::Body final : public Attempt::Body {
       if (name == "key") return item.model_gateway.key;
       if (name == "mcp") return mcp_text_;
       if (name == "proxy") return has_proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
+      if (name == "otel") return otel_text_;
       if (name == "max_turns")
         return std::to_string(item.max_turns > 0 ? item.max_turns : std::int64_t{type_.limits.max_turns});
       if (!item.agent_model.empty()) return item.agent_model;
       return type_.models.empty() ? "" : type_.models[0];
     });
+  }
+
+  // Spans go past the worker, which could not cut secrets out of them.
+  [[nodiscard]] static bool sends_spans(const Attempt& attempt) {
+    return attempt.item().takes_spans && attempt.ports().secrets == nullptr;
   }
 
   [[nodiscard]] Result<SandboxSpec> command_spec(Attempt& attempt, const std::string& prompt) const {
@@ -286,6 +293,14 @@ class CliRunner::Body final : public Attempt::Body {
     }
     const std::string own = last_value(spec, "PATH");
     spec.environment.emplace_back("PATH", cli_search_path(attempt.ports().sandbox.read_only(), own));
+    if (sends_spans(attempt)) {
+      spec.environment.insert(
+          spec.environment.end(),
+          {{"OTEL_TRACES_EXPORTER", "otlp"},
+           {"OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "http/protobuf"},
+           {"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", filled("{gateway}/v1/traces", item, "")},
+           {"OTEL_EXPORTER_OTLP_HEADERS", filled("x-api-key={key}", item, "")}});
+    }
     for (const auto& [name, text] : type_.cli.env)
       spec.environment.emplace_back(name, filled(text, item, ""));
     spec.environment.insert(spec.environment.end(), sign_in_.variables.begin(), sign_in_.variables.end());
@@ -497,6 +512,7 @@ class CliRunner::Body final : public Attempt::Body {
   AgentSignIn sign_in_;
   bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
+  std::string otel_text_;
   std::string mcp_text_;  // the task's servers as its configuration has them
   std::string said_;
   std::vector<std::string> left_;  // by its last life

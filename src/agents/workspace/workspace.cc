@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/file_lock.h"
 #include "agents/workspace/secret_mark.h"
@@ -302,6 +303,7 @@ Result<std::string> WorkspaceManager::start_of(const Git& git, const WorkspaceRe
 
 Result<Workspace> WorkspaceManager::create(const WorkspaceRequest& request,
                                            std::optional<WorkspaceGround> ground) {
+  const TimedStep timed("workspace");
   EZ_TRY(make_folders(options_.root));
   take_up_left();
   if (Status room = check_budget(request.repository); !room.ok()) {

@@ -20,6 +20,7 @@
 #include <filesystem>
 #include <set>
 
+#include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/file_lock.h"
 #include "agents/workspace/git_diff.h"
@@ -438,6 +439,7 @@ Status WorkspaceManager::store_commit(Workspace& workspace, const std::string& i
 
 Result<Commit> WorkspaceManager::commit(Workspace& workspace, const std::string& message, bool overrun) {
   EZ_CHECK(workspace.request_.mode == WorkspaceMode::kWrite, "commit in a workspace that is not for writing");
+  const TimedStep timed("commit");
   const Git& git = *workspace.git_;
   Commit commit;
   EZ_TRY(mend_record(workspace));

@@ -18,6 +18,9 @@ namespace ez::cli {
 [[nodiscard]] Command show_command();
 [[nodiscard]] Command why_command();
 [[nodiscard]] Command logs_command();
+[[nodiscard]] Command trace_command();
+[[nodiscard]] Command status_command();
+[[nodiscard]] Command alerts_command();
 [[nodiscard]] Command graph_command();
 [[nodiscard]] Command approvals_command();
 [[nodiscard]] Command approve_command();

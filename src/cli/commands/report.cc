@@ -1,10 +1,14 @@
 // report: figures over the work that runs have merged. A figure is a line of kShares.
 #include <array>
 
+#include <sstream>
+#include "base/clock.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/period_report.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
+#include "orchestration/file/text.h"
 
 namespace ez::cli {
 namespace {
@@ -79,9 +83,43 @@ void print_tally(std::ostream& out, const ReportTally& tally) {
   out << table_text(rows);
 }
 
+// With --since, or --html, the filter has the begin of the period.
+Result<Value> read_report_filter(const Arguments& arguments) {
+  EZ_ASSIGN(Value filter, read_run_filter(arguments));
+  if (arguments.has("html") && arguments.has("json"))
+    return Error(Code::InvalidArgument, "--html and --json exclude each other");
+  if (arguments.has("finished-from")) {
+    if (arguments.has("since"))
+      return Error(Code::InvalidArgument, "--since and --finished-from exclude each other");
+  } else if (arguments.has("since") || arguments.has("html")) {
+    const std::int64_t since_ms =
+        orchestration::parse_duration_ms(arguments.text("since", "30d")).value_or(0);
+    if (since_ms <= 0)
+      return Error(Code::InvalidArgument, "--since: must be a duration, for example 12h or 30d");
+    filter.set("finished_from", format_time(std::max<std::int64_t>(0, system_clock().now_ms() - since_ms)));
+  }
+  return filter;
+}
+
+void print_report(std::ostream& out, const Arguments& arguments, const ReportTally& tally,
+                  const Value& period) {
+  if (arguments.has("json")) {
+    Value all = tally_value(tally);
+    if (!period.is_null()) all.set("period", period);
+    out << to_json(all) << "\n";
+  } else if (arguments.has("html")) {
+    std::ostringstream checks;
+    print_tally(checks, tally);
+    out << period_report_html(period, checks.str());
+  } else {
+    if (!period.is_null()) out << period_report_text(period) << "\n";
+    print_tally(out, tally);
+  }
+}
+
 Result<int> run_report(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t limit, arguments.number("limit", 1'000, 1, 100'000));
-  EZ_ASSIGN(const Value filter, read_run_filter(arguments));
+  EZ_ASSIGN(const Value filter, read_report_filter(arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const auto most = static_cast<std::size_t>(limit);
   EZ_ASSIGN(Value::List runs, list_all(*api, "/v1/runs" + run_filter_query(filter), most + 1));
@@ -95,11 +133,11 @@ Result<int> run_report(Session& session, const Arguments& arguments) {
     ++tally.runs;
     for (const Value& task : *tasks) tally.add(task);
   }
-  if (arguments.has("json")) {
-    session.out << to_json(tally_value(tally)) << "\n";
-  } else {
-    print_tally(session.out, tally);
+  Value period;
+  if (filter.find("finished_from") != nullptr) {
+    EZ_ASSIGN(period, api->get("/v1/report" + run_filter_query(filter)));
   }
+  print_report(session.out, arguments, tally, period);
   return kExitOk;
 }
 
@@ -108,9 +146,13 @@ Result<int> run_report(Session& session, const Arguments& arguments) {
 Command report_command() {
   return {
       "report",
-      "Count how well merged changes were checked: the share whose check was red before the work",
-      "  ez report\n  ez report --workflow nightly --json\n",
-      run_filter_options({{"--limit", "N", "look at the newest N runs (1000)"}, {"--json", "", "as JSON"}}),
+      "Count how well merged changes were checked, and the figures of a period",
+      "  ez report\n  ez report --workflow nightly --json\n  ez report --since 30d --html > report.html\n",
+      run_filter_options(
+          {{"--limit", "N", "look at the checks of the newest N runs (1000)"},
+           {"--since", "DURATION", "runs that ended in that time, with completion rate, cost and more"},
+           {"--html", "", "as one page to hand on; of 30d unless --since says otherwise"},
+           {"--json", "", "as JSON"}}),
       {},
       true,
       run_report,

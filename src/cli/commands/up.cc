@@ -78,6 +78,7 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.io_threads = static_cast<int>(threads);
   options.report_fd = static_cast<int>(report_fd);
   options.log_file = arguments.text("log-file");
+  options.telemetry_file = absolute(arguments.text("telemetry"));
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
   if (options.report_fd < 0) EZ_TRY(make_room(session, options.data));
@@ -119,6 +120,7 @@ Command up_command() {
        {"--cassette", "FILE", "record calls of models there, or answer them from it"},
        {"--cassette-mode", "MODE", "record, replay or strict (replay)"},
        {"--gateway-url", "URL", "where agents call models (where they reach this server)"},
+       {"--telemetry", "FILE", "exporters and alerts (DIR/telemetry.yaml when it is there)"},
        {"--log-file", "FILE", "write the log there instead of standard error"},
        {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"},
        {"--report-fd", "FD", "write one line there when it is ready or has failed"}},

@@ -198,6 +198,7 @@ void Call::settle(UsageSum sum) {
   UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false};
   if (sum.microusd > plan_.upper_microusd) sum.microusd = plan_.upper_microusd;
   core_.metrics.usage(key, sum);
+  settled_.add(sum);
   core_.ledger.settle(request_.account, plan_.upper_microusd, std::move(key), sum);
 }
 
@@ -217,9 +218,12 @@ void Call::conclude(std::string_view outcome) {
   }
   if (over_id_ != 0) core_.ledger.forget(request_.account, over_id_);
   const bool known = attempts_ > 0;
-  core_.metrics.call(known ? std::string_view(target().provider->name) : std::string_view("none"),
-                     known ? std::string_view(target().model) : std::string_view("none"), outcome,
-                     core_.clock.monotonic_us() - begin_us_);
+  const std::string_view provider = known ? std::string_view(target().provider->name) : "none";
+  const std::string_view model = known ? std::string_view(target().model) : "none";
+  const std::int64_t took_us = core_.clock.monotonic_us() - begin_us_;
+  core_.metrics.call(provider, model, outcome, took_us);
+  if (request_.on_end)
+    request_.on_end({request_.account->info, plan_.model, provider, model, outcome, took_us, settled_});
 }
 
 void Call::fail(ProviderError error) {

@@ -115,6 +115,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   bool reserved_ = false;
   int burns_ = 0;  // attempts that cost something and gave nothing
   bool concluded_ = false;
+  UsageSum settled_;
   std::uint32_t attempts_ = 0;
   std::int64_t waited_ms_ = 0;
   std::vector<std::vector<bool>> skip_;  // keys not to take any more, by target

@@ -46,13 +46,22 @@ enum class Endpoint : std::uint8_t { kMessages, kCountTokens, kChat, kResponses,
 // "/v1/messages" …
 [[nodiscard]] std::string_view path_of(Endpoint endpoint);
 
+// What a call came to, all its tries together. A hedge that has lost is told apart.
+struct CallSummary {
+  const LeaseInfo& lease;
+  std::string_view asked_model, provider, model, outcome;
+  std::int64_t duration_us;
+  UsageSum usage;
+};
+
 struct CallRequest {
   Endpoint endpoint = Endpoint::kMessages;
   std::string body;
   http::HeaderList headers;  // of the client, those that forwarded_header() lets pass
   AccountPtr account;
-  std::string id;               // of the request; unique enough to make ids of
-  Substitutions substitutions;  // of a cassette: what differs from run to run
+  std::string id;                                       // of the request; unique enough to make ids of
+  Substitutions substitutions;                          // of a cassette: what differs from run to run
+  std::function<void(const CallSummary&)> on_end = {};  // must not block
 };
 
 // Whether a header of a client goes on to a provider of its dialect.

@@ -204,6 +204,10 @@ void Call::settle_leg(const Leg& leg, http::CallEnd end) {
   if (sent && leg.status_ == 0) sum = most_of(to, std::nullopt);
   UsageKey key{to.provider->name, to.model, pool.key(leg.attempt_.key).label, false};
   core_.metrics.usage(key, sum);
+  if (request_.on_end) {
+    request_.on_end({request_.account->info, plan_.model, key.provider, key.model, "hedge_lost",
+                     core_.clock.monotonic_us() - leg.attempt_.begin_us, sum});
+  }
   core_.ledger.settle(request_.account, plan_.upper_microusd, std::move(key), sum);
 }
 

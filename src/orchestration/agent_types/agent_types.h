@@ -38,6 +38,7 @@ struct CliAgent {
   Texts env;                          // over the task's own variables
   Texts files;                        // path below its home → contents
   std::vector<std::string> leaves;    // globs of names at the top of the working tree that are its own
+  std::string otel;                   // what {otel} stands for when the server takes its spans
   std::string mcp;                    // how one MCP server stands in its configuration; empty: it takes none
   std::vector<std::string> sign_in;   // of the worker's user: paths below the home, and variables as $NAME
   std::vector<std::string> hosts;     // that it reaches without the task's network; "*.x.y" is all below x.y

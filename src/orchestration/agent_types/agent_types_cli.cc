@@ -7,12 +7,12 @@
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 10> kCliKeys{"command", "env",    "files", "leaves",  "events",
-                                                    "silence", "linger", "mcp",   "sign_in", "hosts"};
+constexpr std::array<std::string_view, 11> kCliKeys{
+    "command", "env", "files", "leaves", "events", "silence", "linger", "mcp", "sign_in", "hosts", "otel"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
-constexpr std::array<std::string_view, 8> kPlaceholders{"prompt", "prompt_file", "model", "gateway",
-                                                        "key",    "max_turns",   "mcp",   "proxy"};
+constexpr std::array<std::string_view, 9> kPlaceholders{"prompt",    "prompt_file", "model", "gateway", "key",
+                                                        "max_turns", "mcp",         "proxy", "otel"};
 constexpr std::array<std::string_view, 2> kMcpPlaceholders{"name", "url"};
 constexpr std::size_t kMaxPathBytes = 200;
 
@@ -75,6 +75,10 @@ class CliReader {
     read_texts(fields, "files", out_.files, "a path below the agent's home", is_path_below);
     read_leaves(fields);
     read_mcp_form(fields);
+    if (const auto otel = fields.get("otel")) {
+      out_.otel = text_of(*otel, "`otel`").value_or("");
+      check_placeholders(*otel, out_.otel, false);
+    }
     read_names(fields, "sign_in", out_.sign_in, "a path below the home or a variable like `$NAME`",
                is_sign_in);
     read_names(fields, "hosts", out_.hosts, "a host like `api.example.com`", is_host);

@@ -85,6 +85,8 @@ types:
         ANTHROPIC_AUTH_TOKEN: "{key}"
         ANTHROPIC_DEFAULT_HAIKU_MODEL: "{model}"   # for its small side calls: no other model is assumed
         CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1"
+        CLAUDE_CODE_ENABLE_TELEMETRY: "{otel}"
+        CLAUDE_CODE_ENHANCED_TELEMETRY_BETA: "{otel}"
         CLAUDE_CODE_MAX_RETRIES: "2"               # the gateway has tried what helps
         DISABLE_AUTOUPDATER: "1"
         ENABLE_TOOL_SEARCH: "false"                # tools of MCP servers are offered as they are
@@ -92,6 +94,7 @@ types:
       files:
         mcp.json: '{"mcpServers": { {mcp} }}'
       mcp: '"{name}": {"type": "http", "url": "{url}"}'
+      otel: "1"
       events: claude-code
 
   codex:
@@ -121,7 +124,13 @@ types:
           [analytics]
           enabled = false
 
+          {otel}
           {mcp}
+      otel: |
+        [otel.trace_exporter.otlp-http]
+        endpoint = "{gateway}/v1/traces"
+        protocol = "binary"
+        headers = { x-api-key = "{key}" }
       mcp: |
         [mcp_servers.{name}]
         url = "{url}"

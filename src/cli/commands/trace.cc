@@ -1,0 +1,101 @@
+// trace: where the time and the money of a run went.
+#include <algorithm>
+#include "base/json.h"
+#include "cli/commands/commands.h"
+#include "cli/text.h"
+#include "cli/view_items.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kShownShares = 10;
+constexpr std::int64_t kSpanBarWidth = 30;
+
+std::string microseconds_text(std::int64_t us) { return duration_text(us / 1000); }
+
+void print_critical_path(std::ostream& out, const Value& trace) {
+  std::vector<std::vector<std::string>> rows{{"CRITICAL PATH", "FROM", "TOOK", "MOSTLY"}};
+  for (const Value& task : view_items(trace, "critical_path")) {
+    const auto steps = view_items(task, "time");
+    std::string mostly;
+    for (const Value& step : steps.first(std::min<std::size_t>(3, steps.size()))) {
+      if (!mostly.empty()) mostly += ", ";
+      mostly +=
+          printable(step.string_or("step", "")) + " " + microseconds_text(step.int_or("duration_us", 0));
+    }
+    rows.push_back({printable(task.string_or("task", "")), microseconds_text(task.int_or("offset_us", 0)),
+                    microseconds_text(task.int_or("duration_us", 0)), mostly});
+  }
+  if (rows.size() > 1) out << "\n" << table_text(rows);
+}
+
+void print_shares(std::ostream& out, const Value& trace, const char* title, std::string_view list,
+                  std::string_view name) {
+  const bool time = list == "time";
+  const std::string_view unit = time ? "duration_us" : "cost_microusd";
+  std::vector<std::vector<std::string>> rows{{title, time ? "TOOK" : "COST", "SHARE"}};
+  for (const Value& item : view_items(trace, list)) {
+    if (rows.size() > kShownShares) break;
+    const std::int64_t amount = item.int_or(unit, 0);
+    rows.push_back({printable(item.string_or(name, "")),
+                    time ? microseconds_text(amount) : money_text(amount),
+                    std::to_string(100 * amount / std::max<std::int64_t>(1, trace.int_or(unit, 0))) + "%"});
+  }
+  if (rows.size() > 1) out << "\n" << table_text(rows);
+}
+
+void print_span_tree(std::ostream& out, const Value& trace) {
+  const auto spans = view_items(trace, "spans");
+  const auto columns = [&](std::int64_t us) {
+    return static_cast<std::size_t>(std::clamp<std::int64_t>(
+        us * kSpanBarWidth / std::max<std::int64_t>(1, trace.int_or("duration_us", 0)), 0, kSpanBarWidth));
+  };
+  std::vector<std::vector<std::string>> rows{{"SPAN", "TOOK", "WHEN", "ERROR"}};
+  for (const Value& span : spans) {
+    const std::int64_t took_us = span.int_or("duration_us", 0);
+    const std::string indent(
+        static_cast<std::size_t>(2 * std::clamp<std::int64_t>(span.int_or("depth", 0), 0, 12)), ' ');
+    std::string bar(columns(span.int_or("start_us", 0) - spans[0].int_or("start_us", 0)), ' ');
+    bar.append(std::max<std::size_t>(1, columns(took_us)), '=');
+    rows.push_back({clipped(indent + printable(span.string_or("name", "")), 60), microseconds_text(took_us),
+                    bar, printable(span.string_or("error", ""))});
+  }
+  out << "\n" << table_text(rows);
+}
+
+Result<int> show_run_trace(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value trace, api->get(run_target(arguments.text("RUN"), "/trace")));
+  std::ostream& out = session.out;
+  if (arguments.has("json")) {
+    out << to_json(trace) << "\n";
+    return kExitOk;
+  }
+  for (const char* key : {"run", "workflow", "state"}) out << printable(trace.string_or(key, "")) << "  ";
+  out << microseconds_text(trace.int_or("duration_us", 0)) << "  "
+      << money_text(trace.int_or("cost_microusd", 0)) << "  trace "
+      << printable(trace.string_or("trace_id", "")) << "\n";
+  if (trace.bool_or("outline", false))
+    out << "An outline from the run's record: not all of its steps were kept.\n";
+  print_critical_path(out, trace);
+  print_shares(out, trace, "TIME ON THAT PATH", "time", "step");
+  print_shares(out, trace, "MONEY BY TASK", "cost_by_task", "task");
+  print_shares(out, trace, "MONEY BY MODEL", "cost_by_model", "model");
+  if (arguments.has("spans")) print_span_tree(out, trace);
+  return kExitOk;
+}
+
+}  // namespace
+
+Command trace_command() {
+  return {"trace",
+          "Show a run's critical path, and where time and money went",
+          "  ez trace r12\n  ez trace r12 --spans\n",
+          {{"--spans", "", "every span too, as a tree"}, {"--json", "", "as JSON"}},
+          {{"RUN", "the run, for example r12"}},
+          true,
+          show_run_trace,
+          WhenIdle::kRead};
+}
+
+}  // namespace ez::cli

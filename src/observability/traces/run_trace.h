@@ -1,0 +1,40 @@
+// The trace of a run, made of its changes of state. What was not seen (before a restart, beyond a bound) is
+// filled in from the run's record, which knows when attempts began and ended but not what they did. Pure.
+#pragma once
+
+#include <map>
+#include "core/effects.h"
+#include "observability/traces/reported.h"
+
+namespace ez::observability {
+
+inline constexpr std::size_t kMaxTraceSpans = 50'000;
+
+struct Timeline {
+  std::vector<core::RunEvent> events;  // in the order of the log
+  std::vector<Reported> reports;
+  std::vector<Span> of_children;  // runs that its tasks started
+  bool child_is_kept = false;
+  bool lost_events = false;
+  std::size_t bytes = 0;
+
+  [[nodiscard]] bool is_whole(const core::Run& run) const {
+    return !lost_events && !events.empty() && events[0].at_ms == run.created_ms;
+  }
+};
+
+using AgentNames = std::map<AgentId, std::string>;
+
+// What is not over ends at `now_ms`.
+[[nodiscard]] Trace run_trace(const core::Run& run, const Timeline& timeline, const AgentNames& agents,
+                              std::int64_t now_ms);
+
+struct HumanWaits {
+  static constexpr std::int64_t kUnknown = -1;  // as the count
+  std::int64_t count = 0;
+  std::int64_t ms = 0;
+};
+// Approvals, conflicts and paused tasks that have been decided.
+[[nodiscard]] HumanWaits human_waits(const Timeline& timeline);
+
+}  // namespace ez::observability

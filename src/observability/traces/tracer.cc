@@ -1,0 +1,185 @@
+#include "observability/traces/tracer.h"
+
+#include <algorithm>
+#include "core/trace_ids.h"
+#include "telemetry/log.h"
+#include "telemetry/text.h"
+
+namespace ez::observability {
+namespace {
+
+constexpr std::size_t kMaxTimelines = 50'000;
+constexpr std::size_t kAllTimelineBytes = 128 << 20;
+constexpr std::size_t kOneTimelineBytes = 32 << 20;
+constexpr std::size_t kMaxAgentNames = 50'000;
+constexpr std::size_t kUsualEvents = 16;
+// The Store takes 20 traces a second, and 200 at once; other runs have their outline.
+constexpr std::int64_t kStoreEveryUs = 50'000;
+constexpr std::int64_t kStoreBurst = 200;
+constexpr std::size_t kOutputBytesAnAttempt = 256 * 1024;
+constexpr std::size_t kOutputLinesARun = 20'000;
+constexpr std::size_t kOutputLineBytes = 2'048;
+
+std::size_t memory_of(const std::vector<Span>& spans) {
+  std::size_t bytes = sizeof(Reported);
+  for (const Span& span : spans) {
+    bytes += sizeof span + span.name.size();
+    for (const auto& [key, value] : span.attributes)
+      bytes += 96 + key.size() + (value.is_string() ? value.as_string().size() : 0);
+  }
+  return bytes;
+}
+
+// The last lines that an attempt printed.
+void read_output_lines(storage::AttemptLogs& logs, const storage::AttemptId& id, LogLine line,
+                       std::vector<LogLine>& out) {
+  const auto size = logs.size(id);
+  if (!size.ok()) return;
+  const std::uint64_t offset = *size - std::min<std::uint64_t>(*size, kOutputBytesAnAttempt);
+  const auto chunk = logs.read(id, offset, kOutputBytesAnAttempt);
+  if (!chunk.ok()) return;
+  const std::string text = telemetry::process_logger().redactor().redact(chunk->bytes);
+  for (std::size_t at = 0, end = 0; at < text.size() && out.size() < kOutputLinesARun; at = end + 1) {
+    end = std::min(text.find('\n', at), text.size());
+    if (at == end || (at == 0 && offset > 0)) continue;
+    line.fields.set("message", telemetry::utf8_clean(text.substr(at, std::min(end - at, kOutputLineBytes))));
+    // Backends order lines by time, and take equal lines of one time for one.
+    out.push_back({line.at_us + std::ssize(out), line.fields});
+  }
+}
+
+}  // namespace
+
+bool is_sampled(TraceId id, double ratio) {
+  return static_cast<double>(derive_id(id.low, "", id.high) >> 11) < ratio * 0x1p53;
+}
+
+bool Tracer::make_room(Timeline& timeline, std::size_t bytes) {
+  if (bytes_ + bytes > kAllTimelineBytes || timeline.bytes + bytes > kOneTimelineBytes) return false;
+  bytes_ += bytes;
+  timeline.bytes += bytes;
+  return true;
+}
+
+void Tracer::add_events(std::span<const core::RunEvent> events) {
+  for (const core::RunEvent& event : events) {
+    if (timelines_.size() >= kMaxTimelines && !timelines_.contains(event.run.value)) {
+      ports_.dropped.increment();
+      continue;
+    }
+    Timeline& timeline = timelines_[event.run.value];
+    if (event.notice == core::RunNotice::kMigrated) timeline.events.clear();  // tasks have new numbers
+    if (make_room(timeline, sizeof event)) {
+      timeline.events.reserve(kUsualEvents);
+      timeline.events.push_back(event);
+    } else {
+      timeline.lost_events = true;
+      ports_.dropped.increment();
+    }
+  }
+}
+
+void Tracer::take(Changes& changes, bool replay) {
+  agents_.merge(changes.agents);
+  while (agents_.size() > kMaxAgentNames) agents_.erase(agents_.begin());
+  add_events(changes.events);
+  for (Reported& report : changes.reports) {
+    const auto found = timelines_.find(report.run.value);
+    if (found != timelines_.end() && make_room(found->second, memory_of(report.spans))) {
+      found->second.reports.push_back(std::move(report));
+    } else {
+      ports_.dropped.increment(report.spans.size());
+    }
+  }
+  // A run is younger than the one that started it, and has to be done before that.
+  if (std::ranges::any_of(changes.finished,
+                          [](const Cow<core::Run>& run) { return run->lineage != nullptr; }))
+    std::ranges::sort(changes.finished, std::greater<>(),
+                      [](const Cow<core::Run>& run) { return run->id.value; });
+  Batch batch;
+  for (const Cow<core::Run>& run : changes.finished) {
+    auto node = timelines_.extract(run->id.value);
+    const Timeline timeline = node ? std::move(node.mapped()) : Timeline();
+    bytes_ -= timeline.bytes;
+    const bool imported =
+        timeline.events.size() <= 1 &&
+        orchestration::find_label(run->get_labels(), orchestration::kOriginLabel) != nullptr;
+    if (!replay && !imported) finish(*run, timeline, batch);
+  }
+  ports_.exporters.send_traces(batch.to_export);
+  ports_.store.add_waits(batch.waits);
+  if (changes.lost) {  // any of them may have a gap, or be over
+    timelines_.clear();
+    bytes_ = 0;
+  }
+}
+
+bool Tracer::may_store() {
+  const std::int64_t now_us = ports_.clock.monotonic_us();
+  if (stored_until_us_ > now_us) return false;
+  stored_until_us_ = std::max(stored_until_us_, now_us - kStoreBurst * kStoreEveryUs) + kStoreEveryUs;
+  return true;
+}
+
+void Tracer::finish(const core::Run& run, const Timeline& timeline, Batch& batch) {
+  const TraceContext context = core::run_context(run);
+  const RunFigures figures = run_figures(run);
+  const HumanWaits waits = human_waits(timeline);
+  const std::int64_t took_ms = run.finished_ms - run.created_ms;
+  const bool kept = context.sampled || is_sampled(context.trace, config_.ratio) || timeline.child_is_kept ||
+                    run.state == core::RunState::kFailed || figures.failed_attempts > 0 ||
+                    took_ms >= config_.slow_ms ||
+                    static_cast<double>(run.cost_microusd) >= config_.expensive_usd * 1e6;
+  const bool exported = kept && ports_.exporters.want("traces");
+  ports_.metrics.run_ended(run, figures, waits, exported ? &context : nullptr);
+  if (!timeline.is_whole(run)) {
+    batch.waits[run.id] = {HumanWaits::kUnknown, 0};
+  } else if (waits.count > 0) {
+    batch.waits[run.id] = waits;
+  }
+  EZ_LOG(kInfo, "engine", "run finished", {"run", to_text(run.id)}, {"workflow", run.definition().name},
+         {"state", core::to_text(run.state)}, {"duration_ms", took_ms}, {"cost_microusd", run.cost_microusd});
+  if (ports_.exporters.want("output")) export_output(run, context);
+
+  const bool stored = config_.keep > 0 && may_store();
+  const auto parent = run.lineage ? timelines_.find(run.lineage->parent.value) : timelines_.end();
+  if (!stored && !exported && parent == timelines_.end()) return;
+  Trace trace = run_trace(run, timeline, agents_, run.finished_ms);
+  if (stored && !ports_.store.add_trace(trace, config_.keep).ok())
+    ports_.dropped.increment(trace.spans.size());
+  if (parent != timelines_.end()) {  // a family is kept or left as a whole
+    Timeline& above = parent->second;
+    above.child_is_kept = above.child_is_kept || kept;
+    if (!make_room(above, memory_of(trace.spans))) return ports_.dropped.increment(trace.spans.size());
+    std::ranges::move(trace.spans, std::back_inserter(above.of_children));
+  } else if (exported) {
+    batch.to_export.push_back(std::move(trace));
+  }
+}
+
+void Tracer::export_output(const core::Run& run, TraceContext context) {
+  std::vector<LogLine> lines;
+  for (std::uint32_t i = 0; i < run.tasks.size() && lines.size() < kOutputLinesARun; ++i) {
+    const std::string key = run.key_of(run.tasks[i]);
+    for (std::uint32_t attempt = 1; attempt <= run.tasks[i].attempt; ++attempt) {
+      const TraceContext lease = core::lease_context(core::task_context(context, key), attempt, false);
+      const Value fields(Value::Map{{"level", "info"},
+                                    {"component", "output"},
+                                    {"run", to_text(run.id)},
+                                    {"task", key},
+                                    {"attempt", std::int64_t{attempt}},
+                                    {"trace_id", trace_id_text(lease.trace)},
+                                    {"span_id", span_id_text(lease.span)}});
+      read_output_lines(ports_.logs, {run.id, key, attempt}, {run.finished_ms * 1000, fields}, lines);
+    }
+  }
+  ports_.exporters.send_lines("output", lines);
+}
+
+Trace Tracer::trace(const core::Run& run) const {
+  const auto found = timelines_.find(run.id.value);
+  if (found == timelines_.end()) return ports_.store.trace(run, ports_.clock.now_ms());
+  return run_trace(run, found->second, agents_, ports_.clock.now_ms());
+}
+
+}  // namespace ez::observability

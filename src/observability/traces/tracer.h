@@ -1,0 +1,61 @@
+// Tracer: keeps the timelines of live runs, within a bound. When a run ends it counts it, keeps its trace in
+// the Store, and decides whether exporters get it. One thread at a time.
+#pragma once
+
+#include <unordered_map>
+#include "base/clock.h"
+#include "observability/export/exporters.h"
+#include "observability/run_metrics.h"
+#include "observability/store.h"
+#include "storage/attempt_logs.h"
+
+namespace ez::observability {
+
+// What has happened since the Tracer was last told.
+struct Changes {
+  std::vector<core::RunEvent> events;
+  std::vector<Cow<core::Run>> finished;
+  std::vector<Reported> reports;
+  AgentNames agents;  // new ones
+  bool lost = false;  // there was more than fits
+};
+
+// Whether a trace is in the sample, by its id alone.
+[[nodiscard]] bool is_sampled(TraceId id, double ratio);
+
+class Tracer {
+ public:
+  struct Ports {
+    Store& store;
+    Exporters& exporters;
+    RunMetrics& metrics;
+    storage::AttemptLogs& logs;
+    telemetry::Counter& dropped;
+    Clock& clock;
+  };
+  Tracer(const TraceConfig& config, const Ports& ports) : config_(config), ports_(ports) {}
+
+  // Runs that end in a `replay` of the log have been dealt with before.
+  void take(Changes& changes, bool replay);
+  [[nodiscard]] Trace trace(const core::Run& run) const;
+
+ private:
+  struct Batch {
+    std::vector<Trace> to_export;
+    std::map<RunId, HumanWaits> waits;
+  };
+  [[nodiscard]] bool make_room(Timeline& timeline, std::size_t bytes);
+  void add_events(std::span<const core::RunEvent> events);
+  void finish(const core::Run& run, const Timeline& timeline, Batch& batch);
+  [[nodiscard]] bool may_store();
+  void export_output(const core::Run& run, TraceContext context);
+
+  const TraceConfig config_;
+  const Ports ports_;
+  std::unordered_map<std::uint64_t, Timeline> timelines_;  // by run
+  std::size_t bytes_ = 0;
+  AgentNames agents_;
+  std::int64_t stored_until_us_ = INT64_MIN;
+};
+
+}  // namespace ez::observability
