@@ -19,7 +19,7 @@ AGENT = {"self", "agent.register", "agent.work", "artifact.read", "artifact.writ
 ADMIN = MAINTAINER | AUDITOR | AGENT | {"admin.read", "admin.write", "identity.write", "secret.read"}
 ROLES = {"viewer": VIEWER, "operator": OPERATOR, "maintainer": MAINTAINER, "auditor": AUDITOR, "agent": AGENT,
          "admin": ADMIN, "reviewer": VIEWER | {"approval.decide"}}
-SERVER_WIDE = re.compile(r"admin\..*|identity\..*|audit\.read|agent\.(register|work)|/metrics|/v1/queue-backends")
+SERVER_WIDE = re.compile(r"admin\..*|identity\..*|audit\.read|agent\.(register|work)|/metrics|/v1/alerts|/v1/queue-backends")
 OPEN = re.compile(r"/healthz|/readyz|/v1/signin(/.*)?|/v1/join")
 
 POLICY = "policy:\n  roles:\n    reviewer: {inherits: viewer, permissions: approval.decide}\n"

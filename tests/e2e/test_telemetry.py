@@ -1,0 +1,256 @@
+"""Traces, logs and the report of the real binary: what is kept, what is sent, and backends that misbehave."""
+import base64
+import json
+import os
+import re
+import threading
+import time
+import unittest
+
+from harness import Problem, ez, wait_until
+from observed import BY_HAND, FAILED, ObservedTest, library, otlp_items
+
+CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0"
+FAMILY = """
+name: family
+defaults: {agent: {type: hand}}
+tasks:
+  - {id: quick, prompt: none}
+  - {id: asks, prompt: none, approval: {message: Go on}}
+  - {id: inner, dependencies: [quick, asks], workflow: {name: by-hand}}
+"""
+SECRET = "planted-7f3a9c1e5b"
+
+
+def as_json(url: str, **more: object) -> dict:
+    return {"type": "otlp", "url": url, "encoding": "json", **more}
+
+
+def request_type(signal: str) -> type:
+    module = library(f"opentelemetry.proto.collector.{signal}.v1.{signal}_service_pb2")
+    return getattr(module, f"Export{signal.title()}ServiceRequest")
+
+
+def agent_spans(*spans: dict) -> dict:
+    return {"resourceSpans": [{"scopeSpans": [{"spans": list(spans)}]}]}
+
+
+class TraceTest(ObservedTest):
+    def test_critical_path_and_report_without_configuration_and_without_a_server(self) -> None:
+        server = self.up()
+        server.register(FAMILY)
+        run = server.start_run("family")
+        self.answer(self.take())
+        self.assertIn("waiting approval", self.cli("trace", run))
+        self.cli("approve", run, "asks")
+        self.answer(self.take())
+        inner = self.take()
+        self.answer(inner)
+        trace = self.trace(run)
+        self.assertIn("task inner/invoke_workflow by-hand/task work/attempt", self.paths(run))
+        self.assertEqual(inner["traceparent"], f"00-{trace['trace_id']}-{trace['spans'][-1]['id']}-01")
+        self.assertEqual([task["task"] for task in trace["critical_path"]], ["asks", "inner"])
+        self.assertEqual(sum(step["duration_us"] for step in trace["time"]), trace["duration_us"])
+        self.one_run(**FAILED)
+
+        period = json.loads(self.cli("report", "--since", "30d", "--json"))["period"]
+        figures = {figure["name"]: figure["value"] for figure in period["figures"]}
+        waited = next(span["duration_us"] for span in trace["spans"] if span["name"] == "waiting approval")
+        for name, value in {"completion_rate": 2 / 3, "error_rate": 1 / 4, "availability": 1, "human_minutes": waited / 60e6,
+                            "run_duration_p95": trace["duration_us"] / 1e6}.items():
+            self.assertAlmostEqual(figures[name], value, msg=name)
+        self.assertEqual([one["name"] for one in period["left_out"]], ["cost_per_merged_change", "time_to_merge"])
+        self.assertIn("must be a duration", self.cli("report", "--since", "lately", status=2))
+
+        server.stop()
+        self.assertEqual(json.loads(self.cli("trace", run, "--json")), trace)
+        page = self.cli("report", "--html")
+        self.assertIn("<td>66.67%</td><td>2 runs succeeded, 1 failed", page)
+        self.assertLess(float(re.search(r"Availability</td><td>([\d.]+)%", page)[1]), 100)
+
+    def test_a_restart_keeps_the_trace_and_sends_nothing_twice(self) -> None:
+        sink = self.sink()
+        server = self.up({"exporters": {"out": as_json(sink.url)}, "traces": {"ratio": 1, "keep": 2}})
+        first = self.one_run()
+        wait_until(lambda: sink.bodies("/v1/traces"), "the first trace")
+        server.register("name: outer\ntasks: [{id: inner, workflow: {name: by-hand}}]")
+        run = server.call("POST", "/v1/runs", {"workflow": "outer"}, {"traceparent": CALLER + "0"})["run"]
+        item = self.take()
+        for end in (server.kill, server.stop):
+            end()
+            server.start()
+        self.answer(item)
+        self.assertIn("task inner/invoke_workflow by-hand/task work/attempt", self.paths(run))
+        self.assertTrue(self.trace(first)["outline"])
+        self.assertEqual(self.paths(first), ["task work", "task work/assignment", "task work/attempt"])
+        server.stop()
+        ids = [f"00-{span['traceId']}-{span['spanId']}-01" for span in otlp_items(sink.documents("/v1/traces"))]
+        self.assertEqual((len(ids), len(set(ids))), (10, 10))
+        self.assertIn(item["traceparent"], ids)
+        self.assertEqual(item["traceparent"][:35], CALLER[:35])
+
+    def test_errors_slow_and_expensive_runs_are_kept_outside_of_the_sample(self) -> None:
+        sink = self.sink()
+        config = {"exporters": {"out": as_json(sink.url)}, "traces": {"ratio": 0, "expensive_usd": 1}}
+        server = self.up(config)
+        self.one_run(cost_microusd=999_999)
+        kept = [self.one_run(**FAILED), self.one_run(cost_microusd=1_000_000)]
+        for header in ("nonsense", CALLER + "0", CALLER + "1"):
+            run = server.call("POST", "/v1/runs", {"workflow": "by-hand"}, {"traceparent": header})["run"]
+            self.answer(self.take())
+        server.stop()
+        server = self.up(config | {"traces": {"ratio": 0, "slow": "1ms"}})
+        kept += [run, self.one_run()]
+        server.stop()
+        self.assertEqual([one["value"]["stringValue"] for span in otlp_items(sink.documents("/v1/traces"))
+                          for one in span["attributes"] if one["key"] == "ez.run"], kept)
+
+    def test_a_message_takes_its_trace_into_the_run_that_it_starts(self) -> None:
+        self.up()
+        self.cli("trigger", "set", "jobs", "--topic", "jobs", "--workflow", "by-hand")
+        self.cli("queue", "publish", "jobs", "{}", "--header", f"traceparent={CALLER}1")
+        self.assertEqual(self.take()["traceparent"][:35], CALLER[:35])
+
+    def test_clocks_that_differ_and_spans_that_make_no_sense(self) -> None:
+        server = self.up({"traces": {"agents": True}})
+        run = server.start_run("by-hand")
+        item = self.take()
+        key = item["model_gateway"]["key"]
+        headers = {"Authorization": "Bearer " + key}
+        protobuf = headers | {"Content-Type": "application/x-protobuf"}
+        request = request_type("trace")()
+        spans = request.resource_spans.add().scope_spans.add().spans
+        tomorrow = time.time_ns() + 86_400 * 10**9
+        spans.add(span_id=b"thinking", name="think", start_time_unix_nano=tomorrow, end_time_unix_nano=tomorrow + 500_000)
+        for name, text in {"model": "m", "user_prompt": "private", "header": "is " + key, "ez.step": "verify"}.items():
+            spans[0].attributes.add(key=name).value.string_value = text
+        for _ in range(2):
+            server.call("POST", "/v1/traces", headers=protobuf, raw=request.SerializeToString())
+        times = {"startTimeUnixNano": str(tomorrow + 250_000)}
+        server.call("POST", "/v1/traces", agent_spans({"spanId": "a" * 16, "parentSpanId": b"thinking".hex(), "name": "inner", **times},
+                                                      {"spanId": "b" * 16, "parentSpanId": "b" * 16, "name": "circle", **times}), headers)
+        for given, body, status in ((protobuf, request.SerializeToString()[:-3], 400), (headers, b"[", 400), ({}, b"{}", 409)):
+            with self.assertRaises(Problem) as refused:
+                server.call("POST", "/v1/traces", headers=given, raw=body)
+            self.assertEqual(refused.exception.status, status)
+        self.answer(item, spans=[{"id": 1, "step": "agent", "subject": "hand", "start_us": 1000, "end_us": 2000},
+                                 {"id": 2, "step": "backwards", "start_us": 9, "end_us": 1}, "nonsense"])
+        below = "task work/attempt/invoke_agent hand"
+        self.assertEqual(self.paths(run)[3:], [below, below + "/think", below + "/think/inner", below + "/circle"])
+        agent, think = self.trace(run)["spans"][4:6]
+        self.assertEqual((agent["duration_us"], think["duration_us"]), (1000, 500))
+        self.assertAlmostEqual(think["attributes"].pop("ez.clock_shift_ms"), -86_400_000, delta=600_000)
+        self.assertEqual(think["attributes"], {"model": "m", "header": "[redacted]"})
+        with self.assertRaisesRegex(Problem, "LEASE_STALE"):
+            server.call("POST", "/v1/traces", {}, headers)
+
+
+class ExportTest(ObservedTest):
+    def test_both_encodings_say_the_same_to_the_protocols_own_classes(self) -> None:
+        parse = library("google.protobuf.json_format").Parse
+        sink = self.sink()
+        server = self.up({"exporters": {"a": {"type": "otlp", "url": sink.url}, "b": as_json(sink.url + "/json/")}})
+        trace_id = self.trace(self.one_run(**FAILED))["trace_id"]
+        wait_until(lambda: len({request.path for request in sink.requests}) == 6, "all signals")
+        server.stop()
+        for signal, path in (("trace", "/v1/traces"), ("logs", "/v1/logs"), ("metrics", "/v1/metrics")):
+            kind = request_type(signal)
+            self.assertIn(bytes.fromhex(trace_id), b"".join(sink.bodies(path)), signal)  # of metrics: the exemplar
+            for binary, text in zip(sink.bodies(path), sink.bodies("/json" + path)):
+                # OTLP writes ids in hexadecimal digits where protobuf's JSON has base64.
+                text = re.sub(rb'(?<=Id":")\w+', lambda digits: base64.b64encode(bytes.fromhex(digits[0].decode())), text)
+                self.assertEqual(kind.FromString(binary), parse(text, kind()))
+
+    def test_dead_slow_and_lying_backends_hold_nothing_up_and_are_shown(self) -> None:
+        release = threading.Event()
+        self.addCleanup(release.set)
+        sinks = {"dead": self.sink(lambda: 1 / 0), "slow": self.sink(lambda: (release.wait() and 200, b"")),
+                 "busy": self.sink(lambda: (503, b"")), "refusing": self.sink(lambda: (401, b"")),
+                 "page": self.sink(lambda: (200, b"<html>")), "endless": self.sink(lambda: (200, b" " * 200_000)),
+                 "partial": self.sink(lambda: (200, b'{"partialSuccess": {"rejectedSpans": "99999999"}}'))}
+        server = self.up({"traces": {"ratio": 1}, "exporters": {
+            name: as_json(sink.url, signals=["traces"], queue_mb=1, timeout="1h") for name, sink in sinks.items()}})
+        steps = [{"id": n + 1, "step": "x" * 150, "start_us": 1, "end_us": 2} for n in range(496)]
+        for _ in range(6):
+            self.assertEqual(self.trace(self.one_run(spans=steps))["state"], "succeeded")
+
+        def shown(name: str) -> dict:
+            return next(one for one in server.call("GET", "/v1/status")["telemetry"] if one["name"] == name)
+
+        for name in ("refusing", "page", "endless", "partial"):
+            wait_until(lambda name=name: shown(name)["dropped"] == 3000, f"{name} to drop all")
+        for name in ("dead", "slow", "busy"):
+            self.assertTrue(0 < shown(name)["queued_bytes"] <= 1 << 20, name)
+            self.assertGreater(self.metric(f'ez_telemetry_dropped_total{{backend="{name}"'), 0)
+        said = self.cli("status")
+        for words in ("no answer", "status 503", "status 401", "is not OTLP", "does not end", "rejects a part"):
+            self.assertIn(words, said)
+        self.assertEqual(self.metric('ez_telemetry_backend_up{backend="busy"'), 0)
+        sinks["busy"].answer = lambda: (200, b"{}")
+        wait_until(lambda: shown("busy")["sent"] + shown("busy")["dropped"] == 3000, "the rest")
+        self.assertEqual(len(otlp_items(sinks["busy"].documents("/v1/traces"))), shown("busy")["sent"])
+        self.assertEqual(self.metric('ez_telemetry_backend_up{backend="busy"'), 1)
+        self.assertEqual(server.stop(), 0)  # although one has not answered yet
+
+    def test_a_damaged_store_stops_no_run(self) -> None:
+        (self.box.data / "telemetry.db").write_bytes(os.urandom(9000))
+        self.up()
+        self.assertIn("An outline", self.cli("trace", self.one_run()))
+        self.assertIn("telemetry.db", self.cli("status"))
+
+    def test_lines_are_found_by_trace_and_text_and_no_signal_has_a_secret(self) -> None:
+        sink = self.sink()
+        (self.box.data / "loki.token").write_text("token-of-the-backend\r\n")
+        server = self.up({"traces": {"ratio": 1, "agents": True}, "exporters": {
+            "all": as_json(sink.url, signals=["traces", "logs", "metrics", "output"]),
+            "loki": {"type": "loki", "url": sink.url, "signals": ["logs", "output"], "token_file": "loki.token"}}}, agents=1)
+        server.call("POST", "/v1/secrets/planted", {"value": SECRET})
+        server.register("name: talks\ntasks: [{id: say, secrets: [planted], retry: {max_attempts: 1}, on_failure: fail,\n"
+                        "  run: 'echo Needle $PLANTED; echo $TRACEPARENT token-of-the-backend; exit 1'}]")
+        run = server.start_run("talks")
+        server.wait_for_run(run)
+        trace_id = self.trace(run)["trace_id"]
+        self.assertEqual(self.cli("logs", "--search", "needle").split(": ", 1)[1], "Needle [redacted]\n")
+        found = [json.loads(line) for line in self.cli("logs", run, "--search", trace_id, "--json").splitlines()]
+        self.assertEqual([line["component"] for line in found], ["output", "engine", "engine"])
+
+        server.register(BY_HAND.replace("prompt:", "secrets: [planted], prompt:"))
+        self.cli("logs", "--set-level", "error")
+        quiet = server.start_run("by-hand")
+        item = self.take()
+        said = server.call("POST", "/v1/traces", agent_spans({"spanId": "a" * 16, "name": SECRET}),
+                           {"Authorization": "Bearer " + item["model_gateway"]["key"]})
+        self.assertEqual(said["partialSuccess"]["rejectedSpans"], "1")
+        self.answer(item, outcome="failed", error={"code": "AGENT_FAILED", "message": SECRET})
+        self.cli("logs", quiet, "--search", "run finished", status=1)
+        self.assertIn("must be debug", self.cli("logs", "--set-level", "loud", status=2))
+        server.stop()
+
+        pushed = [json.loads(line) for push in sink.documents("/loki/api/v1/push") for stream in push["streams"]
+                  for nanoseconds, line in stream["values"] if abs(int(nanoseconds) - time.time_ns()) < 3600 * 10**9]
+        self.assertLessEqual({"attempt failed", "run finished", "Needle [redacted]"},
+                             {line["message"] for line in pushed if line.get("trace_id") == trace_id})
+        self.assertIn("Bearer token-of-the-backend", [request.headers.get("Authorization") for request in sink.requests])
+        everything = b"".join([*(request.body for request in sink.requests), server.log.read_bytes(),
+                               *(path.read_bytes() for path in self.box.data.glob("telemetry.db*"))])
+        for secret in (SECRET, "token-of-the-backend", "ezl_", (self.box.data / "token").read_text().strip()):
+            self.assertNotIn(secret.encode(), everything)
+
+    def test_bad_configuration_is_refused_with_its_place(self) -> None:
+        (self.box.data / "mine.yaml").write_text("groups:\n  - name: g\n    rules:\n      - alert: A\n        expr: sum(ez_agents > 1\n")
+        for text, said in (
+                ("exporters:\n  a:\n    type: pigeon\n", "telemetry.yaml:3:11: exporters.a.type: 'pigeon' is none of otlp"),
+                ("\ufeffexporters:\r\n  a:\r\n    type: otlp\r\n    url: nowhere\r\n", "telemetry.yaml:4:10: exporters.a.url: must be"),
+                ("traces:\n  ratio: 10\n", "telemetry.yaml:2:10: traces.ratio"),
+                ("# all\ntrace: {}\n", "telemetry.yaml:2:1: trace: is no field here; did you mean traces?"),
+                ("alerts: {rules: [gone.yaml]}", "telemetry.yaml:1:17: alerts.rules"),
+                ("alerts: {rules: [mine.yaml]}", "mine.yaml:5:15: groups[0].rules[0].expr: expected )")):
+            with self.subTest(said):
+                (self.box.data / "telemetry.yaml").write_bytes(text.encode())
+                done = ez("up", "--listen", "127.0.0.1:0", "--agents", "0", data=self.box.data)
+                self.assertEqual(done.returncode, 2)
+                self.assertIn(said, done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
