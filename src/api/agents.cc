@@ -3,6 +3,7 @@
 #include "api/fields.h"
 #include "api/long_poll.h"
 #include "api/pauses.h"
+#include "api/selection.h"
 #include "base/json.h"
 #include "core/view.h"
 #include "http/json_body.h"
@@ -27,6 +28,7 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
     agent.add_capabilities(std::move(capability));
   }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
+  read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());
   propose(context, answer, std::move(command), [answer](const core::Reply& reply) {

@@ -4,6 +4,7 @@
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/secrets.h"
+#include "api/selection.h"
 #include "api/traces.h"
 
 namespace ez::api {
@@ -37,6 +38,7 @@ void Api::add_routes(Router& router) {
   add_export_routes(router, context);
   add_budget_routes(router, context);
   add_cost_routes(router, context);
+  add_selection_routes(router, context);
   add_model_routes(router, context);
   add_provider_routes(router, context);
   add_signal_routes(router, context);

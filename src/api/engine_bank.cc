@@ -1,6 +1,7 @@
 #include "api/engine_bank.h"
 
 #include "core/budget.h"
+#include "core/selection.h"
 
 namespace ez::api {
 namespace {
@@ -23,8 +24,9 @@ models::LeaseInfo info_of(const core::State& state, const core::Run& run, const 
     info.agent = agent->second.name;
   const orchestration::Task& definition = run.definition_of(run.tasks[lease.task]);
   // While a task is merged, its key belongs to the resolver.
-  const orchestration::AgentNeed& need =
-      lease.merge && definition.resolver ? definition.resolver->agent : definition.agent;
+  const orchestration::AgentNeed need = lease.merge && definition.resolver
+                                            ? definition.resolver->agent
+                                            : core::agent_need(run, run.tasks[lease.task]);
   info.agent_type = need.type;
   info.models = need.models;
   info.name_space = run.workflow->namespace_name;

@@ -4,6 +4,7 @@
 #include "api/pauses.h"
 #include "api/repository_check.h"
 #include "api/run_list.h"
+#include "api/selection.h"
 #include "api/task_control.h"
 #include "base/json.h"
 #include "base/trace_context.h"
@@ -75,6 +76,7 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
     if (parsed) start.set_priority(static_cast<std::uint32_t>(*parsed) + 1);
   }
   EZ_TRY(read_start_labels(fields, start));
+  read_run_terms(fields, start);
   const Value inputs = fields.map("inputs");
   start.set_inputs(
       to_json(inputs));  // the same inputs give the same bytes: that is what an idempotency key compares
@@ -100,10 +102,19 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
     const bool repeated = !wanted.idempotency_key().empty() &&
                           state.idempotency.contains(wanted.namespace_() + "/" + wanted.idempotency_key());
     const auto workflow = state.find_workflow(wanted.namespace_(), wanted.workflow(), wanted.version());
+    const bool raises = workflow && raises_budget(wanted, *workflow->definition);
     // Core names what is wrong, but knows nothing of the disk.
-    if (repeated || !workflow || !names_repositories(*workflow))
-      return propose_start(context, answer, std::move(*shared));
-    render(context, answer, [&context, answer, shared, workflow, inputs, with_changes] {
+    const bool looks = !repeated && workflow && names_repositories(*workflow);
+    if (!raises && !looks) return propose_start(context, answer, std::move(*shared));
+    render(context, answer, [&context, answer, shared, workflow, inputs, with_changes, raises, looks] {
+      const security::Object object{shared->workflow(), answer->principal()};
+      const Status may =
+          raises ? answer->permit(Permission::kBudgetRaise, shared->namespace_(), object) : Status();
+      if (!may.ok()) {
+        answer->problem(may.error());
+        return;
+      }
+      if (!looks) return propose_start(context, answer, std::move(*shared));
       const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
       if (!point.ok()) {
         answer->problem(point.error());

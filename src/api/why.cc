@@ -3,6 +3,7 @@
 
 #include "api/context.h"
 #include "api/task_control.h"
+#include "engine/selection/reports.h"
 
 namespace ez::api {
 namespace {
@@ -22,7 +23,8 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
                if (!index.ok()) {
                  answer->problem(index.error());
                } else {
-                 answer->json(200, core::why_view(state, seen, *index));
+                 answer->json(200,
+                              core::why_view(state, seen, *index, engine::has_options(state, seen, *index)));
                }
              });
            });

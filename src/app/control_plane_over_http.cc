@@ -70,11 +70,15 @@ class HttpControlPlane final : public agents::ControlPlane {
   explicit HttpControlPlane(std::unique_ptr<http::Client> client) : client_(std::move(client)) {}
 
   Result<agents::Registered> register_agent(const agents::Registration& registration) override {
-    const Value body(Value::Map{{"name", Value(registration.name)},
-                                {"type", Value(registration.type)},
-                                {"capabilities", Value(Value::List(registration.capabilities.begin(),
-                                                                   registration.capabilities.end()))},
-                                {"capacity", Value(registration.capacity)}});
+    Value body(Value::Map{{"name", Value(registration.name)},
+                          {"type", Value(registration.type)},
+                          {"capabilities", Value(Value::List(registration.capabilities.begin(),
+                                                             registration.capabilities.end()))},
+                          {"capacity", Value(registration.capacity)}});
+    if (!registration.models.empty()) {
+      body.set("models", Value::List(registration.models.begin(), registration.models.end()));
+      body.set("own_account", registration.own_account);
+    }
     EZ_ASSIGN(const std::string text, post("/v1/agents", to_json(body), milliseconds(0)));
     EZ_ASSIGN(const Value answer, understood(parse_json(text)));
     return agents::Registered{std::string(answer.string_or("agent", "")),

@@ -6,6 +6,7 @@
 #include "app/models_source.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "models/ratings.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
 
@@ -34,6 +35,7 @@ Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOption
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
   EZ_ASSIGN(settings.config, models::load_models(source.text, load, environment));
+  EZ_TRY(models::Ratings::load(options.data));  // read again whenever a worker registers
   for (const std::string& name : taken) ::unsetenv(name.c_str());
   settings.http.user_agent = "ez/" + options.version;
   EZ_ASSIGN(std::string secret, security::load_or_create_token(options.data + "/gateway.secret"));

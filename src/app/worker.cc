@@ -81,6 +81,8 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   settings.registration.type = type;
   settings.registration.capabilities = options.capabilities;
   if (const orchestration::AgentType* known = types.find(type)) {
+    settings.registration.models = known->models;
+    settings.registration.own_account = !known->cli.sign_in.empty();
     std::vector<std::string>& all = settings.registration.capabilities;
     all.insert(all.end(), known->capabilities.begin(), known->capabilities.end());
     std::sort(all.begin(), all.end());

@@ -5,6 +5,7 @@
 #include "cli/text.h"
 #include "models/config/glob.h"
 #include "models/config/ready_made.h"
+#include "orchestration/file/definition.h"
 
 namespace ez::cli {
 namespace {
@@ -31,6 +32,8 @@ std::string joined(const std::vector<std::string>& words) {
 
 std::string serving_advice(const std::string& type, const std::vector<std::string>& capabilities,
                            const orchestration::AgentTypes& types) {
+  if (type == orchestration::kAutoType)
+    return "`ez agents --scores` shows what there is to choose from, `ez models` which models have a key.";
   std::string agent = "ez agent";
   if (type != "exec") agent += " --type " + type;
   if (!capabilities.empty()) agent += " --capabilities " + joined(capabilities);

@@ -159,6 +159,7 @@ class RunFollower {
       {
         std::lock_guard lock(mutex_);
         if (event.name == "snapshot") {
+          chooses_ = view->bool_or("chooses_agents", false);
           picture_.take_run(*view);
         } else if (const Value* tasks = view->find("tasks"); tasks != nullptr && tasks->is_list()) {
           for (const Value& task : tasks->as_list()) picture_.take_task(task);
@@ -224,6 +225,7 @@ class RunFollower {
       const std::string line = change_line(picture_, *picture_.find(id));
       if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
     }
+    if (state == "running") tell_choice(id);
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);
     if (choice_.approve && state == "approval") {
       const auto decided = api_.post(task_target(run_, id, "/approve"),
@@ -231,6 +233,14 @@ class RunFollower {
       note(stamped(decided.ok() ? id + " approved, because of --approve"
                                 : id + " could not be approved: " + decided.error().to_string()));
     }
+  }
+
+  // Who was chosen and why; events do not carry that.
+  void tell_choice(const std::string& id) {
+    if (!chooses_ || choice_.show == FollowChoice::Show::kNothing) return;
+    const auto view = api_.get(task_target(run_, id));
+    const Value* selection = view.ok() ? view->find("selection") : nullptr;
+    if (selection != nullptr) note(stamped(id + ": " + printable(selection->string_or("text", ""))));
   }
 
   // Whether the end of its log is to be shown, now and never again. With the lock.
@@ -385,6 +395,7 @@ class RunFollower {
   bool stands_ = false;
   bool stopping_ = false;
   bool details_wanted_ = true;
+  bool chooses_ = false;             // of the thread that reads events
   std::set<std::string> told_ends_;  // tasks whose last lines were shown
   Status failure_;
   // Of the thread that looks closer:

@@ -31,7 +31,7 @@ const std::vector<Group>& groups() {
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
-      {"Models", {"models", "prices"}},
+      {"Models", {"models", "prices", "compare", "select"}},
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
@@ -70,6 +70,7 @@ std::string group_summary(std::string_view group) {
       {"queue", "Messages: publish, take, watch, and topics"},
       {"schedule", "Runs that start by the calendar"},
       {"secrets", "Secrets of tasks, and keys of the model gateway"},
+      {"select", "The choice of agents on tables of outcomes: replay, export"},
       {"trigger", "Runs that start when a message comes"},
       {"workflow", "Check, register and list workflows"}};
   const auto found = kSummaries.find(group);

@@ -1,1 +1,1 @@
-ez_module(core TIER 3 DEPS base expression orchestration LIBS protobuf::libprotobuf-lite PROTO command.proto snapshot.proto)
+ez_module(core TIER 3 DEPS base expression orchestration LIBS protobuf::libprotobuf-lite PROTO command.proto selection.proto snapshot.proto)

@@ -85,6 +85,9 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kImportRun:
       apply_import_run(context, command.import_run());
       break;
+    case pb::Command::kSelectAgents:
+      apply_select_agents(context, command.select_agents());
+      break;
     case pb::Command::kNoteSleep:
       apply_note_sleep(context, command.note_sleep());
       break;

@@ -6,6 +6,8 @@
 #include "core/held_work.h"
 #include "core/progress.h"
 #include "core/ready.h"
+#include "core/run_plan.h"
+#include "core/selection.h"
 
 namespace ez::core {
 namespace {
@@ -103,14 +105,15 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   // All attempts before the first merge begin with the same commit, also when the repository moves on.
   if (context.semantics >= 4 && run.start_commit.empty() && run.head.empty())
     run.start_commit = command.base();
+  if (command.outcome() != pb::ReportResult::SUCCEEDED && command.keep_artifacts()) {
+    Task& task = run.tasks.write(index);
+    auto detail = task.edit();
+    take_artifacts(*detail, command);
+    task.detail = std::move(detail);
+  }
+  if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
-    if (command.keep_artifacts()) {
-      Task& task = run.tasks.write(index);
-      auto detail = task.edit();
-      take_artifacts(*detail, command);
-      task.detail = std::move(detail);
-    }
     if (put_off(context, run, index, lease, command, error_of(command))) return;
     if (!command.findings().empty() || !run.tasks[index].get().findings.empty()) {
       Task& task = run.tasks.write(index);
@@ -131,6 +134,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
       task.detail = std::move(detail);
     }
   }
+  if (run.plan) note_duration(context, run, lease);
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();
   if (merges) {
@@ -227,6 +231,7 @@ void retry_task(Context& context, Run& run, std::uint32_t index) {
   Task& task = run.tasks.write(index);
   // After a conflict it still holds its places, by the age that it is about to lose.
   release_places(context.state, run, task, index, context.freed_keys);
+  if (task.get().selection) retry_selection(task);
   task.failures = 0;
   task.losses = 0;
   task.delays = 0;

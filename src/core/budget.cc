@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/compensation.h"
+#include "core/selection.h"
 
 namespace ez::core {
 namespace {
@@ -96,6 +97,7 @@ void add_child_cost(Context& context, Run& run, std::uint32_t task, RunId child,
 
 bool needs_reserve(const Run& run, const Task& task) {
   if (run.budget_microusd == 0) return false;
+  if (task.get().selection) return chosen_reserve(task) > 0;
   const orchestration::Task& definition = run.definition_of(task);
   if (definition.budget_microusd) return *definition.budget_microusd > 0;
   return definition.agent.type != "exec" || definition.workflow;
@@ -131,6 +133,7 @@ std::int64_t move_reserve(const Run& run, Task& task) {
   const std::int64_t reserve = task.reserve_microusd;
   task.reserve_microusd = 0;
   if (run.budget_microusd != 0) return reserve;
+  if (task.get().selection) return chosen_reserve(task);
   return run.definition_of(task).budget_microusd.value_or(kNoReserve);
 }
 
@@ -229,6 +232,10 @@ void check_budget(Context& context, Run& run) {
                                          (wanted ? dollars(*wanted) : std::string("something")) +
                                          ", but of " + dollars(run.budget_microusd) + " only " +
                                          dollars(left) + " are left"};
+  exceed_budget(context, run, std::move(error));
+}
+
+void exceed_budget(Context& context, Run& run, TaskError error) {
   context.effects.events.push_back({run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0,
                                     context.now_ms, RunNotice::kBudgetExceeded});
   if (run.definition().when_exceeded == orchestration::WhenExceeded::kFail) {

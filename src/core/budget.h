@@ -65,6 +65,7 @@ void warn_of_cost(Context& context, Run& run);
 // When somebody stands in the line and nothing that is under way could free a reserve: the run pauses or
 // fails, as its workflow says.
 void check_budget(Context& context, Run& run);
+void exceed_budget(Context& context, Run& run, TaskError error);
 
 // "$12.50".
 [[nodiscard]] std::string dollars(std::int64_t microusd);

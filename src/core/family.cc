@@ -4,6 +4,7 @@
 
 #include "core/budget.h"
 #include "core/ready.h"
+#include "core/run_plan.h"
 #include "core/start.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
@@ -76,6 +77,7 @@ Status prepare_child(Context& context, const Run& parent, std::uint32_t index, R
       context, {parent.workflow->namespace_name, definition.workflow->name, definition.workflow->version},
       inputs, child));
   EZ_TRY(check_lineage(context.state, parent, child));
+  plan_child(context.state, parent, child);
   child.priority = definition.priority.value_or(parent.priority);
   child.principal = parent.principal;
   child.traceparent = child_traceparent(parent, child.lineage->task);

@@ -6,6 +6,7 @@
 #include "core/compensation.h"
 #include "core/family.h"
 #include "core/ready.h"
+#include "core/selection.h"
 
 namespace ez::core {
 namespace {
@@ -161,7 +162,9 @@ class Scan {
     check_wait(run, task, name);
     check_child(run, task, name);
     const bool active = run.state == RunState::kRunning;
-    if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady) {
+    if (task.state == TaskState::kReady && task.get().selection) {
+      if (active) check_selected(run, index, name);
+    } else if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady) {
       const auto merge = state_.class_ids.find("merge");
       const bool known = task.state == TaskState::kReady || merge != state_.class_ids.end();
       expect(known || !active, name + ": merges have no class");
@@ -188,6 +191,21 @@ class Scan {
       expect(missing == task.missing && missing > 0, name + ": open instances are counted wrongly");
     }
     expect(!is_terminal(task.state) || task.held == 0, name + " is over but holds a place");
+  }
+
+  void check_selected(const Run& run, std::uint32_t index, const std::string& name) {
+    const Task& task = run.tasks[index];
+    const ReadyKey key = serve_key(run, index);
+    ++selected_;
+    if (is_unchosen(task))
+      return expect(state_.unchosen.contains(key) && task.reserve_microusd == 0,
+                    name + " waits for its choice wrongly");
+    ++ready_;
+    const std::optional<ClassId> id = find_class(state_, run, task);
+    expect(state_.chosen.contains(key) && id && contains_ready(state_, *id, *run.workflow, key),
+           name + " is not ready for its chosen agent");
+    expect(run.budget_microusd == 0 || task.reserve_microusd == chosen_reserve(task),
+           name + " has another reserve than was chosen");
   }
 
   // A task waits for a run exactly as long as that run is live and belongs to it.
@@ -284,6 +302,8 @@ class Scan {
     for (const AbilityClass& ability : state_.classes) ready += ability.ready;
     expect(ready == ready_,
            "the ready sets hold " + std::to_string(ready) + ", ready tasks are " + std::to_string(ready_));
+    expect(selected_ == state_.unchosen.size() + state_.chosen.size(),
+           "the selector watches tasks that are not ready");
     const std::string wrong = check_ready_index(state_);
     expect(wrong.empty(), wrong);
     for (NamespaceId id = 0; id < state_.namespaces.size(); ++id) {
@@ -322,6 +342,7 @@ class Scan {
   std::size_t live_leases_ = 0;
   std::size_t timers_ = 0;
   std::size_t ready_ = 0;
+  std::size_t selected_ = 0;
   std::map<NamespaceId, std::uint64_t> running_;
   std::map<NamespaceId, std::uint64_t> runs_;
 };

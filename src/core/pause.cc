@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/selection.h"
 #include "core/state.h"
 
 namespace ez::core {
@@ -20,8 +21,7 @@ std::array<const Pause*, 3> pauses_of(const State& state, const Run& run, const 
   const bool merge = task.state == TaskState::kMergeReady;
   out[0] = find(PauseKind::kNamespace, "", workflow.namespace_name);
   out[1] = find(PauseKind::kWorkflow, workflow.namespace_name, workflow.definition->name);
-  out[2] =
-      find(PauseKind::kAgentType, "", merge ? serving_type("merge") : run.definition_of(task).agent.type);
+  out[2] = find(PauseKind::kAgentType, "", merge ? serving_type("merge") : agent_need(run, task).type);
   return out;
 }
 

@@ -8,6 +8,7 @@
 #include "core/rate.h"
 #include "core/ready.h"
 #include "core/schedule.h"
+#include "core/selection.h"
 #include "core/variables.h"
 #include "core/waits.h"
 #include "orchestration/retry.h"
@@ -345,6 +346,9 @@ void enqueue(Context& context, Run& run, std::uint32_t index) {
     task.detail = std::move(detail);
   }
   Task& task = run.tasks.write(index);
+  // One that stood in a line when its run moved to a version that chooses keeps its agent.
+  if (task.get().selection || (task.state != TaskState::kThrottled && selects_agent(run, definition)))
+    open_selection(task);
   // One that comes out of a line keeps its rank.
   if (task.state != TaskState::kThrottled) task.ready_ms = context.now_ms;
   if (task.scheduled_ms == 0) task.scheduled_ms = context.now_ms;

@@ -1,6 +1,8 @@
 #include "core/ready.h"
 
 #include "core/budget.h"
+#include "core/run_plan.h"
+#include "core/selection.h"
 #include "orchestration/rank.h"
 
 namespace ez::core {
@@ -46,6 +48,18 @@ void hold(State& state, const Place& place, const Run& run, const Task& task, st
   if (place.bit == kConcurrencyBit) throttle.holders.insert(holder_key(run, task, index));
 }
 
+ClassId ready_class(State& state, const Run& run, const Task& task) {
+  if (task.state == TaskState::kMergeReady) return state.merge_class();
+  if (!task.get().selection) return run.workflow->classes[task.definition];
+  const orchestration::AgentNeed need = agent_need(run, task);
+  return state.class_of(need.type, need.capabilities);
+}
+
+std::set<ReadyKey>* selection_set(State& state, const Task& task) {
+  if (task.state != TaskState::kReady || !task.get().selection) return nullptr;
+  return is_unchosen(task) ? &state.unchosen : &state.chosen;
+}
+
 std::uint32_t limit_of(const orchestration::Task& definition, std::uint8_t bit) {
   return bit == kParallelBit ? definition.max_parallel : definition.concurrency->limit;
 }
@@ -77,23 +91,24 @@ ReadyKey serve_key(const Run& run, std::uint32_t index) {
   // Nothing of this changes while the task waits; a deadline that was moved counts as it was written.
   const std::int64_t deadline =
       run.definition().deadline_ms == 0 ? 0 : run.created_ms + run.definition().deadline_ms;
-  const orchestration::RankInput input{task.ready_ms, definition.priority.value_or(run.priority),
-                                       definition.depth_below, deadline};
+  orchestration::RankInput input{task.ready_ms, definition.priority.value_or(run.priority),
+                                 definition.depth_below, deadline};
+  if (run.plan) add_plan(input, run, task);
   return {orchestration::rank_ms(input), run.id, index};
 }
 
 void push_ready(State& state, const Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
-  const ClassId id =
-      task.state == TaskState::kMergeReady ? state.merge_class() : run.workflow->classes[task.definition];
-  insert_ready(state, id, *run.workflow, serve_key(run, index));
+  const ReadyKey key = serve_key(run, index);
+  if (auto* watched = selection_set(state, task)) watched->insert(key);
+  if (!is_unchosen(task)) insert_ready(state, ready_class(state, run, task), *run.workflow, key);
 }
 
 void erase_ready(State& state, const Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
-  const ClassId id =
-      task.state == TaskState::kMergeReady ? state.merge_class() : run.workflow->classes[task.definition];
-  erase_ready(state, id, *run.workflow, serve_key(run, index));
+  const ReadyKey key = serve_key(run, index);
+  if (auto* watched = selection_set(state, task)) watched->erase(key);
+  if (!is_unchosen(task)) erase_ready(state, ready_class(state, run, task), *run.workflow, key);
 }
 
 Admission acquire_places(State& state, Run& run, Task& task, std::uint32_t index) {

@@ -20,6 +20,11 @@
 
 namespace ez::core {
 
+namespace pb {
+class RunPlan;
+class Selection;
+}  // namespace pb
+
 // A set of agents' abilities that tasks ask for; small, interned in State::classes.
 using ClassId = std::uint32_t;
 // Places in State::namespaces and State::queues: derived, never logged.
@@ -108,6 +113,8 @@ struct TaskDetail {
   std::string evidence;        // JSON text: what the checks of the accepted attempt said
   std::string merge_evidence;  // and that of its merge
   std::string approved_test;   // the branch with the test that a person approved before the work
+
+  std::shared_ptr<const pb::Selection> selection;  // null: its agent is not chosen (selection.h)
 };
 
 inline constexpr std::size_t kMaxInlineBytes = 16 * 1024;
@@ -237,6 +244,7 @@ struct Run {
   std::shared_ptr<const std::map<std::string, Seed>> seeds;  // by task key; null: not resumed
   std::shared_ptr<const Rollback> rollback;                  // null: none; replaced as a whole
   std::shared_ptr<const std::vector<Migration>> migrations;  // likewise; oldest first
+  std::shared_ptr<const pb::RunPlan> plan;                   // likewise; run_plan.h
   std::vector<std::uint32_t> merge_queue;                    // front: the one being merged
   Cow<Mail> mail;                                            // empty: no signal ever came
   std::shared_ptr<const Lineage> lineage;                    // null: no task started it

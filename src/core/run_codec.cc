@@ -71,6 +71,7 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   if (!detail.evidence.empty()) out.set_evidence(detail.evidence);
   if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
+  if (detail.selection) *out.mutable_selection() = *detail.selection;
 }
 
 Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
@@ -91,6 +92,7 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->evidence = in.evidence();
   detail->merge_evidence = in.merge_evidence();
   detail->approved_test = in.approved_test();
+  if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());
   if (in.has_resolution()) {
     Resolution resolution{in.resolution().agent_type(), {}};
     for (const auto& slot : in.resolution().tries())
@@ -276,6 +278,7 @@ void encode_run(const Run& run, pb::Run& out) {
   if (!run.traceparent.empty() && (!run.lineage || is_terminal(run.state)))
     out.set_traceparent(run.traceparent);
   out.set_head(run.head);
+  if (run.plan) *out.mutable_plan() = *run.plan;
   out.set_error_code(run.error.code);
   out.set_error_message(run.error.message);
   out.set_error_final(run.error.final);
@@ -363,6 +366,7 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   const Run* above = is_terminal(run.state) ? nullptr : state.find_run(RunId{in.parent()});
   run.traceparent = above != nullptr ? child_traceparent(*above, in.parent_task()) : in.traceparent();
   run.head = in.head();
+  if (in.has_plan()) run.plan = std::make_shared<pb::RunPlan>(in.plan());
   run.error = {in.error_code(), in.error_message(), in.error_final()};
   run.principal = in.principal();
   run.resumed_from = RunId{in.resumed_from()};

@@ -66,6 +66,8 @@ void encode(const Agent& agent, pb::Agent& out) {
   out.set_completed(agent.completed);
   out.set_failed(agent.failed);
   out.set_rests_until_ms(agent.rests_until_ms);
+  out.set_slower_permille(agent.slower_permille);
+  for (const auto& offer : agent.offers) *out.add_offers() = *offer;
 }
 
 void encode(const Lease& lease, pb::Lease& out) {
@@ -115,6 +117,9 @@ void decode(const pb::Agent& in, State& state) {
   agent.completed = in.completed();
   agent.failed = in.failed();
   agent.rests_until_ms = in.rests_until_ms();
+  agent.slower_permille = in.slower_permille();
+  for (const pb::ModelOffer& offer : in.offers())
+    agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   state.add_agent(std::move(agent));
 }
 
@@ -155,6 +160,9 @@ class Decoder {
                            in.principal(), in.comment(), in.since_ms(), in.resumed_ms()});
         break;
       }
+      case pb::Item::kExperience:
+        decode_experience(item.experience(), state_);
+        break;
       case pb::Item::kRate:
         put_rate(state_, item.rate().key(), item.rate().full_us());
         break;
@@ -237,6 +245,7 @@ Frozen freeze(const State& state) {
   frozen.schedules = state.schedules;
   frozen.pages = state.pages;
   frozen.cost_totals = state.cost_totals;
+  frozen.experience = state.experience;
   for (const auto& [name, id] : state.namespace_ids) {
     const Namespace& owner = state.namespaces[id];
     // One that a workflow names comes back with it.
@@ -307,6 +316,11 @@ Status encode_snapshot(const Frozen& frozen, const std::function<Status(std::str
   for (const auto& [key, sum] : frozen.cost_totals) {
     pb::Item item;
     encode_cost(key, sum, *item.mutable_cost_total());
+    EZ_TRY(encoder.add(item));
+  }
+  if (!frozen.experience.empty()) {
+    pb::Item item;
+    encode_experience(frozen.experience, *item.mutable_experience());
     EZ_TRY(encoder.add(item));
   }
   for (const auto& [id, agent] : frozen.agents) {

@@ -35,6 +35,7 @@ struct Frozen {
   std::map<std::string, std::int64_t> rates;
   std::map<std::string, Cow<Schedule>> schedules;
   CostTable cost_totals;
+  Experience experience;
   std::map<std::uint64_t, Cow<RunPage>> pages;
 };
 

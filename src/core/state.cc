@@ -76,13 +76,18 @@ AgentTypeId State::agent_type_of(const std::string& name) {
   return slot->second;
 }
 
-ClassId State::class_of(const std::string& type, const std::vector<std::string>& capabilities) {
+std::string class_key(const std::string& type, const std::vector<std::string>& capabilities) {
   std::string key = type;
   for (const std::string& capability : capabilities) {
     key += '\n';
     key += capability;
   }
-  const auto [slot, added] = class_ids.try_emplace(key, static_cast<ClassId>(classes.size()));
+  return key;
+}
+
+ClassId State::class_of(const std::string& type, const std::vector<std::string>& capabilities) {
+  const auto [slot, added] =
+      class_ids.try_emplace(class_key(type, capabilities), static_cast<ClassId>(classes.size()));
   if (added) {
     AbilityClass ability;
     ability.type = type;

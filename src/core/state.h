@@ -15,6 +15,7 @@
 
 #include "base/cow.h"
 #include "base/ids.h"
+#include "core/experience.h"
 #include "core/pause.h"
 #include "core/ready_index.h"
 #include "core/run.h"
@@ -44,6 +45,9 @@ struct Agent {
   std::int64_t rests_until_ms = 0;  // it can do nothing before that time (core/delay.h)
   std::uint32_t running = 0;        // leases, derived
   std::vector<ClassId> serves;      // derived, sorted
+
+  std::vector<std::shared_ptr<const pb::ModelOffer>> offers;
+  std::int32_t slower_permille = 0;  // than is usual for its tasks (core/run_plan.h)
 };
 
 // The right to work on one attempt. Kept until the agent answers or is lost, also when its task was
@@ -134,6 +138,7 @@ class State {
   // By NamespaceId, in order of appearance; a snapshot holds those whose settings are not the built-in ones.
   std::vector<Namespace> namespaces;
   CostTable cost_totals;  // by namespace, model and key
+  Experience experience;
 
   // ---- derived: rebuilt from the above ----
   std::map<std::string, NamespaceId> namespace_ids;
@@ -148,6 +153,9 @@ class State {
   std::set<std::uint32_t> unplanned;                      // schedules that wait for the leader's next plan
   std::vector<AbilityClass> classes;
   std::map<std::string, ClassId> class_ids;
+  // Ready tasks whose agent is chosen (core/selection.h): before that, in no class, and afterwards.
+  std::set<ReadyKey> unchosen;
+  std::set<ReadyKey> chosen;
   std::map<std::string, Throttle> throttles;
   std::map<std::string, AgentId> agent_names;
   std::set<std::pair<AgentId, Fence>> cancelled_leases;
@@ -185,6 +193,9 @@ class State {
   // Rebuilds everything derived of that run (timers, ready places, throttles); used when a snapshot is read.
   void derive_run(const Run& run);
 };
+
+// Of State::class_ids.
+[[nodiscard]] std::string class_key(const std::string& type, const std::vector<std::string>& capabilities);
 
 // Handicap of a priority in milliseconds of waiting.
 [[nodiscard]] std::int64_t priority_handicap_ms(orchestration::Priority priority);

@@ -5,6 +5,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/held_work.h"
+#include "core/selection.h"
 #include "core/variables.h"
 
 namespace ez::core {
@@ -148,6 +149,7 @@ Value run_summary(const Run& run) {
                  {"cost_microusd", Value(run.cost_microusd)},
                  {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.budget_microusd)},
                  {"reserved_microusd", Value(run.reserved_microusd)},
+                 {"chooses_agents", Value(selects_any(run))},
                  {"warnings", warnings_view(run)},
                  {"counts", counts_view(run)},
                  {"waiting_for_person", Value(waiting)},
@@ -196,7 +198,7 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"attempt", number(task.attempt)},
                  {"max_attempts", number(definition.retry.max_attempts)},
                  {"dependencies", Value(std::move(dependencies))},
-                 {"agent_type", definition.needs_agent() ? Value(definition.agent.type) : Value()},
+                 {"agent_type", definition.needs_agent() ? Value(agent_need(run, task).type) : Value()},
                  {"agent", task.agent.valid() ? Value(to_text(task.agent)) : Value()},
                  {"scheduled_at", time_view(task.scheduled_ms)},
                  {"started_at", time_view(task.started_ms)},
@@ -227,6 +229,7 @@ Value task_view(const Run& run, std::uint32_t index) {
     if (auto evidence = parse_json(detail.evidence); evidence.ok())
       map.emplace_back("evidence", std::move(*evidence));
   }
+  if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));
   if (waits_for_person(task.state)) map.emplace_back("message", Value(approval_message(run, task)));

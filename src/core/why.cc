@@ -6,6 +6,7 @@
 #include "core/budget.h"
 #include "core/held_work.h"
 #include "core/ready.h"
+#include "core/selection.h"
 #include "core/why_agents.h"
 
 namespace ez::core {
@@ -16,16 +17,19 @@ Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value
 
 class Why {
  public:
-  Why(const State& state, const Run& run, std::uint32_t index)
+  Why(const State& state, const Run& run, std::uint32_t index, bool can_choose)
       : state_(state),
         run_(run),
         index_(index),
+        can_choose_(can_choose),
         task_(run.tasks[index]),
         definition_(run.definition_of(task_)) {}
 
   Value view() {
     if (!is_terminal(task_.state)) of_run();
     of_task();
+    if (const auto& selection = task_.get().selection)
+      add("selection", selection_text(*selection), {{"selection", selection_view(*selection)}});
     std::string summary;
     for (const Value& reason : reasons_)
       summary += (summary.empty() ? "" : " ") + std::string(reason.string_or("text", ""));
@@ -229,7 +233,8 @@ class Why {
            {"running", number(owner.running)},
            {"limit", number(owner.max_running)}});
     }
-    ClassId ability = run_.workflow->classes[task_.definition];
+    if (is_unchosen(task_)) return unchosen();
+    ClassId ability = own_class();
     if (task_.state == TaskState::kMergeReady) {
       const auto merge = state_.class_ids.find("merge");
       if (merge == state_.class_ids.end()) return;
@@ -238,6 +243,20 @@ class Why {
     const AgentsSaid said = explain_agents(state_, ability);
     add(said.any ? "agents" : "no_agent", said.text, said.data);
     if (said.any) line(state_.classes[ability], owner);
+  }
+
+  [[nodiscard]] ClassId own_class() const {
+    return find_class(state_, run_, task_).value_or(run_.workflow->classes[task_.definition]);
+  }
+
+  void unchosen() {
+    if (!can_choose_) {
+      return add("no_agent", "No worker offers an agent that it may choose.",
+                 {{"type", Value(orchestration::kAutoType)}});
+    }
+    add("choosing",
+        "Its agent is chosen when its check has run on the untouched tree, the best one has a place, and the "
+        "money for it is free.");
   }
 
   void line(const AbilityClass& ability, const Namespace& owner) {
@@ -317,7 +336,7 @@ class Why {
            {"since", text(format_time(task_.started_ms))},
            {"attempt", number(task_.attempt)}});
     }
-    const ClassId ability = run_.workflow->classes[task_.definition];
+    const ClassId ability = own_class();
     const AgentsSaid said = explain_agents(state_, ability);
     if (task_.state == TaskState::kMerging || !said.any) return;
     add("choice",
@@ -368,6 +387,7 @@ class Why {
   const State& state_;
   const Run& run_;
   const std::uint32_t index_;
+  const bool can_choose_;
   const Task& task_;
   const orchestration::Task& definition_;
   Value::List reasons_;
@@ -375,8 +395,8 @@ class Why {
 
 }  // namespace
 
-Value why_view(const State& state, const Run& run, std::uint32_t index) {
-  return Why(state, run, index).view();
+Value why_view(const State& state, const Run& run, std::uint32_t index, bool can_choose) {
+  return Why(state, run, index, can_choose).view();
 }
 
 }  // namespace ez::core

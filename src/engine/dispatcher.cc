@@ -210,7 +210,7 @@ DemandId Dispatcher::pick(const core::State& state, const Line& line, const core
         repository && warm != warm_.end() &&
             std::find(warm->second.begin(), warm->second.end(), *repository) != warm->second.end(),
         agent.running + (taken == given.end() ? 0 : taken->second),
-        std::max<std::uint32_t>(1, agent.capacity)};
+        std::max<std::uint32_t>(1, agent.capacity), agent.slower_permille};
   }
   return ids[orchestration::choose_agent(std::span(candidates.data(), count))];
 }

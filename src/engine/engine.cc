@@ -142,6 +142,7 @@ void Engine::publish_counters() {
   const core::State& state = kernel_.state();
   std::size_t ready = 0;
   for (const core::AbilityClass& ability : state.classes) ready += ability.ready;
+  ready += state.unchosen.size();
   std::lock_guard lock(mutex_);
   counters_ = {kernel_.counters(),
                state.live_runs,

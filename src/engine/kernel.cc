@@ -69,6 +69,7 @@ void Kernel::step(std::chrono::microseconds wait) {
     fire_timers();
     plan_schedules();
     expire();
+    select_agents();
     dispatch();
     append_proposals();
   }
@@ -89,6 +90,8 @@ std::chrono::microseconds Kernel::idle_time() const {
       wait_us = std::min(wait_us, (state_.timers.begin()->due_ms - clock_.now_ms() - ahead_ms_) * 1000);
     }
     if (!state_.unplanned.empty() && !plan_outstanding_) wait_us = 0;
+    if (const std::int64_t due = selector_.due_us(state_); due != INT64_MAX)
+      wait_us = std::min(wait_us, due - now_us);
     if (const std::int64_t due = liveness_.next_due_us(); due != INT64_MAX)
       wait_us = std::min(wait_us, due - now_us);
     if (internal_hold_us_ > now_us) wait_us = std::max(wait_us, internal_hold_us_ - now_us);
@@ -432,6 +435,21 @@ void Kernel::plan_schedules() {
   plan_outstanding_ = true;
   propose(std::move(command), [this](const Result<core::Reply>& reply) {
     plan_outstanding_ = false;
+    if (!reply.ok()) hold_internal();
+  });
+}
+
+void Kernel::select_agents() {
+  const std::int64_t due_us = selector_.due_us(state_);
+  if (due_us == INT64_MAX || selection_outstanding_ || due_us > clock_.monotonic_us() ||
+      !may_propose_internal())
+    return;
+  core::pb::Command command;
+  if (!selector_.look(state_, read_clock().now_ms, clock_.monotonic_us(), *command.mutable_select_agents()))
+    return;
+  selection_outstanding_ = true;
+  propose(std::move(command), [this](const Result<core::Reply>& reply) {
+    selection_outstanding_ = false;
     if (!reply.ok()) hold_internal();
   });
 }

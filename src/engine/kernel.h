@@ -30,6 +30,7 @@
 #include "engine/dispatcher.h"
 #include "engine/leader_clock.h"
 #include "engine/liveness.h"
+#include "engine/selection/selector.h"
 #include "engine/zones.h"
 #include "log/log.h"
 
@@ -162,6 +163,7 @@ class Kernel final : public log::LogListener {
                  std::uint64_t& event_id, Done* done);
   void note(const core::pb::Command& command);
   void dispatch();
+  void select_agents();
   void fire_timers();
   void plan_schedules();
   void expire();
@@ -182,6 +184,7 @@ class Kernel final : public log::LogListener {
   core::Effects effects_;
   Zones zones_;
   Dispatcher dispatcher_;
+  Selector selector_;
   Liveness liveness_;
   std::deque<Proposal> queue_;
   std::map<std::uint64_t, std::vector<Proposal>> tickets_;
@@ -191,6 +194,7 @@ class Kernel final : public log::LogListener {
   bool leading_ = false;
   bool tick_outstanding_ = false;
   bool plan_outstanding_ = false;
+  bool selection_outstanding_ = false;
   bool expiry_outstanding_ = false;
   bool snapshot_running_ = false;
   std::int64_t internal_hold_us_ = 0;

@@ -1,6 +1,8 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "core/selection.h"
+#include "core/selection.pb.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
@@ -118,6 +120,31 @@ Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task,
   return {};
 }
 
+// The task's check as a command that changes nothing.
+void make_baseline(WorkItem& item) {
+  item.run_command = std::exchange(item.verify, {});
+  item.prompt = {};
+  item.model_gateway = {};
+  item.checks = item.output_schema = item.mcp = {};
+  item.artifacts.clear();
+  item.workspace.mode = orchestration::to_text(WorkspaceMode::kRead);
+}
+
+void set_selection(WorkItem& item, const core::Run& run, const core::Task& task) {
+  const core::pb::Selection& selection = *task.get().selection;
+  set_agent(item, core::agent_need(run, task));
+  if (core::runs_baseline(task)) return make_baseline(item);
+  if (selection.stage() != core::pb::Selection::CHOSEN || selection.choices().empty()) return;
+  const core::pb::Choice& choice = *selection.choices().rbegin();
+  if (choice.starters() < 2) return;
+  orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  rules.protect = rules.protect && !item.checks.is_null();
+  for (const core::pb::Considered& agent : choice.agents()) {
+    if (rules.race.size() < choice.starters()) rules.race.push_back(agent.agent());
+  }
+  item.checks = orchestration::check_rules_value(rules);
+}
+
 }  // namespace
 
 Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const ModelAccess* models) {
@@ -175,6 +202,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.files.reserve(run.workflow->files.size());
   for (const core::ShippedFile& file : run.workflow->files)
     item.files.push_back({file.path, file.sha256, file.mode});
+  if (task.get().selection) set_selection(item, run, task);
   return item;
 }
 

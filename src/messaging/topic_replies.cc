@@ -35,7 +35,8 @@ std::string strange_reply(const core::Run& run, const storage::AttemptId& id, co
     const core::Task& task = run.tasks[i];
     if (run.key_of(task) != id.task) continue;
     const std::string& type = run.definition_of(task).agent.type;
-    if (type != agent_type) return text_of(id) + " is for agents of the type " + type;
+    if (type != agent_type && !task.get().selection)
+      return text_of(id) + " is for agents of the type " + type;
     if (id.attempt > task.attempt) return text_of(id) + " has not been yet";
     return "";
   }

@@ -23,6 +23,9 @@ struct RankInput {
   Priority priority = Priority::kNormal;
   std::uint32_t tasks_below = 0;  // longest chain of tasks that wait for this one
   std::int64_t deadline_ms = 0;   // of its run; 0: none
+  // By the durations seen before: its own, and the longest path that waits for it. -1: by `tasks_below`.
+  std::int64_t own_ms = kTaskGuessMs;
+  std::int64_t below_ms = -1;
 };
 
 // Handicap of a priority in milliseconds of waiting.

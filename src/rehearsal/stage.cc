@@ -27,8 +27,10 @@ Stage::Stage(const orchestration::Workflow& workflow, const Test& test)
       workflow_(std::make_shared<orchestration::Workflow>(workflow)),
       random_(kSeed),
       cluster_(kSeed) {
+  workflow_->optimizer = false;  // the script says how attempts end, whoever makes them
   for (orchestration::Task& task : workflow_->tasks) {
     task.retry.jitter_permille = 0;
+    task.automatic = false;
     if (!task.workflow) continue;
     // The other workflow has tests of its own: here the script says what it gives, as for any task.
     task.workflow.reset();

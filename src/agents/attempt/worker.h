@@ -41,6 +41,8 @@ struct Registration {
   std::vector<std::string> capabilities;
   std::int64_t capacity = 1;
   std::vector<std::pair<std::string, std::string>> labels;
+  std::vector<std::string> models = {};  // that the server may choose from
+  bool own_account = false;              // they are not called through the gateway
 };
 struct Registered {
   std::string agent;                   // "a7"

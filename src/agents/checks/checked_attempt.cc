@@ -2,6 +2,7 @@
 
 #include "agents/checks/candidates.h"
 #include "agents/checks/colleagues.h"
+#include "agents/checks/race.h"
 #include "agents/checks/test_writer.h"
 
 namespace ez::agents::checks {
@@ -24,6 +25,7 @@ protocol::TaskResult approved_test(const protocol::WorkItem& item, const Git& gi
 
 protocol::TaskResult execute_checked(Attempt& attempt, Attempt::Body& body) {
   orchestration::CheckRules rules = orchestration::check_rules_of(attempt.item().checks);
+  if (!rules.write && !rules.race.empty()) return run_race(attempt, attempt.item(), rules.race);
   if (!rules.write)
     return rules.candidates.empty() ? attempt.execute(body)
                                     : run_candidates(attempt, attempt.item(), rules.candidates);
@@ -41,8 +43,9 @@ protocol::TaskResult execute_checked(Attempt& attempt, Attempt::Body& body) {
       "\n\nSomebody else has written a test for this task; `git diff --cached` shows it. It fails now. Make "
       "it "
       "pass without changing it.";
-  protocol::TaskResult result = rules.candidates.empty() ? run_colleague(attempt, item)
-                                                         : run_candidates(attempt, item, rules.candidates);
+  protocol::TaskResult result = !rules.race.empty()        ? run_race(attempt, item, rules.race)
+                                : rules.candidates.empty() ? run_colleague(attempt, item)
+                                                           : run_candidates(attempt, item, rules.candidates);
   add_share(result, test, "test/");
   result.evidence.set(
       "test_writer", approved ? rules.write->agent : std::string(test.evidence.string_or("test_writer", "")));

@@ -1,5 +1,6 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/selection_text.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -8,7 +9,13 @@ namespace {
 constexpr std::size_t kMaxListedAgents = 10'000;
 
 Result<int> run_agents(Session& session, const Arguments& arguments) {
+  if (arguments.has("scores")) session.when_idle = WhenIdle::kRead;
   EZ_ASSIGN(const auto api, session.connect(arguments));
+  if (arguments.has("scores")) {
+    EZ_ASSIGN(const Value scores, api->get("/v1/scores"));
+    session.out << (arguments.has("json") ? to_json(scores) + "\n" : scores_text(scores));
+    return kExitOk;
+  }
   EZ_ASSIGN(const Value::List agents, list_all(*api, "/v1/agents", kMaxListedAgents));
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"items", Value(agents)}})) << "\n";
@@ -43,7 +50,12 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
 }  // namespace
 
 Command agents_command() {
-  return {"agents",  "List the agents of a server", "  ez agents\n", {{"--json", "", "as JSON"}}, {}, true,
+  return {"agents",
+          "List the agents of a server",
+          "  ez agents\n  ez agents --scores\n",
+          {{"--scores", "", "what has been learned about each type and model"}, {"--json", "", "as JSON"}},
+          {},
+          true,
           run_agents};
 }
 

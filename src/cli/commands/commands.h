@@ -40,6 +40,9 @@ namespace ez::cli {
 [[nodiscard]] Command retry_command();
 [[nodiscard]] Command budget_command();
 [[nodiscard]] Command cost_command();
+[[nodiscard]] Command compare_command();
+[[nodiscard]] Command select_replay_command();
+[[nodiscard]] Command select_export_command();
 [[nodiscard]] Command models_command();
 [[nodiscard]] Command prices_list_command();
 [[nodiscard]] Command prices_set_command();

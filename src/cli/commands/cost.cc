@@ -1,6 +1,7 @@
 // cost: what a run cost and for what, or what all runs did.
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/selection_text.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -38,7 +39,17 @@ std::vector<std::string> row_of(const Value& line, bool of_run) {
   return row;
 }
 
+Result<int> run_forecast(Session& session, const Arguments& arguments) {
+  if (!arguments.has("RUN")) return Error(Code::InvalidArgument, "--forecast needs a RUN");
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "/forecast")));
+  session.out << (arguments.has("json") ? to_json(view) + "\n"
+                                        : forecast_basis_text(view) + forecast_text(view));
+  return kExitOk;
+}
+
 Result<int> run_cost(Session& session, const Arguments& arguments) {
+  if (arguments.has("forecast")) return run_forecast(session, arguments);
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string id = arguments.text("RUN");
   EZ_ASSIGN(const Value view, api->get(id.empty() ? "/v1/costs" : run_target(id, "/costs")));
@@ -67,14 +78,15 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
 }  // namespace
 
 Command cost_command() {
-  return {"cost",
-          "Show what a run cost, by task, agent, model and key; without a run what all of them did",
-          "  ez cost r12\n  ez cost --namespace team-a\n  ez cost r12 --json\n",
-          {{"--json", "", "as JSON"}},
-          {{"RUN", "the run, for example r12", false}},
-          true,
-          run_cost,
-          WhenIdle::kRead};
+  return {
+      "cost",
+      "Show what a run cost, by task, agent, model and key; without a run what all of them did",
+      "  ez cost r12\n  ez cost --namespace team-a\n  ez cost r12 --json\n",
+      {{"--forecast", "", "what it will cost and take, and what that rests on"}, {"--json", "", "as JSON"}},
+      {{"RUN", "the run, for example r12", false}},
+      true,
+      run_cost,
+      WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

@@ -11,6 +11,7 @@
 #include "cli/follow.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
+#include "cli/run_terms.h"
 #include "cli/seal_inputs.h"
 #include "cli/server_file.h"
 #include "cli/terminal.h"
@@ -41,6 +42,11 @@ Result<Connection> find_or_start(Session& session, const Arguments& arguments,
   return connection;
 }
 
+bool chooses_agents(const orchestration::Workflow& workflow) {
+  return workflow.optimizer || std::any_of(workflow.tasks.begin(), workflow.tasks.end(),
+                                           [](const auto& task) { return task.automatic; });
+}
+
 Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
                               const Arguments& arguments) {
   EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input")));
@@ -61,6 +67,7 @@ Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& fi
   if (arguments.has("with-changes")) body.set("with_changes", Value(true));
   if (arguments.has("priority")) body.set("priority", Value(arguments.text("priority")));
   if (arguments.has("idempotency-key")) body.set("idempotency_key", Value(arguments.text("idempotency-key")));
+  EZ_TRY(add_run_terms(arguments, body));
   EZ_ASSIGN(const Value answer, api.post("/v1/runs", body));
   std::string run(answer.string_or("run", ""));
   if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
@@ -68,6 +75,8 @@ Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& fi
     session.out << "run " << run << "  (" << registered.string_or("name", "") << " version "
                 << registered.int_or("version", 0)
                 << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
+    if (arguments.has("optimizer") || chooses_agents(*file.parsed.workflow))
+      say_forecast(api, run, session.out);
     session.out.flush();
   } else if (!arguments.has("follow")) {
     session.out << to_json(answer) << "\n";
@@ -125,6 +134,8 @@ Status check_from(const Arguments& arguments) {
   if (arguments.has("FILE") || arguments.has("input") || arguments.has("with-changes") ||
       arguments.has("priority") || arguments.has("label") || arguments.has("seal"))
     return Error(Code::InvalidArgument, "--from takes workflow, inputs, labels and priority of that run");
+  if (arguments.has("optimizer") || arguments.has("budget") || arguments.has("deadline"))
+    return Error(Code::InvalidArgument, "--from takes optimizer, budget and deadline of that run");
   if (arguments.list("task").empty()) return Error(Code::InvalidArgument, "--from needs at least one --task");
   if (arguments.has("keep") && arguments.has("redo"))
     return Error(Code::InvalidArgument, "--keep and --redo exclude each other");
@@ -194,6 +205,9 @@ Command run_command() {
        {"--with-changes", "", "work on what is not committed too; your branch and files stay as they are"},
        {"--label", "NAME=VALUE", "a label that the run is found by", true},
        {"--priority", "PRIORITY", "critical, high, normal, low or deferred"},
+       {"--optimizer", "NAME", "ml-agent-selector: choose the agent of each task that names no model"},
+       {"--budget", "USD", "the most that it may cost, in place of the workflow's"},
+       {"--deadline", "TIME", "the longest that it may take, such as 24h"},
        {"--idempotency-key", "KEY", "the same key again gives the same run"},
        {"--seal", "NAME", "encrypt this input, so that the server cannot read it", true},
        {"--seal-for", "FILE", "with --seal: the public key of the worker"},

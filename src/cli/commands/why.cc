@@ -1,6 +1,7 @@
 // ez why: why a task waits, who has it, or why it ended as it did.
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/selection_text.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -18,6 +19,9 @@ Result<int> run_why(Session& session, const Arguments& arguments) {
   if (const Value* reasons = view.find("reasons"); reasons != nullptr && reasons->is_list()) {
     for (const Value& reason : reasons->as_list())
       session.out << "- " << printable(reason.string_or("text", "")) << "\n";
+  }
+  for (const Value& reason : list_member(view, "reasons")) {
+    if (const Value* choices = reason.find("selection")) session.out << choices_text(*choices);
   }
   return kExitOk;
 }

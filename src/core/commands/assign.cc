@@ -2,6 +2,7 @@
 
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/selection.h"
 
 namespace ez::core {
 namespace {
@@ -17,7 +18,9 @@ std::optional<ClassId> takeable(const State& state, const Agent& agent, const Ru
   const Task& task = run.tasks[index];
   ClassId ability = 0;
   if (task.state == TaskState::kReady) {
-    ability = run.workflow->classes[task.definition];
+    const std::optional<ClassId> found = find_class(state, run, task);
+    if (!found) return std::nullopt;
+    ability = *found;
   } else if (task.state == TaskState::kMergeReady) {
     const auto merge = state.class_ids.find("merge");
     if (merge == state.class_ids.end()) return std::nullopt;

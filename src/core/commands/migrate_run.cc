@@ -3,6 +3,7 @@
 #include "core/commands/command.h"
 #include "core/migration.h"
 #include "core/ready.h"
+#include "core/run_plan.h"
 
 namespace ez::core {
 namespace {
@@ -78,6 +79,7 @@ void move_to(Context& context, Run& run, const MigrationPlan& plan) {
   Moved moved = move_tasks(run, plan);
   run.workflow = plan.to;
   run.inputs = plan.inputs;
+  plan_run(state, run, terms_of(run));
   run.tasks = std::move(moved.tasks);
   for (std::uint32_t& index : run.merge_queue) index = moved.place[index];
   for (auto& [fence, lease] : state.leases) {

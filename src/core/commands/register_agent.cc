@@ -61,6 +61,9 @@ void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
   agent.capabilities.erase(std::unique(agent.capabilities.begin(), agent.capabilities.end()),
                            agent.capabilities.end());
   agent.capacity = command.capacity();
+  for (const pb::ModelOffer& offer : command.offers()) {
+    if (agent.offers.size() < kMaxOffers) agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
+  }
   agent.registered_ms = context.now_ms;
   reply.agent = agent.id;
   reply.created = true;

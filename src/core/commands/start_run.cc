@@ -3,9 +3,11 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/ready.h"
+#include "core/run_plan.h"
 #include "core/start.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -14,9 +16,10 @@ namespace {
 std::string request_hash(const pb::StartRun& command) {
   std::string labels;
   for (const pb::Label& label : command.labels()) labels += "\n" + label.name() + "=" + label.value();
+  const std::string terms = command.has_terms() ? "\n" + command.terms().SerializeAsString() : "";
   return sha256_hex(command.workflow() + "\n" + std::to_string(command.version()) + "\n" + command.inputs() +
                     "\n" + std::to_string(command.priority()) + "\n" +
-                    std::to_string(command.resumed_from()) + labels);
+                    std::to_string(command.resumed_from()) + labels + terms);
 }
 
 void forget_old_keys(Context& context) {
@@ -98,6 +101,15 @@ void enter(Context& context, Run& run) {
     context.clearing.emplace_back(run.id, kRunTimer);
 }
 
+Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
+  if (terms.budget_microusd() < 0 || terms.budget_microusd() > orchestration::kMaxMoneyMicrousd ||
+      terms.deadline_ms() < 0 || terms.deadline_ms() > orchestration::kMaxDurationMs)
+    return Error(Code::InvalidArgument, "the budget or the deadline of the run is out of bounds");
+  if (terms.budget_microusd() != 0) run.budget_microusd = terms.budget_microusd();
+  plan_run(state, run, terms);
+  return {};
+}
+
 Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   EZ_ASSIGN(const Value given, parse_json(command.inputs().empty() ? "{}" : command.inputs()));
   EZ_TRY(prepare_run(context, {command.namespace_(), command.workflow(), command.version()}, given, run));
@@ -109,6 +121,7 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   run.schedule = command.schedule();
   run.schedule_ms = command.schedule_ms();
   EZ_TRY(take_labels(command, run));
+  EZ_TRY(take_terms(context.state, command.terms(), run));
   if (!command.resume_base().empty()) run.base = command.resume_base();
   run.start_commit = command.start_commit();
   return admit(context.state, run);
@@ -218,7 +231,8 @@ void apply_start_run(Context& context, const pb::StartRun& command) {
   }
   reply.run = id;
   reply.created = true;
-  const std::int64_t deadline = draft.definition().deadline_ms;
+  const std::int64_t deadline =
+      command.terms().deadline_ms() != 0 ? command.terms().deadline_ms() : draft.definition().deadline_ms;
   launch_run(context, std::move(draft), deadline == 0 ? 0 : context.now_ms + deadline);
 }
 

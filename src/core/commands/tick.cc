@@ -3,6 +3,7 @@
 #include "core/compensation.h"
 #include "core/pause.h"
 #include "core/schedule.h"
+#include "core/selection.h"
 #include "core/waits.h"
 
 namespace ez::core {
@@ -33,6 +34,16 @@ bool wait_out_sleep(Context& context, Run& run, std::uint32_t index, std::int64_
   if (due == INT64_MAX || due <= context.now_ms) return false;
   context.state.set_timer(run.id, index, run.tasks.write(index).due_ms, due);
   return true;
+}
+
+void time_out(Context& context, Run& run, std::uint32_t index, const TaskError& error, bool final) {
+  const Lease lease = context.state.leases.at(run.tasks[index].fence);
+  end_lease(context, run, index, true);
+  if (lease.merge) leave_merge_queue(context, run, index);
+  pb::ReportResult result;
+  result.set_outcome(pb::ReportResult::FAILED);
+  if (!end_selected_attempt(context, run, lease, result, error))
+    attempt_failed(context, run, index, error, 0, final, false);
 }
 
 void fire(Context& context, Run& run, std::uint32_t index) {
@@ -66,12 +77,10 @@ void fire(Context& context, Run& run, std::uint32_t index) {
     case TaskState::kRunning:
     case TaskState::kMerging:
       if (wait_out_sleep(context, run, index, context.state.leases.at(task.fence).granted_ms, limit)) return;
-      end_lease(context, run, index, true);
-      if (run.tasks[index].state == TaskState::kMerging) leave_merge_queue(context, run, index);
-      return attempt_failed(
+      return time_out(
           context, run, index,
           {"TASK_TIMEOUT", closed ? close_text : "start_to_close of " + std::to_string(limit) + " ms passed"},
-          0, closed, false);
+          closed);
     default:
       EZ_CHECK(false, "a timer fired for a task that has none");
   }

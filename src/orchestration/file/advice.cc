@@ -10,7 +10,8 @@ namespace {
 
 // Sets aside all that is left of the run's budget while it works; core/budget.cc has the rule.
 bool takes_all(const Task& task) {
-  return !task.compensates && !task.budget_microusd && (task.workflow || task.agent.type != "exec");
+  return !task.compensates && !task.automatic && !task.budget_microusd &&
+         (task.workflow || task.agent.type != "exec");
 }
 
 // Two tasks that nothing puts into an order, or one of which several work at once; by index, the same twice
@@ -57,7 +58,7 @@ std::vector<Advice> advice_on(const Workflow& workflow) {
   }
   const bool has_parts = std::any_of(workflow.tasks.begin(), workflow.tasks.end(),
                                      [](const Task& task) { return task.budget_microusd.has_value(); });
-  if (workflow.budget_microusd == 0 || has_parts) return out;
+  if (workflow.budget_microusd == 0 || has_parts || workflow.optimizer) return out;
   const std::vector<std::uint32_t> pair = side_by_side(workflow);
   if (pair.empty()) return out;
   const std::string first = "`" + workflow.tasks[pair[0]].id + "`";

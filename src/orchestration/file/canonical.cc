@@ -63,6 +63,7 @@ void describe_setting(Io& io,
   io.texts("capabilities", value.capabilities);
   io.texts_if_set("models", value.models);
   io.text_if_set("model", value.model);
+  io.texts_if_set("choices", value.choices);
   io.number_if_set("max_turns", value.max_turns, UINT32_MAX);
   io.number_if_set("max_tokens", value.max_tokens, UINT32_MAX);
 }
@@ -172,6 +173,9 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.source("for_each", task.for_each);
   io.number("max_parallel", task.max_parallel, static_cast<std::int64_t>(kMaxForEach));
   setting(io, "agent", task.agent, tables.agents);
+  io.flag_if_set("automatic", task.automatic);
+  io.number_if_set("worth_microusd", task.worth_microusd, kMaxMoneyMicrousd);
+  io.number_if_set("race", task.race, kMaxRacers);
   io.source("run", task.run);
   io.source("prompt", task.prompt);
   io.named("env", task.env);
@@ -235,6 +239,7 @@ void describe_head(Io& io, T& workflow) {
   io.source("base", workflow.base);
   io.text("files", workflow.files);
   io.word("priority", workflow.priority, Priority::kDeferred);
+  io.flag_if_set("optimizer", workflow.optimizer);
   io.number("budget_microusd", workflow.budget_microusd, kMaxMoneyMicrousd);
   io.number("deadline_ms", workflow.deadline_ms, kMaxDurationMs);
   io.number_if_set("warn_permille", workflow.warn_permille, 1'000, Workflow().warn_permille);

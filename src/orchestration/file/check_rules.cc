@@ -37,6 +37,7 @@ Value check_rules_value(const CheckRules& rules) {
     out.set("review", std::move(review));
   }
   set_rule_texts(out, "candidates", rules.candidates);
+  set_rule_texts(out, "race", rules.race);
   if (!rules.test.empty()) out.set("test", rules.test);
   return out;
 }
@@ -56,6 +57,7 @@ CheckRules check_rules_of(const Value& value) {
         std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
   }
   rules.candidates = rule_texts(value, "candidates", kMaxTaskCandidates);
+  rules.race = rule_texts(value, "race", kMaxRacers);
   rules.test = value.string_or("test", "");
   return rules;
 }

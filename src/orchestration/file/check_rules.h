@@ -37,6 +37,7 @@ struct CheckRules {
   std::optional<TestWriting> write;
   std::optional<ReviewRules> review;
   std::vector<std::string> candidates;  // their types, "" is the task's own; empty: one author
+  std::vector<std::string> race;        // in work items: the agents that race, each "type/model"
   std::string test;  // in work items: the branch of the approved test; for the author its commit
 };
 

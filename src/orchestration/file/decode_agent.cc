@@ -3,6 +3,7 @@
 #include <array>
 #include <string>
 
+#include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
 #include "orchestration/file/text.h"
@@ -76,7 +77,7 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out) {
     return;
   }
   const Fields agent(decoder, *map, "`agent`", schema_keys("agent"));
-  agent.read_name("type", out.type);
+  read_agent_type(decoder, agent, out);
   if (agent.get("models")) {
     out.models.clear();
     for (const NodeId node : agent.read_list("models", kMaxModels, "models: [claude-*]")) {
@@ -122,6 +123,8 @@ std::optional<std::shared_ptr<const Resolver>> read_resolver(Decoder& decoder, c
   auto out = std::make_shared<Resolver>();
   out->agent.type.clear();
   read_agent(decoder, map, out->agent);
+  if (out->agent.type == kAutoType)
+    decoder.error(*map.get("agent"), "the agent of a resolver is not chosen", "Name one type.");
   map.read_script("run", out->run, scope);
   map.read_template("prompt", out->prompt, scope);
   map.read_uint("tries", out->tries, 1, kMaxResolverTries);

@@ -92,6 +92,12 @@ struct Sandbox {
   std::vector<std::string> hosts = {};  // without network: what it reaches all the same (network_list.h)
 };
 
+inline constexpr std::string_view kAutoType = "auto";
+inline constexpr std::string_view kOptimizer = "ml-agent-selector";
+inline constexpr std::uint32_t kMaxRacers = 5;
+// "type" or "type/model", of an agent that takes prompts.
+[[nodiscard]] bool is_agent_choice(std::string_view text);
+
 struct AgentNeed {
   std::string type = "exec";
   std::vector<std::string> capabilities;  // sorted; an agent must have all
@@ -100,6 +106,7 @@ struct AgentNeed {
   std::string model;
   std::uint32_t max_turns = 0;
   std::uint32_t max_tokens = 0;
+  std::vector<std::string> choices;  // of the type auto; empty: all that are served
 };
 
 // Who settles what does not merge before a person has to; docs/workflows/conflicts.md.
@@ -156,6 +163,9 @@ struct Task {
   std::optional<Template> for_each;
   std::uint32_t max_parallel = 0;  // of a for_each; 0: no limit
   AgentNeed agent;
+  bool automatic = false;           // its agent is chosen
+  std::int64_t worth_microusd = 0;  // of a right result; 0: the usual
+  std::uint32_t race = 0;           // agents at once; 0: one
   std::optional<Template> run;
   std::optional<Template> prompt;
   std::vector<std::pair<std::string, Template>> env;
@@ -234,6 +244,7 @@ struct Workflow {
   std::shared_ptr<const Value> environment;  // of the top level, for its tasks; not in the canonical form
   std::string files;                         // folder beside the workflow file; empty: none
   Priority priority = Priority::kNormal;
+  bool optimizer = false;
   std::int64_t budget_microusd = 0;
   std::int64_t deadline_ms = 0;
   std::uint32_t warn_permille = 800;  // of cost and of deadline: when to warn

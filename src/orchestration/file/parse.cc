@@ -49,6 +49,7 @@ class WorkflowReader {
       workflow_.priority = static_cast<Priority>(*word);
     }
     read_budget();
+    workflow_.optimizer = fields_.read_word("optimizer", {&kOptimizer, 1}).has_value();
     read_retention();
     workflow_.queries = read_named_expressions(decoder_, fields_, "queries");
     workflow_.outputs = read_named_expressions(decoder_, fields_, "outputs");

@@ -1,0 +1,118 @@
+#include "api/selection.h"
+
+#include "engine/selection/reports.h"
+#include "engine/selection/scorebook.h"
+#include "models/gateway/gateway.h"
+#include "models/ratings.h"
+#include "orchestration/file/text.h"
+#include "telemetry/log.h"
+
+namespace ez::api {
+namespace {
+
+Status list_scores(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  const std::string name_space(request.name_space());
+  if (name_space == "*")
+    return Error(Code::RequestInvalid, "namespace: each has scores of its own; name one");
+  context.services.engine.read([answer, name_space](const core::State& state) {
+    answer->list(engine::scores_view(state, name_space), "");
+  });
+  return {};
+}
+
+Status show_forecast(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const RunId run, run_of(request));
+  with_run(context, answer, run, security::Permission::kRunRead,
+           [&context, answer](const Cow<core::Run>& found) {
+             context.services.engine.read([&context, answer, found](const core::State& state) {
+               const std::int64_t now_ms = std::max(context.services.clock.now_ms(), state.now_ms);
+               render(context, answer, [answer, forecast = engine::RunForecast(state, *found, now_ms)] {
+                 answer->json(200, forecast.view());
+               });
+             });
+           });
+  return {};
+}
+
+struct ServedModel {
+  models::Target target;
+  std::int64_t input_price = 0;
+};
+
+Result<ServedModel> served_model(const models::ModelsConfig& config, const std::string& type,
+                                 const std::string& model) {
+  EZ_TRY(config.allow(type, {}, model));
+  EZ_ASSIGN(const std::vector<models::Target> targets, config.resolve(model));
+  const models::Provider& provider = *config.find(targets[0].provider);
+  if (provider.free) return ServedModel{targets[0]};
+  EZ_ASSIGN(const models::Price price, config.price_of(provider, targets[0].model));
+  return ServedModel{targets[0], price.rates.input};
+}
+
+}  // namespace
+
+void read_run_terms(Fields& fields, core::pb::StartRun& start) {
+  if (const std::string name = fields.line("optimizer", 63); !name.empty()) {
+    if (name != orchestration::kOptimizer) fields.fail("optimizer", "must be ml-agent-selector");
+    start.mutable_terms()->set_optimizer(true);
+  }
+  if (const std::string agent = fields.line("agent", 200); !agent.empty()) {
+    if (!orchestration::is_agent_choice(agent))
+      fields.fail("agent", "must be a type that takes prompts, or type/model");
+    start.mutable_terms()->set_agent(agent);
+  }
+  if (const Value given = fields.any("cost_budget"); !given.is_null()) {
+    const double usd = given.is_int()      ? static_cast<double>(given.as_int())
+                       : given.is_double() ? given.as_double()
+                                           : 0;
+    if (engine::to_microusd(usd) <= 0 || usd > engine::to_usd(orchestration::kMaxMoneyMicrousd))
+      fields.fail("cost_budget", "must be a number of dollars above zero, a billion at most");
+    start.mutable_terms()->set_budget_microusd(engine::to_microusd(usd));
+  }
+  if (const std::string given = fields.line("deadline", 63); !given.empty()) {
+    start.mutable_terms()->set_deadline_ms(orchestration::parse_duration_ms(given).value_or(0));
+    if (start.terms().deadline_ms() <= 0) fields.fail("deadline", "must be a time such as 90m or 24h");
+  }
+}
+
+bool raises_budget(const core::pb::StartRun& start, const orchestration::Workflow& workflow) {
+  return (workflow.budget_microusd != 0 && start.terms().budget_microusd() > workflow.budget_microusd) ||
+         (workflow.deadline_ms != 0 && start.terms().deadline_ms() > workflow.deadline_ms);
+}
+
+void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent& agent) {
+  const std::vector<std::string> names = fields.lines("models", core::kMaxOffers, 200);
+  const bool own_account = fields.flag("own_account", false);
+  const models::Gateway* gateway = context.services.gateway;
+  if (names.empty() || (!own_account && gateway == nullptr)) return;
+  const auto ratings = models::Ratings::load(context.services.data_dir);
+  if (!ratings.ok())
+    EZ_LOG(kError, "api", "only the built-in ratings count", {"error", ratings.error().to_string()});
+  for (const std::string& name : names) {
+    const Result<ServedModel> served =
+        own_account ? ServedModel{{"account", name}} : served_model(gateway->config(), agent.type(), name);
+    if (name.empty() || !served.ok()) continue;
+    const models::Rating rating =
+        (ratings.ok() ? *ratings : models::Ratings::builtin()).of(served->target.model);
+    const double by_price = engine::selection::kCostByListPrice * engine::to_usd(served->input_price);
+    core::pb::ModelOffer& offer = *agent.add_offers();
+    offer.set_model(name);
+    offer.set_version(served->target.provider + "/" + served->target.model + "@" +
+                      std::to_string(served->input_price));
+    offer.set_solves_percent(static_cast<std::uint32_t>(rating.solves_percent));
+    offer.set_cost_microusd(rating.cost_microusd >= 0 ? rating.cost_microusd : engine::to_microusd(by_price));
+  }
+}
+
+void add_selection_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kGet, "/v1/scores", security::Permission::kRunRead,
+             "What a namespace has learned about agents", list_scores});
+  add_route(router, context,
+            {Method::kGet, "/v1/runs/{run}/forecast", security::Permission::kRunRead,
+             "What a run will cost and how long it will take", show_forecast});
+}
+
+}  // namespace ez::api

@@ -1,0 +1,40 @@
+#include "core/experience.h"
+
+#include "core/selection.pb.h"
+#include "core/state.h"
+
+namespace ez::core {
+
+void encode_experience(const Experience& experience, pb::ExperienceRecord& out) {
+  const auto fill = [](pb::ExperienceRecord::Entry* entry, const std::string& key, std::int64_t value) {
+    entry->set_key(key);
+    entry->set_value(value);
+    return entry;
+  };
+  out.set_revision(experience.revision);
+  for (const auto& [key, score] : experience.scores) *out.add_scores() = *score;
+  for (const auto& verdict : experience.verdicts) *out.add_verdicts() = *verdict;
+  for (const auto& [agent, until_ms] : experience.away_until_ms) fill(out.add_away(), agent, until_ms);
+  for (const auto& [key, passed] : experience.baselines) fill(out.add_baselines(), key, passed ? 1 : 0);
+  for (const auto& [key, usual] : experience.durations)
+    fill(out.add_durations(), key, usual.ms)->set_count(usual.count);
+  for (const std::string& type : experience.types) out.add_types(type);
+}
+
+void decode_experience(const pb::ExperienceRecord& in, State& state) {
+  Experience& experience = state.experience;
+  experience.revision = in.revision();
+  for (const pb::AgentScore& score : in.scores())
+    experience.scores[{score.namespace_(), score.agent()}] = std::make_shared<pb::AgentScore>(score);
+  for (const pb::AgentVerdict& verdict : in.verdicts())
+    experience.verdicts.push_back(std::make_shared<pb::AgentVerdict>(verdict));
+  for (const auto& entry : in.away()) experience.away_until_ms[entry.key()] = entry.value();
+  for (const auto& entry : in.baselines()) experience.baselines.emplace_back(entry.key(), entry.value() != 0);
+  for (const auto& entry : in.durations()) experience.durations[entry.key()] = {entry.value(), entry.count()};
+  for (const std::string& type : in.types()) {
+    experience.types.insert(type);
+    (void)state.agent_type_of(type);
+  }
+}
+
+}  // namespace ez::core

@@ -1,0 +1,72 @@
+// The choices of a task as people and programs see them; see selection.h.
+#include "core/selection.h"
+#include "core/selection.pb.h"
+
+namespace ez::core {
+namespace {
+
+// An imported record may hold any number.
+Value chance_view(double chance) {
+  return chance >= 0 && chance <= 1 ? Value(static_cast<std::int64_t>(chance * 200 + 1) / 2) : Value();
+}
+
+Value word_view(int number, std::initializer_list<std::string_view> from_one) {
+  return number < 1 || number > static_cast<int>(from_one.size()) ? Value() : from_one.begin()[number - 1];
+}
+
+Value choice_view(const pb::Choice& choice) {
+  Value::List agents;
+  for (const pb::Considered& one : choice.agents()) {
+    const bool chosen = agents.size() < choice.starters();
+    agents.emplace_back(
+        Value::Map{{"agent", one.agent()},
+                   {"chosen", chosen},
+                   {"solves_percent", chance_view(one.solves())},
+                   {"accepted_percent", chance_view(one.accepted())},
+                   {"confidence_percent", chance_view(one.confidence())},
+                   {"cost_microusd", one.cost_microusd()},
+                   {"time_ms", one.time_ms()},
+                   {"index_microusd", one.index_microusd()},
+                   {"standing", one.standing()},
+                   {"outcome", word_view(one.outcome(), {"accepted", "refused", "unavailable"})}});
+  }
+  return Value::Map{{"attempt", choice.starters() == 0 ? Value() : Value(std::int64_t{choice.attempt()})},
+                    {"reason", choice.reason()},
+                    {"reserve_microusd", choice.reserve_microusd()},
+                    {"spent_microusd", choice.spent_microusd()},
+                    {"agents", std::move(agents)}};
+}
+
+std::string check_before_text(pb::CheckBefore check) {
+  switch (check) {
+    case pb::CHECK_RED:
+      return "Its check fails without the work, so it is trusted.";
+    case pb::CHECK_GREEN:
+      return "Its check passes on the untouched tree, so it does not test what is asked and is trusted less; "
+             "`check: write` has a failing test written first.";
+    case pb::CHECK_NONE:
+      return "It has no check, so any result is accepted; `check: write` has a failing test written first.";
+    default:
+      return "Its check could not be run on the untouched tree, so it is trusted less.";
+  }
+}
+
+}  // namespace
+
+std::string selection_text(const pb::Selection& selection) {
+  if (selection.stage() == pb::Selection::BASELINE) return "Its check is run on the untouched tree first.";
+  if (selection.choices().empty()) return "No agent has been chosen.";
+  return "The choice: " + selection.choices().rbegin()->reason() + ". " +
+         check_before_text(selection.check());
+}
+
+Value selection_view(const pb::Selection& selection) {
+  Value::List choices;
+  for (const pb::Choice& choice : selection.choices()) choices.push_back(choice_view(choice));
+  return Value::Map{{"agent", selection.agent().empty() ? Value() : Value(selection.agent())},
+                    {"check", word_view(selection.check(), {"red", "green", "unknown", "none"})},
+                    {"text", selection_text(selection)},
+                    {"choices", std::move(choices)}};
+}
+
+}  // namespace ez::core

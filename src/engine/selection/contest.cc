@@ -1,0 +1,98 @@
+#include "engine/selection/contest.h"
+
+#include <algorithm>
+
+#include "core/selection.pb.h"
+
+namespace ez::engine {
+namespace {
+
+// Nobody knows when an outage or a pause ends.
+constexpr std::int64_t kOutageGuessMs = 3'600'000;
+
+void add_time(const Survey& survey, const core::Task& task, const Remaining& remaining, Contest& contest) {
+  const auto ranked = selection::rank_agents(contest.candidates, contest.difficulty, contest.terms);
+  const auto& quickest = *std::min_element(ranked.begin(), ranked.end(), [](const auto& a, const auto& b) {
+    return std::pair(!a.may_be_chosen(), a.result_hours) < std::pair(!b.may_be_chosen(), b.result_hours);
+  });
+  contest.terms.room_hours = remaining.room_hours(task.definition, quickest.result_hours,
+                                                  contest.options[quickest.candidate].crew->places);
+  contest.hurried = contest.terms.room_hours < quickest.result_hours;
+  for (std::size_t i = 0; i < contest.options.size(); ++i) {
+    const Crew& crew = *contest.options[i].crew;
+    selection::Candidate& candidate = contest.candidates[i];
+    const std::int64_t away_ms = survey.away_until_ms(contest.options[i].agent, crew) - survey.now_ms;
+    if (away_ms > 0) {
+      candidate.wait_hours = to_hours(away_ms);
+    } else if (crew.free <= 0) {
+      const std::int64_t turns = contest.hurried ? 1 - crew.free + crew.waiting : 1;
+      candidate.wait_hours =
+          candidate.score.hours * static_cast<double>(turns) / static_cast<double>(crew.places);
+    }
+  }
+}
+
+void add_race(const core::Run& run, const orchestration::Task& definition, const Remaining& remaining,
+              Contest& contest) {
+  constexpr std::size_t kRacersInHurry = 3;
+  if (!definition.verify || definition.workspace != orchestration::WorkspaceMode::kWrite ||
+      definition.checks.find("candidates") != nullptr)
+    return;
+  contest.race_usd = contest.terms.room_usd;
+  contest.racers = std::max(definition.race, 1U);
+  if (definition.race != 0 || !contest.hurried) return;
+  // A near deadline buys a race, with the task's share of the money.
+  contest.racers = kRacersInHurry;
+  if (run.budget_microusd != 0 && !definition.budget_microusd)
+    contest.race_usd =
+        to_usd((run.budget_microusd - run.cost_microusd) / std::max<std::int64_t>(remaining.paid_tasks(), 1));
+}
+
+}  // namespace
+
+std::int64_t Survey::away_until_ms(const std::string& agent, const Crew& crew) const {
+  const auto& outages = state.experience.away_until_ms;
+  const auto outage = outages.find(agent);
+  const bool out = crew.paused || (outage != outages.end() && outage->second > now_ms);
+  return std::max(crew.rests_until_ms, out ? now_ms + kOutageGuessMs : 0);
+}
+
+Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task, const Remaining& remaining,
+                    std::vector<AgentOption> options, selection::Trust check) {
+  const orchestration::Task& definition = run.definition_of(task);
+  const std::string& name_space = run.workflow->namespace_name;
+  const auto& past = task.get().selection ? *task.get().selection : core::pb::Selection::default_instance();
+  Contest contest;
+  for (const std::string& agent : past.refused()) {
+    if (const auto record = survey.scores.find(name_space, agent))
+      contest.difficulty.refused(record->rating(), check);
+  }
+  std::erase_if(options, [&](const AgentOption& option) {
+    return std::count(past.refused().begin(), past.refused().end(), option.agent) > 0 ||
+           std::count(past.unusable().begin(), past.unusable().end(), option.agent) > 0;
+  });
+  contest.options = std::move(options);
+  for (const AgentOption& option : contest.options) {
+    contest.records.push_back(survey.scores.current(name_space, option.agent, *option.offer));
+    contest.candidates.push_back({score_of(*contest.records.back())});
+  }
+  selection::Terms& terms = contest.terms;
+  terms.check = check;
+  terms.clock = survey.scores.clock(name_space);
+  if (definition.worth_microusd != 0) terms.worth_usd = to_usd(definition.worth_microusd);
+  terms.room_usd = remaining.room_usd(past.spent_microusd());
+  if (run.budget_microusd != 0 && definition.on_failure != orchestration::OnFailure::kContinue) {
+    // The run needs every task: first attempts leave money for later ones, and none is given up for its
+    // share.
+    const double left_usd = to_usd(run.budget_microusd - run.cost_microusd);
+    const auto open = static_cast<double>(remaining.paid_tasks());
+    terms.room_usd = past.refused().empty() ? left_usd / (open + (open - 1) / 2) : left_usd;
+  }
+  if (definition.budget_microusd)
+    terms.room_usd = std::min(terms.room_usd, to_usd(*definition.budget_microusd));
+  if (!contest.options.empty()) add_time(survey, task, remaining, contest);
+  add_race(run, definition, remaining, contest);
+  return contest;
+}
+
+}  // namespace ez::engine

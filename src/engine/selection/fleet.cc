@@ -1,0 +1,112 @@
+#include "engine/selection/fleet.h"
+
+#include <fnmatch.h>
+
+#include "core/run_plan.h"
+#include "core/selection.h"
+#include "core/selection.pb.h"
+#include "engine/selection/scorebook.h"
+
+namespace ez::engine {
+namespace {
+
+constexpr std::int64_t kGatherQuietMs = 500;
+constexpr std::int64_t kGatherLongestMs = 5'000;
+
+const core::pb::ModelOffer* unknown_offer() {
+  static const core::pb::ModelOffer offer = [] {
+    core::pb::ModelOffer out;
+    out.set_solves_percent(static_cast<std::uint32_t>(100 * selection::kUnknownSolves));
+    out.set_cost_microusd(to_microusd(selection::kUnknownCostUsd));
+    return out;
+  }();
+  return &offer;
+}
+
+bool task_allows(const orchestration::AgentNeed& need, const std::string& model) {
+  return need.models.empty() || model.empty() ||
+         std::any_of(need.models.begin(), need.models.end(), [&](const std::string& pattern) {
+           return ::fnmatch(pattern.c_str(), model.c_str(), 0) == 0;
+         });
+}
+
+}  // namespace
+
+Fleet::Fleet(const core::State& state, std::int64_t now_ms) : state_(state), now_ms_(now_ms) {
+  for (auto at = state.agents.rbegin(); at != state.agents.rend(); ++at)
+    workers_[at->second.type].push_back(&at->second);
+}
+
+bool Fleet::is_gathering(std::int64_t ready_ms) const {
+  if (state_.agents.empty()) return true;
+  return now_ms_ < state_.agents.rbegin()->second.registered_ms + kGatherQuietMs &&
+         now_ms_ < std::max(ready_ms, state_.agents.begin()->second.registered_ms) + kGatherLongestMs;
+}
+
+Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capabilities) {
+  const auto [slot, added] = crews_.try_emplace(core::class_key(type, capabilities));
+  Crew& found = slot->second;
+  const auto workers = workers_.find(type);
+  if (!added || workers == workers_.end()) return found;
+  const auto id = state_.agent_type_ids.find(type);
+  found.paused = id != state_.agent_type_ids.end() && state_.agent_types[id->second].paused;
+  for (const core::Agent* worker : workers->second) {
+    if (!std::includes(worker->capabilities.begin(), worker->capabilities.end(), capabilities.begin(),
+                       capabilities.end()))
+      continue;
+    if (found.places == 0 || worker->rests_until_ms < found.rests_until_ms)
+      found.rests_until_ms = worker->rests_until_ms;
+    found.places += worker->capacity;
+    if (worker->rests_until_ms <= now_ms_) found.free += worker->capacity - worker->running;
+    if (!found.offers.empty()) continue;
+    for (const auto& offer : worker->offers) found.offers.push_back(offer.get());
+  }
+  return found;
+}
+
+void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
+                const std::vector<std::string>& capabilities) {
+  const std::string type = core::type_part(name);
+  const std::string model = core::model_part(name);
+  Crew& workers = crew(type, capabilities);
+  if (workers.places == 0) return;
+  const std::size_t before = out.size();
+  for (const core::pb::ModelOffer* offer : workers.offers) {
+    if (model.empty() || offer->model() == model)
+      out.push_back({type + "/" + offer->model(), offer, &workers});
+  }
+  if (out.size() == before) out.push_back({name, unknown_offer(), &workers});
+}
+
+std::vector<AgentOption> Fleet::all_options(const std::vector<std::string>& capabilities) {
+  std::vector<AgentOption> out;
+  for (const auto& [type, workers] : workers_) {
+    if (type != "exec" && !crew(type, capabilities).offers.empty()) add(out, type, capabilities);
+  }
+  return out;
+}
+
+std::vector<AgentOption> Fleet::options(const core::Run& run, const orchestration::Task& definition) {
+  const orchestration::AgentNeed& need = definition.agent;
+  std::string only = core::terms_of(run).agent();
+  // A type that is served without models is something else than a coding agent: no optimizer replaces it.
+  const Crew& named = crew(need.type, need.capabilities);
+  const bool special = !definition.automatic && named.places > 0 && named.offers.empty();
+  if (only.empty() && (special || !core::selects_agent(run, definition)))
+    only = need.model.empty() ? need.type : need.type + "/" + need.model;
+  std::vector<AgentOption> out;
+  if (!only.empty()) {
+    add(out, only, need.capabilities);
+    if (out.size() > 1) out.erase(out.begin() + 1, out.end());
+    return out;
+  }
+  if (need.choices.empty()) out = all_options(need.capabilities);
+  for (const std::string& name : need.choices) add(out, name, need.capabilities);
+  std::set<std::string> seen;
+  std::erase_if(out, [&](const AgentOption& option) {
+    return !seen.insert(option.agent).second || !task_allows(need, core::model_part(option.agent));
+  });
+  return out;
+}
+
+}  // namespace ez::engine

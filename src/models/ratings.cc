@@ -1,0 +1,70 @@
+#include "models/ratings.h"
+
+#include <fstream>
+
+#include "base/fields.h"
+#include "base/json.h"
+#include "orchestration/selection/policy.h"
+
+namespace ez::models {
+
+std::string_view ratings_text();  // ratings.json, made at build time
+
+const Ratings& Ratings::builtin() {
+  static const Ratings ratings = [] {
+    Ratings out;
+    const Status read = out.put_first(ratings_text());
+    EZ_CHECK(read.ok(), "the built-in ratings do not parse");
+    return out;
+  }();
+  return ratings;
+}
+
+Result<Ratings> Ratings::load(const std::filesystem::path& folder) {
+  constexpr std::streamsize kMostBytes = 256 * 1024;
+  Ratings ratings = builtin();
+  const std::filesystem::path path = folder / "ratings.json";
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return ratings;
+  std::string text(kMostBytes, '\0');
+  text.resize(static_cast<std::size_t>(file.read(text.data(), kMostBytes).gcount()));
+  if (const Status read = ratings.put_first(text); !read.ok()) {
+    return Error(Code::ModelsConfigInvalid, path.string() + ": " + read.error().message(),
+                 R"(Write {"models": [{"model": "NAME", "solves_percent": 70}]}, in at most 256 KiB.)");
+  }
+  return ratings;
+}
+
+Status Ratings::put_first(std::string_view json) {
+  if (json.starts_with("\xEF\xBB\xBF")) json.remove_prefix(3);
+  EZ_ASSIGN(const Value table, parse_json(json));
+  if (!table.is_map()) return Error(Code::ModelsConfigInvalid, "it is no JSON object");
+  ez::Fields head(table);
+  head.line("dated", 64);
+  head.text("source", 4'096);
+  std::vector<Rating> read;
+  for (const Value& entry : head.list("models", 1'000)) {
+    const std::string where = "models[" + std::to_string(read.size()) + "]";
+    if (!entry.is_map()) return Error(Code::ModelsConfigInvalid, where + " is no JSON object");
+    ez::Fields fields(entry, where);
+    read.push_back({fields.need_line("model", 200), fields.need_number("solves_percent", 1, 99),
+                    fields.number("cost_microusd", -1, 0, 1'000'000'000)});
+    EZ_TRY(fields.done());
+  }
+  entries_.insert(entries_.begin(), read.begin(), read.end());
+  return head.done();
+}
+
+Rating Ratings::of(std::string_view model) const {
+  namespace selection = orchestration::selection;
+  for (const Rating& entry : entries_) {
+    if (entry.model == model) return entry;
+  }
+  const std::string family = selection::model_family(model);
+  for (const Rating& entry : entries_) {
+    if (selection::model_family(entry.model) == family) return {entry.model, entry.solves_percent};
+  }
+  return {"", static_cast<std::int64_t>(100 * selection::kUnknownSolves)};
+}
+
+}  // namespace ez::models
