@@ -27,6 +27,7 @@ std::string Fairness::observe(const core::State& state, bool steady, bool distur
   const auto now = with_work(state, type->second);
   std::map<core::NamespaceId, std::uint64_t> granted;
   for (auto at = state.leases.lower_bound(Fence{next_fence_}); at != state.leases.end(); ++at) {
+    if (state.agents.at(at->second.agent).type != "exec") continue;
     if (const core::Run* run = state.find_run(at->second.run)) ++granted[run->workflow->name_space];
   }
   next_fence_ = state.next_fence;

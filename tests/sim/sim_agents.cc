@@ -14,6 +14,13 @@ void World::agent_register(SimAgent& agent) {
   body->set_type(agent.type);
   body->set_capacity(agent.capacity);
   body->add_capabilities("fast");
+  for (const auto& [model, solves] : {std::pair("small", 70), std::pair("large", 80)}) {
+    if (agent.type == "exec") break;
+    core::pb::ModelOffer& offer = *body->add_offers();
+    offer.set_model(model);
+    offer.set_solves_percent(solves);
+    offer.set_cost_microusd(solves - 65);
+  }
   agent.registering = true;
   kernel_->propose(std::move(command), [this, &agent, life = life_](const Result<core::Reply>& reply) {
     if (life != life_) return;
@@ -96,6 +103,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
   result.set_fence(lease.fence.value);
   result.set_run(lease.run.value);
   result.set_outcome(core::pb::ReportResult::SUCCEEDED);
+  if (agent.type != "exec") ++tally_.chosen;
   const std::uint64_t luck = kind ? 100 : random_.below(100);
   if (luck < 15) {
     result.set_outcome(core::pb::ReportResult::FAILED);
@@ -130,7 +138,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
     }
   }
   // Most keep to what they may spend, some claim more.
-  const auto most = static_cast<std::uint64_t>(std::max<std::int64_t>(lease.reserve_microusd, 0));
+  const auto most = static_cast<std::uint64_t>(std::clamp<std::int64_t>(lease.reserve_microusd, 0, 100));
   if (!kind || random_.chance(1, 2)) {
     result.set_cost_microusd(static_cast<std::int64_t>(random_.below(most + (kind ? 1 : 4))));
   }

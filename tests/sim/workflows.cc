@@ -41,6 +41,13 @@ std::string random_child(SeededRandom& random, const std::string& own, int numbe
   return text;
 }
 
+std::string random_choice(SeededRandom& random, bool repository) {
+  std::string text = "    prompt: work\n";
+  text += random.chance(1, 2) ? "    agent: {type: auto}\n" : "    agent: {type: [coder/large]}\n";
+  if (repository) text += "    verify: check " + std::to_string(random.below(3)) + "\n";
+  return text;
+}
+
 std::string random_policy(SeededRandom& random) {
   switch (random.below(5)) {
     case 0:
@@ -82,6 +89,7 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
             ", when_full: " + kPolicies[random.below(6)] + "}\n";
   }
   if (random.chance(1, 2)) text += "outputs: {flag: inputs.flag, items: 'size(inputs.items)'}\n";
+  if (random.chance(1, 4)) text += "optimizer: ml-agent-selector\ndefaults: {race: 2}\n";
   text += "tasks:\n";
   const std::uint64_t count = 1 + random.below(7);
   for (std::uint64_t i = 0; i < count; ++i) {
@@ -113,8 +121,12 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
       text += "    approval: {message: 'go on?'}\n";
       if (random.chance(1, 2)) continue;
     }
-    text += "    run: echo ${{ inputs.flag }}\n";
-    if (random.chance(1, 4)) text += "    agent: {type: exec, capabilities: [fast]}\n";
+    if (random.chance(1, 6)) {
+      text += random_choice(random, repository);
+    } else {
+      text += "    run: echo ${{ inputs.flag }}\n";
+      if (random.chance(1, 4)) text += "    agent: {type: exec, capabilities: [fast]}\n";
+    }
     if (random.chance(money ? 2 : 1, money ? 3 : 12)) {
       text += "    budget: {cost_usd: 0.0000" + std::to_string(random.below(90)) + "}\n";
     }
