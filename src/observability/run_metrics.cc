@@ -1,6 +1,7 @@
 #include "observability/run_metrics.h"
 
 #include <algorithm>
+#include "core/selection.h"
 
 namespace ez::observability {
 namespace {
@@ -96,7 +97,7 @@ void RunMetrics::run_ended(const core::Run& run, const RunFigures& figures, Huma
     // Calls at the gateway were counted as they ended, and a run that this one started counts itself.
     if (key.source == core::CostSource::kGateway || key.source == core::CostSource::kChild) continue;
     const std::string type =
-        key.task < run.tasks.size() ? run.definition_of(run.tasks[key.task]).agent.type : "";
+        key.task < run.tasks.size() ? core::agent_need(run, run.tasks[key.task]).type : "";
     cost_.with({run.workflow->namespace_name, type, key.model}).increment(not_negative(sum.microusd));
   }
 }
