@@ -1,6 +1,7 @@
 // One call of `ez`: the ports, where output goes, and how the server is found.
 //
 // Server: --server, EZ_SERVER, else <data>/server.json. Token: --token-file, EZ_TOKEN, else <data>/token.
+// After `ez login`, its server and session count too (cli/logins.h).
 // Namespace: --namespace, EZ_NAMESPACE, else default.
 // Data directory: --data, EZ_DATA, else $XDG_STATE_HOME/ez or ~/.local/state/ez.
 #pragma once
