@@ -190,7 +190,7 @@ void tidy(std::vector<std::string>& events) {
 }  // namespace registry_text
 
 Result<std::unique_ptr<RegistryLog>> RegistryLog::open(const RabbitOptions& options) {
-  std::unique_ptr<RegistryLog> log(new RegistryLog(options));
+  std::unique_ptr<RegistryLog> log(new RegistryLog());
   const Names names{options.broker.prefix};
   EZ_ASSIGN(log->link_, Link::open(options, 0));
   log->inbox_ = names.registry() + "." + std::to_string(system_random().next());

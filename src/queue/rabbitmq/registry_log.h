@@ -28,9 +28,8 @@ class RegistryLog {
   [[nodiscard]] static Status append(const RabbitOptions& options, const std::string& event);
 
  private:
-  explicit RegistryLog(const RabbitOptions& options) : options_(options) {}
+  RegistryLog() = default;
 
-  const RabbitOptions& options_;
   std::unique_ptr<Link> link_;
   std::string inbox_;
   std::uint64_t seen_ = 0;          // how many events were given
