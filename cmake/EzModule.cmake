@@ -127,8 +127,9 @@ function(ez_add_test target)
   add_test(NAME ${target} COMMAND ${target}
            --gtest_output=xml:${CMAKE_BINARY_DIR}/reports/${target}.xml
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  # Frames stay on the stack, as with GCC: without optimisation nearly every call would allocate one.
   set_tests_properties(${target} PROPERTIES TIMEOUT 900 ENVIRONMENT
-    "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR};UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=1")
+    "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR};UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0")
 endfunction()
 
 function(ez_suite name)
