@@ -6,7 +6,7 @@ help:          ## This list
 setup:         ## Install missing Debian packages
 	@scripts/setup
 dev:           ## Fast incremental build: build/release/bin/ez
-	@scripts/build release
+	@scripts/build release ez
 build: setup dev
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
@@ -25,6 +25,7 @@ lint: setup    ## The rules of the house, and linters over what changed
 	@scripts/setup scripts/packages.lint
 	@scripts/lint
 bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
+	@scripts/build release bench/all
 	@scripts/bench
 soak: setup    ## Long runs: thread sanitizer, fuzzing, kill -9 rounds
 	@scripts/soak
