@@ -121,7 +121,8 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
       text += "    approval: {message: 'go on?'}\n";
       if (random.chance(1, 2)) continue;
     }
-    if (random.chance(1, 6)) {
+    const bool chosen = random.chance(1, 6);
+    if (chosen) {
       text += random_choice(random, repository);
     } else {
       text += "    run: echo ${{ inputs.flag }}\n";
@@ -156,7 +157,7 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
     if (random.chance(1, 4)) text += "    compensate: {run: undo, retry: {max_attempts: 2, backoff: 2s}}\n";
     text += random_policy(random);
     if (random.chance(1, 5)) text += "    checkpoint: true\n";
-    if (repository && random.chance(1, 3)) text += "    workspace: read\n";
+    if (repository && random.chance(1, 3) && !chosen) text += "    workspace: read\n";
   }
   return text;
 }
