@@ -73,7 +73,8 @@ class SelectedEnd {
   void take_baseline() {
     task_.paid = true;  // no start of its rate
     const bool lost = result_.outcome() == pb::ReportResult::CANCELLED || error_.code == "SHUTTING_DOWN";
-    if (lost && ++task_.losses < kMaxLosses) return;
+    const bool once = run_.definition_of(task_).retry.ends_when_lost();
+    if (lost && !once && ++task_.losses < kMaxLosses) return;
     task_.losses = 0;
     if (!succeeded() && (lost || error_.code != "COMMAND_FAILED"))
       return selection_.set_check(pb::CHECK_UNKNOWN);
