@@ -37,6 +37,7 @@ class OpenLogs {
 };
 
 class Batches;
+class OverlapBoard;
 class QueueConsumers;
 
 struct Context {
@@ -57,6 +58,7 @@ struct Context {
   std::unique_ptr<HttpMetrics> http_metrics;
   std::vector<telemetry::CollectHandle> collected;
   std::shared_ptr<Batches> batches;
+  std::shared_ptr<OverlapBoard> overlaps;
   std::shared_ptr<QueueConsumers> queue_consumers;  // null without a queue
   // Last, so that their threads end before the rest goes.
   Timers timers;
@@ -190,6 +192,8 @@ void add_approval_routes(Router& router, Context& context);
 void add_authorization_routes(Router& router, Context& context);
 void add_audit_routes(Router& router, Context& context);
 void add_why_routes(Router& router, Context& context);
+void add_auction_routes(Router& router, Context& context);
+void add_collaboration_routes(Router& router, Context& context);
 void add_pause_routes(Router& router, Context& context);
 void add_migrate_routes(Router& router, Context& context);
 void add_schedule_routes(Router& router, Context& context);

@@ -72,6 +72,7 @@ struct AgentOptions {
   std::vector<std::string> shown;          // more folders that sandboxes see, read-only; absolute
   std::int64_t capacity = 1;               // of each type
   std::vector<std::string> capabilities;
+  std::vector<std::string> a2a;              // NAME=URL of each agent that it bids for
   std::string workspaces;                    // absolute folder
   std::string environments;                  // likewise, on the same file system
   std::string sign_ins;                      // absolute folder: who is signed in at MCP servers

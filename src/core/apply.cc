@@ -91,6 +91,7 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kNoteSleep:
       apply_note_sleep(context, command.note_sleep());
       break;
+    case pb::Command::kPlaceBid:
     case pb::Command::BODY_NOT_SET:
       effects.reply.error = Error(Code::RequestInvalid, "a command without a body");
       break;

@@ -105,6 +105,8 @@ struct WorkItem {
   std::string secrets_key;  // what POST /v1/work/secrets asks for; ends with the lease
   OptionalText verify;
   Value checks;          // how the work is judged; null: by `verify` in its own workspace
+  Value quorum;          // who votes, and how; null: nobody
+  std::string overlap;   // off, tell or order; empty: the workflow says nothing
   std::string findings;  // of the attempt before this one; JSON "previous": {"findings"}
   Value inputs;
   Value item;  // of for_each

@@ -35,6 +35,7 @@ class Environments;
 class McpSignIns;
 class SealedInputs;
 class SecretPort;
+class ServerCalls;
 class Services;
 class SharedNetwork;
 class WorkJudge;
@@ -59,6 +60,7 @@ struct AttemptPorts {
   const McpSignIns* mcp_sign_ins = nullptr;     // null: nobody is signed in at MCP servers
   Environments* environments = nullptr;         // null: workspaces hold the repository alone
   const Colleagues* colleagues = nullptr;       // null: no other agent can be asked
+  ServerCalls* server = nullptr;                // null: nothing is known of other attempts
   SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
   const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
   const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none

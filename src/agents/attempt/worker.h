@@ -43,6 +43,7 @@ struct Registration {
   std::vector<std::pair<std::string, std::string>> labels;
   std::vector<std::string> models = {};  // that the server may choose from
   bool own_account = false;              // they are not called through the gateway
+  bool bids = false;                     // in auctions
 };
 struct Registered {
   std::string agent;                   // "a7"

@@ -31,6 +31,7 @@ void apply_plan_schedules(Context& context, const pb::PlanSchedules& command);
 void apply_draw_allowance(Context& context, const pb::DrawAllowance& command);
 void apply_meter_usage(Context& context, const pb::MeterUsage& command);
 void apply_select_agents(Context& context, const pb::SelectAgents& command);
+void apply_place_bid(Context& context, const pb::PlaceBid& command);
 void apply_note_sleep(Context& context, const pb::NoteSleep& command);
 
 }  // namespace ez::core

@@ -166,6 +166,12 @@ struct Task {
   bool automatic = false;           // its agent is chosen
   std::int64_t worth_microusd = 0;  // of a right result; 0: the usual
   std::uint32_t race = 0;           // agents at once; 0: one
+
+  std::int64_t auction_ms = 0;         // how long bids are waited for; 0: no auction
+  std::uint32_t penalty_permille = 0;  // of the price, for a contract that is broken
+  Value quorum;                        // as collaboration/vote.h writes it; null: no vote
+  std::string overlap;                 // off, tell or order; empty: the file says nothing
+
   std::optional<Template> run;
   std::optional<Template> prompt;
   std::vector<std::pair<std::string, Template>> env;

@@ -96,7 +96,7 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
                                    const Terms& terms) {
   std::vector<Appraisal> ranked(candidates.size());
   for (std::size_t i = 0; i < candidates.size(); ++i) {
-    const auto& [score, wait_hours] = candidates[i];
+    const auto& [score, wait_hours, fixed_price] = candidates[i];
     Appraisal& one = ranked[i];
     one.candidate = i;
     one.solves = task.chance_of(score.rating);
@@ -104,8 +104,9 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
     one.accepted = right + (1 - one.solves) * terms.check.accepts_wrong;
     one.confidence = right / one.accepted;
     // A wrong result that is merged does as much damage as a right one is worth.
-    const double value =
-        terms.worth_usd * (2 * one.confidence - 1) - (score.cost_usd + kHourUsd * score.hours) / one.accepted;
+    const double gain = terms.worth_usd * (2 * one.confidence - 1);
+    const double attempt_usd = fixed_price ? score.cost_usd * one.accepted : score.cost_usd;
+    const double value = gain - (attempt_usd + kHourUsd * score.hours) / one.accepted;
     one.index = value - kHourUsd * wait_hours;
     one.result_hours = wait_hours + score.hours / one.accepted;
     one.standing = standing_of(candidates[i], value, terms);

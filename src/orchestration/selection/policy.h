@@ -59,7 +59,8 @@ class Difficulty {
 
 struct Candidate {
   Score score;
-  double wait_hours = 0;  // until it has a place
+  double wait_hours = 0;     // until it has a place
+  bool fixed_price = false;  // its cost is due for accepted work only
 };
 
 struct Terms {
