@@ -76,8 +76,9 @@ endif()
 
 include(cmake/EzModule.cmake)
 include(cmake/EzSbom.cmake)
-foreach(module base expression protocol orchestration core telemetry security log storage http queue environments
-               identity secrets models agents engine planning messaging observability rehearsal api cli app)
+foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
+               identity secrets models agents engine planning messaging observability rehearsal
+               kube healing api cli app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

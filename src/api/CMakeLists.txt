@@ -1,4 +1,5 @@
-ez_module(api TIER 7 DEPS base expression protocol orchestration core telemetry security log storage http models queue
+ez_module(api TIER 7 DEPS base expression fleet healing
+              protocol orchestration core telemetry security log storage http models queue
               identity secrets agents engine messaging observability)
 
 ez_embed(api openapi_text openapi.json)

@@ -31,6 +31,9 @@
 #include "storage/history.h"
 #include "telemetry/metrics.h"
 
+namespace ez::healing {
+class Healer;
+}
 namespace ez::identity {
 struct Identity;
 }
@@ -83,6 +86,7 @@ struct Services {
   security::AuditLog* audit_log = nullptr;  // null: its endpoints say so
   std::string security_file = {};           // where the policy is read again
   identity::Identity* identity = nullptr;   // null: the endpoints of accounts say so
+  healing::Healer* healer = nullptr;        // null: the endpoints of health and scale say so
   // Both null: telemetry is off. Without a server there is the store alone.
   observability::Observer* observer = nullptr;
   observability::Store* telemetry_store = nullptr;

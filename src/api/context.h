@@ -200,6 +200,7 @@ void add_schedule_routes(Router& router, Context& context);
 void add_namespace_routes(Router& router, Context& context);
 void add_identity_routes(Router& router, Context& context);
 void add_agent_routes(Router& router, Context& context);
+void add_health_routes(Router& router, Context& context);
 void add_work_routes(Router& router, Context& context);
 void add_artifact_routes(Router& router, Context& context);
 void add_log_routes(Router& router, Context& context);

@@ -1,4 +1,5 @@
-ez_module(app TIER 8 DEPS base expression protocol orchestration core telemetry security log storage http queue models
+ez_module(app TIER 8 DEPS base expression fleet kube healing
+              protocol orchestration core telemetry security log storage http queue models
               environments identity secrets agents engine planning messaging observability rehearsal api cli)
 
 add_executable(ez main.cc)

@@ -79,6 +79,8 @@ struct AgentOptions {
   std::vector<std::string> payload_keys;     // files of private keys that open sealed inputs
   std::vector<std::string> trusted_signers;  // files of public keys
   std::string opened_payloads;               // absolute folder: which run has used which sealed input
+  std::int64_t drain_ms = 0;                 // that attempts may go on after SIGTERM
+  std::string probes;                        // ADDRESS:PORT of /healthz and /readyz; empty: none
   std::string log_level = "info";
   std::string version;
 };

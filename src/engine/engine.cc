@@ -340,6 +340,10 @@ std::shared_ptr<Waiting> Engine::work(WorkRequest request, std::function<bool(Re
   return call;
 }
 
+void Engine::set_aside(std::set<AgentId> agents) {
+  post([this, all = std::move(agents)] { kernel_.set_aside(all); }, [](const Error&) {});
+}
+
 // ---- heartbeats ----
 
 struct Engine::HeartbeatCall final : Waiting, std::enable_shared_from_this<HeartbeatCall> {

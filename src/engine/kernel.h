@@ -113,6 +113,7 @@ class Kernel final : public log::LogListener {
   void withdraw(DemandId id);
   // Whether work for that demand was chosen and waits for the log.
   [[nodiscard]] bool on_its_way(DemandId id) const { return dispatcher_.proposed(id); }
+  void set_aside(std::set<AgentId> agents) { dispatcher_.set_aside(std::move(agents)); }
   // The work never reached the agent (its connection was gone): the leases end at once.
   void undelivered(const std::vector<core::Lease>& leases);
 

@@ -76,6 +76,8 @@ struct TaskResult {
   std::string findings;  // of a failure: what the next attempt has to know; at most kMaxFindings are kept
   std::int64_t changed_files = 0;
   std::int64_t cost_microusd = 0;
+  std::int64_t used_memory_mb = 0;   // used.memory_mb: the most that one of its commands had; 0: not measured
+  std::int64_t used_millicores = 0;  // used.millicores: CPU time over the whole attempt
   std::string conflict;
   std::string resolver_type;  // merge: resolver.agent_type, of the one that was asked; empty: none
   std::vector<ResolverTry> resolver_tries;

@@ -63,17 +63,23 @@ class Worker::Impl {
     heart_ = std::thread([this] { heartbeat_loop(); });
   }
 
-  void stop() {
+  void drain() {
     const std::lock_guard one_at_a_time(stop_mutex_);
-    if (stopped_) return;
-    stopped_ = true;
     std::unique_lock lock(mutex_);
+    if (stopping_) return;
     stopping_ = true;
     changed_.notify_all();
     lock.unlock();
     plane_.interrupt();
     if (poller_.joinable()) poller_.join();  // after this no new item comes
-    lock.lock();
+  }
+
+  void stop() {
+    drain();
+    const std::lock_guard one_at_a_time(stop_mutex_);
+    if (stopped_) return;
+    stopped_ = true;
+    std::unique_lock lock(mutex_);
     changed_.wait_for(lock, options_.stop_wait, [&] { return running_.empty() && queue_.empty(); });
     killing_ = true;
     for (auto& [fence, lease] : running_) lease->token.cancel();
@@ -430,6 +436,7 @@ Worker::Worker(Options options, ControlPlane& plane, Runner runner)
     : impl_(std::make_unique<Impl>(std::move(options), plane, std::move(runner))) {}
 Worker::~Worker() { impl_->stop(); }
 void Worker::start() { impl_->start(); }
+void Worker::drain() { impl_->drain(); }
 void Worker::stop() { impl_->stop(); }
 std::string Worker::agent() const { return impl_->agent(); }
 std::size_t Worker::running() const { return impl_->running(); }

@@ -97,6 +97,8 @@ class Worker {
 
   // Registers (retrying while the server cannot be reached, until stop()) and works in the background.
   void start();
+  // Takes no more work; what runs goes on and is delivered. Idempotent.
+  void drain();
   // Ends cleanly; returns when every thread has ended. Idempotent.
   void stop();
   // The agent's id now; empty before the first registration.

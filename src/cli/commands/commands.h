@@ -110,6 +110,9 @@ namespace ez::cli {
 [[nodiscard]] Command dlq_discard_command();
 [[nodiscard]] Command agent_command();
 [[nodiscard]] Command agents_command();
+[[nodiscard]] Command health_command();
+[[nodiscard]] Command operator_command();
+[[nodiscard]] Command bench_scaling_command();
 [[nodiscard]] Command doctor_command();
 [[nodiscard]] Command bench_api_command();
 [[nodiscard]] Command bench_flow_command();

@@ -19,9 +19,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/breaker.h"
 #include "models/config/config.h"
 #include "models/dialect/provider_error.h"
-#include "models/route/breaker.h"
 
 namespace ez::models {
 

@@ -1,6 +1,6 @@
 // Breaker: stops calls to what keeps failing, and lets one through now and then to see whether it is back.
 //
-//   closed ── kFailures in a row ──▶ open ── its time is over ──▶ half open: one call
+//   closed ─── failures in a row ──▶ open ── its time is over ──▶ half open: one call
 //      ▲                              ▲                              │
 //      └──────────── success ─────────┼──────────────────────────────┤
 //                                     └───── failure: twice as long ─┘
@@ -10,13 +10,18 @@
 
 #include <cstdint>
 
-namespace ez::models {
+namespace ez {
+
+struct BreakerRules {
+  std::uint32_t failures = 5;
+  std::int64_t first_open_ms = 5'000;
+  std::int64_t max_open_ms = 120'000;
+};
 
 class Breaker {
  public:
-  static constexpr std::uint32_t kFailures = 5;
-  static constexpr std::int64_t kFirstOpenMs = 5'000;
-  static constexpr std::int64_t kMaxOpenMs = 120'000;
+  Breaker() = default;
+  explicit Breaker(BreakerRules rules) : rules_(rules) {}
 
   // Whether a call may go now. One that may while it is half open is the probe: its outcome must be told.
   [[nodiscard]] bool allows(std::int64_t now_ms) const { return open_until_ms_ <= now_ms && !probing_; }
@@ -28,12 +33,14 @@ class Breaker {
   // When allows() may be true again; 0: now.
   [[nodiscard]] std::int64_t opens_at_ms() const { return open_until_ms_; }
   [[nodiscard]] bool is_open(std::int64_t now_ms) const { return open_until_ms_ > now_ms; }
+  [[nodiscard]] bool is_closed() const { return open_ms_ == 0; }
 
  private:
+  BreakerRules rules_;
   std::uint32_t failures_ = 0;  // in a row
   std::int64_t open_ms_ = 0;    // how long it was opened the last time; 0: it is closed
   std::int64_t open_until_ms_ = 0;
   bool probing_ = false;
 };
 
-}  // namespace ez::models
+}  // namespace ez
