@@ -70,6 +70,7 @@ using http::Server;
 using http::Stream;
 
 struct SecretServices;
+struct KnowledgeServices;
 
 struct Services {
   engine::Engine& engine;
@@ -87,6 +88,7 @@ struct Services {
   std::string security_file = {};           // where the policy is read again
   identity::Identity* identity = nullptr;   // null: the endpoints of accounts say so
   healing::Healer* healer = nullptr;        // null: the endpoints of health and scale say so
+  KnowledgeServices* knowledge = nullptr;   // null: it is off
   // Both null: telemetry is off. Without a server there is the store alone.
   observability::Observer* observer = nullptr;
   observability::Store* telemetry_store = nullptr;

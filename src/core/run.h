@@ -114,6 +114,9 @@ struct TaskDetail {
   std::string merge_evidence;  // and that of its merge
   std::string approved_test;   // the branch with the test that a person approved before the work
 
+  // JSON texts by attempt, the newest kMaxAttemptRecords: what they told the knowledge graph.
+  std::map<std::uint32_t, std::string> knowledge;
+
   std::shared_ptr<const pb::Selection> selection;  // null: its agent is not chosen (selection.h)
 };
 

@@ -22,6 +22,7 @@ inline constexpr std::size_t kMaxOutputBytes = 1024 * 1024;  // of $EZ_OUTPUT
 inline constexpr std::size_t kMaxErrorBytes = 4 * 1024;      // of an error's message
 inline constexpr std::size_t kMaxFindings = 8 * 1024;
 inline constexpr std::size_t kMaxConflictBytes = 16 * 1024;
+inline constexpr std::size_t kMaxKnowledgeBytes = 8 * 1024;  // as compact JSON
 inline constexpr std::size_t kMaxEvidenceBytes = 16 * 1024;  // as compact JSON
 inline constexpr std::size_t kMaxRemarks = 16;
 inline constexpr std::size_t kMaxRemarkBytes = 1'000;
@@ -84,6 +85,8 @@ struct TaskResult {
   std::vector<Remark> remarks;
   Value evidence;  // what its checks said (docs/formats/proof.md); null: nothing
   Value spans;     // its steps, for the trace; null: none
+  // For the knowledge graph (docs/formats/knowledge.md); null: nothing.
+  Value knowledge;
 
   // For those who run the work; not in the JSON.
   bool merged = false;  // false: the work was on the branch already

@@ -132,6 +132,8 @@ struct WorkItem {
   std::vector<std::string> artifacts;  // globs
   SandboxLimits sandbox;
   Value environment;  // as the workflow has it; null: the repository says it
+  // "report": the result tells the graph of the work; "ask": and the graph may be asked. Empty: off.
+  std::string knowledge;
   std::vector<WorkflowFile> files;
   std::string traceparent;   // W3C: the span of this attempt or merge
   bool takes_spans = false;  // the gateway takes the agent's own, by OTLP

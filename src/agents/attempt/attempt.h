@@ -30,8 +30,10 @@
 
 namespace ez::agents {
 
+class AttemptKnowledge;
 class AttemptSecrets;
 class Environments;
+class KnowledgePort;
 class McpSignIns;
 class SealedInputs;
 class SecretPort;
@@ -64,6 +66,8 @@ struct AttemptPorts {
   SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
   const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
   const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none
+  KnowledgePort* knowledge_source = nullptr;    // null: there is no graph to ask
+  AttemptKnowledge* knowledge = nullptr;        // of one attempt, set by run_item(); null: it asks nothing
 };
 
 class Attempt {

@@ -198,6 +198,8 @@ struct Task {
   std::shared_ptr<const Resolver> resolver;
   Value mcp;            // MCP servers by name, as decode_llm.cc makes them; null: none
   Value output_schema;  // JSON Schema of what a model has to give; null: none
+  // "on" or "off"; empty: on for a task with a prompt.
+  std::string knowledge;
   // What undoes it, an index into Workflow::tasks. That task has `compensates` and depends on this one; it is
   // nobody's dependent and runs in a rollback only.
   std::optional<std::uint32_t> compensate;
