@@ -69,6 +69,7 @@ using http::Router;
 using http::Server;
 using http::Stream;
 
+struct RepositoryServices;
 struct SecretServices;
 struct KnowledgeServices;
 
@@ -98,6 +99,7 @@ struct Services {
   SecretServices* secrets = nullptr;                                // null: their endpoints say so
   std::string gateway_url = {};  // what agents are told; empty: the address at which they asked for work
   std::vector<std::string> repository_roots = {};  // below which runs may name repositories; empty: anywhere
+  RepositoryServices* repositories = nullptr;      // null: nothing is fetched or served
   security::Authority* authority = nullptr;        // null: the server does not speak TLS
   security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's

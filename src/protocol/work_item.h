@@ -118,8 +118,10 @@ struct WorkItem {
     std::string base;
     std::string run_branch;
     std::string branch;
-    std::string run_head;             // of run_branch after the run's last merge; empty: none yet
-    std::int64_t run_created_ms = 0;  // tells runs of one number apart; 0: an older server
+    std::string run_head;                   // of run_branch after the run's last merge; empty: none yet
+    std::int64_t run_created_ms = 0;        // tells runs of one number apart; 0: an older server
+    std::string key;                        // opens the repository at the server; ends with the lease
+    std::vector<std::string> repositories;  // of a run on several: those that the task may change
   } workspace;
   struct {
     std::string branch;

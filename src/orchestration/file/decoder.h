@@ -130,6 +130,10 @@ void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Wo
 // decode_environment.cc: `network` of a `sandbox`.
 void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out);
 
+// decode_repositories.cc: `repositories` of the top level, and of a task whose workspace has been read.
+void read_repositories(Decoder& decoder, const Fields& fields, Workflow& workflow);
+void read_task_repositories(Decoder& decoder, const Fields& fields, const Workflow& workflow, Task& task);
+
 // decode_flow.cc.
 [[nodiscard]] std::optional<Concurrency> read_concurrency(Decoder& decoder, const Fields& fields,
                                                           const Scope& scope);

@@ -179,7 +179,8 @@ struct Task {
   std::optional<Template> verify;
   Value checks;  // how its work is judged, as check_rules.h writes it; null: the file says nothing
   WorkspaceMode workspace = WorkspaceMode::kNone;
-  std::vector<std::string> artifacts;  // globs
+  std::vector<std::string> repositories;  // that it may change; empty: all of the workflow
+  std::vector<std::string> artifacts;     // globs
   std::optional<Concurrency> concurrency;
   std::optional<Rate> rate;
   Retry retry;
@@ -247,6 +248,7 @@ struct Workflow {
   std::vector<Input> inputs;
   std::vector<std::pair<std::string, Template>> labels;  // of each run; sorted by name
   std::optional<Template> repository;
+  std::vector<std::string> repositories;  // names, where `repository` lists several (repository_source.h)
   std::optional<Template> branch;
   std::optional<Template> base;
   std::shared_ptr<const Value> environment;  // of the top level, for its tasks; not in the canonical form
