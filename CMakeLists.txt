@@ -77,7 +77,7 @@ endif()
 include(cmake/EzModule.cmake)
 include(cmake/EzSbom.cmake)
 foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
-               identity secrets models agents engine planning messaging observability knowledge rehearsal
+               identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
                kube healing api cli app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})

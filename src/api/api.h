@@ -34,6 +34,9 @@
 namespace ez::healing {
 class Healer;
 }
+namespace ez::cluster {
+class Member;
+}
 namespace ez::identity {
 struct Identity;
 }
@@ -101,6 +104,7 @@ struct Services {
   std::vector<std::string> repository_roots = {};  // below which runs may name repositories; empty: anywhere
   RepositoryServices* repositories = nullptr;      // null: nothing is fetched or served
   security::Authority* authority = nullptr;        // null: the server does not speak TLS
+  cluster::Member* member = nullptr;               // null: a single server
   security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;

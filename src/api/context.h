@@ -209,6 +209,7 @@ void add_model_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);
 void add_tls_routes(Router& router, Context& context);
+void add_cluster_routes(Router& router, Context& context);
 void add_encryption_routes(Router& router, Context& context);
 void add_status_routes(Router& router, Context& context);
 void add_openapi_routes(Router& router, Context& context);

@@ -43,6 +43,11 @@ struct ServeOptions {
   bool tls = false;
   std::string tls_certificate;  // absolute, like the next; empty: one of the built-in authority
   std::string tls_key;
+  std::string cluster_url;       // etcd://… or postgres://…; empty: a single server
+  std::string blobs_url;         // s3://…; empty: in the tables of PostgreSQL
+  std::string cluster_key_file;  // absolute; empty: keys lie in the cluster's store as they are
+  std::string node_name;         // empty: made of the advertised address
+  std::string advertise;         // HOST:PORT at which other members reach this one; empty: where it listens
   int io_threads = 1;
   std::int64_t retain_days = 0;  // of finished runs; 0: no limit
   std::int64_t retain_runs = 0;

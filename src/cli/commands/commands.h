@@ -102,6 +102,9 @@ namespace ez::cli {
 [[nodiscard]] Command tls_status_command();
 [[nodiscard]] Command tls_invite_command();
 [[nodiscard]] Command tls_revoke_command();
+[[nodiscard]] Command cluster_status_command();
+[[nodiscard]] Command cluster_step_down_command();
+[[nodiscard]] Command cluster_remove_command();
 [[nodiscard]] Command encryption_status_command();
 [[nodiscard]] Command encryption_rotate_command();
 [[nodiscard]] Command dlq_list_command();
