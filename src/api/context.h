@@ -38,6 +38,8 @@ class OpenLogs {
 
 class Batches;
 class OverlapBoard;
+class KeptAnswers;
+class LiveAgents;
 class QueueConsumers;
 
 struct Context {
@@ -59,6 +61,8 @@ struct Context {
   std::vector<telemetry::CollectHandle> collected;
   std::shared_ptr<Batches> batches;
   std::shared_ptr<OverlapBoard> overlaps;
+  std::shared_ptr<KeptAnswers> kept_answers;
+  std::shared_ptr<LiveAgents> live_agents;
   std::shared_ptr<QueueConsumers> queue_consumers;  // null without a queue
   // Last, so that their threads end before the rest goes.
   Timers timers;
@@ -186,6 +190,7 @@ void add_batch_routes(Router& router, Context& context);
 void add_export_routes(Router& router, Context& context);
 void add_budget_routes(Router& router, Context& context);
 void add_signal_routes(Router& router, Context& context);
+void add_conversation_routes(Router& router, Context& context);
 void add_query_routes(Router& router, Context& context);
 void add_task_routes(Router& router, Context& context);
 void add_approval_routes(Router& router, Context& context);

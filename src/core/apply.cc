@@ -92,6 +92,7 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
       apply_note_sleep(context, command.note_sleep());
       break;
     case pb::Command::kPlaceBid:
+    case pb::Command::kTellTask:
     case pb::Command::BODY_NOT_SET:
       effects.reply.error = Error(Code::RequestInvalid, "a command without a body");
       break;

@@ -21,6 +21,7 @@
 namespace ez::core {
 
 namespace pb {
+class Conversation;
 class RunPlan;
 class Selection;
 }  // namespace pb
@@ -109,6 +110,7 @@ struct TaskDetail {
   std::string concurrency_key;
   RunId child;           // that it started last
   std::string findings;  // of the last attempt that failed: what the next one has to know
+  std::shared_ptr<const pb::Conversation> conversation;  // null: nothing was said (conversation.h)
 
   std::string evidence;        // JSON text: what the checks of the accepted attempt said
   std::string merge_evidence;  // and that of its merge

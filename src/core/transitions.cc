@@ -147,7 +147,7 @@ std::string_view to_text(TaskState state) {
   constexpr std::string_view kNames[kTaskStates] = {
       "waiting", "approval",  "throttled", "ready",  "running",  "merge_queued", "merge_ready",
       "merging", "backoff",   "conflict",  "paused", "expanded", "succeeded",    "failed",
-      "skipped", "cancelled", "timer",     "signal", "child"};
+      "skipped", "cancelled", "timer",     "signal", "child",    "question"};
   return kNames[static_cast<int>(state)];
 }
 

@@ -50,6 +50,13 @@ struct Remark {
   friend bool operator==(const Remark&, const Remark&) = default;
 };
 
+// What an agent wants to know of a person.
+struct Question {
+  std::string text;
+  std::vector<std::string> choices;
+  std::string default_answer;  // JSON "default"; empty: none
+};
+
 struct TaskResult {
   std::string run;
   std::string task;
@@ -75,6 +82,8 @@ struct TaskResult {
   std::int64_t not_before_ms = 0;
   bool agent_rests = false;
   std::string findings;  // of a failure: what the next attempt has to know; at most kMaxFindings are kept
+  Question question;     // of a failure, with a text: the task waits for the answer
+  std::int64_t heard = 0;  // number of the last message that reached the agent
   std::int64_t changed_files = 0;
   std::int64_t cost_microusd = 0;
   std::int64_t used_memory_mb = 0;   // used.memory_mb: the most that one of its commands had; 0: not measured

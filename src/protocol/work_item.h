@@ -98,6 +98,8 @@ struct WorkItem {
   } model_gateway;
   Value output_schema;  // JSON Schema of the output; null: none
   Value mcp;            // servers by name; null: none
+  Value conversation;   // its rules, what was said, the session to go on with; null: nothing of these
+  Value instructions;   // standing instructions that the task adds and leaves out; null: none
   OptionalText run_command;
   OptionalText prompt;
   std::vector<std::pair<std::string, std::string>> env;

@@ -44,6 +44,7 @@ struct Registration {
   std::vector<std::string> models = {};  // that the server may choose from
   bool own_account = false;              // they are not called through the gateway
   bool bids = false;                     // in auctions
+  std::vector<Fence> leases = {};        // of an earlier worker of this name, which this one goes on with
 };
 struct Registered {
   std::string agent;                   // "a7"
@@ -88,6 +89,8 @@ class Worker {
     std::chrono::milliseconds deliver_wait{10'000};
     std::function<void(std::string_view)>
         report;  // lines for the operator: lost server, lost leases; any thread; may be empty
+    std::vector<protocol::WorkItem> interrupted;  // by the death of an earlier worker of this name
+    std::function<void(Fence)> delivered;         // the server has taken that lease's result; may be empty
   };
   // The control plane outlives the worker.
   Worker(Options options, ControlPlane& plane, Runner runner);

@@ -8,6 +8,7 @@
 #include <array>
 #include <memory>
 
+#include "agents/conversation/agent_tools.h"
 #include "agents/llm/attempt_log.h"
 #include "agents/llm/command_tool.h"
 #include "agents/llm/file_tools.h"
@@ -124,6 +125,7 @@ class LlmRunner::Body final : public Attempt::Body {
                           [&cancel] { return cancel.cancelled(); }));
     secrets_ = attempt.ports().secrets;
     EZ_TRY(add_command_tool(tools_, attempt, *log_, milliseconds(type_.limits.command_timeout_ms)));
+    EZ_TRY(add_agent_tools(tools_, attempt));
     mcp_ = std::make_unique<McpTools>(attempt, web_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
 

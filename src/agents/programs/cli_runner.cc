@@ -14,6 +14,7 @@
 #include <set>
 
 #include "agents/attempt/leftovers.h"
+#include "agents/conversation/agent_tools.h"
 #include "agents/llm/prompts.h"
 #include "agents/llm/question.h"
 #include "agents/llm/tool_box.h"
@@ -171,7 +172,7 @@ class CliRunner::Body final : public Attempt::Body {
     }
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(attempt.workspace()));
-    if (!item.mcp.is_null()) EZ_TRY(start_mcp(attempt));
+    EZ_TRY(start_mcp(attempt));
     if (sends_spans(attempt)) otel_text_ = filled(type_.cli.otel, item, "");
     for (const auto& [path, text] : type_.cli.files) {
       const std::string whole = attempt.workspace().home() + "/" + path;
@@ -217,12 +218,15 @@ class CliRunner::Body final : public Attempt::Body {
   }
 
   Status start_mcp(Attempt& attempt) {
+    ToolBox own;
+    if (mentions(type_.cli, "{mcp}")) EZ_TRY(add_agent_tools(own, attempt));
+    if (own.size() == 0 && attempt.item().mcp.is_null()) return {};
     if (!mentions(type_.cli, "{mcp}")) {
       return Error(Code::InputInvalid,
                    "an agent of the type " + type_.name +
                        " takes no MCP servers (`mcp` of the task); its type has no `cli.mcp`");
     }
-    EZ_ASSIGN(bridge_, McpBridge::start(attempt, web_));
+    EZ_ASSIGN(bridge_, McpBridge::start(attempt, web_, std::move(own)));
     const bool by_lines = type_.cli.mcp.ends_with('\n');
     const std::uint16_t port = attempt.item().sandbox.network ? bridge_->port() : kMcpDoorPort;
     for (const McpBridge::Server& server : bridge_->servers()) {

@@ -23,6 +23,10 @@ namespace ez::cli {
 [[nodiscard]] Command alerts_command();
 [[nodiscard]] Command graph_command();
 [[nodiscard]] Command approvals_command();
+[[nodiscard]] Command questions_command();
+[[nodiscard]] Command answer_command();
+[[nodiscard]] Command tell_command();
+[[nodiscard]] Command attach_command();
 [[nodiscard]] Command approve_command();
 [[nodiscard]] Command reject_command();
 [[nodiscard]] Command auth_whoami_command();

@@ -22,6 +22,7 @@ void apply_adjust_budget(Context& context, const pb::AdjustBudget& command);
 void apply_set_namespace(Context& context, const pb::SetNamespace& command);
 void apply_set_pause(Context& context, const pb::SetPause& command);
 void apply_send_signal(Context& context, const pb::SendSignal& command);
+void apply_tell_task(Context& context, const pb::TellTask& command);
 void apply_set_schedule(Context& context, const pb::SetSchedule& command);
 void apply_control_schedule(Context& context, const pb::ControlSchedule& command);
 void apply_backfill_schedule(Context& context, const pb::BackfillSchedule& command);

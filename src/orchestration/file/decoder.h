@@ -162,6 +162,8 @@ void read_secrets(Decoder& decoder, const Fields& fields, Task& task);
 // decode_llm.cc: what only tasks for a model have.
 void read_output_schema(Decoder& decoder, const Fields& fields, Task& task);
 void read_mcp(Decoder& decoder, const Fields& fields, Task& task);
+// conversation_rules.cc: `conversation` and `instructions`, laid over those that the task has.
+void read_conversation(Decoder& decoder, const Fields& fields, Task& task);
 // decode_checks.cc: the keys that say how work is judged, laid over `task.checks`; settle_checks() once the
 // rest of a task is read.
 void read_checks(Decoder& decoder, const Fields& fields, Task& task);

@@ -198,6 +198,8 @@ struct Task {
   // Only with a workspace to write; shared by all tasks that have the workflow's. Null: a person at once.
   std::shared_ptr<const Resolver> resolver;
   Value mcp;            // MCP servers by name, as decode_llm.cc makes them; null: none
+  Value conversation;   // as conversation_rules.h reads it; null: the file says nothing
+  Value instructions;   // likewise
   Value output_schema;  // JSON Schema of what a model has to give; null: none
   // "on" or "off"; empty: on for a task with a prompt.
   std::string knowledge;

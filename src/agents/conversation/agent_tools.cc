@@ -1,0 +1,12 @@
+#include "agents/conversation/agent_tools.h"
+
+#include "agents/attempt/attempt.h"
+
+namespace ez::agents {
+
+Status add_agent_tools(ToolBox& box, Attempt& attempt) {
+  for (const AgentTools* source : attempt.ports().tools) EZ_TRY(source->add_to(box, attempt));
+  return {};
+}
+
+}  // namespace ez::agents
