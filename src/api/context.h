@@ -55,6 +55,7 @@ struct Context {
   const std::int64_t started_ms;
   OpenLogs open_logs;
   std::atomic<std::size_t> followers{0};  // open event streams
+  std::atomic<std::size_t> run_feeds{0};  // those of them that follow all runs
   std::mutex server_mutex;
   const Server* server = nullptr;  // guarded by server_mutex
   std::unique_ptr<HttpMetrics> http_metrics;
@@ -210,6 +211,8 @@ void add_work_routes(Router& router, Context& context);
 void add_artifact_routes(Router& router, Context& context);
 void add_log_routes(Router& router, Context& context);
 void add_event_routes(Router& router, Context& context);
+void add_run_feed_routes(Router& router, Context& context);
+void add_run_start_routes(Router& router, Context& context);
 void add_model_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <csignal>
 
+#include "base/own_program.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -37,6 +38,7 @@ void ChildAgent::live_once() {
   std::vector<char*> argv;
   for (const std::string& argument : argv_) argv.push_back(const_cast<char*>(argument.c_str()));
   argv.push_back(nullptr);
+  const std::string executable = own_executable();
   const pid_t parent = ::getpid();
   pid_t child = 0;
   {
@@ -56,7 +58,7 @@ void ChildAgent::live_once() {
         ::dup2(null, STDIN_FILENO);
         ::dup2(null, STDOUT_FILENO);
       }
-      ::execv("/proc/self/exe", argv.data());  // this very program, even when its file was replaced
+      ::execv(executable.c_str(), argv.data());
       ::_exit(127);
     }
     if (child > 0) pid_ = child;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -158,6 +159,8 @@ struct Ports {
   std::function<Result<Rehearsal>(const orchestration::Workflow& workflow, const std::string& tests,
                                   const std::string& only)>
       rehearse;
+  // The versions of what this ez writes into a data directory, by part.
+  std::map<std::string, std::int64_t> formats;
   // Calls from here to anywhere.
   std::function<std::unique_ptr<http::Web>()> web;
   std::string version;

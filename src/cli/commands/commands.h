@@ -121,6 +121,8 @@ namespace ez::cli {
 [[nodiscard]] Command operator_command();
 [[nodiscard]] Command bench_scaling_command();
 [[nodiscard]] Command doctor_command();
+[[nodiscard]] Command upgrade_command();
+[[nodiscard]] Command downgrade_command();
 [[nodiscard]] Command bench_api_command();
 [[nodiscard]] Command bench_flow_command();
 [[nodiscard]] Command bench_gateway_command();
