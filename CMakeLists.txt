@@ -52,10 +52,6 @@ endif()
 if(EZ_SANITIZE)
   add_compile_options(-fsanitize=${EZ_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${EZ_SANITIZE})
-  if(EZ_SANITIZE MATCHES "thread")
-    # Its instrumentation hides from GCC that what does not return does not.
-    add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-error=return-type>)
-  endif()
   if(EZ_SANITIZE MATCHES "undefined")
     # A third of the build for what the address sanitizer, the compiler's warnings or the processor report as well.
     add_compile_options(-fno-sanitize=null,alignment,vptr,object-size,nonnull-attribute,returns-nonnull-attribute)
