@@ -170,7 +170,7 @@ class Scan {
       expect(known || !active, name + ": merges have no class");
       if (known) {
         const ClassId id =
-            task.state == TaskState::kReady ? run.workflow->classes[task.definition] : merge->second;
+            task.state == TaskState::kReady ? find_class(state_, run, task).value_or(0) : merge->second;
         expect(contains_ready(state_, id, *run.workflow, serve_key(run, index)) == active,
                name + ": readiness and ready set disagree");
       }

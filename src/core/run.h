@@ -118,6 +118,7 @@ struct TaskDetail {
 
   // JSON texts by attempt, the newest kMaxAttemptRecords: what they told the knowledge graph.
   std::map<std::uint32_t, std::string> knowledge;
+  std::string named_agent;  // "type" or "type/model" that a person gave it to; it has no selection then
 
   std::shared_ptr<const pb::Selection> selection;  // null: its agent is not chosen (selection.h)
 };

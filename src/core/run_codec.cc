@@ -71,6 +71,7 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   if (!detail.evidence.empty()) out.set_evidence(detail.evidence);
   if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
+  if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
   if (detail.selection) *out.mutable_selection() = *detail.selection;
 }
 
@@ -92,6 +93,7 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->evidence = in.evidence();
   detail->merge_evidence = in.merge_evidence();
   detail->approved_test = in.approved_test();
+  detail->named_agent = in.named_agent();
   if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());
   if (in.has_resolution()) {
     Resolution resolution{in.resolution().agent_type(), {}};

@@ -44,12 +44,15 @@ orchestration::AgentNeed agent_need(const Run& run, const Task& task) {
   if (const auto& selection = task.get().selection) {
     need.type = selection->agent().empty() ? orchestration::kAutoType : type_part(selection->agent());
     need.model = model_part(selection->agent());
+  } else if (const std::string& named = task.get().named_agent; !named.empty()) {
+    need.type = type_part(named);
+    need.model = model_part(named);
   }
   return need;
 }
 
 std::optional<ClassId> find_class(const State& state, const Run& run, const Task& task) {
-  if (!task.get().selection) return run.workflow->classes[task.definition];
+  if (has_defined_agent(task)) return run.workflow->classes[task.definition];
   if (is_unchosen(task)) return std::nullopt;
   const orchestration::AgentNeed need = agent_need(run, task);
   const auto found = state.class_ids.find(class_key(need.type, need.capabilities));

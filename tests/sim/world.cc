@@ -247,6 +247,9 @@ void World::decide(bool kindly) {
   if (!kindly && random_.chance(1, 8)) body->set_action(core::pb::ControlTask::CANCEL);
   // What another workflow cannot do, it cannot do the next time either.
   const core::Run& asked = *kernel_->state().find_run(waiting[pick].first);
+  if (!kindly && waiting.size() % 2 == 0 &&
+      asked.definition_of(asked.tasks[asked.find(waiting[pick].second)]).prompt)
+    body->set_agent("coder");
   if (kindly && !approval && random_.chance(1, 3) &&
       asked.definition_of(asked.tasks[asked.find(waiting[pick].second)]).workflow) {
     body->set_action(core::pb::ControlTask::REJECT);
