@@ -19,6 +19,7 @@ Api::~Api() {
   context_->renders.stop();
   context_->transfers.stop();
   context_->model_calls.stop();
+  context_->plans.reset();
   context_->password_checks.reset();
   context_->provider_calls.reset();
   if (context_->queue_consumers) context_->queue_consumers->stop();
@@ -40,6 +41,7 @@ void Api::add_routes(Router& router) {
   add_cost_routes(router, context);
   add_selection_routes(router, context);
   add_model_routes(router, context);
+  add_plan_routes(router, context);
   add_provider_routes(router, context);
   add_signal_routes(router, context);
   add_query_routes(router, context);

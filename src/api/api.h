@@ -47,6 +47,9 @@ namespace ez::observability {
 class Observer;
 class Store;
 }  // namespace ez::observability
+namespace ez::orchestration {
+struct AgentTypes;
+}
 namespace ez::queue {
 class Manager;
 }
@@ -100,6 +103,8 @@ struct Services {
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway
   SecretServices* secrets = nullptr;                                // null: their endpoints say so
+  // Those that a plan may use, read when one is made; empty: this server does not plan.
+  std::function<Result<orchestration::AgentTypes>()> plan_types = {};
   std::string gateway_url = {};  // what agents are told; empty: the address at which they asked for work
   std::vector<std::string> repository_roots = {};  // below which runs may name repositories; empty: anywhere
   RepositoryServices* repositories = nullptr;      // null: nothing is fetched or served

@@ -67,9 +67,10 @@ struct Context {
   std::shared_ptr<QueueConsumers> queue_consumers;  // null without a queue
   // Last, so that their threads end before the rest goes.
   Timers timers;
-  Background renders;      // views as JSON: short tasks
-  Background transfers;    // blobs and logs: wait for the disk
-  Background model_calls;  // large requests to models that have to be read
+  Background renders;                 // views as JSON: short tasks
+  Background transfers;               // blobs and logs: wait for the disk
+  Background model_calls;             // large requests to models that have to be read
+  std::unique_ptr<Background> plans;  // wait for a model; null without Services::plan_types
   // Anybody can ask to sign in, so that work has threads of its own. Null without Services::identity.
   std::unique_ptr<Background> password_checks;
   std::unique_ptr<Background> provider_calls;
@@ -214,6 +215,7 @@ void add_event_routes(Router& router, Context& context);
 void add_run_feed_routes(Router& router, Context& context);
 void add_run_start_routes(Router& router, Context& context);
 void add_model_routes(Router& router, Context& context);
+void add_plan_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);
 void add_tls_routes(Router& router, Context& context);

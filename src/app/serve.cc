@@ -169,6 +169,7 @@ class Running {
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
+    services.plan_types = [data = options.data] { return server_agent_types(data); };
     services.gateway_url = options.gateway_url;
     services.authority = tls_ ? tls_->authority().get() : nullptr;
     services.data_keys = stores_.keys.get();
