@@ -74,7 +74,7 @@ include(cmake/EzModule.cmake)
 include(cmake/EzSbom.cmake)
 foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
                identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
-               kube healing api cli app)
+               kube healing forge teamwork api cli app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

@@ -1,4 +1,4 @@
-ez_module(api TIER 7 DEPS base expression fleet healing
+ez_module(api TIER 7 DEPS base expression fleet healing forge teamwork
               protocol orchestration core telemetry security log storage http models queue
               planning identity secrets agents engine cluster messaging observability knowledge)
 

@@ -59,6 +59,9 @@ class LeaseKeys;
 class Authority;
 class Keyring;
 }  // namespace ez::security
+namespace ez::teamwork {
+class Teamwork;
+}
 
 namespace ez::api {
 
@@ -114,6 +117,7 @@ struct Services {
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;
   messaging::Triggers* triggers = nullptr;  // likewise
+  teamwork::Teamwork* teamwork = nullptr;   // likewise
 };
 
 struct Context;

@@ -187,6 +187,8 @@ void add_workflow_routes(Router& router, Context& context);
 void add_run_routes(Router& router, Context& context);
 void add_check_routes(Router& router, Context& context);
 void add_proof_routes(Router& router, Context& context);
+void add_forge_routes(Router& router, Context& context);
+void add_answer_link_routes(Router& router, Context& context);
 void add_change_routes(Router& router, Context& context);
 void add_batch_routes(Router& router, Context& context);
 void add_export_routes(Router& router, Context& context);

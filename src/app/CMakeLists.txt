@@ -1,4 +1,4 @@
-ez_module(app TIER 8 DEPS base expression fleet kube healing
+ez_module(app TIER 8 DEPS base expression fleet kube healing forge teamwork
               protocol orchestration core telemetry security log storage http queue models
               environments identity secrets agents engine planning cluster messaging observability knowledge rehearsal api cli)
 

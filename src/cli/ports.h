@@ -54,6 +54,8 @@ struct ServeOptions {
   std::int64_t retain_runs = 0;
   std::string security_file;   // absolute; empty: <data>/security.yaml when it is there
   std::string telemetry_file;  // absolute; empty: <data>/telemetry.yaml when it is there
+  std::string forges_file;     // absolute; empty: <data>/forges.yaml when it is there
+  std::string notices_file;    // absolute; empty: <data>/notices.yaml when it is there
   std::string queues_file;     // absolute; empty: <data>/queues.yaml when it is there
   std::string queue_url;       // the broker that is every topic's primary; not with queues_file
   std::string models_file;     // absolute; empty: <data>/models.yaml when it is there

@@ -97,6 +97,8 @@ namespace ez::cli {
 [[nodiscard]] Command queue_backends_command();
 [[nodiscard]] Command queue_migrate_command();
 [[nodiscard]] Command queue_bench_command();
+[[nodiscard]] Command pr_command();
+[[nodiscard]] Command import_actions_command();
 [[nodiscard]] Command trigger_list_command();
 [[nodiscard]] Command trigger_show_command();
 [[nodiscard]] Command trigger_set_command();

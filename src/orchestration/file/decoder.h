@@ -134,6 +134,9 @@ void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out);
 void read_repositories(Decoder& decoder, const Fields& fields, Workflow& workflow);
 void read_task_repositories(Decoder& decoder, const Fields& fields, const Workflow& workflow, Task& task);
 
+// decode_publish.cc: last, since it adds tasks behind those of the file.
+void read_publish(Decoder& decoder, const Fields& fields, Workflow& workflow);
+
 // decode_flow.cc.
 [[nodiscard]] std::optional<Concurrency> read_concurrency(Decoder& decoder, const Fields& fields,
                                                           const Scope& scope);

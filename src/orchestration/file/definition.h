@@ -207,6 +207,8 @@ struct Task {
   // nobody's dependent and runs in a rollback only.
   std::optional<std::uint32_t> compensate;
   std::optional<std::uint32_t> compensates;
+  // Of a task that `publish` adds: {branch, commit} of the repository, merged in the place of its own work.
+  std::optional<Expression> merges;
   std::string owner;  // who is asked when the task needs a decision; empty: nobody in particular
 
   // Only waits for a person: no agent is needed.
@@ -265,6 +267,7 @@ struct Workflow {
   std::optional<Concurrency> concurrency;  // of whole runs
   NamedExpressions outputs;                // evaluated when a run has succeeded
   NamedExpressions queries;                // evaluated when somebody asks
+  Value publish;                           // as decode_publish.cc writes it; null: nothing is published
   std::vector<Task> tasks;
   bool rolls_back = false;   // computed: a task says on_failure: rollback
   bool starts_runs = false;  // computed: a task starts another workflow
