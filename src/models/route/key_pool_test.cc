@@ -40,6 +40,20 @@ TEST_F(KeyPoolTest, CallsSpreadOverKeysUpToTheirBound) {
   EXPECT_EQ(take().key, 1U);
 }
 
+TEST_F(KeyPoolTest, AFloodLeavesFreedPlacesToTenantsWhoWait) {
+  const auto gets = [&](const char* tenant, std::int64_t now = kNow) {
+    return pool->take(now, "m", 10, std::vector<bool>(2, false), tenant).key.has_value();
+  };
+  for (int i = 0; i < 4; ++i) ASSERT_TRUE(gets("flood"));
+  EXPECT_FALSE(gets("quiet"));
+  pool->release(0, "flood");
+  EXPECT_FALSE(gets("flood"));
+  EXPECT_TRUE(gets("quiet"));
+  EXPECT_FALSE(gets("gone"));
+  pool->release(1, "flood");
+  EXPECT_TRUE(gets("flood", kNow + 1'000));
+}
+
 TEST_F(KeyPoolTest, AKeyRestsAsLongAsItIsTold) {
   EXPECT_EQ(take().key, 0U);
   pool->failed(0, "m", error(ErrorKind::kRateLimit, 5'000), kNow);
