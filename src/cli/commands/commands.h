@@ -64,6 +64,7 @@ namespace ez::cli {
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command rollback_command();
 [[nodiscard]] Command clean_command();
+[[nodiscard]] Command fetch_command();
 [[nodiscard]] Command env_list_command();
 [[nodiscard]] Command env_show_command();
 [[nodiscard]] Command env_rm_command();
