@@ -71,6 +71,9 @@ void describe_workspace(Io& io, Item& workspace) {
   io.text("branch", workspace.branch, unset);
   io.text("run_head", workspace.run_head, unset);
   io.number("run_created_ms", workspace.run_created_ms, 0, kAny, unset);
+  io.text("key", workspace.key);
+  if (Io::kReads || !workspace.repositories.empty())
+    io.texts("repositories", workspace.repositories, kMaxListed);
 }
 
 template <typename Io, typename Limits>

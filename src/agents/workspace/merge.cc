@@ -259,6 +259,9 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
   changed.arguments = {"diff-tree", "-r", "--no-renames", "--name-only", "-z", result.base, tree};
   EZ_ASSIGN(const ProcessOutcome names, git.run(changed));
   result.changed_files = std::count(names.out.begin(), names.out.end(), '\0');
+  result.merged = true;
+  result.head = head;
+  if (git.is_cache()) return std::optional(result);  // the branch is the server's to move
   auto lock = FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait);
   if (!lock.ok()) return lock.error();
   // Once more: a person may have checked it out while the check ran, and moving it would make their tree look
@@ -271,8 +274,6 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
   EZ_ASSIGN(const bool moved,
             git.move_branch(into, head, branch.head, "ez: merge of " + request.task, *lock));
   if (!moved) return std::optional<MergeResult>();
-  result.merged = true;
-  result.head = head;
   if (!request.branch.empty()) {
     // Already safe in the run's branch; a failure to tidy up is no failure of the merge. A person who settled
     // a conflict may still stand on it.
@@ -372,7 +373,7 @@ Result<MergeResult> WorkspaceManager::merge(const MergeRequest& request, const V
   for (int round = 0; round < kMaxRounds; ++round) {
     EZ_ASSIGN(std::optional<MergeResult> result, try_merge(git, exact, verify, resolver));
     if (!result) continue;
-    tidy_branches(git, request.repository);
+    if (!git.is_cache()) tidy_branches(git, request.repository);
     return std::move(*result);
   }
   return Error(Code::RepositoryBusy, "the branch " + request.into + " was moved by others during each of " +
