@@ -3,6 +3,7 @@
 #include "api/context.h"
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
+#include "api/repositories.h"
 #include "api/secrets.h"
 #include "api/selection.h"
 #include "api/traces.h"
@@ -62,6 +63,7 @@ void Api::add_routes(Router& router) {
   add_agent_routes(router, context);
   add_work_routes(router, context);
   add_secret_routes(router, context);
+  add_repository_routes(router, context);
   add_gateway_key_routes(router, context);
   add_artifact_routes(router, context);
   add_queue_routes(router, context);

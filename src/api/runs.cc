@@ -2,6 +2,7 @@
 #include "api/context.h"
 #include "api/fields.h"
 #include "api/pauses.h"
+#include "api/repositories.h"
 #include "api/repository_check.h"
 #include "api/run_list.h"
 #include "api/run_starts.h"
@@ -62,6 +63,22 @@ void propose_start(Context& context, const StartOutcome& started, core::pb::Star
 
 void render_start(Context& context, const StartOutcome& started, std::function<void()> task) {
   if (!context.renders.post(std::move(task))) started(overloaded("too many answers wait to be written"));
+}
+
+void fetch_and_start(Context& context, const StartOutcome& started,
+                     const std::shared_ptr<core::pb::StartRun>& start,
+                     const agents::RunRepository& repository) {
+  RepositoryServices* services = context.services.repositories;
+  if (services == nullptr)
+    return started(Error(Code::RepositoryInvalid, "this server fetches no repositories"));
+  const bool taken = services->fetches.post([&context, services, started, start, repository] {
+    if (services->stopping.cancelled()) return started(Error(Code::ShuttingDown, "the server stops"));
+    const auto commit = services->mirrors.prepare(repository);
+    if (!commit.ok()) return started(commit.error().in("repository"));
+    start->set_start_commit(*commit);
+    propose_start(context, started, std::move(*start));
+  });
+  if (!taken) started(overloaded("too many runs wait for their repositories"));
 }
 
 StartOutcome answer_start(const DeferredPtr& answer) {
@@ -132,6 +149,7 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
           if (!looks) return propose_start(context, started, std::move(*shared));
           const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
           if (!point.ok()) return started(point.error());
+          if (point->to_fetch) return fetch_and_start(context, started, shared, *point->to_fetch);
           shared->set_start_commit(point->commit);
           // A run that takes this one up begins with the same changes.
           if (point->with_changes) shared->set_resume_base(point->commit);

@@ -11,10 +11,12 @@
 
 #include "api/api.h"
 #include "api/console.h"
+#include "api/repositories.h"
 #include "api/secrets.h"
 #include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
+#include "app/mirror_options.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
 #include "app/served_types.h"
@@ -143,6 +145,9 @@ class Running {
     EZ_ASSIGN(auto secret_store,
               secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
+    EZ_ASSIGN(auto mirror_options,
+              read_mirror_options(security_file, options.data, options.tls, limits, *secrets_->store));
+    repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
     EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
     EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
@@ -174,6 +179,7 @@ class Running {
     services.authority = tls_ ? tls_->authority().get() : nullptr;
     services.data_keys = stores_.keys.get();
     services.repository_roots = limits.repository_roots;
+    services.repositories = repositories_.get();
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
@@ -226,6 +232,7 @@ class Running {
     if (api_) api_->observe(nullptr);
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
+    if (repositories_) repositories_->stop();
     if (secrets_) secrets_->stop();
     if (models_) models_->stop();
     if (triggers_) triggers_->stop();
@@ -316,6 +323,7 @@ class Running {
   std::unique_ptr<observability::Observer> observer_;
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<api::SecretServices> secrets_;
+  std::unique_ptr<api::RepositoryServices> repositories_;
   std::unique_ptr<ModelGateway> models_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;

@@ -13,6 +13,7 @@
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
+#include "agents/remote/repositories.h"
 #include "agents/sandbox/orphans.h"
 #include "agents/sandbox/process_cgroup.h"
 #include "agents/sandbox/sandbox.h"
@@ -122,15 +123,16 @@ Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
 agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLimits& limits,
-                                     const ServerLink& link) {
-  return [&limits, &link, run = std::move(inner)](protocol::WorkItem item, agents::LogPort& log,
-                                                  const Cancellation& cancel) {
+                                     const ServerLink& link, agents::Repositories& repositories) {
+  return [&limits, &link, &repositories, run = std::move(inner)](
+             protocol::WorkItem item, agents::LogPort& log, const Cancellation& cancel) {
     const std::string& repository = item.workspace.repository;
     const Status confined =
         repository.empty() ? Status() : security::confine_repository(repository, limits.repository_roots);
     if (!confined.ok()) return protocol::failure_of(item, protocol::Outcome::kFailed, confined.error());
     item.model_gateway.url = link.gateway_url(item.model_gateway.url);
-    return run(item, log, cancel);
+    return repositories.run(item, cancel,
+                            [&](const protocol::WorkItem& here) { return run(here, log, cancel); });
   };
 }
 
@@ -174,6 +176,8 @@ Status work(const cli::AgentOptions& options) {
     EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
            {"why", cloning.why});
   agents::WorkspaceManager workspaces(std::move(places));
+  EZ_ASSIGN(auto repository_client, http::Client::create(client));
+  agents::Repositories repositories(std::move(repository_client), options.workspaces + "/repositories");
   agents::remove_stale_cgroups();
   if (const std::size_t killed = agents::kill_orphaned_sandboxes(); killed > 0)
     EZ_LOG(kInfo, "agent", "sandboxes of a killed worker were ended", {"count", killed});
@@ -201,9 +205,9 @@ Status work(const cli::AgentOptions& options) {
                                             const Cancellation& cancel) {
       return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);
     };
-    workers.push_back(std::make_unique<agents::Worker>(settings_of(options, options.types[i], types),
-                                                       *planes[i],
-                                                       within_bounds(std::move(run), limits, *link)));
+    workers.push_back(
+        std::make_unique<agents::Worker>(settings_of(options, options.types[i], types), *planes[i],
+                                         within_bounds(std::move(run), limits, *link, repositories)));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();

@@ -29,7 +29,7 @@ const std::vector<Group>& groups() {
       {"Watch the server", {"status", "alerts"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
-      {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
+      {"Check and undo finished runs", {"test", "validate", "proof", "report", "fetch", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
       {"Models", {"models", "prices", "compare", "select"}},
       {"Teams and security",

@@ -89,6 +89,15 @@ void set_workspace(WorkItem& item, const core::Run& run, const core::Lease& leas
   item.workspace.run_created_ms = run.created_ms;
 }
 
+void set_repositories(WorkItem& item, const orchestration::Workflow& workflow,
+                      const orchestration::Task& task) {
+  if (workflow.repositories.empty() || task.workspace != WorkspaceMode::kWrite) return;
+  item.workspace.repositories = task.repositories.empty() ? workflow.repositories : task.repositories;
+  if (!item.prompt.given()) return;
+  item.prompt += "\n\nEach folder at the top of the workspace is a repository. Change files only in:";
+  for (const std::string& name : item.workspace.repositories) item.prompt += " " + name + "/";
+}
+
 Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task,
                  const orchestration::Task& definition) {
   const core::TaskDetail& detail = task.get();
@@ -187,6 +196,8 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   }
   item.mcp = definition.mcp;
   set_workspace(item, run, lease, definition.workspace);
+  set_repositories(item, run.definition(), definition);
+  if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;
   if (definition.environment != nullptr) item.environment = *definition.environment;
   item.sandbox = sandbox_of(definition.sandbox);
   if (lease.merge) EZ_TRY(set_merge(item, run, task, definition));

@@ -60,6 +60,7 @@ const std::vector<Command>& all_commands() {
                                              report_command(),
                                              test_command(),
                                              rollback_command(),
+                                             fetch_command(),
                                              clean_command(),
                                              env_list_command(),
                                              env_show_command(),

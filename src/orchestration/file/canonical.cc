@@ -181,6 +181,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.named("env", task.env);
   io.source("verify", task.verify);
   io.word("workspace", task.workspace, WorkspaceMode::kWrite);
+  io.texts_if_set("repositories", task.repositories);
   io.texts("artifacts", task.artifacts);
   io.object_if_set("concurrency", task.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
@@ -235,6 +236,7 @@ void describe_head(Io& io, T& workflow) {
     inner.value_if_set("default", input.fallback);
   });
   io.source("repository", workflow.repository);
+  io.texts_if_set("repositories", workflow.repositories);
   io.source("branch", workflow.branch);
   io.source("base", workflow.base);
   io.text("files", workflow.files);

@@ -408,6 +408,7 @@ class TaskReader {
                        "Set the top-level key `repository`, for example `${{ inputs.repo }}`.");
       }
     }
+    read_task_repositories(decoder_, fields_, workflow_, task);
     fields_.read_script("verify", task.verify, scope("`verify`", has_item));
     if (fields_.get("verify") && task.workspace != WorkspaceMode::kWrite) {
       decoder_.error(*fields_.key("verify"),
