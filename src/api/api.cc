@@ -51,6 +51,8 @@ void Api::add_routes(Router& router) {
   add_authorization_routes(router, context);
   add_audit_routes(router, context);
   add_event_routes(router, context);
+  add_run_feed_routes(router, context);
+  add_run_start_routes(router, context);
   add_log_routes(router, context);
   add_trace_routes(router, context);
   add_monitoring_routes(router, context);

@@ -16,6 +16,7 @@
 #include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
+#include "app/data_formats.h"
 #include "app/mirror_options.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
@@ -130,6 +131,7 @@ class Running {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
     EZ_ASSIGN(const security::SecurityFile security_file, load_security_file(options));
     EZ_ASSIGN(const AbuseLimits limits, read_abuse_limits(security_file, options.tls));
+    EZ_TRY(prepare_data_directory(options.data, options.version));
     EZ_ASSIGN(stores_, open_stores(options.data, security_file, system_clock()));
     EZ_ASSIGN(tls_, ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));

@@ -35,8 +35,8 @@ const std::vector<Group>& groups() {
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
-       {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "bench", "completion",
-        "version"}}};
+       {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "upgrade",
+        "downgrade", "bench", "completion", "version"}}};
   return all;
 }
 

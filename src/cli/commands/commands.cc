@@ -139,6 +139,8 @@ const std::vector<Command>& all_commands() {
                                              agent_command(),
                                              agents_command(),
                                              doctor_command(),
+                                             upgrade_command(),
+                                             downgrade_command(),
                                              bench_api_command(),
                                              bench_flow_command(),
                                              bench_gateway_command(),
