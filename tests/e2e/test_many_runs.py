@@ -8,7 +8,7 @@ from http.client import HTTPResponse
 from harness import PATIENCE, Problem, Sandbox, Server, ez
 
 POLICY = {"policy": {"rules": [{"name": "hidden", "deny": ["run.read", "run.start"],
-                                "when": "principal.id == 'service:ci' && resource.workflow == 'hidden'"}]}}
+                                "when": "principal.id == 'service:ci' && has(resource.workflow) && resource.workflow == 'hidden'"}]}}
 
 
 def next_event(stream: HTTPResponse) -> dict[str, str]:
