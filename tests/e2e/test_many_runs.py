@@ -36,7 +36,7 @@ class ManyRuns(unittest.TestCase):
         self.server = Server(box.data, extra=["--security", str(box.root / "security.yaml")]).start()
         self.addCleanup(self.server.stop)
         for namespace, name in (("web", "open"), ("web", "hidden"), ("default", "open")):
-            self.server.call("POST", f"/v1/workflows?namespace={namespace}", {"source": f"name: {name}\ntasks: [{{id: a, run: x}}]"})
+            self.server.register(f"name: {name}\nnamespace: {namespace}\ntasks: [{{id: a, run: x}}]")
         ez("account", "add", "ci", "--service", "--role", "operator@web", data=box.data)
         self.ci = {"Authorization": "Bearer " + ez("key", "create", "ci", data=box.data).stdout.strip()}
         self.admin = {"Authorization": "Bearer " + (box.data / "token").read_text().strip()}

@@ -41,7 +41,7 @@ class Calls(SdkCase):
     def setUp(self) -> None:
         super().setUp()
         self.server = self.start_server()
-        self.ez = self.enterContext(Client(data=self.server.data))
+        self.ez = self.enterContext(Client(data=self.server.data, namespace="team"))
         self.pool = self.enterContext(ThreadPoolExecutor())
         self.stop = threading.Event()
 

@@ -68,9 +68,9 @@ class Client:
         self._transport.close()
 
     def register(self, workflow: str | Mapping[str, Any]) -> T.Registered:
-        """Registers the text of a workflow file, or the same as a dictionary."""
+        """Registers the text of a workflow file, or the same as a dictionary. A client's namespace goes before the file's."""
         source = workflow if isinstance(workflow, str) else json.dumps(workflow, indent=1, ensure_ascii=False)
-        return self.api.register_workflow({"source": source}, repeatable=True)
+        return self.api.register_workflow({"source": source, "namespace": self._transport.namespace or ""}, repeatable=True)
 
     def start(self, workflow: str, inputs: Mapping[str, Any] | None = None, **options: Unpack[StartOptions]) -> str:
         """The id of the new run."""

@@ -9,7 +9,7 @@ import { segment, type ServerEvent, Transport } from "./transport.js";
 import { type FinalState, Watcher } from "./watcher.js";
 import { type TaskHandler, Worker, type WorkerOptions } from "./worker.js";
 
-export type StartOptions = Omit<T.StartRunBody, "workflow" | "inputs" | "namespace"> & { traceparent?: string };
+export type StartOptions = Omit<T.StartRunBody, "workflow" | "inputs"> & { traceparent?: string };
 
 export class Client {
   /** Every operation of the HTTP API, under its name in the OpenAPI document. */
@@ -25,10 +25,10 @@ export class Client {
     this.watcher = new Watcher(this.transport, this.api);
   }
 
-  /** Registers the text of a workflow file, or the same as an object. */
+  /** Registers the text of a workflow file, or the same as an object. A client's namespace goes before the file's. */
   register(workflow: string | object): Promise<T.Registered> {
     const source = typeof workflow === "string" ? workflow : JSON.stringify(workflow, null, 1);
-    return this.api.registerWorkflow({ source }, {}, { repeatable: true });
+    return this.api.registerWorkflow({ source, namespace: this.transport.namespace }, {}, { repeatable: true });
   }
 
   /** The id of the new run. Starts that are made together travel together. */

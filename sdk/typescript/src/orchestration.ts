@@ -8,7 +8,7 @@ export interface WorkflowDefinition {
   [key: string]: unknown;
 }
 
-export interface ExecuteOptions extends Omit<StartOptions, "cost_budget" | "version"> {
+export interface ExecuteOptions extends Omit<StartOptions, "cost_budget" | "version" | "namespace"> {
   inputs?: Record<string, unknown>;
   /** Dollars. */
   costBudget?: number;
@@ -34,8 +34,8 @@ export class OrchestrationEngine {
 
   async execute(workflow: WorkflowDefinition, options: ExecuteOptions = {}): Promise<RunFull> {
     const { inputs, costBudget, signal, ...terms } = options;
-    const { name, version } = await this.client.register(workflow);
-    const run = await this.client.start(name, inputs, { ...terms, version, cost_budget: costBudget });
+    const { name, version, namespace } = await this.client.register(workflow);
+    const run = await this.client.start(name, inputs, { ...terms, version, namespace, cost_budget: costBudget });
     return this.client.result(run, { signal });
   }
 }

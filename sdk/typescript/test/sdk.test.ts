@@ -55,6 +55,15 @@ test("a server without batches and the shared stream is polled", slow, async (t)
   assert.equal(await client.wait(await client.start("older")), "succeeded");
 });
 
+test("a client keeps to its namespace, and can wait for a run of another", slow, async () => {
+  const team = new Client({ data: server.data, namespace: "team" });
+  await team.register({ name: "theirs", tasks: [{ id: "a", run: "true" }] });
+  await assert.rejects(ez.start("theirs"), { code: "WORKFLOW_NOT_FOUND" });
+  const run = await team.start("theirs");
+  const [own, other] = await Promise.all([team.wait(run), ez.wait(run), team.api.cancelRun(run)]);
+  assert.deepEqual([own, other], ["cancelled", "cancelled"]);
+});
+
 test("errors have codes", slow, async () => {
   await assert.rejects(ez.register("name: x\ntasks: 3"), (error: EzError) => Array.isArray(error.problem.errors));
   await assert.rejects(ez.wait("r999999"), { code: "RUN_NOT_FOUND" });

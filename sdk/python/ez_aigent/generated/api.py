@@ -135,6 +135,10 @@ class Api:
         """Send a signal to a live run."""
         return cast("T.SignalSent", self._transport.call("POST", f"/v1/runs/{segment(run)}/signals/{segment(name)}", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def create_plan(self, body: T.CreatePlanBody, *, namespace: str | None = None, repeatable: bool = False) -> T.CreatePlanAnswer:
+        """Plan a workflow from a description."""
+        return cast("T.CreatePlanAnswer", self._transport.call("POST", "/v1/plans", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def raise_budget(self, run: str, body: T.RaiseBudgetBody, *, namespace: str | None = None, repeatable: bool = False) -> T.Run:
         """Raise the budget of a run."""
         return cast("T.Run", self._transport.call("POST", f"/v1/runs/{segment(run)}/budget", body, query={"namespace": namespace}, repeatable=repeatable))

@@ -61,6 +61,10 @@ ErrorCode = Literal[
     "EXPRESSION_COST",
     "EXPRESSION_FAILED",
     "EXPRESSION_INVALID",
+    "FORGE_NOT_FOUND",
+    "FORGE_REFUSED",
+    "FORGE_UNKNOWN",
+    "FORGE_UNREACHABLE",
     "GATEWAY_MISSING",
     "GIT_FAILED",
     "HEADER_TOO_LARGE",
@@ -125,6 +129,7 @@ ErrorCode = Literal[
     "PROOF_INVALID",
     "PROVIDER_ANSWER_INVALID",
     "PROVIDER_STREAM_CUT",
+    "PULL_REQUEST_STUCK",
     "QUERY_NOT_FOUND",
     "QUEUE_FULL",
     "QUEUE_PAUSED",
@@ -422,6 +427,20 @@ CreateApiKeyBody = TypedDict("CreateApiKeyBody", {
     "label": NotRequired["str"],
     "scopes": NotRequired["list[str]"],
     "ttl_s": NotRequired["int"],
+})
+CreatePlanAnswer = TypedDict("CreatePlanAnswer", {
+    "name": "str",
+    "source": "str",
+    "summary": "str",
+    "planner": "str",
+    "answers": "int",
+    "planning_cost_microusd": "int",
+    "estimate": "dict[str, Any]",
+})
+CreatePlanBody = TypedDict("CreatePlanBody", {
+    "description": "str",
+    "agent": NotRequired["str"],
+    "template": NotRequired["Literal['saas']"],
 })
 DeadLetter_History_Item = TypedDict("DeadLetter_History_Item", {
     "at": "str",
@@ -1263,6 +1282,7 @@ RetryRunBody = TypedDict("RetryRunBody", {
 })
 RetryTaskBody = TypedDict("RetryTaskBody", {
     "comment": NotRequired["str"],
+    "agent": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
 })
 RevokeWorkerAnswer = TypedDict("RevokeWorkerAnswer", {

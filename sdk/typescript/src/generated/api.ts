@@ -160,6 +160,11 @@ export class Api {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/signals/${segment(name)}`, { body, query, ...options });
   }
 
+  /** Plan a workflow from a description. */
+  createPlan(body: T.CreatePlanBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.CreatePlanAnswer> {
+    return this.transport.call("POST", `/v1/plans`, { body, query, ...options });
+  }
+
   /** Raise the budget of a run. */
   raiseBudget(run: string, body: T.RaiseBudgetBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Run> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/budget`, { body, query, ...options });

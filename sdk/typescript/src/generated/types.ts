@@ -60,6 +60,10 @@ export type ErrorCode =
   | "EXPRESSION_COST"
   | "EXPRESSION_FAILED"
   | "EXPRESSION_INVALID"
+  | "FORGE_NOT_FOUND"
+  | "FORGE_REFUSED"
+  | "FORGE_UNKNOWN"
+  | "FORGE_UNREACHABLE"
   | "GATEWAY_MISSING"
   | "GIT_FAILED"
   | "HEADER_TOO_LARGE"
@@ -124,6 +128,7 @@ export type ErrorCode =
   | "PROOF_INVALID"
   | "PROVIDER_ANSWER_INVALID"
   | "PROVIDER_STREAM_CUT"
+  | "PULL_REQUEST_STUCK"
   | "QUERY_NOT_FOUND"
   | "QUEUE_FULL"
   | "QUEUE_PAUSED"
@@ -489,6 +494,26 @@ export type CreateApiKeyBody = {
   /** Permissions, like run.read or run.*; none: all of the account. */
   scopes?: Array<string>;
   ttl_s?: number;
+};
+
+export type CreatePlanAnswer = {
+  name: string;
+  /** The workflow file. */
+  source: string;
+  summary: string;
+  /** The model. */
+  planner: string;
+  answers: number;
+  planning_cost_microusd: number;
+  /** As in `ez new --json`. */
+  estimate: Record<string, unknown>;
+};
+
+export type CreatePlanBody = {
+  description: string;
+  /** The agent type whose model plans. */
+  agent?: string;
+  template?: "saas";
 };
 
 export type DeadLetter = {
@@ -1588,6 +1613,8 @@ export type RetryRunBody = {
 export type RetryTaskBody = {
   /** Why; kept with the decision. */
   comment?: string;
+  /** TYPE or TYPE/MODEL that does the task from now on; not with a mode. */
+  agent?: string;
   mode?: "keep" | "redo";
 };
 
