@@ -415,6 +415,38 @@ class Api:
         """Seal all secrets with a new key."""
         return cast("T.RekeySecretsAnswer", self._transport.call("POST", "/v1/secret-store/rekey", query={"namespace": namespace}, repeatable=repeatable))
 
+    def locate_repository(self, *, namespace: str | None = None, repeatable: bool = False) -> T.RepositoryState:
+        """Find the repository of a lease."""
+        return cast("T.RepositoryState", self._transport.call("GET", "/v1/work/repository", query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_repository_refs(self, *, tags: int | None = None, namespace: str | None = None, repeatable: bool = False) -> T.RepositoryState:
+        """List the commits that a lease needs."""
+        return cast("T.RepositoryState", self._transport.call("GET", "/v1/work/repository/refs", query={"tags": tags, "namespace": namespace}, repeatable=repeatable))
+
+    def upload_pack(self, body: bytes, *, modules: int | None = None, namespace: str | None = None, repeatable: bool = False) -> bytes:
+        """Fetch by git's protocol."""
+        return cast("bytes", self._transport.call("POST", "/v1/work/repository/git-upload-pack", body, query={"modules": modules, "namespace": namespace}, raw=True, repeatable=repeatable))
+
+    def receive_pack(self, body: bytes, *, namespace: str | None = None, repeatable: bool = False) -> bytes:
+        """Push by git's protocol."""
+        return cast("bytes", self._transport.call("POST", "/v1/work/repository/git-receive-pack", body, query={"namespace": namespace}, raw=True, repeatable=repeatable))
+
+    def get_large_file(self, sha256: str, *, namespace: str | None = None, repeatable: bool = False) -> bytes:
+        """Get a large file."""
+        return cast("bytes", self._transport.call("GET", f"/v1/work/repository/lfs/{segment(sha256)}", query={"namespace": namespace}, raw=True, repeatable=repeatable))
+
+    def put_large_file(self, sha256: str, body: bytes, *, namespace: str | None = None, repeatable: bool = False) -> None:
+        """Store a large file."""
+        return cast("None", self._transport.call("PUT", f"/v1/work/repository/lfs/{segment(sha256)}", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def show_repository_parts(self, *, namespace: str | None = None, repeatable: bool = False) -> None:
+        """Bring a merge into each repository of its run."""
+        return cast("None", self._transport.call("POST", "/v1/work/repository/parts", query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_run_bundle(self, run: str, *, repository: str | None = None, namespace: str | None = None, repeatable: bool = False) -> bytes:
+        """Get the commits of a run as a git bundle."""
+        return cast("bytes", self._transport.call("GET", f"/v1/runs/{segment(run)}/bundle", query={"repository": repository, "namespace": namespace}, raw=True, repeatable=repeatable))
+
     def get_attempt_secrets(self, body: T.GetAttemptSecretsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetAttemptSecretsAnswer:
         """Get the secrets of an attempt."""
         return cast("T.GetAttemptSecretsAnswer", self._transport.call("POST", "/v1/work/secrets", body, query={"namespace": namespace}, repeatable=repeatable))

@@ -1207,6 +1207,21 @@ ReportAuditAnswer = TypedDict("ReportAuditAnswer", {
     "accounts": "list[dict[str, Any]]",
     "failed_attempts": "list[dict[str, Any]]",
 })
+RepositoryState = TypedDict("RepositoryState", {
+    "path": NotRequired["str"],
+    "place": NotRequired["str"],
+    "base": NotRequired["str"],
+    "run_branch": NotRequired["str"],
+    "run_head": NotRequired["str"],
+    "tip": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "merge_commit": NotRequired["str"],
+    "exclude": NotRequired["str"],
+    "attributes": NotRequired["str"],
+    "refs": NotRequired["dict[str, str]"],
+    "shallow": NotRequired["list[str]"],
+    "large_files": NotRequired["bool"],
+})
 Resolution_Tries_Item_Error_1 = TypedDict("Resolution_Tries_Item_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],

@@ -510,6 +510,46 @@ export class Api {
     return this.transport.call("POST", `/v1/secret-store/rekey`, { query, ...options });
   }
 
+  /** Find the repository of a lease. */
+  locateRepository(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RepositoryState> {
+    return this.transport.call("GET", `/v1/work/repository`, { query, ...options });
+  }
+
+  /** List the commits that a lease needs. */
+  listRepositoryRefs(query: { tags?: number; namespace?: string; } = {}, options?: CallOptions): Promise<T.RepositoryState> {
+    return this.transport.call("GET", `/v1/work/repository/refs`, { query, ...options });
+  }
+
+  /** Fetch by git's protocol. */
+  uploadPack(body: Uint8Array, query: { modules?: number; namespace?: string; } = {}, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("POST", `/v1/work/repository/git-upload-pack`, { body, query, raw: true, ...options });
+  }
+
+  /** Push by git's protocol. */
+  receivePack(body: Uint8Array, query: { namespace?: string; } = {}, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("POST", `/v1/work/repository/git-receive-pack`, { body, query, raw: true, ...options });
+  }
+
+  /** Get a large file. */
+  getLargeFile(sha256: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("GET", `/v1/work/repository/lfs/${segment(sha256)}`, { query, raw: true, ...options });
+  }
+
+  /** Store a large file. */
+  putLargeFile(sha256: string, body: Uint8Array, query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
+    return this.transport.call("PUT", `/v1/work/repository/lfs/${segment(sha256)}`, { body, query, ...options });
+  }
+
+  /** Bring a merge into each repository of its run. */
+  showRepositoryParts(query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
+    return this.transport.call("POST", `/v1/work/repository/parts`, { query, ...options });
+  }
+
+  /** Get the commits of a run as a git bundle. */
+  getRunBundle(run: string, query: { repository?: string; namespace?: string; } = {}, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/bundle`, { query, raw: true, ...options });
+  }
+
   /** Get the secrets of an attempt. */
   getAttemptSecrets(body: T.GetAttemptSecretsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetAttemptSecretsAnswer> {
     return this.transport.call("POST", `/v1/work/secrets`, { body, query, ...options });

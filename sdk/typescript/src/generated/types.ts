@@ -1506,6 +1506,34 @@ export type ReportAuditAnswer = {
   failed_attempts: Array<Record<string, unknown>>;
 };
 
+export type RepositoryState = {
+  /** On the server's machine. */
+  path?: string;
+  /** Equal for those who have the very same folder at that path. */
+  place?: string;
+  /** The commit with which the run began. */
+  base?: string;
+  /** Its name in this repository. */
+  run_branch?: string;
+  /** Where that branch is; left out when it is absent. */
+  run_head?: string;
+  /** What work begins with, and is merged into. */
+  tip?: string;
+  /** The attempt's. */
+  branch?: string;
+  /** What a merge takes. */
+  merge_commit?: string;
+  /** info/exclude of the repository. */
+  exclude?: string;
+  /** Its info/attributes. */
+  attributes?: string;
+  /** Ids by full name. */
+  refs?: Record<string, string>;
+  /** Commits that a fetch has to name as shallow. */
+  shallow?: Array<string>;
+  large_files?: boolean;
+};
+
 export type Resolution = {
   agent_type: string;
   tries: Array<{
@@ -2409,7 +2437,7 @@ export type WorkItem = {
   index?: number;
   /** By task: state, output or output_blob, artifacts. */
   dependencies?: Record<string, Record<string, unknown>>;
-  /** mode none, read or write; repository, base, run_branch, branch; run_head: of the run branch after the last merge, or empty; run_created_ms tells runs of one number apart. */
+  /** mode none, read or write; repository, base, run_branch, branch; run_head: of the run branch after the last merge, or empty; run_created_ms tells runs of one number apart; key opens /v1/work/repository; repositories: the folders that the task may change. */
   workspace?: Record<string, unknown>;
   /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. */
   merge?: Record<string, unknown>;
