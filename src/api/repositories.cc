@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "agents/mirror/bundle.h"
+#include "agents/mirror/own_folders.h"
 #include "agents/remote/served_repository.h"
 #include "agents/workspace/linked_content.h"
 #include "agents/workspace/spool.h"
@@ -103,6 +104,8 @@ Result<protocol::RepositoryState> locate_leased(Context& context, const Reposito
             orchestration::repository_folder(context.services.data_dir, run.name_space, run.repository));
   if (orchestration::is_mirrored(run.repository)) {
     EZ_ASSIGN(state.base, context.services.repositories->mirrors.start_of(run));
+  } else {
+    EZ_TRY(agents::refuse_own_folders(context.services.data_dir, state.path));
   }
   state.place = agents::place_of_path(state.path);
   return state;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/mirror/own_folders.h"
 #include "secrets/credential.h"
 #include "security/confinement.h"
 
@@ -68,7 +69,8 @@ Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& 
   EZ_TRY(section.done());
   options.data = data;
   options.guard = limits.outbound;
-  options.confine = [roots = limits.repository_roots](const RepositorySource& source) {
+  options.confine = [data, roots = limits.repository_roots](const RepositorySource& source) -> Status {
+    if (source.host.empty()) EZ_TRY(agents::refuse_own_folders(data, source.path));
     return security::confine_repository(source.location, roots);
   };
   options.access = [rules, &store](const std::string& name_space,

@@ -46,7 +46,7 @@ class FarWorker(socketserver.ThreadingUnixStreamServer):
         data, name = self.ez_server.data, self.home.name
         with open(self.ez_server.log, "ab") as log:
             self.process = subprocess.Popen(
-                [*UNSHARE, "sh", "-ec", INSIDE, "sh", EZ, "agent", "--server", "http://127.0.0.1:7878",
+                [*UNSHARE, "sh", "-ec", INSIDE, "sh", EZ, "agent", "--server", self.ez_server.url.rsplit(":", 1)[0] + ":7878",
                  "--name", name, "--capabilities", name, "--capacity", "2"],
                 env={"PATH": "/usr/bin:/bin:/usr/sbin:/sbin", "HOME": str(self.home), "EZ_DATA": str(self.home / "data"),
                      "HIDDEN": str(data.parent), "SETUP": self.setup, "EZ_TOKEN": (data / "token").read_text().strip()},

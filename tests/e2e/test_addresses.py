@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import socketserver
+import ssl
 import subprocess
 import threading
 import unittest
@@ -68,6 +69,34 @@ class AddressTest(RepositoryCase):
         self.refused("REPOSITORY_INVALID", "no folder", self.url + "#:README.md")
         add_module(self.app, str(self.host.make("private")[0]), "lib")
         self.refused("REPOSITORY_INVALID", "folder of the server", self.url)
+
+    def test_a_named_branch_that_diverged_is_refused(self) -> None:
+        self.serve()
+        self.play(self.url, "touch ours", branch="main")
+        self.play(self.url, "test -f ours", branch="main")
+        commit(self.app, {"theirs": ""})
+        self.refused("REPOSITORY_INVALID", "diverged", self.url, branch="main")
+
+    def test_a_mirror_cannot_be_named_by_its_path(self) -> None:
+        self.serve()
+        self.play(self.url, "true")
+        link = self.near / "link"
+        link.symlink_to(self.ez("fetch", "r1", "--where"))
+        self.refused("REPOSITORY_INVALID", "server's own", f"file://{link}", namespace="other")
+        view = self.play(link, "true", base="origin/main", namespace="other", state="failed")
+        self.assertIn("server's own", view["tasks"][0]["error"]["message"])
+
+    def test_https_trusts_the_authority_that_is_named(self) -> None:
+        key, certificate = self.near / "key.pem", self.near / "host.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=host", "-keyout", key,
+                        "-out", certificate, "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(certificate, key)
+        self.host.socket = context.wrap_socket(self.host.socket, server_side=True)
+        url = self.url.replace("http", "https")
+        self.serve(git={"remotes": [{"address": url, "namespaces": "default", "ca_file": str(certificate)}]})
+        self.refused("REMOTE_UNREACHABLE", "certificate", url, namespace="other")
+        self.play(url, "test -f README.md")
 
     def test_limits_and_the_outbound_guard_hold(self) -> None:
         named = self.url.replace("127.0.0.1", "localhost")

@@ -7,6 +7,7 @@ import unittest
 from far_worker import FarWorker
 from harness import Problem, git, wait_until
 from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path
+from secure_server import SecureServer
 
 
 def on(worker: str, run: str, **more: object) -> dict:
@@ -41,6 +42,15 @@ class FarWorkersTest(RepositoryCase):
         self.play({"app": self.url, "api": api}, {"run": "touch app/a api/b", "verify": "test -f api/b"})
         self.assertEqual((self.changed(self.app, "ez/r1"), self.changed(api, "ez/r2")), (["made"], ["b"]))
 
+    def test_the_check_of_each_repository_is_protected(self) -> None:
+        commit(self.app, {"check.sh": "test -f made"})
+        self.far("east")
+        judged = {"verify": "cd app && sh ./check.sh", "protect": ["golden/"]}
+        self.play({"app": self.url}, {"run": "touch app/made", **judged})
+        run = self.start({"app": self.url}, {"run": "echo true > app/check.sh", **judged})
+        wait_until(lambda: self.server.run(run)["tasks"][0]["state"] in ("conflict", "failed", "succeeded"), "the verdict")
+        self.assertEqual(self.server.run(run)["tasks"][0]["error"]["code"], "REVIEW_NEEDED")
+
     def test_failed_work_reaches_the_server_and_the_next_attempt(self) -> None:
         self.far("east")
         script = "if [ $EZ_ATTEMPT = 1 ]; then echo half > a; exit 1; fi; git show ez/r1.tasks/t0.1:a > b"
@@ -64,6 +74,21 @@ class FarWorkersTest(RepositoryCase):
         self.play(self.app, {"run": "touch ours", "verify": "ls"}, branch="shared")
         self.assertEqual(self.changed(self.app, "shared"), ["ours", "theirs"])
         self.assertIn("theirs", self.ez("logs", "r1"))
+
+    def test_environments_and_resolvers_work_in_the_cache(self) -> None:
+        self.move_branch_before_the_merge_arrives(self.far("east"), {"README.md": "theirs\n"})
+        self.play(self.app, {"run": "echo ours > README.md", "verify": "test -f ~/tool"}, branch="shared",
+                  environment={"setup": "touch ~/tool"}, resolver={"run": "echo both > README.md"})
+        self.assertEqual(git(self.app, "show", "shared:README.md"), "both\n")
+
+    def test_a_worker_with_a_certificate_needs_no_token(self) -> None:
+        self.server.stop()
+        self.server = SecureServer(self.data, wrapper=self.server.wrapper, extra=["--tls", "auto"])
+        self.addCleanup(self.server.stop)
+        self.server.start()
+        self.far("east", f"unset EZ_TOKEN; export EZ_JOIN_TOKEN={self.ez('tls', 'invite', 'east')}")
+        self.play(self.app, "touch made")
+        self.assertEqual(self.changed(self.app, "ez/r1"), ["made"])
 
     def test_a_person_settles_a_conflict_at_the_server(self) -> None:
         self.move_branch_before_the_merge_arrives(self.far("east"), {"README.md": "theirs\n"})

@@ -90,6 +90,19 @@ Result<bool> fast_forward(const Git& git, const std::string& branch, const std::
   return moved.ok() && *moved;
 }
 
+// The mirror's branch may be ahead, by work that has not been pushed.
+Status follow_remote_branch(const RepositoryPart& part, const RemoteHead& there) {
+  EZ_ASSIGN(const bool followed, fast_forward(part.git, there.branch, there.commit));
+  if (followed) return {};
+  const auto ahead = part.git.is_ancestor(there.commit, "refs/heads/" + there.branch);
+  if (ahead.ok() && *ahead) return {};
+  return Error(Code::RepositoryInvalid,
+               "the branch " + there.branch + " of " + part.source.location +
+                   " and that of earlier runs have diverged",
+               "Give the workflow another `branch`, or put the server's aside: git -C '" +
+                   part.git.common_dir() + "' branch -m " + there.branch + " NEW-NAME.");
+}
+
 }  // namespace
 
 Result<std::string> Mirrors::prepare(const RunRepository& run) const {
@@ -111,7 +124,7 @@ Result<std::string> Mirrors::prepare(const RunRepository& run) const {
     return join_parts(orchestration::repository_folder(options_.data, run.name_space, sources), prepared);
   if (is_named) {  // the run goes on from what stands there
     EZ_ASSIGN(const RemoteHead there, fetch(run.name_space, first.git, first.source, branch));
-    if (!there.branch.empty()) EZ_TRY(fast_forward(first.git, branch, there.commit));
+    if (!there.branch.empty()) EZ_TRY(follow_remote_branch(first, there));
     EZ_TRY(check_start_point({first.git.common_dir(), first.start, branch, true}));
   }
   return first.start;

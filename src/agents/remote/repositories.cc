@@ -30,8 +30,13 @@ Status check_scope(const protocol::WorkItem& item, const protocol::TaskResult& r
   const std::vector<std::string>& names = item.workspace.repositories;
   if (names.empty() || result.commit.empty() || !may_be_merged(result)) return {};
   EZ_ASSIGN(const Git git, Git::open_dir(item.workspace.repository));
-  EZ_ASSIGN(const auto changes,
-            diff_trees(git, result.base.empty() ? result.commit + "^" : result.base, result.commit));
+  // All that the merge would bring, also what the attempt took over from an earlier one.
+  const auto& place = item.workspace;
+  const RunOrigin origin{item.run, place.run_branch, place.run_head, place.base, place.run_created_ms};
+  EZ_ASSIGN(const RunBranch branch, find_run_branch(git, origin));
+  EZ_ASSIGN(const std::string tip, run_start(git, origin, branch));
+  EZ_ASSIGN(const std::string start, git.text({"merge-base", tip, result.commit}));
+  EZ_ASSIGN(const auto changes, diff_trees(git, start, result.commit));
   std::string stray, folders;
   for (const Change& change : changes) {
     const auto holds_it = [&change](const std::string& name) { return change.path.starts_with(name + "/"); };

@@ -85,7 +85,8 @@ Command fetch_command() {
           {{"RUN", "for example r12", true},
            {"NAME", "which of the run's repositories, when it has several", false}},
           true,
-          fetch_run};
+          fetch_run,
+          WhenIdle::kStart};
 }
 
 }  // namespace ez::cli
