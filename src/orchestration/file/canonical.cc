@@ -176,6 +176,10 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.flag_if_set("automatic", task.automatic);
   io.number_if_set("worth_microusd", task.worth_microusd, kMaxMoneyMicrousd);
   io.number_if_set("race", task.race, kMaxRacers);
+  io.number_if_set("auction_ms", task.auction_ms, kMaxDurationMs);
+  io.number_if_set("penalty_permille", task.penalty_permille, 1'000);
+  io.value_if_set("quorum", task.quorum);
+  io.text_if_set("overlap", task.overlap);
   io.source("run", task.run);
   io.source("prompt", task.prompt);
   io.named("env", task.env);

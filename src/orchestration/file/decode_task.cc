@@ -4,6 +4,7 @@
 #include <string>
 
 #include "orchestration/compensation.h"
+#include "orchestration/file/decode_collaboration.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/other_tools.h"
@@ -118,6 +119,7 @@ void read_settings(Decoder& decoder, const Fields& fields, Settings& out) {
   read_sandbox(decoder, fields, out.values.sandbox);
   read_agent(decoder, fields, out.values.agent);
   read_selection(decoder, fields, out.values);
+  read_overlap(fields, out.values);
   read_policy(fields, out.values.on_failure);
 }
 
@@ -173,8 +175,8 @@ class TaskReader {
       read_waiting();
       return std::move(task);
     }
-    const std::string default_type =
-        workflow_.optimizer && task.agent.type == "exec" ? std::string(kAutoType) : task.agent.type;
+    const bool chosen = fields_.get("assign") || (workflow_.optimizer && task.agent.type == "exec");
+    const std::string default_type = chosen ? std::string(kAutoType) : task.agent.type;
     task.agent.type.clear();
     read_settings(decoder_, fields_, settings_);
     if (task.agent.type.empty()) task.agent.type = fields_.get("run") ? "exec" : default_type;
@@ -547,6 +549,7 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
     workflow.tasks.push_back(TaskReader(decoder, workflow, nodes[i], i, settings).read());
     workflow.tasks.back().checks = judged.checks;
     settle_checks(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
+    settle_collaboration(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     settle_selection(decoder, Fields(decoder, nodes[i]), workflow, workflow.tasks.back());
     workflow.by_id.push_back(i);
   }

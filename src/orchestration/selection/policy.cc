@@ -10,6 +10,7 @@ constexpr double kHourUsd = 2;  // the price of waiting
 constexpr double kShares = 3;
 constexpr double kMaxRating = 12;
 constexpr double kAlarmDoubt = 8;
+constexpr double kUsuallyFinishes = 0.8;
 constexpr std::uint64_t kTrialEvery = 15;  // verdicts
 
 struct Levels {
@@ -49,7 +50,11 @@ void suspend(Score& score) {
 
 // A cumulative sum test of "it solves next to nothing" against its rating: a rating alone moves too slowly to
 // leave a cheap agent that broke.
-void weigh_doubt(Score& score, const Verdict& verdict) {
+void weigh_doubt(Score& score, Verdict verdict) {
+  if (verdict.check.accepts_wrong >= 1) {  // no check: it still shows whether it comes to a result at all
+    verdict.check = kPerfectCheck;
+    verdict.expected = kUsuallyFinishes;
+  }
   const double if_broken = std::max(verdict.check.accepts_wrong, 0.02);
   if (verdict.expected <= if_broken || verdict.expected >= 1) return;
   const double ratio =
@@ -120,13 +125,17 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
   return ranked;
 }
 
+double rating_change(const Verdict& verdict, std::uint64_t attempts) {
+  const double step = std::max(1.0 / 6, 4 / (8 + static_cast<double>(attempts)));
+  const double telling = 1 - verdict.check.accepts_wrong - verdict.check.refuses_right;
+  return step * telling * ((verdict.accepted ? 1 : 0) - verdict.expected);
+}
+
 void learn(Score& score, const Verdict& verdict, std::uint64_t clock) {
+  const double change = rating_change(verdict, score.attempts);
   const auto attempts = static_cast<double>(score.attempts++);
   if (!score.suspended) {
-    const double step = std::max(1.0 / 6, 4 / (8 + attempts));
-    const double telling = 1 - verdict.check.accepts_wrong - verdict.check.refuses_right;
-    score.rating += step * telling * ((verdict.accepted ? 1 : 0) - verdict.expected);
-    score.rating = std::clamp(score.rating, -kMaxRating, kMaxRating);
+    score.rating = std::clamp(score.rating + change, -kMaxRating, kMaxRating);
   }
   const double weight = std::max(1.0 / 30, 1 / (attempts + 2));
   score.cost_usd += (verdict.cost_usd - score.cost_usd) * weight;
