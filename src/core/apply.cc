@@ -85,13 +85,15 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kImportRun:
       apply_import_run(context, command.import_run());
       break;
+    case pb::Command::kPlaceBid:
+      apply_place_bid(context, command.place_bid());
+      break;
     case pb::Command::kSelectAgents:
       apply_select_agents(context, command.select_agents());
       break;
     case pb::Command::kNoteSleep:
       apply_note_sleep(context, command.note_sleep());
       break;
-    case pb::Command::kPlaceBid:
     case pb::Command::kTellTask:
     case pb::Command::BODY_NOT_SET:
       effects.reply.error = Error(Code::RequestInvalid, "a command without a body");

@@ -1,5 +1,6 @@
 #include "core/attempt_end.h"
 
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/command.pb.h"
 #include "core/delay.h"
@@ -8,6 +9,7 @@
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
+#include "core/voters.h"
 
 namespace ez::core {
 namespace {
@@ -54,7 +56,6 @@ void take_output(TaskDetail& detail, const pb::ReportResult& command) {
   detail.evidence = command.evidence();
 }
 
-// What the resolver did is kept with the task, its transcripts beside what the attempt left.
 void take_resolution(TaskDetail& detail, const pb::ReportResult& command) {
   detail.resolution = nullptr;
   if (!command.has_resolution()) return;
@@ -65,6 +66,10 @@ void take_resolution(TaskDetail& detail, const pb::ReportResult& command) {
         {bounded(given.error_code(), 64), bounded(given.error_message(), kMaxResolverText)});
   }
   detail.resolution = std::make_shared<const Resolution>(std::move(resolution));
+}
+
+// The transcripts of the resolver and the sides of a conflict, beside what the attempt left.
+void add_merge_artifacts(TaskDetail& detail, const pb::ReportResult& command) {
   for (const pb::Artifact& artifact : command.artifacts()) {
     std::erase_if(detail.artifacts, [&](const Artifact& kept) { return kept.name == artifact.name(); });
     detail.artifacts.push_back({artifact.name(), artifact.sha256(), artifact.size()});
@@ -111,6 +116,8 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     take_artifacts(*detail, command);
     task.detail = std::move(detail);
   }
+  if (!run.definition_of(run.tasks[index]).quorum.is_null())
+    note_vote(context.state, run.workflow->namespace_name, command.evidence());
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
@@ -151,8 +158,10 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
     return queue_merge(context, run, index);
   }
   if (!command.into().empty()) run.branch = command.into();
+  judge_merged_contract(context, run, task, command);
   auto detail = task.edit();
   take_resolution(*detail, command);
+  if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(*detail, command);
   add_remarks(*detail, command);
   switch (command.outcome()) {
     case pb::ReportResult::SUCCEEDED:

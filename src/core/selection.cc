@@ -1,5 +1,6 @@
 #include "core/selection.h"
 
+#include "core/auction.h"
 #include "core/selection.pb.h"
 
 namespace ez::core {
@@ -41,7 +42,10 @@ std::int64_t chosen_reserve(const Task& task) {
 orchestration::AgentNeed agent_need(const Run& run, const Task& task) {
   if (runs_baseline(task)) return {};
   orchestration::AgentNeed need = run.definition_of(task).agent;
-  if (const auto& selection = task.get().selection) {
+  if (const pb::Bid* contract = contract_of(task)) {
+    need.type = contract->type();
+    need.capabilities = with_bidder(std::move(need.capabilities), contract->worker());
+  } else if (const auto& selection = task.get().selection) {
     need.type = selection->agent().empty() ? orchestration::kAutoType : type_part(selection->agent());
     need.model = model_part(selection->agent());
   } else if (const std::string& named = task.get().named_agent; !named.empty()) {
@@ -80,6 +84,8 @@ void retry_selection(Task& task) {
   pb::Selection& selection = edit_selection(task);
   selection.clear_refused();
   selection.clear_unusable();
+  selection.clear_bids();
+  selection.clear_closes_ms();
   selection.clear_spent_microusd();
   selection.set_retried(true);
 }

@@ -1,6 +1,7 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "core/auction.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/trace_ids.h"
@@ -134,7 +135,7 @@ void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
   item.prompt = {};
   item.model_gateway = {};
-  item.checks = item.output_schema = item.mcp = {};
+  item.checks = item.quorum = item.output_schema = item.mcp = {};
   item.artifacts.clear();
   item.workspace.mode = orchestration::to_text(WorkspaceMode::kRead);
 }
@@ -145,6 +146,7 @@ void set_selection(WorkItem& item, const core::Run& run, const core::Task& task)
   if (core::runs_baseline(task)) return make_baseline(item);
   if (selection.stage() != core::pb::Selection::CHOSEN || selection.choices().empty()) return;
   const core::pb::Choice& choice = *selection.choices().rbegin();
+  if (choice.has_contract()) item.model_gateway = {};  // its models are in its price
   if (choice.starters() < 2) return;
   orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
   rules.protect = rules.protect && !item.checks.is_null();
@@ -172,7 +174,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.workflow = run.definition().name;
   item.workflow_version = run.workflow->version;
   item.heartbeat_ms = lease.heartbeat_ms;
-  item.start_to_close_ms = definition.lease_ms(lease.merge);
+  item.start_to_close_ms = core::lease_limit_ms(run, task, lease.merge);
   if (lease.reserve_microusd >= 0) item.budget_microusd = lease.reserve_microusd;
   const bool asks_models =
       !lease.merge || (definition.resolver != nullptr && definition.resolver->agent.type != "exec");
@@ -195,6 +197,8 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
     item.checks = orchestration::check_rules_value(*rules);
   }
   item.mcp = definition.mcp;
+  item.quorum = definition.quorum;
+  item.overlap = definition.overlap;
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);
   if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;

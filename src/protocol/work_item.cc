@@ -174,6 +174,8 @@ void describe(Io& io, Item& item) {
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });
   io.text("verify", item.verify);
   io.value("checks", item.checks);
+  io.value("quorum", item.quorum);
+  io.text("overlap", item.overlap);
   io.text("run_command", item.run_command);
   io.text("prompt", item.prompt);
   io.text_map("env", item.env, kMaxListed);
