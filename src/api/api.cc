@@ -61,6 +61,8 @@ void Api::add_routes(Router& router) {
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);
+  add_auction_routes(router, context);
+  add_collaboration_routes(router, context);
   add_identity_routes(router, context);
   add_agent_routes(router, context);
   add_work_routes(router, context);

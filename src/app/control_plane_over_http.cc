@@ -75,6 +75,7 @@ class HttpControlPlane final : public agents::ControlPlane {
                           {"capabilities", Value(Value::List(registration.capabilities.begin(),
                                                              registration.capabilities.end()))},
                           {"capacity", Value(registration.capacity)}});
+    if (registration.bids) body.set("bids", true);
     if (!registration.models.empty()) {
       body.set("models", Value::List(registration.models.begin(), registration.models.end()));
       body.set("own_account", registration.own_account);

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <list>
 #include <thread>
 
+#include "agents/a2a/a2a_agents.h"
 #include "agents/attempt/environments.h"
 #include "agents/attempt/exec_runner.h"
 #include "agents/attempt/worker.h"
 #include "agents/checks/colleagues.h"
+#include "agents/collaboration/server_calls.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
@@ -74,12 +77,18 @@ void stop_all(const std::vector<std::unique_ptr<agents::Worker>>& workers) {
   for (std::thread& thread : threads) thread.join();
 }
 
+bool is_remote_type(const cli::AgentOptions& options, const std::string& type) {
+  return std::any_of(options.a2a.begin(), options.a2a.end(),
+                     [&](const std::string& one) { return one.starts_with(type + "="); });
+}
+
 // A worker of one agent type among several in this process; the first keeps the process's name.
 agents::Worker::Options settings_of(const cli::AgentOptions& options, const std::string& type,
                                     const orchestration::AgentTypes& types) {
   agents::Worker::Options settings;
   settings.registration.name = type == options.types[0] ? options.name : options.name + "-" + type;
   settings.registration.type = type;
+  settings.registration.bids = is_remote_type(options, type);
   settings.registration.capabilities = options.capabilities;
   if (const orchestration::AgentType* known = types.find(type)) {
     settings.registration.models = known->models;
@@ -94,9 +103,9 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   return settings;
 }
 
-protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents::Colleagues colleagues,
-                              const protocol::WorkItem& item, agents::LogPort& log,
-                              const Cancellation& cancel) {
+protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, const agents::A2aAgents& remotes,
+                              agents::Colleagues colleagues, const protocol::WorkItem& item,
+                              agents::LogPort& log, const Cancellation& cancel) {
   ports.colleagues = &colleagues;
   agents::LlmRunner models(ports, web, colleagues.types);
   agents::CliRunner programs(ports, web, colleagues.types);
@@ -104,9 +113,12 @@ protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents
     const orchestration::AgentType* type = colleagues.types.find(of.agent_type);
     return type != nullptr && type->runner == "cli";
   };
-  colleagues.bodies = [&](const protocol::WorkItem& of) {
+  colleagues.bodies = [&](const protocol::WorkItem& of) -> Result<std::unique_ptr<agents::Attempt::Body>> {
+    if (remotes.contains(of.agent_type)) return agents::a2a_body(remotes.at(of.agent_type));
     return is_program(of) ? programs.body_of(of) : models.body_of(of);
   };
+  if (remotes.contains(item.agent_type) && item.kind == protocol::WorkKind::kExecute)
+    return agents::run_made(ports, item, log, cancel, colleagues.bodies);
   if (item.agent_type != "exec" && item.kind == protocol::WorkKind::kExecute)
     return is_program(item) ? programs.run(item, log, cancel) : models.run(item, log, cancel);
   return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
@@ -148,7 +160,10 @@ Status work(const cli::AgentOptions& options) {
 
   EZ_ASSIGN(const orchestration::AgentTypes types, cli::load_agent_types(options.agents_file));
   for (const std::string& type : options.types) {
-    if (type != "exec" && types.find(type) == nullptr)
+    const bool remote = is_remote_type(options, type);
+    if (remote && types.find(type) != nullptr)
+      return Error(Code::InvalidArgument, "--a2a: there is an agent type " + type + " already");
+    if (type != "exec" && !remote && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
   EZ_ASSIGN(const AbuseLimits limits, limits_of_worker(options));
@@ -195,15 +210,22 @@ Status work(const cli::AgentOptions& options) {
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
   web->set_guard(limits.outbound);
+  const agents::A2aAgents remotes = agents::a2a_agents(options.a2a, web->guarded());
+  http::ClientOptions for_calls = client;
+  for_calls.max_connections = static_cast<std::size_t>(options.capacity + 1) * options.types.size() * 2;
+  EZ_ASSIGN(auto calls_client, http::Client::create(for_calls));
+  agents::ServerCalls server_calls(std::move(calls_client));
   const agents::McpSignIns sign_ins(options.sign_ins);
   std::vector<std::unique_ptr<agents::Worker>> workers;
+  std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
+    ports.server = &server_calls;
     ports.secret_source = secret_source.get();
     ports.sealed_inputs = &sealed_inputs;
     agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
                                             const Cancellation& cancel) {
-      return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);
+      return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
     };
     workers.push_back(
         std::make_unique<agents::Worker>(settings_of(options, options.types[i], types), *planes[i],
@@ -211,12 +233,19 @@ Status work(const cli::AgentOptions& options) {
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();
+    if (remotes.contains(options.types[i])) {
+      bidders.emplace_back(remotes.at(options.types[i]), *workers.back(), server_calls,
+                           [](std::string_view line) {
+                             EZ_LOG(kWarning, "agent", "bidding", {"what", line});
+                           });
+    }
   }
   int signal = 0;
   while (signal == 0) {
     signal = signals.wait_for(kLook);
     if (signal == 0) clear_left_behind(workspaces);
   }
+  bidders.clear();
   std::size_t running = 0;
   for (const auto& worker : workers) running += worker->running();
   EZ_LOG(kInfo, "agent", "stopping", {"signal", signal}, {"running", running});

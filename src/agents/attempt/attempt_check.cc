@@ -8,6 +8,7 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/steps.h"
 #include "agents/checks/work_judge.h"
+#include "agents/collaboration/conflict_brief.h"
 
 namespace ez::agents {
 namespace {
@@ -114,6 +115,8 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
   }
   result_.outcome = protocol::Outcome::kConflict;
   result_.conflict = merged->conflict;
+  if (const Status briefed = brief_person(*this, result_); !briefed.ok())
+    log_.note("the sides are not shown: " + briefed.error().to_string());
   return std::move(result_);
 }
 
