@@ -1,6 +1,7 @@
 // Agents: register, list, show, remove, heartbeat.
 #include "api/context.h"
 #include "api/fields.h"
+#include "api/kept_answers.h"
 #include "api/long_poll.h"
 #include "api/pauses.h"
 #include "api/selection.h"
@@ -27,10 +28,15 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   for (std::string& capability : fields.lines("capabilities", kMaxCapabilities, 63)) {
     agent.add_capabilities(std::move(capability));
   }
+  for (const Value& fence : fields.list("leases", kMaxCapacity)) {
+    if (!fence.is_int() || fence.as_int() < 1) return Error(Code::RequestInvalid, "leases: must be fences");
+    agent.add_keep_fences(static_cast<std::uint64_t>(fence.as_int()));
+  }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());
+  for (const std::uint64_t fence : agent.keep_fences()) context.kept_answers->orphan(Fence{fence});
   propose(context, answer, std::move(command), [answer](const core::Reply& reply) {
     const std::string id = to_text(reply.agent);
     answer->responder().header("Location", "/v1/agents/" + id);

@@ -45,6 +45,7 @@ void Api::add_routes(Router& router) {
   add_plan_routes(router, context);
   add_provider_routes(router, context);
   add_signal_routes(router, context);
+  add_conversation_routes(router, context);
   add_query_routes(router, context);
   add_task_routes(router, context);
   add_approval_routes(router, context);

@@ -13,6 +13,8 @@
 #include "agents/attempt/worker.h"
 #include "agents/checks/colleagues.h"
 #include "agents/collaboration/server_calls.h"
+#include "agents/conversation/session.h"
+#include "agents/conversation/session_store.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
@@ -23,6 +25,7 @@
 #include "agents/workspace/workspace.h"
 #include "app/abuse_limits.h"
 #include "app/control_plane_over_http.h"
+#include "app/conversations_over_http.h"
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
 #include "app/server_link.h"
@@ -148,6 +151,30 @@ agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLi
   };
 }
 
+// One that goes on with what an earlier worker of its name was doing, and keeps what a later one needs for
+// that.
+std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings,
+                                                const agents::AttemptPorts& ports,
+                                                agents::ControlPlane& plane, agents::Worker::Runner inner) {
+  settings.interrupted = ports.sessions->interrupted(settings.registration.type);
+  // A fence alone may be that of another server's lease.
+  std::erase_if(settings.interrupted, [&](const protocol::WorkItem& item) {
+    const auto known =
+        ports.conversations->exchange(Value::Map{{"key", item.model_gateway.key}}, Cancellation());
+    return !known.ok() && !known.error().retry();
+  });
+  settings.settled = [sessions = ports.sessions](Fence fence, bool taken) { sessions->close(fence, taken); };
+  auto keeping = [ports, run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
+                                                 const Cancellation& cancel) {
+    const Status kept = agents::outlives_worker(ports, item) ? ports.sessions->open(item) : Status();
+    if (!kept.ok())
+      EZ_LOG(kWarning, "agent", "a session will not outlive this worker",
+             {"error", kept.error().to_string()});
+    return run(item, log, cancel);
+  };
+  return std::make_unique<agents::Worker>(std::move(settings), plane, std::move(keeping));
+}
+
 }  // namespace
 
 Status work(const cli::AgentOptions& options) {
@@ -171,6 +198,9 @@ Status work(const cli::AgentOptions& options) {
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
   EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
+  EZ_ASSIGN(
+      const auto conversations,
+      conversations_over_http(client, static_cast<std::size_t>(options.capacity) * options.types.size()));
   EZ_ASSIGN(const InputOpener sealed_inputs,
             InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
@@ -191,12 +221,13 @@ Status work(const cli::AgentOptions& options) {
     EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
            {"why", cloning.why});
   agents::WorkspaceManager workspaces(std::move(places));
+  agents::SessionStore sessions(options.workspaces + "/sessions", options.name, options.endpoint.url);
   EZ_ASSIGN(auto repository_client, http::Client::create(client));
   agents::Repositories repositories(std::move(repository_client), options.workspaces + "/repositories");
   agents::remove_stale_cgroups();
   if (const std::size_t killed = agents::kill_orphaned_sandboxes(); killed > 0)
     EZ_LOG(kInfo, "agent", "sandboxes of a killed worker were ended", {"count", killed});
-  clear_left_behind(workspaces);
+  sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
 
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
   if (const Status probe = sandbox.probe(); !probe.ok()) {
@@ -223,13 +254,14 @@ Status work(const cli::AgentOptions& options) {
     ports.server = &server_calls;
     ports.secret_source = secret_source.get();
     ports.sealed_inputs = &sealed_inputs;
+    ports.conversations = conversations.get();
+    ports.sessions = &sessions;
     agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
                                             const Cancellation& cancel) {
       return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
     };
-    workers.push_back(
-        std::make_unique<agents::Worker>(settings_of(options, options.types[i], types), *planes[i],
-                                         within_bounds(std::move(run), limits, *link, repositories)));
+    workers.push_back(resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
+                                      within_bounds(std::move(run), limits, *link, repositories)));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();
@@ -243,7 +275,7 @@ Status work(const cli::AgentOptions& options) {
   int signal = 0;
   while (signal == 0) {
     signal = signals.wait_for(kLook);
-    if (signal == 0) clear_left_behind(workspaces);
+    if (signal == 0) sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
   }
   bidders.clear();
   std::size_t running = 0;

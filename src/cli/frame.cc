@@ -25,8 +25,9 @@ const Look& look_of(std::string_view state) {
       {"merge_queued", {"⇢", ">", "36"}}, {"merge_ready", {"⇢", ">", "36"}}, {"merging", {"⇢", ">", "36"}},
       {"timer", {"◷", "~", "36"}},        {"signal", {"◇", "~", "36"}},      {"child", {"●", "*", "36"}},
       {"expanded", {"▤", "#", "36"}},     {"backoff", {"↻", "~", "33"}},     {"approval", {"◆", "?", "33;1"}},
-      {"conflict", {"◆", "?", "33;1"}},   {"paused", {"◆", "?", "33;1"}},    {"skipped", {"⊘", "-", "2"}},
-      {"cancelled", {"⊗", "-", "2"}},     {"ready", {"◌", ".", ""}},         {"throttled", {"◌", ".", ""}}};
+      {"question", {"◆", "?", "33;1"}},   {"conflict", {"◆", "?", "33;1"}},  {"paused", {"◆", "?", "33;1"}},
+      {"skipped", {"⊘", "-", "2"}},       {"cancelled", {"⊗", "-", "2"}},    {"ready", {"◌", ".", ""}},
+      {"throttled", {"◌", ".", ""}}};
   static const Look waiting{"○", ".", "2"};
   const auto found = looks.find(state);
   return found == looks.end() ? waiting : found->second;
@@ -94,6 +95,7 @@ int rank_of(const TaskPicture& task) {
 
 std::string command_for(const RunPicture& run, const TaskPicture& task) {
   const std::string place = run.id + " " + task.id;
+  if (task.state == "question") return "ez answer " + place + " TEXT";
   if (task.state == "paused") return "ez retry " + place + "   or   ez reject " + place;
   return "ez approve " + place + "   or   ez reject " + place;
 }
@@ -264,9 +266,10 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "backoff")
     return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {
-    std::string text = task.id + (state == "approval" ? " waits for approval"
-                                  : state == "paused" ? " paused"
-                                                      : " conflict");
+    std::string text = task.id + (state == "approval"   ? " waits for approval"
+                                  : state == "question" ? " asks"
+                                  : state == "paused"   ? " paused"
+                                                        : " conflict");
     if (!task.message.empty()) text += ": " + printable(task.message);
     return text + "\n  " + command_for(run, task);
   }

@@ -26,6 +26,7 @@ const std::vector<Group>& groups() {
       {"Begin here", {"init", "run", "show", "logs", "up"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
+      {"Talk to agents", {"questions", "answer", "tell", "attach"}},
       {"Watch the server", {"status", "alerts"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},

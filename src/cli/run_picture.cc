@@ -32,7 +32,7 @@ bool is_done(std::string_view state) {
 }
 
 bool waits_for_person(std::string_view state) {
-  return state == "approval" || state == "conflict" || state == "paused";
+  return state == "approval" || state == "conflict" || state == "paused" || state == "question";
 }
 
 bool is_over(std::string_view state) {

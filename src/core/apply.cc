@@ -58,6 +58,9 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kSetPause:
       apply_set_pause(context, command.set_pause());
       break;
+    case pb::Command::kTellTask:
+      apply_tell_task(context, command.tell_task());
+      break;
     case pb::Command::kSendSignal:
       apply_send_signal(context, command.send_signal());
       break;
@@ -94,7 +97,6 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kNoteSleep:
       apply_note_sleep(context, command.note_sleep());
       break;
-    case pb::Command::kTellTask:
     case pb::Command::BODY_NOT_SET:
       effects.reply.error = Error(Code::RequestInvalid, "a command without a body");
       break;

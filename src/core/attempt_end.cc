@@ -3,6 +3,7 @@
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/command.pb.h"
+#include "core/conversation.h"
 #include "core/delay.h"
 #include "core/held_work.h"
 #include "core/progress.h"
@@ -118,6 +119,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   }
   if (!run.definition_of(run.tasks[index]).quorum.is_null())
     note_vote(context.state, run.workflow->namespace_name, command.evidence());
+  if (take_question(context, run, lease, command)) return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
@@ -139,6 +141,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
       auto detail = task.edit();
       take_output(*detail, command);
       task.detail = std::move(detail);
+      remark_on_unheard(task);
     }
   }
   if (run.plan) note_duration(context, run, lease);
@@ -180,6 +183,7 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
       return leave_merge_queue(context, run, index);
     default:
       // The check failed on the merged tree (or git did): the work is done again from the new head.
+      if (context.semantics >= 5) detail->findings = bounded(command.findings(), kMaxFindingsBytes);
       task.detail = std::move(detail);
       leave_merge_queue(context, run, index);
       return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),

@@ -4,6 +4,7 @@
 
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/family.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -159,6 +160,8 @@ class Scan {
       ++timers_;
     }
     expect(task.state != TaskState::kBackoff || task.due_ms != 0, name + " backs off without a timer");
+    expect(task.state != TaskState::kQuestion || (has_open_question(task) && task.held == 0),
+           name + " waits without a question, or holds a place meanwhile");
     check_wait(run, task, name);
     check_child(run, task, name);
     const bool active = run.state == RunState::kRunning;

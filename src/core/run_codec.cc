@@ -72,6 +72,7 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
   if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
+  if (detail.conversation) *out.mutable_conversation() = *detail.conversation;
   if (detail.selection) *out.mutable_selection() = *detail.selection;
 }
 
@@ -117,6 +118,7 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->concurrency_key = in.concurrency_key();
   detail->child = RunId{in.child()};
   detail->findings = in.findings();
+  if (in.has_conversation()) detail->conversation = std::make_shared<pb::Conversation>(in.conversation());
   return std::shared_ptr<const TaskDetail>(std::move(detail));
 }
 

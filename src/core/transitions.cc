@@ -85,6 +85,14 @@ constexpr Row kTable[] = {
     {S::kPaused, E::kFail, S::kFailed},
     {S::kPaused, E::kCancel, S::kCancelled},
 
+    {S::kRunning, E::kAsk, S::kQuestion},
+    {S::kQuestion, E::kThrottle, S::kThrottled},
+    {S::kQuestion, E::kEnqueue, S::kReady},
+    {S::kQuestion, E::kFail, S::kFailed},
+    {S::kQuestion, E::kPause, S::kPaused},  // no answer in time, and no default
+    {S::kQuestion, E::kCancel, S::kCancelled},
+    {S::kQuestion, E::kRestart, S::kWaiting},
+
     {S::kExpanded, E::kSucceed, S::kSucceeded},
     {S::kExpanded, E::kFail, S::kFailed},
     {S::kExpanded, E::kCancel, S::kCancelled},

@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -25,6 +26,9 @@ Value artifact_list(const Task& task) {
 }
 
 std::string approval_message(const Run& run, const Task& task) {
+  if (has_open_question(task))
+    return (task.state == TaskState::kPaused ? "Its question needs `ez answer`: " : "") +
+           task.get().error.message;
   const auto& definition = run.definition_of(task);
   if (task.state == TaskState::kConflict) {
     if (holds_work(task.get().error.code)) return held_work_message(task.get());
@@ -132,7 +136,8 @@ Value error_view(const TaskError& error) {
 
 Value run_summary(const Run& run) {
   std::int64_t waiting = 0;
-  for (const TaskState state : {TaskState::kApproval, TaskState::kConflict, TaskState::kPaused}) {
+  for (const TaskState state :
+       {TaskState::kApproval, TaskState::kConflict, TaskState::kPaused, TaskState::kQuestion}) {
     waiting += run.counts[static_cast<int>(state)];
   }
   return Value(
@@ -232,7 +237,8 @@ Value task_view(const Run& run, std::uint32_t index) {
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));
-  if (waits_for_person(task.state)) map.emplace_back("message", Value(approval_message(run, task)));
+  if (waits_for_person(task.state) || has_open_question(task))
+    map.emplace_back("message", Value(approval_message(run, task)));
   if (definition.workflow)
     map.emplace_back("child", detail.child.valid() ? Value(to_text(detail.child)) : Value());
   if (definition.wait && !definition.wait->signal.empty())

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "core/budget.h"
+#include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -69,6 +70,12 @@ class Why {
   }
 
   void of_task() {
+    if (has_open_question(task_)) {
+      return add("question",
+                 "It waits for `ez answer " + to_text(run_.id) + " " + run_.key_of(task_) +
+                     " TEXT`. Its agent asks: " + task_.get().error.message,
+                 {{"question", question_view(task_)}});
+    }
     switch (task_.state) {
       case TaskState::kWaiting:
         return dependencies();

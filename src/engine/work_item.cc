@@ -2,12 +2,14 @@
 
 #include "base/json.h"
 #include "core/auction.h"
+#include "core/conversation.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
 #include "orchestration/file/check_rules.h"
+#include "protocol/session.h"
 
 namespace ez::engine {
 namespace {
@@ -130,6 +132,22 @@ Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task,
   return {};
 }
 
+// The rules as the file has them, and what earlier attempts have left.
+void set_conversation(WorkItem& item, const core::Task& task, const orchestration::Task& definition) {
+  const core::TaskDetail& detail = task.get();
+  Value& out = item.conversation = definition.conversation;
+  if (detail.conversation) {
+    out.set("said", core::said_view(task, 0));
+    out.set("asked", std::int64_t{detail.conversation->questions()});
+  }
+  if (!detail.error.code.empty()) out.set("last_error", detail.error.code);
+  if (!detail.commit.empty())
+    out.set("last_work", Value::Map{{"base", detail.base}, {"commit", detail.commit}});
+  for (const core::Artifact& artifact : detail.artifacts) {
+    if (artifact.name == protocol::kSessionArtifact) out.set("session", artifact.sha256);
+  }
+}
+
 // The task's check as a command that changes nothing.
 void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
@@ -199,6 +217,8 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.mcp = definition.mcp;
   item.quorum = definition.quorum;
   item.overlap = definition.overlap;
+  item.instructions = definition.instructions;
+  if (definition.prompt && !lease.merge) set_conversation(item, task, definition);
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);
   if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;

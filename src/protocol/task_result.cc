@@ -63,6 +63,16 @@ void describe_remarks(Io& io, Remarks& remarks) {
   io.list("remarks", remarks, kMaxRemarks, describe_remark, Unset::kLeftOut);
 }
 
+template <typename Io, typename Asked>
+void describe_question(Io& io, Asked& question) {
+  constexpr std::size_t kChoices = 20;  // that are kept
+  io.object("question", !question.text.empty(), [&](auto& inner) {
+    inner.prose("text", question.text, kMaxErrorBytes);
+    inner.prose_list("choices", question.choices, kMaxArtifacts, kChoices, kMaxRemarkBytes);
+    inner.prose("default", question.default_answer, kMaxRemarkBytes);
+  });
+}
+
 template <typename Io, typename Message>
 void describe_resolver(Io& io, Message& result) {
   io.object("resolver", !result.resolver_type.empty(), [&](auto& resolver) {
@@ -113,6 +123,8 @@ void describe(Io& io, Message& result) {
   io.time("not_before", result.not_before_ms);
   io.flag("agent_rests", result.agent_rests, Unset::kLeftOut);
   io.prose("findings", result.findings, kMaxFindings);
+  describe_question(io, result.question);
+  io.number("heard", result.heard, 0, INT32_MAX, Unset::kLeftOut);
   io.number("cost_microusd", result.cost_microusd, 0, kMaxMicrousd);
   io.prose("conflict", result.conflict, kMaxConflictBytes);
   io.value("spans", result.spans);

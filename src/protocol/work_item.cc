@@ -168,6 +168,8 @@ void describe(Io& io, Item& item) {
   io.object("agent", true, [&](auto& agent) { describe_agent(agent, item); });
   io.value("output_schema", item.output_schema);
   io.value("mcp", item.mcp);
+  io.value("conversation", item.conversation);
+  io.value("instructions", item.instructions);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
   io.value("environment", item.environment);
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });

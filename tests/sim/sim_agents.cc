@@ -21,6 +21,10 @@ void World::agent_register(SimAgent& agent) {
     offer.set_solves_percent(solves);
     offer.set_cost_microusd(solves - 65);
   }
+  // Nobody works on these any more, so they expire.
+  for (const core::Lease& lease : agent.work) {
+    if (agent.type != "exec") body->add_keep_fences(lease.fence.value);
+  }
   agent.registering = true;
   kernel_->propose(std::move(command), [this, &agent, life = life_](const Result<core::Reply>& reply) {
     if (life != life_) return;
@@ -119,6 +123,12 @@ void World::agent_finish(SimAgent& agent, bool kind) {
     result.set_error_code("AGENT_LIMIT_REACHED");
     result.set_not_before_ms(clock_.now_ms() + static_cast<std::int64_t>(lease.fence.value % 90) * 1'000);
     result.set_agent_rests(lease.fence.value % 2 == 0);
+  } else if (luck < 45 && agent.type != "exec") {
+    result.set_outcome(core::pb::ReportResult::FAILED);
+    result.set_error_code("AGENT_ASKED");
+    result.mutable_question()->set_text("which?");
+    if (luck % 2 == 0) result.mutable_question()->set_default_answer("this");
+    result.set_heard(static_cast<std::uint32_t>(luck % 5));
   }
   if (lease.merge && random_.chance(1, 4)) {
     result.mutable_resolution()->set_agent_type("claude");

@@ -9,6 +9,7 @@
 #include "agents/attempt/steps.h"
 #include "agents/checks/work_judge.h"
 #include "agents/collaboration/conflict_brief.h"
+#include "agents/llm/tool_box.h"
 
 namespace ez::agents {
 namespace {
@@ -90,6 +91,9 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
   if (resolver) resolver->report(merged.ok() && merged->conflict.empty(), result_);
   if (!merged.ok()) {
     fail(merged.error());
+    if (merged.error().code() == Code::VerifyFailed && !item_.conversation.bool_or("recorded", false))
+      result_.findings = "Its check failed together with the work of other tasks:\n\n" +
+                         shortened(printed, kMaxCheckText / 4);
     return std::move(result_);
   }
   result_.into = merged->into;

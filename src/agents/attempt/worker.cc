@@ -126,9 +126,32 @@ class Worker::Impl {
     changed_.wait_for(lock, pause, [&] { return stopping_; });
   }
 
+  void settle(Fence fence, bool taken) const {
+    if (options_.settled) options_.settled(fence, taken);
+  }
+
+  [[nodiscard]] std::vector<Fence> interrupted_leases() const {
+    std::vector<Fence> fences;
+    for (const protocol::WorkItem& item : options_.interrupted) fences.push_back(item.fence);
+    return fences;
+  }
+
+  // Those whose leases the registration has kept. Without an answer all: the next heartbeat ends the others.
+  void take_up_interrupted() {
+    if (options_.interrupted.empty()) return;
+    const auto reply = plane_.heartbeat(agent(), interrupted_leases(), 0);
+    const std::lock_guard lock(mutex_);
+    for (const protocol::WorkItem& item : options_.interrupted) {
+      if (!reply.ok() || std::count(reply->unknown.begin(), reply->unknown.end(), item.fence) == 0)
+        accept(to_json(item));
+    }
+  }
+
   // Makes sure that there is a registration other than `known_bad`. False when the worker stops first.
   bool ensure_registered(const std::string& known_bad) {
     const std::lock_guard one_at_a_time(register_mutex_);
+    Registration registration = options_.registration;
+    if (known_bad.empty()) registration.leases = interrupted_leases();
     Backoff backoff(options_.first_pause, options_.longest_pause);
     while (true) {
       {
@@ -136,7 +159,9 @@ class Worker::Impl {
         if (!agent_.empty() && agent_ != known_bad) return true;
         if (stopping_ && known_bad.empty()) return false;
       }
-      auto registered = plane_.register_agent(options_.registration);
+      auto registered = plane_.register_agent(registration);
+      // A server that knows no such field ends those leases.
+      if (!registered.ok() && registered.error().code() == Code::RequestInvalid) registration.leases.clear();
       std::unique_lock lock(mutex_);
       if (registered.ok()) {
         agent_ = registered->agent;
@@ -163,6 +188,7 @@ class Worker::Impl {
       protocol::TaskResult result = runner_(lease.item, *log, lease.token);
       lock.lock();
       running_.erase(lease.item.fence);
+      if (lease.lost) settle(lease.item.fence, false);
       if (!lease.lost) {
         if (killing_ && result.outcome == protocol::Outcome::kCancelled) {
           const Error why(Code::ShuttingDown, "the agent was stopped while the task ran");
@@ -204,6 +230,9 @@ class Worker::Impl {
     request.wait_ms = wait_ms;
     request.results = std::move(batch);
     auto reply = plane_.work(request);
+    if (reply.ok()) {
+      for (const auto& [fence, acceptance] : reply->accepted) settle(fence, acceptance != Acceptance::kStale);
+    }
     std::unique_lock lock(mutex_);
     in_delivery_ -= request.results.size();
     for (protocol::TaskResult& result : request.results) {
@@ -245,6 +274,7 @@ class Worker::Impl {
     if (refusals.replaced) {
       report("the failure of " + whose + " is refused too, its lease will expire: " + error.to_string());
       refused_.erase(found);
+      settle(result.fence, false);
       return true;
     }
     report("the result of " + whose + " is refused, its task fails: " + error.to_string());
@@ -305,6 +335,7 @@ class Worker::Impl {
 
   void poll_loop() {
     if (!ensure_registered("")) return;
+    take_up_interrupted();
     Backoff backoff(options_.first_pause, options_.longest_pause);
     std::unique_lock lock(mutex_);
     while (true) {

@@ -90,7 +90,8 @@ class Worker {
     std::function<void(std::string_view)>
         report;  // lines for the operator: lost server, lost leases; any thread; may be empty
     std::vector<protocol::WorkItem> interrupted;  // by the death of an earlier worker of this name
-    std::function<void(Fence)> delivered;         // the server has taken that lease's result; may be empty
+    // Once for each item that ran; may be empty. `taken`: the server has its result.
+    std::function<void(Fence, bool taken)> settled;
   };
   // The control plane outlives the worker.
   Worker(Options options, ControlPlane& plane, Runner runner);

@@ -17,7 +17,7 @@ class AgentTools {
   [[nodiscard]] virtual Status add_to(ToolBox& box, Attempt& attempt) const = 0;
 };
 
-// Those of all sources.
+// Those of all sources, and ask_person.
 [[nodiscard]] Status add_agent_tools(ToolBox& box, Attempt& attempt);
 
 }  // namespace ez::agents

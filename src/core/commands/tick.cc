@@ -2,6 +2,7 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/pause.h"
 #include "core/schedule.h"
 #include "core/selection.h"
@@ -65,6 +66,8 @@ void fire(Context& context, Run& run, std::uint32_t index) {
     case TaskState::kTimer:
     case TaskState::kSignal:
       return fire_wait(context, run, index);
+    case TaskState::kQuestion:
+      return expire_question(context, run, index);
     case TaskState::kChild:
       if (wait_out_sleep(context, run, index, task.started_ms, timeout.start_to_close_ms)) return;
       return fire_child(context, run, index);

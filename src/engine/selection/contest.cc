@@ -88,6 +88,13 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
     return std::count(past.refused().begin(), past.refused().end(), option.agent) > 0 ||
            std::count(past.unusable().begin(), past.unusable().end(), option.agent) > 0;
   });
+  // An answer goes to the agent that has asked.
+  if (task.get().conversation && task.get().error.code == "AGENT_ASKED" && !past.choices().empty()) {
+    const auto is_other = [&asker = past.choices().rbegin()->agents(0).agent()](const AgentOption& option) {
+      return option.agent != asker;
+    };
+    if (!std::all_of(options.begin(), options.end(), is_other)) std::erase_if(options, is_other);
+  }
   contest.options = std::move(options);
   for (const AgentOption& option : contest.options) {
     contest.records.push_back(survey.scores.current(name_space, option.agent, *option.offer));

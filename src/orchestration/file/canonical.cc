@@ -210,6 +210,8 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.value_if_set("output_schema", task.output_schema);
   io.value_if_set("checks", task.checks);
   io.value_if_set("mcp", task.mcp);
+  io.value_if_set("conversation", task.conversation);
+  io.value_if_set("instructions", task.instructions);
   io.number_if_set("compensate", task.compensate, static_cast<std::int64_t>(kMaxTasks));
   bool has_secrets = !task.secrets.empty();
   if constexpr (Io::kReads) has_secrets = io.find("secrets") != nullptr;

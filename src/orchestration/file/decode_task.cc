@@ -531,6 +531,7 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
   if (defaults) {
     if (tree.kind(*defaults) == SourceTree::Kind::kMap) {
       read_checks(decoder, Fields(decoder, *defaults), judged);
+      read_conversation(decoder, Fields(decoder, *defaults), judged);
       read_settings(decoder, Fields(decoder, *defaults, "`defaults`", schema_keys("workflow.defaults")),
                     settings);
     } else {
@@ -547,6 +548,9 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
       continue;
     }
     workflow.tasks.push_back(TaskReader(decoder, workflow, nodes[i], i, settings).read());
+    workflow.tasks.back().conversation = judged.conversation;
+    workflow.tasks.back().instructions = judged.instructions;
+    read_conversation(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     workflow.tasks.back().checks = judged.checks;
     settle_checks(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     settle_collaboration(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
