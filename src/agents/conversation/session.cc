@@ -20,7 +20,8 @@ namespace {
 
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
-std::string_view session_end_of(const protocol::TaskResult& result) {
+std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
+  if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
   const auto among = [&](std::initializer_list<std::string_view> codes) {
     return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
   };
@@ -80,7 +81,7 @@ class SessionBody final : public Attempt::Body {
     if (result.error_code == "AGENT_ASKED") result.question = talk_->question();
     state_.set("commit", result.commit);
     state_.set("session", talk_->has_session());
-    state_.set("end", session_end_of(result));
+    state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
     if (store_ != nullptr) note_failure(store_->save(item_.fence, state_));
     if (result.outcome == protocol::Outcome::kFailed || result.outcome == protocol::Outcome::kCancelled)
       note_failure(upload(result));

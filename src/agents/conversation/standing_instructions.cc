@@ -75,7 +75,7 @@ Result<InstructionFile> read_instruction_file(const std::string& tree, const std
 Result<std::vector<InstructionFile>> instruction_files_of(const Workspace& workspace) {
   std::vector<InstructionFile> files;
   if (workspace.git() == nullptr) return files;
-  GitCall list = workspace.git_call({"--no-literal-pathspecs", "ls-files", "-z", "--"});
+  GitCall list = workspace.git_call({"ls-files", "-z", "--"});
   for (const std::string_view glob : kInstructionGlobs)
     list.arguments.push_back(":(top,glob)" + std::string(glob));
   EZ_ASSIGN(const std::string listed, workspace.git()->text(list));
