@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "core/command.pb.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "orchestration/file/conversation_rules.h"

@@ -4,10 +4,14 @@
 // Bounds: the newest kMaxSaid messages stay, and none goes before the agent has had it.
 #pragma once
 
-#include "core/command.pb.h"
 #include "core/progress.h"
 
 namespace ez::core {
+
+namespace pb {
+class ReportResult;
+enum Said_Kind : int;
+}  // namespace pb
 
 inline constexpr int kMaxSaid = 100;
 inline constexpr std::size_t kMaxSaidBytes = 4 * 1024;
@@ -17,7 +21,7 @@ inline constexpr std::size_t kMaxSaidBytes = 4 * 1024;
 // It waits for an answer, or has paused for want of one.
 [[nodiscard]] bool has_open_question(const Task& task);
 // Gives it its number, which is returned, its time and its attempt.
-std::uint32_t add_said(Context& context, Task& task, pb::Said::Kind kind, const std::string& by,
+std::uint32_t add_said(Context& context, Task& task, pb::Said_Kind kind, const std::string& by,
                        const std::string& text);
 void note_heard(Task& task, std::uint32_t number);
 
@@ -32,7 +36,7 @@ void expire_question(Context& context, Run& run, std::uint32_t index);
 // After an attempt that succeeded.
 void remark_on_unheard(Task& task);
 
-[[nodiscard]] std::string_view to_text(pb::Said::Kind kind);
+[[nodiscard]] std::string_view to_text(pb::Said_Kind kind);
 // The messages after that number.
 [[nodiscard]] Value::List said_view(const Task& task, std::int64_t after);
 // Null without an open question.

@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "core/auction.h"
+#include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
