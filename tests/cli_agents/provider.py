@@ -140,10 +140,16 @@ class Provider:
             read_responses(as_published(body))
             items = body["input"] if isinstance(body["input"], list) else []
             offered = {tool.get("name"): tool.get("parameters", {}) for tool in body.get("tools", [])}
+            # The tools of an MCP server stand in a namespace, which a call names.
+            spaces = {tool["name"]: space["name"] for space in body.get("tools", []) for tool in space.get("tools", [])}
             results = sum(item.get("type", "").endswith("_output") for item in items)
-            text, calls = self.reply(offered, results, json.dumps(body["input"]))
-            return self.send_events(handler, [(name, {"type": name, "sequence_number": number, **data}) for number, (name, data)
-                                              in enumerate(responses_events(model, text, calls))])
+            text, calls = self.reply(dict.fromkeys(spaces, {}) | offered, results, json.dumps(body["input"]))
+            events = list(responses_events(model, text, calls))
+            for _, data in events:
+                if data.get("item", {}).get("name") in spaces:
+                    data["item"]["namespace"] = spaces[data["item"]["name"]]
+            return self.send_events(handler, [(name, {"type": name, "sequence_number": number, **data})
+                                              for number, (name, data) in enumerate(events)])
         if path == "/v1/chat/completions":
             read_chat(as_published(body))
             offered = {tool["function"]["name"]: tool["function"].get("parameters", {}) for tool in body.get("tools", [])}

@@ -167,7 +167,7 @@ class Talking(unittest.TestCase):
         """(kind, text) of what the transcript has from people."""
         [sha256] = [each["sha256"] for each in self.task()["artifacts"] if each["name"] == "transcript.jsonl"]
         lines = map(json.loads, self.server.call("GET", "/v1/artifacts/" + sha256).splitlines())
-        person = self.server.run(self.run_id)["principal"]
+        person = self.server.run(self.run_id)["started_by"]
         return [(line["kind"], line["text"]) for line in lines if line["type"] == "said" and line["by"] == person]
 
     def commit(self, files: dict[str, str]) -> None:

@@ -56,11 +56,11 @@ class BuiltIn(Talking):
 
     def test_a_message_that_comes_too_late_is_remarked_on(self) -> None:
         self.start()
-        self.begin([], workspace="read", verify=f"until test -e {self.shared}/go; do sleep 0.1; done")
+        self.begin([Step("touch a.txt")], verify=f"until test -e {self.shared}/go; do sleep 0.1; done")
         self.wait(lambda: "verify:" in self.log(), "the check")
         self.ez("tell", self.run_id, "t", "one more thing")
         (self.shared / "go").touch()
-        self.assert_done(1, [0])
+        self.assert_done(1, [0, 1])
         self.assertIn("not_heard", [remark["kind"] for remark in self.task()["remarks"]])
 
     def test_a_kept_session_holds_no_secret(self) -> None:
