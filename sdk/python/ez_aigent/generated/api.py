@@ -255,6 +255,26 @@ class Api:
         """Cancel a task."""
         return cast("T.Task", self._transport.call("POST", f"/v1/runs/{segment(run)}/tasks/{segment(task)}/cancel", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def list_questions(self, *, namespace: str | None = None, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListQuestionsAnswer:
+        """List what agents ask."""
+        return cast("T.ListQuestionsAnswer", self._transport.call("GET", "/v1/questions", query={"namespace": namespace, "limit": limit, "cursor": cursor}, repeatable=repeatable))
+
+    def answer_question(self, run: str, task: str, body: T.AnswerQuestionBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AnswerQuestionAnswer:
+        """Answer an agent's question."""
+        return cast("T.AnswerQuestionAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/tasks/{segment(task)}/answer", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def tell_task(self, run: str, task: str, body: T.TellTaskBody, *, namespace: str | None = None, repeatable: bool = False) -> T.TellTaskAnswer:
+        """Tell an agent something, or take over from it."""
+        return cast("T.TellTaskAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/tasks/{segment(task)}/tell", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_conversation(self, run: str, task: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetConversationAnswer:
+        """Show what people and an agent said to each other."""
+        return cast("T.GetConversationAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/tasks/{segment(task)}/conversation", query={"namespace": namespace}, repeatable=repeatable))
+
+    def fetch_messages(self, body: T.FetchMessagesBody, *, namespace: str | None = None, repeatable: bool = False) -> T.FetchMessagesAnswer:
+        """Fetch messages for a working agent."""
+        return cast("T.FetchMessagesAnswer", self._transport.call("POST", "/v1/work/conversation", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def list_approvals(self, *, namespace: str | None = None, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListApprovalsAnswer:
         """List what waits for a person."""
         return cast("T.ListApprovalsAnswer", self._transport.call("GET", "/v1/approvals", query={"namespace": namespace, "limit": limit, "cursor": cursor}, repeatable=repeatable))

@@ -240,6 +240,27 @@ Agent = TypedDict("Agent", {
     "state": "Literal['idle', 'working', 'full']",
     "held_by": NotRequired["Pause | None"],
 })
+AgentQuestion = TypedDict("AgentQuestion", {
+    "number": "int",
+    "text": "str",
+    "choices": "list[str]",
+    "default": "str | None",
+    "asked_at": "str",
+    "due_at": "str | None",
+    "run": NotRequired["str"],
+    "workflow": NotRequired["str"],
+    "task": NotRequired["str"],
+    "owner": NotRequired["str | None"],
+})
+AnswerQuestionAnswer = TypedDict("AnswerQuestionAnswer", {
+    "run": "str",
+    "task": "str",
+    "number": "int",
+})
+AnswerQuestionBody = TypedDict("AnswerQuestionBody", {
+    "text": "str",
+    "question": NotRequired["int"],
+})
 ApiKey = TypedDict("ApiKey", {
     "id": "str",
     "account": "str",
@@ -513,6 +534,21 @@ ExportedRun = TypedDict("ExportedRun", {
     "attempts": NotRequired["list[dict[str, Any]]"],
     "record": "str",
 })
+FetchMessagesAnswer = TypedDict("FetchMessagesAnswer", {
+    "said": "list[Said]",
+    "held": "bool",
+    "calls": "int",
+    "under_way": "int",
+    "server": "int",
+})
+FetchMessagesBody = TypedDict("FetchMessagesBody", {
+    "key": "str",
+    "heard": NotRequired["int"],
+    "steerable": NotRequired["bool"],
+    "hold": NotRequired["bool"],
+    "silence": NotRequired["str"],
+    "taken_by": NotRequired["str"],
+})
 File = TypedDict("File", {
     "path": "str",
     "sha256": "str",
@@ -550,6 +586,14 @@ GetAttemptSecretsAnswer = TypedDict("GetAttemptSecretsAnswer", {
 })
 GetAttemptSecretsBody = TypedDict("GetAttemptSecretsBody", {
     "key": "str",
+})
+GetConversationAnswer = TypedDict("GetConversationAnswer", {
+    "state": "str",
+    "attempt": "int",
+    "question": "AgentQuestion | None",
+    "taken_by": "str | None",
+    "silence": "str | None",
+    "items": "list[Said]",
 })
 GetCostsAnswer_Items_Item = TypedDict("GetCostsAnswer_Items_Item", {
     "namespace": NotRequired["str | None"],
@@ -883,6 +927,10 @@ ListQueriesAnswer = TypedDict("ListQueriesAnswer", {
     "items": "list[ListQueriesAnswer_Items_Item]",
     "next_cursor": NotRequired["None"],
 })
+ListQuestionsAnswer = TypedDict("ListQuestionsAnswer", {
+    "items": "list[AgentQuestion]",
+    "next_cursor": "str | None",
+})
 ListQueuesAnswer = TypedDict("ListQueuesAnswer", {
     "items": "list[Topic]",
     "next_cursor": "str | None",
@@ -1150,6 +1198,7 @@ RegisterAgentBody = TypedDict("RegisterAgentBody", {
     "type": "str",
     "capabilities": NotRequired["list[str]"],
     "models": NotRequired["list[str]"],
+    "leases": NotRequired["list[int]"],
     "own_account": NotRequired["bool"],
     "capacity": NotRequired["int"],
 })
@@ -1238,6 +1287,11 @@ Result_Error = TypedDict("Result_Error", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
+Result_Question = TypedDict("Result_Question", {
+    "text": NotRequired["str"],
+    "choices": NotRequired["list[str]"],
+    "default": NotRequired["str"],
+})
 Result = TypedDict("Result", {
     "run": "str",
     "task": "str",
@@ -1252,6 +1306,8 @@ Result = TypedDict("Result", {
     "not_before": NotRequired["str"],
     "agent_rests": NotRequired["bool"],
     "spans": NotRequired["list[dict[str, Any]]"],
+    "question": NotRequired["Result_Question"],
+    "heard": NotRequired["int"],
     "findings": NotRequired["str"],
     "exit_code": NotRequired["int"],
     "artifacts": NotRequired["list[Artifact]"],
@@ -1318,6 +1374,10 @@ RotateSecretBody = TypedDict("RotateSecretBody", {
     "value": NotRequired["str"],
     "random": NotRequired["bool"],
 })
+Run_Silent_Item = TypedDict("Run_Silent_Item", {
+    "task": "str",
+    "reason": "str",
+})
 Run_Error_1 = TypedDict("Run_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -1358,6 +1418,7 @@ Run = TypedDict("Run", {
     "counts": "dict[str, int]",
     "chooses_agents": NotRequired["bool"],
     "waiting_for_person": NotRequired["int"],
+    "silent": NotRequired["list[Run_Silent_Item]"],
     "repository": NotRequired["str | None"],
     "branch": NotRequired["str | None"],
     "head": NotRequired["str | None"],
@@ -1381,6 +1442,10 @@ RunCheck = TypedDict("RunCheck", {
     "commit": "str | None",
     "merged_head": "str",
     "work": "WorkItem",
+})
+RunFull_Silent_Item = TypedDict("RunFull_Silent_Item", {
+    "task": "str",
+    "reason": "str",
 })
 RunFull_Error_1 = TypedDict("RunFull_Error_1", {
     "code": NotRequired["str"],
@@ -1429,6 +1494,7 @@ RunFull = TypedDict("RunFull", {
     "counts": "dict[str, int]",
     "chooses_agents": NotRequired["bool"],
     "waiting_for_person": NotRequired["int"],
+    "silent": NotRequired["list[RunFull_Silent_Item]"],
     "repository": NotRequired["str | None"],
     "branch": NotRequired["str | None"],
     "head": NotRequired["str | None"],
@@ -1444,6 +1510,15 @@ RunFull = TypedDict("RunFull", {
     "tasks": NotRequired["list[Task]"],
     "outputs": NotRequired["dict[str, Any] | None"],
     "signals": NotRequired["list[RunFull_Signals_Item]"],
+})
+Said = TypedDict("Said", {
+    "number": "int",
+    "kind": "Literal['tell', 'question', 'answer', 'take', 'command', 'back']",
+    "by": "str",
+    "text": "str",
+    "at": "str",
+    "attempt": "int",
+    "heard": NotRequired["bool"],
 })
 Schedule_Events_Item = TypedDict("Schedule_Events_Item", {
     "instant": NotRequired["str"],
@@ -1775,7 +1850,7 @@ Task_Selection = TypedDict("Task_Selection", {
 Task = TypedDict("Task", {
     "id": "str",
     "name": NotRequired["str"],
-    "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
+    "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
     "attempt": "int",
     "max_attempts": NotRequired["int"],
     "dependencies": NotRequired["list[str]"],
@@ -1812,6 +1887,15 @@ Task = TypedDict("Task", {
     "instances": NotRequired["int | None"],
     "item": NotRequired["Any"],
     "message": NotRequired["str"],
+})
+TellTaskAnswer = TypedDict("TellTaskAnswer", {
+    "run": "str",
+    "task": "str",
+    "number": "int",
+})
+TellTaskBody = TypedDict("TellTaskBody", {
+    "text": NotRequired["str"],
+    "kind": NotRequired["Literal['tell', 'take', 'command', 'back']"],
 })
 Topic_Groups_Item = TypedDict("Topic_Groups_Item", {
     "name": "str",
@@ -1949,6 +2033,8 @@ WorkItem = TypedDict("WorkItem", {
     "agent": NotRequired["WorkItem_Agent"],
     "checks": NotRequired["dict[str, Any]"],
     "output_schema": NotRequired["dict[str, Any]"],
+    "conversation": NotRequired["dict[str, Any]"],
+    "instructions": NotRequired["dict[str, Any]"],
     "mcp": NotRequired["dict[str, dict[str, Any]]"],
     "run_command": NotRequired["str | None"],
     "secrets": NotRequired["list[dict[str, Any]]"],

@@ -310,6 +310,31 @@ export class Api {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/tasks/${segment(task)}/cancel`, { body, query, ...options });
   }
 
+  /** List what agents ask. */
+  listQuestions(query: { namespace?: string; limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListQuestionsAnswer> {
+    return this.transport.call("GET", `/v1/questions`, { query, ...options });
+  }
+
+  /** Answer an agent's question. */
+  answerQuestion(run: string, task: string, body: T.AnswerQuestionBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AnswerQuestionAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/tasks/${segment(task)}/answer`, { body, query, ...options });
+  }
+
+  /** Tell an agent something, or take over from it. */
+  tellTask(run: string, task: string, body: T.TellTaskBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.TellTaskAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/tasks/${segment(task)}/tell`, { body, query, ...options });
+  }
+
+  /** Show what people and an agent said to each other. */
+  getConversation(run: string, task: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetConversationAnswer> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/tasks/${segment(task)}/conversation`, { query, ...options });
+  }
+
+  /** Fetch messages for a working agent. */
+  fetchMessages(body: T.FetchMessagesBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.FetchMessagesAnswer> {
+    return this.transport.call("POST", `/v1/work/conversation`, { body, query, ...options });
+  }
+
   /** List what waits for a person. */
   listApprovals(query: { namespace?: string; limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListApprovalsAnswer> {
     return this.transport.call("GET", `/v1/approvals`, { query, ...options });

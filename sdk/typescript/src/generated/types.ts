@@ -252,6 +252,32 @@ export type Agent = {
   held_by?: Pause | null;
 };
 
+export type AgentQuestion = {
+  number: number;
+  text: string;
+  choices: Array<string>;
+  default: string | null;
+  asked_at: string;
+  due_at: string | null;
+  /** In the list only, like workflow, task and owner. */
+  run?: string;
+  workflow?: string;
+  task?: string;
+  owner?: string | null;
+};
+
+export type AnswerQuestionAnswer = {
+  run: string;
+  task: string;
+  number: number;
+};
+
+export type AnswerQuestionBody = {
+  text: string;
+  /** Its number; refused when another one is open. */
+  question?: number;
+};
+
 export type ApiKey = {
   id: string;
   account: string;
@@ -603,6 +629,29 @@ export type ExportedRun = {
   record: string;
 };
 
+export type FetchMessagesAnswer = {
+  said: Array<Said>;
+  /** A call of a model is held back. */
+  held: boolean;
+  calls: number;
+  under_way: number;
+  /** Changes when the server starts again. */
+  server: number;
+};
+
+export type FetchMessagesBody = {
+  /** model_gateway.key of the work item. */
+  key: string;
+  /** Number of the last message that it has. */
+  heard?: number;
+  /** Hold its calls of models back while a message waits. */
+  steerable?: boolean;
+  /** Hold them back in any case. */
+  hold?: boolean;
+  silence?: string;
+  taken_by?: string;
+};
+
 export type File = {
   /** Relative, without . and .. parts. */
   path: string;
@@ -655,6 +704,16 @@ export type GetAttemptSecretsAnswer = {
 export type GetAttemptSecretsBody = {
   /** secrets_key of the work item. */
   key: string;
+};
+
+export type GetConversationAnswer = {
+  state: string;
+  attempt: number;
+  question: AgentQuestion | null;
+  taken_by: string | null;
+  /** Why the agent seems stuck. */
+  silence: string | null;
+  items: Array<Said>;
 };
 
 export type GetCostsAnswer = {
@@ -1046,6 +1105,11 @@ export type ListQueriesAnswer = {
   next_cursor?: null;
 };
 
+export type ListQuestionsAnswer = {
+  items: Array<AgentQuestion>;
+  next_cursor: string | null;
+};
+
 export type ListQueuesAnswer = {
   items: Array<Topic>;
   /** The cursor of the next page; null on the last one. */
@@ -1428,6 +1492,8 @@ export type RegisterAgentBody = {
   capabilities?: Array<string>;
   /** That the server may choose from. */
   models?: Array<string>;
+  /** Fences of the earlier agent of this name that this one goes on with. */
+  leases?: Array<number>;
   /** It calls them without the gateway. */
   own_account?: boolean;
   /** Tasks at a time. */
@@ -1570,6 +1636,14 @@ export type Result = {
   agent_rests?: boolean;
   /** Steps for the trace: id, parent, step, subject, start_us, end_us, error. */
   spans?: Array<Record<string, unknown>>;
+  /** Of a failure: the task waits for the answer. */
+  question?: {
+    text?: string;
+    choices?: Array<string>;
+    default?: string;
+  };
+  /** Number of the last message that reached the agent. */
+  heard?: number;
   /** Of a failure: what the next attempt has to know. Cut at 8 KiB. */
   findings?: string;
   exit_code?: number;
@@ -1702,6 +1776,11 @@ export type Run = {
   counts: Record<string, number>;
   chooses_agents?: boolean;
   waiting_for_person?: number;
+  /** In lists: agents that seem stuck. */
+  silent?: Array<{
+    task: string;
+    reason: string;
+  }>;
   repository?: string | null;
   branch?: string | null;
   /** Commit after the last merge. */
@@ -1768,6 +1847,16 @@ export type RunFull = Run & {
     /** Of the payload. */
     bytes?: number;
   }>;
+};
+
+export type Said = {
+  number: number;
+  kind: "tell" | "question" | "answer" | "take" | "command" | "back";
+  by: string;
+  text: string;
+  at: string;
+  attempt: number;
+  heard?: boolean;
 };
 
 export type Schedule = {
@@ -2159,7 +2248,7 @@ export type Task = {
   /** build, or convert.3 for an instance. */
   id: string;
   name?: string;
-  state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
+  state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "question" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
   attempt: number;
   max_attempts?: number;
   dependencies?: Array<string>;
@@ -2238,6 +2327,18 @@ export type Task = {
   item?: unknown;
   /** What a person is asked. */
   message?: string;
+};
+
+export type TellTaskAnswer = {
+  run: string;
+  task: string;
+  number: number;
+};
+
+export type TellTaskBody = {
+  /** Needed for tell and command. */
+  text?: string;
+  kind?: "tell" | "take" | "command" | "back";
 };
 
 export type Topic = {
@@ -2419,6 +2520,10 @@ export type WorkItem = {
   checks?: Record<string, unknown>;
   /** JSON Schema of what a model has to give as its output. */
   output_schema?: Record<string, unknown>;
+  /** Its rules, what was said, and the session to go on with. */
+  conversation?: Record<string, unknown>;
+  /** add, omit and text, as in the workflow. */
+  instructions?: Record<string, unknown>;
   /** MCP servers by name: command and env, or url and headers; tools, timeout_ms. */
   mcp?: Record<string, Record<string, unknown>>;
   /** Shell script. */
