@@ -431,7 +431,7 @@ class CliRunner::Body final : public Attempt::Body {
     const CliReport& report = events->report();
     if (report.usage) {
       if (!usage_) usage_.emplace();
-      usage_->add(*report.usage);
+      usage_->add(session_->usage_of_life(*report.usage));
     }
     said_ = report.text;
     transcript_->add("exit",

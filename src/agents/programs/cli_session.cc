@@ -1,6 +1,7 @@
 #include "agents/programs/cli_session.h"
 
 #include "agents/conversation/session_files.h"
+#include "agents/programs/usage_check.h"
 #include "agents/sandbox/files.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 
@@ -55,6 +56,7 @@ Status CliSession::run(std::string more, const Life& life) {
     std::string words = as_paragraphs(more, resumes() ? news : talk_.everything());
     if (resumes() && words.empty()) words = "You were interrupted. Go on where you were.";
     life_ = {};
+    life_.resumed = resumes();
     life_.server = talk_.inbox().set_hold(can_resume_ ? Inbox::Hold::kForMessages : Inbox::Hold::kNever);
     const Status status = life(words);
     talk_.inbox().set_silence("");
@@ -100,6 +102,26 @@ void CliSession::confirm() {
 
 void CliSession::note_progress(const CliReport& report) {
   if (report.calls > 0 || (report.ended && !report.failed)) confirm();
+}
+
+CliUsage CliSession::usage_of_life(CliUsage counted) {
+  if (!can_resume_ || cli_.events == "gemini-cli") return counted;  // which counts each life by itself
+  Value before;
+  if (life_.resumed) {
+    read_transcript(talk_.transcript_path(), [&](std::string_view type, const Value& line) {
+      if (type == "counted") before = line;
+    });
+  }
+  talk_.transcript().add("counted", usage_value(counted));
+  const auto lessen = [&](std::int64_t& count, std::string_view key) {
+    count -= std::min(count, count_of(&before, key));
+  };
+  lessen(counted.input_tokens, "input_tokens");
+  lessen(counted.cache_read_tokens, "cache_read_tokens");
+  lessen(counted.cache_write_tokens, "cache_write_tokens");
+  lessen(counted.output_tokens, "output_tokens");
+  if (counted.cost_microusd) lessen(*counted.cost_microusd, "cost_microusd");
+  return counted;
 }
 
 // Without the gateway only its events say so, and its next call of a model may be under way already.

@@ -26,12 +26,15 @@ class CliSession {
   [[nodiscard]] Status show_in(SandboxSpec& spec) const;
   [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet);
   void note_progress(const CliReport& report);
+  // What this life used, of a program that counts its whole session.
+  [[nodiscard]] CliUsage usage_of_life(CliUsage counted);
 
  private:
   enum class Stop { kNone, kAtTurn, kStuck };
   struct LifeState {
     Stop stop = Stop::kNone;
     bool progressed = false;
+    bool resumed = false;
     bool questioned = false;  // about its silence
     std::int64_t results = 0;
     Inbox::Server server;  // at its start
