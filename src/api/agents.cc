@@ -7,6 +7,7 @@
 #include "api/selection.h"
 #include "base/json.h"
 #include "core/view.h"
+#include "healing/healer.h"
 #include "http/json_body.h"
 
 namespace ez::api {
@@ -103,6 +104,7 @@ Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) 
   EZ_ASSIGN(const AgentId id, agent_of(request));
   EZ_ASSIGN(const std::string_view body, http::json_body(request));
   EZ_ASSIGN(const protocol::HeartbeatRequest beat, protocol::parse_heartbeat_request(body));
+  if (auto* healer = context.services.healer) healer->heard(id, beat.wait_ms, true, {});
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   // First whether it is known: an agent that was removed must register again, not wait.

@@ -66,6 +66,7 @@ void Api::add_routes(Router& router) {
   add_collaboration_routes(router, context);
   add_identity_routes(router, context);
   add_agent_routes(router, context);
+  add_health_routes(router, context);
   add_work_routes(router, context);
   add_secret_routes(router, context);
   add_repository_routes(router, context);

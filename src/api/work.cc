@@ -9,6 +9,7 @@
 #include "api/work_request.h"
 #include "engine/work_item.h"
 #include "engine/work_result.h"
+#include "healing/healer.h"
 #include "http/json_body.h"
 #include "models/gateway/gateway.h"
 #include "security/lease_keys.h"
@@ -109,6 +110,8 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
     }
   }
   trace_steps(context, read.steps);
+  if (auto* healer = context.services.healer)
+    healer->heard(read.request.agent, read.wait_ms, false, read.ends);
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   auto waiting = context.services.engine.work(

@@ -17,6 +17,7 @@
 #include "app/access_control.h"
 #include "app/child_agent.h"
 #include "app/data_formats.h"
+#include "app/healing.h"
 #include "app/mirror_options.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
@@ -185,6 +186,10 @@ class Running {
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
+    EZ_ASSIGN(healer_, make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_, system_clock(),
+                                    options.data},
+                                   events_.get()));
+    services.healer = healer_.get();
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
@@ -221,6 +226,7 @@ class Running {
     EZ_TRY(cli::write_server_file(
         data_, {url_, ::getpid(), cli::process_start(::getpid()), options.version, options.report_fd >= 0}));
     if (options.agents != 0) EZ_TRY(start_agent(options));
+    start_healer(options);
     housekeeping_ = std::make_unique<Housekeeping>(data_, *stores_.history, *stores_.blobs, *stores_.logs,
                                                    system_clock());
     learn_rules();
@@ -229,6 +235,7 @@ class Running {
 
   // Agents first: while the server still listens they can give back what they hold.
   void stop() {
+    if (healer_) healer_->stop();
     if (agent_) agent_->stop(kAgentPatience);
     if (!url_.empty()) cli::remove_server_file(data_, ::getpid());
     if (api_) api_->observe(nullptr);
@@ -297,6 +304,13 @@ class Running {
     return {};
   }
 
+  // Workers of pools start like the embedded one; each pool adds its own name, type and capacity.
+  void start_healer(cli::ServeOptions options) {
+    options.agent_types.clear();
+    options.capabilities.clear();
+    healer_->start(agent_command(options, url_));
+  }
+
   // The newest version of a workflow says how long its finished runs stay. They take effect a step later.
   void learn_rules() {
     engine_->read([this](const core::State& state) {
@@ -324,6 +338,7 @@ class Running {
   std::unique_ptr<observability::Store> telemetry_store_;
   std::unique_ptr<observability::Observer> observer_;
   std::unique_ptr<engine::Engine> engine_;
+  std::unique_ptr<healing::Healer> healer_;
   std::unique_ptr<api::SecretServices> secrets_;
   std::unique_ptr<api::RepositoryServices> repositories_;
   std::unique_ptr<ModelGateway> models_;

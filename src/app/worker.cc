@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <list>
 #include <thread>
@@ -26,6 +27,7 @@
 #include "app/abuse_limits.h"
 #include "app/control_plane_over_http.h"
 #include "app/conversations_over_http.h"
+#include "app/managed_worker.h"
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
 #include "app/server_link.h"
@@ -231,6 +233,7 @@ Status work(const cli::AgentOptions& options) {
 
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
   if (const Status probe = sandbox.probe(); !probe.ok()) {
+    if (!options.probes.empty()) return probe;  // whoever probes it can start another elsewhere
     EZ_LOG(kError, "agent", "no sandbox here: every task will fail with this error",
            {"error", probe.error().to_string()});
   }
@@ -260,6 +263,7 @@ Status work(const cli::AgentOptions& options) {
                                             const Cancellation& cancel) {
       return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
     };
+    run = with_usage(std::move(run));
     workers.push_back(resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
                                       within_bounds(std::move(run), limits, *link, repositories)));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
@@ -272,12 +276,14 @@ Status work(const cli::AgentOptions& options) {
                            });
     }
   }
+  EZ_ASSIGN(const auto probes, start_probes(options.probes, workers));
   int signal = 0;
   while (signal == 0) {
     signal = signals.wait_for(kLook);
     if (signal == 0) sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
   }
   bidders.clear();
+  if (signal == SIGTERM && options.drain_ms > 0) drain_workers(workers, options.drain_ms, signals);
   std::size_t running = 0;
   for (const auto& worker : workers) running += worker->running();
   EZ_LOG(kInfo, "agent", "stopping", {"signal", signal}, {"running", running});

@@ -13,8 +13,8 @@ struct GuardList {
 };
 
 GuardList& guard_list() {
-  static GuardList list;
-  return list;
+  static GuardList* const list = new GuardList;  // never destroyed: static guards may end later
+  return *list;
 }
 
 }  // namespace

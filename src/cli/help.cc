@@ -27,7 +27,7 @@ const std::vector<Group>& groups() {
       {"Look at runs",
        {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},
-      {"Watch the server", {"status", "alerts"}},
+      {"Watch the server", {"status", "health", "alerts"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "fetch", "rollback", "clean"}},
@@ -36,7 +36,7 @@ const std::vector<Group>& groups() {
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
-       {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "upgrade",
+       {"down", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor", "upgrade",
         "downgrade", "bench", "completion", "version"}}};
   return all;
 }

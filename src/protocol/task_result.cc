@@ -126,6 +126,10 @@ void describe(Io& io, Message& result) {
   describe_question(io, result.question);
   io.number("heard", result.heard, 0, INT32_MAX, Unset::kLeftOut);
   io.number("cost_microusd", result.cost_microusd, 0, kMaxMicrousd);
+  io.object("used", result.used_memory_mb > 0, [&](auto& used) {
+    used.number("memory_mb", result.used_memory_mb, 0, INT32_MAX);
+    used.number("millicores", result.used_millicores, 0, INT32_MAX);
+  });
   io.prose("conflict", result.conflict, kMaxConflictBytes);
   io.value("spans", result.spans);
 }

@@ -94,6 +94,12 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   options.opened_payloads = data + "/sealed-inputs";
   options.shown = arguments.list("show");
   EZ_TRY(check_shown(options.shown));
+  options.probes = arguments.text("probes");
+  if (arguments.has("drain")) {
+    options.drain_ms = orchestration::parse_duration_ms(arguments.text("drain")).value_or(-1);
+    if (options.drain_ms < 0)
+      return Error(Code::InvalidArgument, "--drain: must be a duration, for example 2h");
+  }
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
   EZ_TRY(session.ports.work(options));
@@ -121,6 +127,8 @@ Command agent_command() {
            {"--trust", "FILE", "the public key of somebody who may seal them", true},
            {"--show", "A,B", "more folders that tasks see, read-only: tool chains", true},
            {"--workspaces", "DIR", "where tasks work (<data>/agents/<name>)"},
+           {"--drain", "DURATION", "after SIGTERM, take no more tasks and let attempts go on that long"},
+           {"--probes", "ADDRESS:PORT", "answer /healthz and /readyz there"},
            {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"}},
           {},
           true,

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "cli/session.h"
+
+namespace ez::cli {
+
+// `ez why scale [POOL]`.
+[[nodiscard]] Result<int> explain_scale(Session& session, const Arguments& arguments,
+                                        const std::string& name);
+
+}  // namespace ez::cli
