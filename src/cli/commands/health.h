@@ -1,3 +1,4 @@
+// What `ez why` shares with `ez health`.
 #pragma once
 
 #include "cli/session.h"

@@ -683,6 +683,18 @@ class Api:
         """Resume a workflow, an agent type or a namespace."""
         return cast("T.ResumeAnswer", self._transport.call("POST", "/v1/resume", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def get_fleet_health(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetFleetHealthAnswer:
+        """Show what is unwell and what is done about it."""
+        return cast("T.GetFleetHealthAnswer", self._transport.call("GET", "/v1/health", query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_pools(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListPoolsAnswer:
+        """List pools of workers with their last decision."""
+        return cast("T.ListPoolsAnswer", self._transport.call("GET", "/v1/pools", query={"namespace": namespace}, repeatable=repeatable))
+
+    def report_pools(self, body: T.ReportPoolsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReportPoolsAnswer:
+        """Report pools and learn how large they should be."""
+        return cast("T.ReportPoolsAnswer", self._transport.call("POST", "/v1/pools", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def register_agent(self, body: T.RegisterAgentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.RegisterAgentAnswer:
         """Register an agent."""
         return cast("T.RegisterAgentAnswer", self._transport.call("POST", "/v1/agents", body, query={"namespace": namespace}, repeatable=repeatable))

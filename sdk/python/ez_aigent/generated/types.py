@@ -628,6 +628,11 @@ GetEncryptionAnswer = TypedDict("GetEncryptionAnswer", {
     "enabled": "bool",
     "keys": "list[GetEncryptionAnswer_Keys_Item]",
 })
+GetFleetHealthAnswer = TypedDict("GetFleetHealthAnswer", {
+    "needs_person": "bool",
+    "findings": "list[HealthFinding]",
+    "events": "list[HealthFinding]",
+})
 GetHealthAnswer = TypedDict("GetHealthAnswer", {
     "status": "str",
 })
@@ -784,6 +789,14 @@ GetTlsAnswer = TypedDict("GetTlsAnswer", {
     "authority": NotRequired["str"],
     "workers": "list[GetTlsAnswer_Workers_Item]",
 })
+HealthFinding = TypedDict("HealthFinding", {
+    "kind": "str",
+    "name": "str",
+    "level": "Literal['down', 'alive', 'ready', 'useful']",
+    "problem": "str | None",
+    "remedy": "Literal['none', 'set_aside', 'drain', 'restart', 'fail_over', 'ask_person']",
+    "since": "str",
+})
 HeartbeatAnswer = TypedDict("HeartbeatAnswer", {
     "cancel": "list[Cancelled]",
     "unknown": "list[int]",
@@ -893,6 +906,10 @@ ListNamespacesAnswer = TypedDict("ListNamespacesAnswer", {
 })
 ListPausesAnswer = TypedDict("ListPausesAnswer", {
     "items": "list[Pause]",
+    "next_cursor": "str | None",
+})
+ListPoolsAnswer = TypedDict("ListPoolsAnswer", {
+    "items": "list[Pool]",
     "next_cursor": "str | None",
 })
 ListProvidersAnswer_Items_Item_Keys_Item_Models_Item = TypedDict("ListProvidersAnswer_Items_Item_Keys_Item_Models_Item", {
@@ -1053,6 +1070,45 @@ PauseScheduleBody = TypedDict("PauseScheduleBody", {
 PeekMessagesAnswer = TypedDict("PeekMessagesAnswer", {
     "items": "list[Message]",
     "next_cursor": "str | None",
+})
+Pool_Steps_Item = TypedDict("Pool_Steps_Item", {
+    "rule": "str",
+    "workers": "int",
+    "why": "str",
+})
+Pool_Changes_Item = TypedDict("Pool_Changes_Item", {
+    "pool": "str",
+    "at": "str",
+    "from": "int",
+    "to": "int",
+    "why": "str",
+})
+Pool = TypedDict("Pool", {
+    "name": "str",
+    "type": "str",
+    "workers": "int",
+    "steady_workers": "int",
+    "rule": "str",
+    "memory_mb": "int",
+    "millicores": "int",
+    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
+    "steps": "list[Pool_Steps_Item]",
+    "changes": "list[Pool_Changes_Item]",
+})
+PoolReport = TypedDict("PoolReport", {
+    "id": "str",
+    "name": "str",
+    "type": "str",
+    "capabilities": NotRequired["list[str]"],
+    "min": NotRequired["int"],
+    "max": "int",
+    "capacity": NotRequired["int"],
+    "target_queue_depth": NotRequired["int"],
+    "target_wait_ms": NotRequired["int"],
+    "down_after_ms": NotRequired["int"],
+    "workers": NotRequired["int"],
+    "members": NotRequired["list[str]"],
+    "sites": NotRequired["dict[str, str]"],
 })
 Priority: TypeAlias = "Literal['critical', 'high', 'normal', 'low', 'deferred']"
 Problem = TypedDict("Problem", {
@@ -1256,6 +1312,20 @@ ReportAuditAnswer = TypedDict("ReportAuditAnswer", {
     "accounts": "list[dict[str, Any]]",
     "failed_attempts": "list[dict[str, Any]]",
 })
+ReportPoolsAnswer_Advice_Item_1 = TypedDict("ReportPoolsAnswer_Advice_Item_1", {
+    "workers": "int",
+    "steady_workers": "int",
+    "rule": "str",
+    "memory_mb": "int",
+    "millicores": "int",
+    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
+})
+ReportPoolsAnswer = TypedDict("ReportPoolsAnswer", {
+    "advice": "list[ReportPoolsAnswer_Advice_Item_1 | None]",
+})
+ReportPoolsBody = TypedDict("ReportPoolsBody", {
+    "pools": NotRequired["list[PoolReport]"],
+})
 RepositoryState = TypedDict("RepositoryState", {
     "path": NotRequired["str"],
     "place": NotRequired["str"],
@@ -1287,6 +1357,10 @@ Result_Error = TypedDict("Result_Error", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
+Result_Used = TypedDict("Result_Used", {
+    "memory_mb": NotRequired["int"],
+    "millicores": NotRequired["int"],
+})
 Result_Question = TypedDict("Result_Question", {
     "text": NotRequired["str"],
     "choices": NotRequired["list[str]"],
@@ -1304,6 +1378,7 @@ Result = TypedDict("Result", {
     "error": NotRequired["Result_Error"],
     "final": NotRequired["bool"],
     "not_before": NotRequired["str"],
+    "used": NotRequired["Result_Used"],
     "agent_rests": NotRequired["bool"],
     "spans": NotRequired["list[dict[str, Any]]"],
     "question": NotRequired["Result_Question"],

@@ -845,6 +845,21 @@ export class Api {
     return this.transport.call("POST", `/v1/resume`, { body, query, ...options });
   }
 
+  /** Show what is unwell and what is done about it. */
+  getFleetHealth(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetFleetHealthAnswer> {
+    return this.transport.call("GET", `/v1/health`, { query, ...options });
+  }
+
+  /** List pools of workers with their last decision. */
+  listPools(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListPoolsAnswer> {
+    return this.transport.call("GET", `/v1/pools`, { query, ...options });
+  }
+
+  /** Report pools and learn how large they should be. */
+  reportPools(body: T.ReportPoolsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReportPoolsAnswer> {
+    return this.transport.call("POST", `/v1/pools`, { body, query, ...options });
+  }
+
   /** Register an agent. */
   registerAgent(body: T.RegisterAgentBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RegisterAgentAnswer> {
     return this.transport.call("POST", `/v1/agents`, { body, query, ...options });

@@ -753,6 +753,12 @@ export type GetEncryptionAnswer = {
   }>;
 };
 
+export type GetFleetHealthAnswer = {
+  needs_person: boolean;
+  findings: Array<HealthFinding>;
+  events: Array<HealthFinding>;
+};
+
 export type GetHealthAnswer = {
   status: string;
 };
@@ -915,6 +921,15 @@ export type GetTlsAnswer = {
   }>;
 };
 
+export type HealthFinding = {
+  kind: string;
+  name: string;
+  level: "down" | "alive" | "ready" | "useful";
+  problem: string | null;
+  remedy: "none" | "set_aside" | "drain" | "restart" | "fail_over" | "ask_person";
+  since: string;
+};
+
 export type HeartbeatAnswer = {
   /** Stop this work and report it as cancelled. */
   cancel: Array<Cancelled>;
@@ -1067,6 +1082,11 @@ export type ListNamespacesAnswer = {
 export type ListPausesAnswer = {
   items: Array<Pause>;
   /** Always null: there is one page. */
+  next_cursor: string | null;
+};
+
+export type ListPoolsAnswer = {
+  items: Array<Pool>;
   next_cursor: string | null;
 };
 
@@ -1285,6 +1305,46 @@ export type PeekMessagesAnswer = {
   items: Array<Message>;
   /** The cursor of the next page; null on the last one. */
   next_cursor: string | null;
+};
+
+export type Pool = {
+  name: string;
+  type: string;
+  workers: number;
+  steady_workers: number;
+  rule: string;
+  memory_mb: number;
+  millicores: number;
+  members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
+  steps: Array<{
+    rule: string;
+    workers: number;
+    why: string;
+  }>;
+  changes: Array<{
+    pool: string;
+    at: string;
+    from: number;
+    to: number;
+    why: string;
+  }>;
+};
+
+export type PoolReport = {
+  id: string;
+  name: string;
+  type: string;
+  capabilities?: Array<string>;
+  min?: number;
+  max: number;
+  capacity?: number;
+  target_queue_depth?: number;
+  target_wait_ms?: number;
+  down_after_ms?: number;
+  workers?: number;
+  members?: Array<string>;
+  /** What is wrong with each; empty: nothing. */
+  sites?: Record<string, string>;
 };
 
 export type Priority = "critical" | "high" | "normal" | "low" | "deferred";
@@ -1572,6 +1632,21 @@ export type ReportAuditAnswer = {
   failed_attempts: Array<Record<string, unknown>>;
 };
 
+export type ReportPoolsAnswer = {
+  advice: Array<{
+    workers: number;
+    steady_workers: number;
+    rule: string;
+    memory_mb: number;
+    millicores: number;
+    members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
+  } | null>;
+};
+
+export type ReportPoolsBody = {
+  pools?: Array<PoolReport>;
+};
+
 export type RepositoryState = {
   /** On the server's machine. */
   path?: string;
@@ -1632,6 +1707,10 @@ export type Result = {
   final?: boolean;
   /** Of a failure: the attempt could not be made before this time. It uses up none of retry.max_attempts; the task waits. */
   not_before?: string;
+  used?: {
+    memory_mb?: number;
+    millicores?: number;
+  };
   /** With not_before: this agent can do nothing else before that time. */
   agent_rests?: boolean;
   /** Steps for the trace: id, parent, step, subject, start_us, end_us, error. */
