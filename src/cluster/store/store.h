@@ -48,7 +48,7 @@ class Store {
   virtual ~Store() = default;
 
   [[nodiscard]] virtual Result<std::vector<Entry>> range(const KeyRange& keys, std::size_t limit) = 0;
-  // False: a condition did not hold, and nothing changed.
+  // False: a condition did not hold. A connection that broke unseen may have delivered the same one before.
   [[nodiscard]] virtual Result<bool> commit(const Transaction& transaction) = 0;
 
   [[nodiscard]] virtual Result<LeaseId> grant(std::chrono::seconds life) = 0;
@@ -56,8 +56,8 @@ class Store {
   [[nodiscard]] virtual Result<bool> renew(LeaseId lease) = 0;
   [[nodiscard]] virtual Status revoke(LeaseId lease) = 0;
 
-  // Calls `changed` when the watch stands, and whenever the key may have changed. Returns when the watch
-  // breaks or `stop` is cancelled. Nothing that is safe depends on it.
+  // Calls `changed` when the watch stands, and whenever the key, which has no slash, may have changed.
+  // Returns when the watch breaks or `stop` is cancelled. Nothing that is safe depends on it.
   virtual void watch(const std::string& key, const std::function<void()>& changed,
                      const Cancellation& stop) = 0;
   // Gives back the room of what was erased or overwritten.
