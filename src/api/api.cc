@@ -30,6 +30,7 @@ void Api::add_routes(Router& router) {
   Context& context = *context_;
   add_status_routes(router, context);
   add_tls_routes(router, context);
+  add_cluster_routes(router, context);
   add_encryption_routes(router, context);
   add_workflow_routes(router, context);
   add_run_routes(router, context);

@@ -36,8 +36,8 @@ const std::vector<Group>& groups() {
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
-       {"down", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor", "upgrade",
-        "downgrade", "bench", "completion", "version"}}};
+       {"down", "cluster", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor",
+        "upgrade", "downgrade", "bench", "completion", "version"}}};
   return all;
 }
 
@@ -60,6 +60,7 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
+      {"cluster", "Servers that share one log: status, step-down, remove"},
       {"tls", "Workers with certificates: invite, list, revoke"},
       {"encryption", "The keys of the data on disk: look, rotate"},
       {"dlq", "Messages that could not be delivered: look, send again, discard"},
