@@ -9,17 +9,20 @@ from processes import Process, Server, free_port, program
 
 
 class Etcd(Server):
-    def __init__(self, nodes: int = 1, tls: bool = False, extra: Sequence[str] = ()) -> None:
+    def __init__(self, nodes: int = 1, tls: bool = False, extra: Sequence[str] = (), hosts: Sequence[str] = ()) -> None:
         etcd = program("etcd")
         super().__init__()
         self.ports = [free_port() for _ in range(nodes)]
-        self.urls = [f"{'https' if tls else 'http'}://127.0.0.1:{port}" for port in self.ports]
+        hosts = hosts or ["127.0.0.1"] * nodes
+        self.members = [f"{hosts[n]}:{port}" for n, port in enumerate(self.ports)]
+        self.urls = [f"{'https' if tls else 'http'}://{member}" for member in self.members]
+        self.address = "etcd://" + ",".join(self.members)
         self.trust = None
         if tls:
             Certificates(self.folder)
             self.trust = ssl.create_default_context(cafile=self.folder / "ca.pem")
             extra = [*extra, "--cert-file=server.pem", "--key-file=server.key"]
-        peers = [f"http://127.0.0.1:{free_port()}" for _ in range(nodes)]
+        peers = [f"http://{host}:{free_port()}" for host in hosts]
         everybody = ",".join(f"n{n}={peer}" for n, peer in enumerate(peers))
         self.nodes = [
             Process([etcd, f"--name=n{n}", f"--data-dir=n{n}", f"--listen-client-urls={url}", f"--advertise-client-urls={url}",
