@@ -22,6 +22,7 @@ constexpr std::string_view kSharedFileNames[] = {
 constexpr std::string_view kManifestKeys = "file/";
 constexpr std::size_t kFileChunkBytes = 64 * 1024;
 constexpr std::size_t kMaxSharedFileBytes = 64 * 1024 * 1024;
+constexpr int kRestoreTries = 20;
 constexpr std::size_t kMaxErasesAtOnce = 100;  // etcd takes 128 operations
 
 bool is_shared_name(std::string_view name) { return std::ranges::count(kSharedFileNames, name) > 0; }
@@ -43,39 +44,56 @@ bool SharedFiles::has(const std::string& name) const {
   return manifests_.contains(name);
 }
 
-Result<std::string> SharedFiles::download(const std::string& manifest) const {
-  std::string bytes;
+Result<bool> SharedFiles::download(const std::string& manifest, std::string& bytes) const {
   FieldReader chunks(manifest);
   chunks.text();  // its version
+  std::size_t offset = 0;
   while (chunks.more()) {
     const std::string key(chunks.text());
-    EZ_ASSIGN(const std::string sealed, store_.get(key));
-    if (sealed.empty()) return Error(Code::ClusterUnreachable, key + " was replaced while it was read");
-    EZ_ASSIGN(const std::string packed, sealer_->unwrap(sealed));
-    EZ_ASSIGN(const std::string chunk, storage::zstd_unpack(packed, kFileChunkBytes, Code::LogDamaged));
-    if (security::hmac_sha256(secret_, chunk) != chunks.text())
-      return Error(Code::LogDamaged, "the entry " + key + " of the cluster's store is damaged");
-    bytes += chunk;
+    const std::string_view digest = chunks.text();
+    std::string chunk = bytes.substr(offset, kFileChunkBytes);
+    if (security::hmac_sha256(secret_, chunk) != digest) {
+      EZ_ASSIGN(const std::string sealed, store_.get(key));
+      if (sealed.empty()) return false;
+      EZ_ASSIGN(const std::string packed, sealer_->unwrap(sealed));
+      EZ_ASSIGN(chunk, storage::zstd_unpack(packed, kFileChunkBytes, Code::LogDamaged));
+      if (security::hmac_sha256(secret_, chunk) != digest)
+        return Error(Code::LogDamaged, "the entry " + key + " of the cluster's store is damaged");
+      bytes.replace(offset, kFileChunkBytes, chunk);
+    }
+    offset += chunk.size();
   }
-  return bytes;
+  bytes.resize(offset);
+  return true;
 }
 
-Result<bool> SharedFiles::restore(const std::function<void()>& before_change) {
+Status SharedFiles::restore_file(const std::string& name, std::string manifest) {
+  const std::string path = folder_ + name;
+  const auto here = security::read_private_file(path, kMaxSharedFileBytes);
+  std::string bytes = here.ok() ? *here : "";
+  for (int tries = 1;; ++tries) {
+    EZ_ASSIGN(const bool whole, download(manifest, bytes));
+    if (whole) break;
+    if (tries == kRestoreTries) return Error(Code::ClusterUnreachable, "the store lacks a chunk of " + name);
+    EZ_ASSIGN(const std::string newer, store_.get(std::string(kManifestKeys) + name));
+    if (!newer.empty()) manifest = newer;
+  }
+  for (const char* journal : {"-wal", "-shm"}) ::unlink((path + journal).c_str());
+  if (!here.ok() || *here != bytes) EZ_TRY(security::replace_private_file(path, bytes));
+  manifests_[name] = std::move(manifest);
+  return {};
+}
+
+Status SharedFiles::restore(const std::function<void()>& before_change) {
   const std::lock_guard lock(mutex_);
   EZ_ASSIGN(const auto manifests, store_.list(std::string(kManifestKeys)));
-  bool changed = false;
   for (const auto& [key, manifest] : manifests) {
-    const std::string name = key.substr(kManifestKeys.size()), path = folder_ + name;
+    const std::string name = key.substr(kManifestKeys.size());
     if (!is_shared_name(name) || (manifests_.contains(name) && manifests_[name] == manifest)) continue;
-    EZ_ASSIGN(const std::string bytes, download(manifest));
-    if (!std::exchange(changed, true)) before_change();
-    for (const char* journal : {"-wal", "-shm"}) ::unlink((path + journal).c_str());
-    if (const auto here = security::read_private_file(path, kMaxSharedFileBytes);
-        !here.ok() || *here != bytes)
-      EZ_TRY(security::replace_private_file(path, bytes));
-    manifests_[name] = manifest;
+    before_change();
+    EZ_TRY(restore_file(name, manifest));
   }
-  return changed;
+  return {};
 }
 
 Status SharedFiles::lead(const std::shared_ptr<SharedFiles>& files, std::shared_ptr<Term> term) {

@@ -16,9 +16,9 @@ class SharedFiles final : public FileReplica {
   // `data` does not end in a slash.
   SharedFiles(Store& store, std::string data, const std::string& secret);
 
-  // Makes the files what the store says. `before_change` must close those that are open. True: one changed.
+  // Makes the files what the store says. `before_change` must close those that are open.
   // Errors: the store's, IO_FAILED, DISK_FULL.
-  [[nodiscard]] Result<bool> restore(const std::function<void()>& before_change = [] {});
+  [[nodiscard]] Status restore(const std::function<void()>& before_change = [] {});
   [[nodiscard]] bool has(const std::string& name) const;
 
   // Restores, and keeps changes in that term from now on. Files that only this directory has are taken over.
@@ -31,7 +31,9 @@ class SharedFiles final : public FileReplica {
   Status keep(const std::string& path, std::string_view bytes) override;
 
  private:
-  [[nodiscard]] Result<std::string> download(const std::string& manifest) const;
+  // Fetches the chunks in which `bytes` differ. False: the leader has replaced one meanwhile.
+  [[nodiscard]] Result<bool> download(const std::string& manifest, std::string& bytes) const;
+  [[nodiscard]] Status restore_file(const std::string& name, std::string manifest);
   [[nodiscard]] Status upload(const std::string& name, std::string_view bytes);
 
   Store& store_;

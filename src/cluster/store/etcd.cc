@@ -89,7 +89,10 @@ class EtcdStore final : public Store {
   Result<std::vector<Entry>> range(const KeyRange& keys, std::size_t limit) override {
     Value request = span(keys);
     request.set("limit", std::to_string(limit));
-    EZ_ASSIGN(const Value answer, call("/v3/kv/range", request, members_.size(), limit > 1));
+    // Most pages are small: a member that is dead must not cost the time that a large one may take.
+    auto asked = call("/v3/kv/range", request, 1);
+    if (!asked.ok()) asked = call("/v3/kv/range", request, members_.size(), limit > 1);
+    EZ_ASSIGN(const Value answer, std::move(asked));
     std::vector<Entry> entries;
     const Value* found = answer.find("kvs");
     if (found == nullptr || !found->is_list()) return entries;
