@@ -15,6 +15,18 @@ class Api:
         """Whether the process answers."""
         return cast("T.GetHealthAnswer", self._transport.call("GET", "/healthz", query={}, repeatable=repeatable))
 
+    def show_cluster(self, *, namespace: str | None = None, repeatable: bool = False) -> T.Cluster:
+        """The members of the cluster."""
+        return cast("T.Cluster", self._transport.call("GET", "/v1/cluster", query={"namespace": namespace}, repeatable=repeatable))
+
+    def step_down(self, *, namespace: str | None = None, repeatable: bool = False) -> T.Cluster:
+        """Let another member lead."""
+        return cast("T.Cluster", self._transport.call("POST", "/v1/cluster/step-down", query={"namespace": namespace}, repeatable=repeatable))
+
+    def remove_member(self, name: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Cluster:
+        """Forget a member that has stopped."""
+        return cast("T.Cluster", self._transport.call("DELETE", f"/v1/cluster/members/{segment(name)}", query={"namespace": namespace}, repeatable=repeatable))
+
     def get_tls(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetTlsAnswer:
         """Show the authority and its workers."""
         return cast("T.GetTlsAnswer", self._transport.call("GET", "/v1/tls", query={"namespace": namespace}, repeatable=repeatable))
@@ -186,6 +198,34 @@ class Api:
     def get_run_forecast(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunForecastAnswer:
         """What a run will cost and how long it will take."""
         return cast("T.GetRunForecastAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/forecast", query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_offers(self, agent: str, *, wait_ms: int | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListOffersAnswer:
+        """List the tasks that an agent may bid for."""
+        return cast("T.ListOffersAnswer", self._transport.call("GET", f"/v1/agents/{segment(agent)}/offers", query={"wait_ms": wait_ms, "namespace": namespace}, repeatable=repeatable))
+
+    def place_bid(self, agent: str, body: T.PlaceBidBody, *, namespace: str | None = None, repeatable: bool = False) -> None:
+        """Bid for a task, or decline it."""
+        return cast("None", self._transport.call("POST", f"/v1/agents/{segment(agent)}/bids", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def report_attempt_changes(self, body: T.ReportAttemptChangesBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReportAttemptChangesAnswer:
+        """Say what an attempt has changed so far."""
+        return cast("T.ReportAttemptChangesAnswer", self._transport.call("POST", "/v1/work/changes", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_run_overlaps(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.ListRunOverlapsAnswer:
+        """List running attempts that change the same files."""
+        return cast("T.ListRunOverlapsAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/overlaps", query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_task_intents(self, body: T.GetTaskIntentsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetTaskIntentsAnswer:
+        """Get what other tasks of the run were asked for."""
+        return cast("T.GetTaskIntentsAnswer", self._transport.call("POST", "/v1/work/intents", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_attempt_voters(self, body: T.GetAttemptVotersBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetAttemptVotersAnswer:
+        """Get the weights for the vote of an attempt."""
+        return cast("T.GetAttemptVotersAnswer", self._transport.call("POST", "/v1/work/voters", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_voters(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListVotersAnswer:
+        """List voters with their weights."""
+        return cast("T.ListVotersAnswer", self._transport.call("GET", "/v1/voters", query={"namespace": namespace}, repeatable=repeatable))
 
     def get_scores(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetScoresAnswer:
         """What a namespace has learned about agents."""

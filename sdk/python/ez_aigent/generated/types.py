@@ -436,6 +436,26 @@ CheckPolicyAnswer = TypedDict("CheckPolicyAnswer", {
 CheckPolicyBody = TypedDict("CheckPolicyBody", {
     "source": NotRequired["str"],
 })
+Cluster_Members_Item = TypedDict("Cluster_Members_Item", {
+    "name": "str",
+    "url": "str",
+    "version": "str",
+    "semantics": "int",
+    "role": "Literal['leader', 'follower', 'away']",
+    "applied": "int",
+    "trouble": "str",
+})
+Cluster = TypedDict("Cluster", {
+    "enabled": "bool",
+    "id": NotRequired["str"],
+    "store": NotRequired["str"],
+    "blobs": NotRequired["str"],
+    "leader": NotRequired["str"],
+    "epoch": NotRequired["int"],
+    "semantics": NotRequired["int"],
+    "warnings": NotRequired["list[str]"],
+    "members": "list[Cluster_Members_Item]",
+})
 ConfirmTotpAnswer = TypedDict("ConfirmTotpAnswer", {
     "recovery_codes": "list[str]",
 })
@@ -586,6 +606,12 @@ GetAttemptSecretsAnswer = TypedDict("GetAttemptSecretsAnswer", {
 })
 GetAttemptSecretsBody = TypedDict("GetAttemptSecretsBody", {
     "key": "str",
+})
+GetAttemptVotersAnswer = TypedDict("GetAttemptVotersAnswer", {
+    "items": NotRequired["list[Voter]"],
+})
+GetAttemptVotersBody = TypedDict("GetAttemptVotersBody", {
+    "fence": "int",
 })
 GetConversationAnswer = TypedDict("GetConversationAnswer", {
     "state": "str",
@@ -763,6 +789,11 @@ GetRunTraceAnswer = TypedDict("GetRunTraceAnswer", {
     "cost_by_model": NotRequired["list[GetRunTraceAnswer_CostByModel_Item]"],
     "spans": NotRequired["list[GetRunTraceAnswer_Spans_Item]"],
 })
+GetScoresAnswer_Items_Item_Contracts = TypedDict("GetScoresAnswer_Items_Item_Contracts", {
+    "breaches": NotRequired["int"],
+    "earned_microusd": NotRequired["int"],
+    "penalties_microusd": NotRequired["int"],
+})
 GetScoresAnswer_Items_Item = TypedDict("GetScoresAnswer_Items_Item", {
     "agent": NotRequired["str"],
     "version": NotRequired["str"],
@@ -770,6 +801,7 @@ GetScoresAnswer_Items_Item = TypedDict("GetScoresAnswer_Items_Item", {
     "rating": NotRequired["float"],
     "solves_percent": NotRequired["int"],
     "attempts": NotRequired["int"],
+    "contracts": NotRequired["GetScoresAnswer_Items_Item_Contracts"],
     "attempts_of_version": NotRequired["int"],
     "accepted": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
@@ -778,6 +810,18 @@ GetScoresAnswer_Items_Item = TypedDict("GetScoresAnswer_Items_Item", {
 GetScoresAnswer = TypedDict("GetScoresAnswer", {
     "items": NotRequired["list[GetScoresAnswer_Items_Item]"],
     "next_cursor": NotRequired["None"],
+})
+GetTaskIntentsAnswer_Items_Item = TypedDict("GetTaskIntentsAnswer_Items_Item", {
+    "task": NotRequired["str"],
+    "text": NotRequired["str"],
+})
+GetTaskIntentsAnswer = TypedDict("GetTaskIntentsAnswer", {
+    "items": NotRequired["list[GetTaskIntentsAnswer_Items_Item]"],
+    "recorded": NotRequired["bool"],
+})
+GetTaskIntentsBody = TypedDict("GetTaskIntentsBody", {
+    "fence": "int",
+    "tasks": NotRequired["list[str]"],
 })
 GetTlsAnswer_Workers_Item = TypedDict("GetTlsAnswer_Workers_Item", {
     "name": "str",
@@ -904,6 +948,24 @@ ListNamespacesAnswer = TypedDict("ListNamespacesAnswer", {
     "items": "list[Namespace]",
     "next_cursor": "str | None",
 })
+ListOffersAnswer_Items_Item = TypedDict("ListOffersAnswer_Items_Item", {
+    "run": NotRequired["str"],
+    "task": NotRequired["str"],
+    "namespace": NotRequired["str"],
+    "workflow": NotRequired["str"],
+    "prompt": NotRequired["str"],
+    "verify": NotRequired["str | None"],
+    "workspace": NotRequired["str"],
+    "worth_microusd": NotRequired["int"],
+    "max_price_microusd": NotRequired["int | None"],
+    "max_time_ms": NotRequired["int | None"],
+    "penalty_permille": NotRequired["int"],
+    "closes_at": NotRequired["str"],
+})
+ListOffersAnswer = TypedDict("ListOffersAnswer", {
+    "items": NotRequired["list[ListOffersAnswer_Items_Item]"],
+    "next_cursor": NotRequired["str | None"],
+})
 ListPausesAnswer = TypedDict("ListPausesAnswer", {
     "items": "list[Pause]",
     "next_cursor": "str | None",
@@ -952,6 +1014,10 @@ ListQueuesAnswer = TypedDict("ListQueuesAnswer", {
     "items": "list[Topic]",
     "next_cursor": "str | None",
 })
+ListRunOverlapsAnswer = TypedDict("ListRunOverlapsAnswer", {
+    "items": NotRequired["list[Overlap]"],
+    "next_cursor": NotRequired["str | None"],
+})
 ListRunsAnswer = TypedDict("ListRunsAnswer", {
     "items": "list[Run]",
     "next_cursor": "str | None",
@@ -971,6 +1037,10 @@ ListTasksAnswer = TypedDict("ListTasksAnswer", {
 ListTriggersAnswer = TypedDict("ListTriggersAnswer", {
     "items": "list[Trigger]",
     "next_cursor": "str | None",
+})
+ListVotersAnswer = TypedDict("ListVotersAnswer", {
+    "items": NotRequired["list[Voter]"],
+    "next_cursor": NotRequired["str | None"],
 })
 ListWorkflowsAnswer = TypedDict("ListWorkflowsAnswer", {
     "items": "list[Workflow]",
@@ -1035,6 +1105,13 @@ OfferTotpAnswer = TypedDict("OfferTotpAnswer", {
     "uri": "str",
     "ticket": "str",
 })
+Overlap = TypedDict("Overlap", {
+    "task": NotRequired["str"],
+    "other_run": NotRequired["str"],
+    "other_task": NotRequired["str"],
+    "files": NotRequired["list[str]"],
+    "same_lines": NotRequired["list[str]"],
+})
 PasskeyAssertion = TypedDict("PasskeyAssertion", {
     "id": "str",
     "client_data": "str",
@@ -1070,6 +1147,14 @@ PauseScheduleBody = TypedDict("PauseScheduleBody", {
 PeekMessagesAnswer = TypedDict("PeekMessagesAnswer", {
     "items": "list[Message]",
     "next_cursor": "str | None",
+})
+PlaceBidBody = TypedDict("PlaceBidBody", {
+    "run": "str",
+    "task": "str",
+    "price_microusd": NotRequired["int"],
+    "time_ms": NotRequired["int"],
+    "chance_percent": NotRequired["int"],
+    "decline": NotRequired["bool"],
 })
 Pool_Steps_Item = TypedDict("Pool_Steps_Item", {
     "rule": "str",
@@ -1254,6 +1339,7 @@ RegisterAgentBody = TypedDict("RegisterAgentBody", {
     "type": "str",
     "capabilities": NotRequired["list[str]"],
     "models": NotRequired["list[str]"],
+    "bids": NotRequired["bool"],
     "leases": NotRequired["list[int]"],
     "own_account": NotRequired["bool"],
     "capacity": NotRequired["int"],
@@ -1297,6 +1383,21 @@ RenewWorkerAnswer = TypedDict("RenewWorkerAnswer", {
 })
 RenewWorkerBody = TypedDict("RenewWorkerBody", {
     "public_key": "str",
+})
+ReportAttemptChangesAnswer = TypedDict("ReportAttemptChangesAnswer", {
+    "items": NotRequired["list[Overlap]"],
+})
+ReportAttemptChangesBody_Files_Item_Lines_Item = TypedDict("ReportAttemptChangesBody_Files_Item_Lines_Item", {
+    "from": "int",
+    "to": "int",
+})
+ReportAttemptChangesBody_Files_Item = TypedDict("ReportAttemptChangesBody_Files_Item", {
+    "path": "str",
+    "lines": NotRequired["list[ReportAttemptChangesBody_Files_Item_Lines_Item]"],
+})
+ReportAttemptChangesBody = TypedDict("ReportAttemptChangesBody", {
+    "fence": "int",
+    "files": NotRequired["list[ReportAttemptChangesBody_Files_Item]"],
 })
 ReportAuditAnswer = TypedDict("ReportAuditAnswer", {
     "from": "str",
@@ -1897,6 +1998,20 @@ Task_Error_1 = TypedDict("Task_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
+Task_Selection_Bids_Item = TypedDict("Task_Selection_Bids_Item", {
+    "agent": NotRequired["str"],
+    "price_microusd": NotRequired["int"],
+    "time_ms": NotRequired["int"],
+    "chance_percent": NotRequired["int"],
+})
+Task_Selection_Choices_Item_Contract = TypedDict("Task_Selection_Choices_Item_Contract", {
+    "agent": NotRequired["str"],
+    "price_microusd": NotRequired["int"],
+    "time_ms": NotRequired["int"],
+    "chance_percent": NotRequired["int"],
+    "payment_microusd": NotRequired["int"],
+    "penalty_microusd": NotRequired["int"],
+})
 Task_Selection_Choices_Item_Agents_Item = TypedDict("Task_Selection_Choices_Item_Agents_Item", {
     "agent": NotRequired["str"],
     "chosen": NotRequired["bool"],
@@ -1912,6 +2027,7 @@ Task_Selection_Choices_Item_Agents_Item = TypedDict("Task_Selection_Choices_Item
 Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
     "attempt": NotRequired["int | None"],
     "reason": NotRequired["str"],
+    "contract": NotRequired["Task_Selection_Choices_Item_Contract"],
     "reserve_microusd": NotRequired["int"],
     "spent_microusd": NotRequired["int"],
     "agents": NotRequired["list[Task_Selection_Choices_Item_Agents_Item]"],
@@ -1919,6 +2035,7 @@ Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
 Task_Selection = TypedDict("Task_Selection", {
     "agent": NotRequired["str | None"],
     "check": NotRequired["str | None"],
+    "bids": NotRequired["list[Task_Selection_Bids_Item]"],
     "text": NotRequired["str"],
     "choices": NotRequired["list[Task_Selection_Choices_Item]"],
 })
@@ -2058,6 +2175,14 @@ VerifyAuditAnswer = TypedDict("VerifyAuditAnswer", {
     "public_key": "str",
     "findings": "list[VerifyAuditAnswer_Findings_Item]",
 })
+Voter = TypedDict("Voter", {
+    "agent": NotRequired["str"],
+    "weight_permille": NotRequired["int"],
+    "votes": NotRequired["int"],
+    "lied": NotRequired["int"],
+    "stalled": NotRequired["int"],
+    "copied": NotRequired["int"],
+})
 Why_Reasons_Item = TypedDict("Why_Reasons_Item", {
     "kind": "str",
     "text": "str",
@@ -2106,6 +2231,8 @@ WorkItem = TypedDict("WorkItem", {
     "lease": "WorkItem_Lease",
     "budget_microusd": NotRequired["int"],
     "agent": NotRequired["WorkItem_Agent"],
+    "quorum": NotRequired["dict[str, Any]"],
+    "overlap": NotRequired["str"],
     "checks": NotRequired["dict[str, Any]"],
     "output_schema": NotRequired["dict[str, Any]"],
     "conversation": NotRequired["dict[str, Any]"],

@@ -10,6 +10,21 @@ export class Api {
     return this.transport.call("GET", `/healthz`, { ...options });
   }
 
+  /** The members of the cluster. */
+  showCluster(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Cluster> {
+    return this.transport.call("GET", `/v1/cluster`, { query, ...options });
+  }
+
+  /** Let another member lead. */
+  stepDown(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Cluster> {
+    return this.transport.call("POST", `/v1/cluster/step-down`, { query, ...options });
+  }
+
+  /** Forget a member that has stopped. */
+  removeMember(name: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Cluster> {
+    return this.transport.call("DELETE", `/v1/cluster/members/${segment(name)}`, { query, ...options });
+  }
+
   /** Show the authority and its workers. */
   getTls(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetTlsAnswer> {
     return this.transport.call("GET", `/v1/tls`, { query, ...options });
@@ -223,6 +238,41 @@ export class Api {
   /** What a run will cost and how long it will take. */
   getRunForecast(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetRunForecastAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/forecast`, { query, ...options });
+  }
+
+  /** List the tasks that an agent may bid for. */
+  listOffers(agent: string, query: { wait_ms?: number; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListOffersAnswer> {
+    return this.transport.call("GET", `/v1/agents/${segment(agent)}/offers`, { query, ...options });
+  }
+
+  /** Bid for a task, or decline it. */
+  placeBid(agent: string, body: T.PlaceBidBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
+    return this.transport.call("POST", `/v1/agents/${segment(agent)}/bids`, { body, query, ...options });
+  }
+
+  /** Say what an attempt has changed so far. */
+  reportAttemptChanges(body: T.ReportAttemptChangesBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReportAttemptChangesAnswer> {
+    return this.transport.call("POST", `/v1/work/changes`, { body, query, ...options });
+  }
+
+  /** List running attempts that change the same files. */
+  listRunOverlaps(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListRunOverlapsAnswer> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/overlaps`, { query, ...options });
+  }
+
+  /** Get what other tasks of the run were asked for. */
+  getTaskIntents(body: T.GetTaskIntentsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetTaskIntentsAnswer> {
+    return this.transport.call("POST", `/v1/work/intents`, { body, query, ...options });
+  }
+
+  /** Get the weights for the vote of an attempt. */
+  getAttemptVoters(body: T.GetAttemptVotersBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetAttemptVotersAnswer> {
+    return this.transport.call("POST", `/v1/work/voters`, { body, query, ...options });
+  }
+
+  /** List voters with their weights. */
+  listVoters(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListVotersAnswer> {
+    return this.transport.call("GET", `/v1/voters`, { query, ...options });
   }
 
   /** What a namespace has learned about agents. */

@@ -505,6 +505,34 @@ export type CheckPolicyBody = {
   source?: string;
 };
 
+export type Cluster = {
+  /** False on a single server. */
+  enabled: boolean;
+  id?: string;
+  /** Where the log is. */
+  store?: string;
+  /** The bucket, or `tables`. */
+  blobs?: string;
+  leader?: string;
+  /** Grows with every change of leader. */
+  epoch?: number;
+  /** Of the records that are written. */
+  semantics?: number;
+  warnings?: Array<string>;
+  members: Array<{
+    name: string;
+    url: string;
+    version: string;
+    /** The newest that it offers. */
+    semantics: number;
+    role: "leader" | "follower" | "away";
+    /** The last record that it has applied. */
+    applied: number;
+    /** Why it should not lead; empty when it may. */
+    trouble: string;
+  }>;
+};
+
 export type ConfirmTotpAnswer = {
   recovery_codes: Array<string>;
 };
@@ -706,6 +734,14 @@ export type GetAttemptSecretsBody = {
   key: string;
 };
 
+export type GetAttemptVotersAnswer = {
+  items?: Array<Voter>;
+};
+
+export type GetAttemptVotersBody = {
+  fence: number;
+};
+
 export type GetConversationAnswer = {
   state: string;
   attempt: number;
@@ -902,12 +938,31 @@ export type GetScoresAnswer = {
     rating?: number;
     solves_percent?: number;
     attempts?: number;
+    contracts?: {
+      breaches?: number;
+      earned_microusd?: number;
+      penalties_microusd?: number;
+    };
     attempts_of_version?: number;
     accepted?: number;
     cost_microusd?: number;
     time_ms?: number;
   }>;
   next_cursor?: null;
+};
+
+export type GetTaskIntentsAnswer = {
+  items?: Array<{
+    task?: string;
+    text?: string;
+  }>;
+  /** The gateway has a cassette. */
+  recorded?: boolean;
+};
+
+export type GetTaskIntentsBody = {
+  fence: number;
+  tasks?: Array<string>;
 };
 
 export type GetTlsAnswer = {
@@ -1079,6 +1134,24 @@ export type ListNamespacesAnswer = {
   next_cursor: string | null;
 };
 
+export type ListOffersAnswer = {
+  items?: Array<{
+    run?: string;
+    task?: string;
+    namespace?: string;
+    workflow?: string;
+    prompt?: string;
+    verify?: string | null;
+    workspace?: string;
+    worth_microusd?: number;
+    max_price_microusd?: number | null;
+    max_time_ms?: number | null;
+    penalty_permille?: number;
+    closes_at?: string;
+  }>;
+  next_cursor?: string | null;
+};
+
 export type ListPausesAnswer = {
   items: Array<Pause>;
   /** Always null: there is one page. */
@@ -1136,6 +1209,11 @@ export type ListQueuesAnswer = {
   next_cursor: string | null;
 };
 
+export type ListRunOverlapsAnswer = {
+  items?: Array<Overlap>;
+  next_cursor?: string | null;
+};
+
 export type ListRunsAnswer = {
   items: Array<Run>;
   /** The cursor of the next page; null on the last one. */
@@ -1163,6 +1241,11 @@ export type ListTriggersAnswer = {
   items: Array<Trigger>;
   /** The cursor of the next page; null on the last one. */
   next_cursor: string | null;
+};
+
+export type ListVotersAnswer = {
+  items?: Array<Voter>;
+  next_cursor?: string | null;
 };
 
 export type ListWorkflowsAnswer = {
@@ -1254,6 +1337,14 @@ export type OfferTotpAnswer = {
   ticket: string;
 };
 
+export type Overlap = {
+  task?: string;
+  other_run?: string;
+  other_task?: string;
+  files?: Array<string>;
+  same_lines?: Array<string>;
+};
+
 export type PasskeyAssertion = {
   /** In base64url, like the others. */
   id: string;
@@ -1305,6 +1396,16 @@ export type PeekMessagesAnswer = {
   items: Array<Message>;
   /** The cursor of the next page; null on the last one. */
   next_cursor: string | null;
+};
+
+export type PlaceBidBody = {
+  run: string;
+  task: string;
+  price_microusd?: number;
+  time_ms?: number;
+  chance_percent?: number;
+  /** In place of the three numbers. */
+  decline?: boolean;
 };
 
 export type Pool = {
@@ -1552,6 +1653,8 @@ export type RegisterAgentBody = {
   capabilities?: Array<string>;
   /** That the server may choose from. */
   models?: Array<string>;
+  /** It bids in auctions. */
+  bids?: boolean;
   /** Fences of the earlier agent of this name that this one goes on with. */
   leases?: Array<number>;
   /** It calls them without the gateway. */
@@ -1615,6 +1718,22 @@ export type RenewWorkerAnswer = {
 export type RenewWorkerBody = {
   /** In PEM. */
   public_key: string;
+};
+
+export type ReportAttemptChangesAnswer = {
+  items?: Array<Overlap>;
+};
+
+export type ReportAttemptChangesBody = {
+  fence: number;
+  files?: Array<{
+    path: string;
+    /** From after one line to after another, of the file as it was. */
+    lines?: Array<{
+      from: number;
+      to: number;
+    }>;
+  }>;
 };
 
 export type ReportAuditAnswer = {
@@ -2365,10 +2484,25 @@ export type Task = {
     agent?: string | null;
     /** On the untouched tree: red, green, unknown or none. */
     check?: string | null;
+    /** Of an auction, after the award. */
+    bids?: Array<{
+      agent?: string;
+      price_microusd?: number;
+      time_ms?: number;
+      chance_percent?: number;
+    }>;
     text?: string;
     choices?: Array<{
       attempt?: number | null;
       reason?: string;
+      contract?: {
+        agent?: string;
+        price_microusd?: number;
+        time_ms?: number;
+        chance_percent?: number;
+        payment_microusd?: number;
+        penalty_microusd?: number;
+      };
       reserve_microusd?: number;
       spent_microusd?: number;
       agents?: Array<{
@@ -2538,6 +2672,15 @@ export type VerifyAuditAnswer = {
   }>;
 };
 
+export type Voter = {
+  agent?: string;
+  weight_permille?: number;
+  votes?: number;
+  lied?: number;
+  stalled?: number;
+  copied?: number;
+};
+
 export type Why = {
   run: string;
   task: string;
@@ -2595,6 +2738,10 @@ export type WorkItem = {
     max_turns?: number;
     max_tokens?: number;
   };
+  /** agents, agree, by, compare and timeout_ms of its vote. */
+  quorum?: Record<string, unknown>;
+  /** off, tell or order. */
+  overlap?: string;
   /** How the work is judged; absent: by verify alone. */
   checks?: Record<string, unknown>;
   /** JSON Schema of what a model has to give as its output. */
