@@ -35,7 +35,7 @@ class UpgradeCase(unittest.TestCase):
 
     def json(self, *words: str) -> dict:
         done = ez(*words, "--json", data=self.data)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return json.loads(done.stdout)
 
     def refused(self, said: str, *words: str) -> None:
@@ -137,8 +137,8 @@ class TwoVersions(UpgradeCase):
         file.write_text(ROLLING)
         start = ("run", str(file), "--input", f"repo={repository}", "--idempotency-key", "once")
         for step, (server, others) in enumerate([(PREVIOUS, PREVIOUS), (PREVIOUS, EZ), (EZ, PREVIOUS), (EZ, EZ)]):
-            with mock.patch.object(harness, "EZ", server):
-                self.server.start()
+            self.server.binary = server
+            self.server.start()
             with mock.patch.object(harness, "EZ", others):
                 worker = Worker(self.server, "rolled", 1, self.box.root / "workspaces").start()
                 self.addCleanup(worker.stop)
@@ -151,8 +151,8 @@ class TwoVersions(UpgradeCase):
             self.server.stop()
         self.assertEqual(git(repository, "show", *(f"result:{n}" for n in range(4))), "0\n1\n2\n3\n")
         self.json("downgrade", "--yes")
-        with mock.patch.object(harness, "EZ", PREVIOUS):
-            self.assertEqual(self.server.start().call("GET", "/v1/runs/r1/tasks/gate2")["state"], "approval")
+        self.server.binary = PREVIOUS
+        self.assertEqual(self.server.start().call("GET", "/v1/runs/r1/tasks/gate2")["state"], "approval")
 
 
 if __name__ == "__main__":
