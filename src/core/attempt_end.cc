@@ -77,6 +77,13 @@ void add_merge_artifacts(TaskDetail& detail, const pb::ReportResult& command) {
   }
 }
 
+void take_knowledge(Task& task, std::uint32_t attempt, const std::string& report) {
+  auto detail = task.edit();
+  detail->knowledge[attempt] = report;
+  if (detail->knowledge.size() > kMaxAttemptRecords) detail->knowledge.erase(detail->knowledge.begin());
+  task.detail = std::move(detail);
+}
+
 TaskError error_of(const pb::ReportResult& command) {
   return {command.error_code().empty() ? "COMMAND_FAILED" : bounded(command.error_code(), 64),
           bounded(command.error_message(), 4096), command.final()};
@@ -108,6 +115,8 @@ bool hold(Context& context, Run& run, std::uint32_t index, const pb::ReportResul
 
 void executed(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   const std::uint32_t index = lease.task;
+  if (!command.knowledge().empty())
+    take_knowledge(run.tasks.write(index), lease.attempt, command.knowledge());
   // All attempts before the first merge begin with the same commit, also when the repository moves on.
   if (context.semantics >= 4 && run.start_commit.empty() && run.head.empty())
     run.start_commit = command.base();

@@ -70,6 +70,11 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   out.set_findings(detail.findings);
   if (!detail.evidence.empty()) out.set_evidence(detail.evidence);
   if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
+  for (const auto& [attempt, report] : detail.knowledge) {
+    auto* slot = out.add_knowledge();
+    slot->set_attempt(attempt);
+    slot->set_report(report);
+  }
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
   if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
   if (detail.conversation) *out.mutable_conversation() = *detail.conversation;
@@ -93,6 +98,7 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->conflict = in.conflict();
   detail->evidence = in.evidence();
   detail->merge_evidence = in.merge_evidence();
+  for (const auto& slot : in.knowledge()) detail->knowledge[slot.attempt()] = slot.report();
   detail->approved_test = in.approved_test();
   detail->named_agent = in.named_agent();
   if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());

@@ -1,6 +1,7 @@
 // What the end of an attempt says of its agent, and the step to the next one; see selection.h.
 #include "base/json.h"
 #include "core/auction.h"
+#include "core/blame.h"
 #include "core/command.pb.h"
 #include "core/delay.h"
 #include "core/ready.h"
@@ -219,6 +220,8 @@ class SelectedEnd {
 };
 
 }  // namespace
+
+bool is_fault_of_agent(std::string_view code) { return blame_for(code) == Blame::kAgent; }
 
 bool end_selected_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result,
                           const TaskError& error) {

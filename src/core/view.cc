@@ -66,6 +66,21 @@ Value remarks_view(const Task& task) {
   return Value(std::move(out));
 }
 
+// What its attempts were given by the knowledge graph.
+Value::List knowledge_view(const TaskDetail& detail) {
+  Value::List out;
+  for (const auto& [attempt, text] : detail.knowledge) {
+    const auto report = parse_json(text);
+    const Value* given = report.ok() ? report->find("given") : nullptr;
+    if (given == nullptr || !given->is_list()) continue;
+    Value::List names = given->as_list();
+    std::erase_if(names, [](const Value& name) { return !name.is_string(); });
+    if (!names.empty())
+      out.emplace_back(Value::Map{{"attempt", number(attempt)}, {"given", std::move(names)}});
+  }
+  return out;
+}
+
 std::string_view approval_kind(TaskState state) {
   if (state == TaskState::kConflict) return "conflict";
   return state == TaskState::kPaused ? "failure" : "approval";
@@ -230,6 +245,7 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"group", task.instance == kNoInstance ? Value() : Value(definition.id)},
                  {"instances", group ? number(task.child_count) : Value()},
                  {"item", task.instance == kNoInstance ? Value() : item_of(run, task)}};
+  if (auto given = knowledge_view(detail); !given.empty()) map.emplace_back("knowledge", std::move(given));
   if (!detail.evidence.empty()) {
     if (auto evidence = parse_json(detail.evidence); evidence.ok())
       map.emplace_back("evidence", std::move(*evidence));

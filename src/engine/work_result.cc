@@ -87,6 +87,7 @@ ReportResult report_of(RunId run, TaskResult result) {
   }
   if (!result.output.is_null()) out.set_output(to_json(result.output));
   if (!result.evidence.is_null()) out.set_evidence(to_json(result.evidence));
+  if (!result.knowledge.is_null()) out.set_knowledge(to_json(result.knowledge));
   set_text(result.output_blob, [&](std::string text) { out.set_output_blob(std::move(text)); });
   set_text(result.error_code, [&](std::string text) { out.set_error_code(std::move(text)); });
   set_text(result.error_message, [&](std::string text) { out.set_error_message(std::move(text)); });

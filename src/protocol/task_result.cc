@@ -108,6 +108,12 @@ void describe(Io& io, Message& result) {
   io.number("exit_code", result.exit_code, INT32_MIN, INT32_MAX);
   describe_artifacts(io, result.artifacts);
   describe_remarks(io, result.remarks);
+  io.value("knowledge", result.knowledge);
+  if constexpr (Io::kReads) {
+    if (!result.knowledge.is_null() &&
+        (!result.knowledge.is_map() || to_json(result.knowledge).size() > kMaxKnowledgeBytes))
+      io.fail("knowledge", "must be an object of at most 8 KiB");
+  }
   io.value("evidence", result.evidence);
   if constexpr (Io::kReads) {
     if (!result.evidence.is_null() && !is_evidence(result.evidence))

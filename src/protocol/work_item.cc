@@ -172,6 +172,7 @@ void describe(Io& io, Item& item) {
   io.value("instructions", item.instructions);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
   io.value("environment", item.environment);
+  io.text("knowledge", item.knowledge);
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });
   io.text("verify", item.verify);

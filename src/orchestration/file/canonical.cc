@@ -194,6 +194,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
   setting(io, "timeout", task.timeout, tables.timeouts);
   io.word("on_failure", task.on_failure, OnFailure::kRollback);
   io.flag("checkpoint", task.checkpoint);
+  io.text_if_set("knowledge", task.knowledge);
   io.word_if_set("priority", task.priority, Priority::kDeferred);
   setting(io, "sandbox", task.sandbox, tables.sandboxes);
   bool has_environment = task.environment != nullptr;

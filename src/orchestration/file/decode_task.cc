@@ -159,6 +159,8 @@ class TaskReader {
     fields_.read_script("run", task.run, scope("`run`", has_item));
     fields_.read_template("prompt", task.prompt, scope("`prompt`", has_item));
     fields_.read_bool("checkpoint", task.checkpoint);
+    static constexpr std::string_view kSwitch[] = {"on", "off"};
+    if (const auto word = fields_.read_word("knowledge", kSwitch)) task.knowledge = kSwitch[*word];
     read_approval(has_item);
     if (const auto key = fields_.key("environment");
         key && (fields_.get("wait") || fields_.get("workflow") || is_waiting()))
