@@ -1,6 +1,7 @@
 #include "api/api.h"
 
 #include "api/context.h"
+#include "api/knowledge.h"
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/repositories.h"
@@ -71,6 +72,7 @@ void Api::add_routes(Router& router) {
   add_work_routes(router, context);
   add_secret_routes(router, context);
   add_repository_routes(router, context);
+  add_knowledge_routes(router, context);
   add_gateway_key_routes(router, context);
   add_artifact_routes(router, context);
   add_queue_routes(router, context);

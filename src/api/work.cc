@@ -3,6 +3,7 @@
 
 #include "api/context.h"
 #include "api/kept_answers.h"
+#include "api/knowledge.h"
 #include "api/live_agents.h"
 #include "api/long_poll.h"
 #include "api/traces.h"
@@ -48,6 +49,8 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   std::string out;
   out.reserve(kUsualItemBytes);
   item.takes_spans = takes_agent_spans(context);
+  if (context.services.knowledge != nullptr && !item.model_gateway.key.empty())
+    item.knowledge = context.services.knowledge->mode_of(task);
   append_json(out, item);
   if (out.size() <= kMaxWorkAnswerBytes) return out;
   return Error(Code::PayloadTooLarge,

@@ -11,6 +11,7 @@
 
 #include "api/api.h"
 #include "api/console.h"
+#include "api/knowledge.h"
 #include "api/repositories.h"
 #include "api/secrets.h"
 #include "app/abuse_limits.h"
@@ -166,6 +167,8 @@ class Running final : public Role {
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
     EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
+    EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
+                                                       models_->gateway()));
     EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
     queues.folder = options.data;
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
@@ -175,6 +178,7 @@ class Running final : public Role {
     EZ_TRY(engine_->start());
     if (events_) events_->live();
     secrets_->start(*engine_);
+    if (knowledge_) knowledge_->start();
     triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_);
     EZ_TRY(triggers_->start());
     dispatch_ = std::make_unique<messaging::Dispatch>(
@@ -190,6 +194,7 @@ class Running final : public Role {
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
+    services.knowledge = knowledge_.get();
     services.plan_types = [data = options.data] { return server_agent_types(data); };
     services.gateway_url = options.gateway_url;
     services.authority = tls_ ? tls_->authority().get() : nullptr;
@@ -263,6 +268,7 @@ class Running final : public Role {
     if (server_) server_->stop(kServerGrace);
     if (repositories_) repositories_->stop();
     if (secrets_) secrets_->stop();
+    if (knowledge_) knowledge_->stop();
     if (models_) models_->stop();
     if (triggers_) triggers_->stop();
     if (dispatch_) dispatch_->stop();
@@ -351,6 +357,7 @@ class Running final : public Role {
   std::unique_ptr<api::SecretServices> secrets_;
   std::unique_ptr<api::RepositoryServices> repositories_;
   std::unique_ptr<ModelGateway> models_;
+  std::unique_ptr<api::KnowledgeServices> knowledge_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;
   std::unique_ptr<messaging::Triggers> triggers_;

@@ -27,6 +27,7 @@
 #include "app/abuse_limits.h"
 #include "app/control_plane_over_http.h"
 #include "app/conversations_over_http.h"
+#include "app/knowledge_over_http.h"
 #include "app/managed_worker.h"
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
@@ -203,6 +204,7 @@ Status work(const cli::AgentOptions& options) {
   EZ_ASSIGN(
       const auto conversations,
       conversations_over_http(client, static_cast<std::size_t>(options.capacity) * options.types.size()));
+  EZ_ASSIGN(const auto knowledge_source, knowledge_over_http(client));
   EZ_ASSIGN(const InputOpener sealed_inputs,
             InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
@@ -255,6 +257,8 @@ Status work(const cli::AgentOptions& options) {
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
     ports.server = &server_calls;
+    ports.knowledge_source = knowledge_source.get();
+    ports.tools.push_back(&agents::knowledge_tools());
     ports.secret_source = secret_source.get();
     ports.sealed_inputs = &sealed_inputs;
     ports.conversations = conversations.get();

@@ -14,6 +14,7 @@
 #include "agents/checks/work_judge.h"
 #include "agents/collaboration/overlap_watch.h"
 #include "agents/collaboration/voted_attempt.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
@@ -241,6 +242,7 @@ SandboxSpec Attempt::sandbox_spec() const {
                                                    {"EZ_DEPENDENCIES", "/ez/dependencies"},
                                                    {"EZ_FILES", "/ez/files"}});
   workspace_->show_in(spec);
+  show_briefing(*this, spec);
   spec.mounts.insert(spec.mounts.end(), {{base + "/input.json", "/ez/input.json", false},
                                          {base + "/dependencies", "/ez/dependencies", false},
                                          {base + "/files", "/ez/files", false},
@@ -480,8 +482,9 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
                         Error(Code::IoFailed, "no place for the task's log in /tmp"));
   } else {
     const auto begin = [&](const AttemptPorts& with_secrets, const protocol::WorkItem& opened) {
-      Attempt attempt(with_secrets, opened, *spool, cancel, began);
-      return work(attempt);
+      AttemptKnowledge knowledge(with_secrets, opened, *spool, cancel);
+      Attempt attempt(knowledge.ports(), opened, *spool, cancel, began);
+      return knowledge.reported(work(attempt));
     };
     result = secrets.around(ports, item, *spool, cancel, begin);
     // A log that did not arrive whole does not undo the work; the control plane sees what is missing by its

@@ -11,6 +11,7 @@
 #include "agents/conversation/agent_tools.h"
 #include "agents/conversation/conversation.h"
 #include "agents/conversation/standing_instructions.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/attempt_log.h"
 #include "agents/llm/command_tool.h"
 #include "agents/llm/file_tools.h"
@@ -156,7 +157,7 @@ class LlmRunner::Body final : public Attempt::Body {
     EZ_ASSIGN(const StandingInstructions standing, standing_instructions(attempt, {}));
     const std::string system = system_prompt(types_, type_) + talk_->tool_prompt() + standing.prompt;
     const bool prepared = attempt.workspace().ground() != nullptr;
-    const std::string task = task_prompt(item, PromptReader::kLoop, prepared);
+    const std::string task = task_prompt(item, PromptReader::kLoop, prepared) + briefing_section(attempt);
     transcript_->add("start",
                      Value::Map{{"run", item.run},
                                 {"task", item.task},

@@ -16,6 +16,7 @@
 #include "agents/attempt/leftovers.h"
 #include "agents/conversation/agent_tools.h"
 #include "agents/conversation/standing_instructions.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/prompts.h"
 #include "agents/llm/question.h"
 #include "agents/llm/tool_box.h"
@@ -266,7 +267,7 @@ class CliRunner::Body final : public Attempt::Body {
   [[nodiscard]] std::string prompt(const Attempt& attempt, const std::string& more) const {
     std::string text =
         task_prompt(attempt.item(), PromptReader::kProgram, attempt.workspace().ground() != nullptr);
-    text += standing_.prompt;
+    text += briefing_section(attempt) + standing_.prompt;
     for (const std::string& part : {type_.system_prompt, types_.cli_prompt + talk_->tool_prompt(), more}) {
       if (!part.empty()) text += "\n\n" + part;
     }

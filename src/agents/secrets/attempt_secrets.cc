@@ -101,6 +101,7 @@ protocol::TaskResult AttemptSecrets::around(const AttemptPorts& ports, const pro
   AttemptPorts masked{ports.sandbox, ports.workspaces, artifacts, ports.mcp_sign_ins, ports.environments};
   masked.secrets = this;
   masked.server = ports.server;
+  masked.knowledge_source = ports.knowledge_source;
   masked.tools = ports.tools;
   masked.conversations = ports.conversations;
   masked.colleagues = ports.colleagues;

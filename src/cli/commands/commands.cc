@@ -2,6 +2,7 @@
 
 #include "cli/command_line.h"
 #include "cli/commands/identity.h"
+#include "cli/commands/knowledge.h"
 #include "cli/commands/secrets.h"
 
 namespace ez::cli {
@@ -93,6 +94,14 @@ const std::vector<Command>& all_commands() {
                                              namespace_list_command(),
                                              namespace_set_command(),
                                              migrate_command(),
+                                             knowledge_list_command(),
+                                             knowledge_show_command(),
+                                             knowledge_add_command(),
+                                             knowledge_edit_command(),
+                                             knowledge_forget_command(),
+                                             knowledge_export_command(),
+                                             knowledge_import_command(),
+                                             knowledge_query_command(),
                                              secrets_set_command(),
                                              secrets_list_command(),
                                              secrets_show_command(),

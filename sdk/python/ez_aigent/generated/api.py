@@ -507,6 +507,34 @@ class Api:
         """Get the commits of a run as a git bundle."""
         return cast("bytes", self._transport.call("GET", f"/v1/runs/{segment(run)}/bundle", query={"repository": repository, "namespace": namespace}, raw=True, repeatable=repeatable))
 
+    def list_knowledge(self, *, namespace: str | None = None, kind: Literal['lessons', 'tasks', 'repositories'] | None = None, repository: str | None = None, search: str | None = None, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListKnowledgeAnswer:
+        """List lessons, tasks or repositories."""
+        return cast("T.ListKnowledgeAnswer", self._transport.call("GET", "/v1/knowledge", query={"namespace": namespace, "kind": kind, "repository": repository, "search": search, "limit": limit, "cursor": cursor}, repeatable=repeatable))
+
+    def get_knowledge(self, *, namespace: str | None = None, id: str, repeatable: bool = False) -> T.KnowledgeNode:
+        """Show a lesson or a task."""
+        return cast("T.KnowledgeNode", self._transport.call("GET", "/v1/knowledge/item", query={"namespace": namespace, "id": id}, repeatable=repeatable))
+
+    def query_knowledge(self, body: T.QueryKnowledgeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.QueryKnowledgeAnswer:
+        """Query the knowledge graph."""
+        return cast("T.QueryKnowledgeAnswer", self._transport.call("POST", "/v1/knowledge/query", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def add_lessons(self, body: T.AddLessonsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AddLessonsAnswer:
+        """Add lessons."""
+        return cast("T.AddLessonsAnswer", self._transport.call("POST", "/v1/knowledge/lessons", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def edit_lesson(self, id: str, body: T.EditLessonBody, *, namespace: str | None = None, repeatable: bool = False) -> T.KnowledgeNode:
+        """Edit a lesson."""
+        return cast("T.KnowledgeNode", self._transport.call("POST", f"/v1/knowledge/lessons/{segment(id)}", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def forget_knowledge(self, body: T.ForgetKnowledgeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ForgetKnowledgeAnswer:
+        """Forget a lesson, a task or a repository."""
+        return cast("T.ForgetKnowledgeAnswer", self._transport.call("POST", "/v1/knowledge/forget", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_attempt_knowledge(self, body: T.GetAttemptKnowledgeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetAttemptKnowledgeAnswer:
+        """Get what helps an attempt."""
+        return cast("T.GetAttemptKnowledgeAnswer", self._transport.call("POST", "/v1/work/knowledge", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def get_attempt_secrets(self, body: T.GetAttemptSecretsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetAttemptSecretsAnswer:
         """Get the secrets of an attempt."""
         return cast("T.GetAttemptSecretsAnswer", self._transport.call("POST", "/v1/work/secrets", body, query={"namespace": namespace}, repeatable=repeatable))

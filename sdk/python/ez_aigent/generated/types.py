@@ -208,6 +208,14 @@ AddAccountBody = TypedDict("AddAccountBody", {
     "kind": NotRequired["Literal['person', 'service']"],
     "roles": NotRequired["list[str]"],
 })
+AddLessonsAnswer = TypedDict("AddLessonsAnswer", {
+    "items": "list[KnowledgeNode]",
+    "next_cursor": "str | None",
+})
+AddLessonsBody = TypedDict("AddLessonsBody", {
+    "repository": NotRequired["str"],
+    "texts": "list[str]",
+})
 AddPasskeyBody = TypedDict("AddPasskeyBody", {
     "id": "str",
     "client_data": "str",
@@ -528,6 +536,9 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "all": NotRequired["bool"],
     "limit": NotRequired["int"],
 })
+EditLessonBody = TypedDict("EditLessonBody", {
+    "text": "str",
+})
 ExplainDecisionAnswer = TypedDict("ExplainDecisionAnswer", {
     "allowed": "bool",
     "needs_second_factor": "bool",
@@ -584,6 +595,13 @@ FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
 FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
     "ticket": "str",
 })
+ForgetKnowledgeAnswer = TypedDict("ForgetKnowledgeAnswer", {
+    "forgotten": "str",
+})
+ForgetKnowledgeBody = TypedDict("ForgetKnowledgeBody", {
+    "id": NotRequired["str"],
+    "repository": NotRequired["str"],
+})
 GatewayKey = TypedDict("GatewayKey", {
     "id": "str",
     "namespace": "str",
@@ -600,6 +618,15 @@ GenerateGatewayKeyBody = TypedDict("GenerateGatewayKeyBody", {
     "models": NotRequired["list[str]"],
     "ttl_s": NotRequired["int"],
     "budget_microusd": NotRequired["int"],
+})
+GetAttemptKnowledgeAnswer = TypedDict("GetAttemptKnowledgeAnswer", {
+    "text": "str",
+    "given": "list[str]",
+})
+GetAttemptKnowledgeBody = TypedDict("GetAttemptKnowledgeBody", {
+    "key": "str",
+    "search": NotRequired["Literal['', 'solutions', 'lessons']"],
+    "text": NotRequired["str"],
 })
 GetAttemptSecretsAnswer = TypedDict("GetAttemptSecretsAnswer", {
     "secrets": "dict[str, dict[str, str]]",
@@ -886,6 +913,13 @@ JoinWorkerBody = TypedDict("JoinWorkerBody", {
     "token": "str",
     "public_key": "str",
 })
+KnowledgeNode = TypedDict("KnowledgeNode", {
+    "id": "str",
+    "namespace": "str",
+    "repository": NotRequired["str"],
+    "text": NotRequired["str"],
+    "state": NotRequired["str"],
+})
 Labels: TypeAlias = "dict[str, str]"
 ListAccountsAnswer = TypedDict("ListAccountsAnswer", {
     "items": "list[Account]",
@@ -943,6 +977,10 @@ ListDeadLettersAnswer = TypedDict("ListDeadLettersAnswer", {
 })
 ListGatewayKeysAnswer = TypedDict("ListGatewayKeysAnswer", {
     "items": "list[GatewayKey]",
+})
+ListKnowledgeAnswer = TypedDict("ListKnowledgeAnswer", {
+    "items": "list[KnowledgeNode]",
+    "next_cursor": "str | None",
 })
 ListNamespacesAnswer = TypedDict("ListNamespacesAnswer", {
     "items": "list[Namespace]",
@@ -1244,6 +1282,19 @@ QueryAnswer = TypedDict("QueryAnswer", {
     "state": "str",
     "value": "Any",
 })
+QueryKnowledgeAnswer = TypedDict("QueryKnowledgeAnswer", {
+    "columns": "list[str]",
+    "rows": "list[list[Any]]",
+    "truncated": "bool",
+})
+QueryKnowledgeBody = TypedDict("QueryKnowledgeBody", {
+    "query": "str",
+    "parameters": NotRequired["dict[str, Any]"],
+    "limit": NotRequired["int"],
+    "timeout_ms": NotRequired["int"],
+    "native": NotRequired["bool"],
+    "write": NotRequired["bool"],
+})
 QueueBackends_Backends_Item = TypedDict("QueueBackends_Backends_Item", {
     "name": "str",
     "kind": "str",
@@ -1498,6 +1549,7 @@ Result = TypedDict("Result", {
     "conflict": NotRequired["str"],
     "resolver": NotRequired["Resolution"],
     "remarks": NotRequired["list[Remark]"],
+    "knowledge": NotRequired["dict[str, Any]"],
     "evidence": NotRequired["dict[str, Any]"],
     "duration_ms": NotRequired["int"],
 })
@@ -2039,6 +2091,10 @@ Task_Selection = TypedDict("Task_Selection", {
     "text": NotRequired["str"],
     "choices": NotRequired["list[Task_Selection_Choices_Item]"],
 })
+Task_Knowledge_Item = TypedDict("Task_Knowledge_Item", {
+    "attempt": "int",
+    "given": "list[str]",
+})
 Task = TypedDict("Task", {
     "id": "str",
     "name": NotRequired["str"],
@@ -2070,6 +2126,7 @@ Task = TypedDict("Task", {
     "resolver": NotRequired["Resolution | None"],
     "findings": NotRequired["str | None"],
     "remarks": NotRequired["list[Remark]"],
+    "knowledge": NotRequired["list[Task_Knowledge_Item]"],
     "evidence": NotRequired["dict[str, Any]"],
     "decided_by": NotRequired["str | None"],
     "comment": NotRequired["str | None"],
@@ -2241,6 +2298,7 @@ WorkItem = TypedDict("WorkItem", {
     "run_command": NotRequired["str | None"],
     "secrets": NotRequired["list[dict[str, Any]]"],
     "secrets_key": NotRequired["str"],
+    "knowledge": NotRequired["Literal['ask', 'report']"],
     "prompt": NotRequired["str | None"],
     "env": NotRequired["dict[str, str]"],
     "verify": NotRequired["str | None"],

@@ -625,6 +625,41 @@ export class Api {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/bundle`, { query, raw: true, ...options });
   }
 
+  /** List lessons, tasks or repositories. */
+  listKnowledge(query: { namespace?: string; kind?: "lessons" | "tasks" | "repositories"; repository?: string; search?: string; limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListKnowledgeAnswer> {
+    return this.transport.call("GET", `/v1/knowledge`, { query, ...options });
+  }
+
+  /** Show a lesson or a task. */
+  getKnowledge(query: { namespace?: string; id: string; }, options?: CallOptions): Promise<T.KnowledgeNode> {
+    return this.transport.call("GET", `/v1/knowledge/item`, { query, ...options });
+  }
+
+  /** Query the knowledge graph. */
+  queryKnowledge(body: T.QueryKnowledgeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.QueryKnowledgeAnswer> {
+    return this.transport.call("POST", `/v1/knowledge/query`, { body, query, ...options });
+  }
+
+  /** Add lessons. */
+  addLessons(body: T.AddLessonsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AddLessonsAnswer> {
+    return this.transport.call("POST", `/v1/knowledge/lessons`, { body, query, ...options });
+  }
+
+  /** Edit a lesson. */
+  editLesson(id: string, body: T.EditLessonBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.KnowledgeNode> {
+    return this.transport.call("POST", `/v1/knowledge/lessons/${segment(id)}`, { body, query, ...options });
+  }
+
+  /** Forget a lesson, a task or a repository. */
+  forgetKnowledge(body: T.ForgetKnowledgeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ForgetKnowledgeAnswer> {
+    return this.transport.call("POST", `/v1/knowledge/forget`, { body, query, ...options });
+  }
+
+  /** Get what helps an attempt. */
+  getAttemptKnowledge(body: T.GetAttemptKnowledgeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetAttemptKnowledgeAnswer> {
+    return this.transport.call("POST", `/v1/work/knowledge`, { body, query, ...options });
+  }
+
   /** Get the secrets of an attempt. */
   getAttemptSecrets(body: T.GetAttemptSecretsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetAttemptSecretsAnswer> {
     return this.transport.call("POST", `/v1/work/secrets`, { body, query, ...options });

@@ -213,6 +213,17 @@ export type AddAccountBody = {
   roles?: Array<string>;
 };
 
+export type AddLessonsAnswer = {
+  items: Array<KnowledgeNode>;
+  next_cursor: string | null;
+};
+
+export type AddLessonsBody = {
+  /** An absolute path or an address. */
+  repository?: string;
+  texts: Array<string>;
+};
+
 export type AddPasskeyBody = {
   id: string;
   client_data: string;
@@ -626,6 +637,10 @@ export type DiscardDeadLettersBody = {
   limit?: number;
 };
 
+export type EditLessonBody = {
+  text: string;
+};
+
 export type ExplainDecisionAnswer = {
   allowed: boolean;
   needs_second_factor: boolean;
@@ -701,6 +716,16 @@ export type FinishForDeviceBody = {
   ticket: string;
 };
 
+export type ForgetKnowledgeAnswer = {
+  forgotten: string;
+};
+
+export type ForgetKnowledgeBody = {
+  id?: string;
+  /** An absolute path or an address. */
+  repository?: string;
+};
+
 export type GatewayKey = {
   id: string;
   namespace: string;
@@ -723,6 +748,19 @@ export type GenerateGatewayKeyBody = {
   models?: Array<string>;
   ttl_s?: number;
   budget_microusd?: number;
+};
+
+export type GetAttemptKnowledgeAnswer = {
+  text: string;
+  given: Array<string>;
+};
+
+export type GetAttemptKnowledgeBody = {
+  /** model_gateway.key of the work item. */
+  key: string;
+  search?: "" | "solutions" | "lessons";
+  /** By default that of the task. */
+  text?: string;
 };
 
 export type GetAttemptSecretsAnswer = {
@@ -1052,6 +1090,14 @@ export type JoinWorkerBody = {
   public_key: string;
 };
 
+export type KnowledgeNode = {
+  id: string;
+  namespace: string;
+  repository?: string;
+  text?: string;
+  state?: string;
+};
+
 export type Labels = Record<string, string>;
 
 export type ListAccountsAnswer = {
@@ -1126,6 +1172,11 @@ export type ListDeadLettersAnswer = {
 
 export type ListGatewayKeysAnswer = {
   items: Array<GatewayKey>;
+};
+
+export type ListKnowledgeAnswer = {
+  items: Array<KnowledgeNode>;
+  next_cursor: string | null;
 };
 
 export type ListNamespacesAnswer = {
@@ -1517,6 +1568,21 @@ export type QueryAnswer = {
   value: unknown;
 };
 
+export type QueryKnowledgeAnswer = {
+  columns: Array<string>;
+  rows: Array<Array<unknown>>;
+  truncated: boolean;
+};
+
+export type QueryKnowledgeBody = {
+  query: string;
+  parameters?: Record<string, unknown>;
+  limit?: number;
+  timeout_ms?: number;
+  native?: boolean;
+  write?: boolean;
+};
+
 export type QueueBackends = {
   backends: Array<{
     name: string;
@@ -1864,6 +1930,8 @@ export type Result = {
   conflict?: string;
   resolver?: Resolution;
   remarks?: Array<Remark>;
+  /** What it tells the knowledge graph. */
+  knowledge?: Record<string, unknown>;
   /** What its checks said. */
   evidence?: Record<string, unknown>;
   duration_ms?: number;
@@ -2526,6 +2594,11 @@ export type Task = {
   /** Of the last attempt that failed: what the next one is told. */
   findings?: string | null;
   remarks?: Array<Remark>;
+  /** What its attempts were given by the knowledge graph. */
+  knowledge?: Array<{
+    attempt: number;
+    given: Array<string>;
+  }>;
   /** What its checks said. */
   evidence?: Record<string, unknown>;
   decided_by?: string | null;
@@ -2758,6 +2831,8 @@ export type WorkItem = {
   secrets?: Array<Record<string, unknown>>;
   /** For POST /v1/work/secrets. */
   secrets_key?: string;
+  /** See docs/formats/knowledge.md. */
+  knowledge?: "ask" | "report";
   prompt?: string | null;
   env?: Record<string, string>;
   /** Must pass before the work counts. */
