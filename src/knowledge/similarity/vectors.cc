@@ -83,7 +83,7 @@ double cosine(std::string_view a, std::string_view b) {
 VectorIndex::Sketch VectorIndex::sketch_of(std::string_view vector) const {
   std::vector<float> values = unit_vector(vector);
   for (std::size_t i = 0; i < values.size(); ++i) values[i] -= centre_[i];
-  values.resize(std::max(kSketchBits, std::bit_ceil(values.size())));
+  values.resize(std::bit_ceil(std::max(kSketchBits, values.size())));
   rotate_randomly(values);
   rotate_randomly(values);  // after one, the padding makes bits repeat each other
   Sketch sketch{};

@@ -21,7 +21,7 @@ inline constexpr std::size_t kMaxDimensions = 4096;
 // rotation; all sketches are compared, then the vectors of the nearest. Many readers or one writer.
 class VectorIndex {
  public:
-  using Sketch = std::array<std::uint64_t, 16>;
+  using Sketch = std::array<std::uint64_t, 14>;
 
   // A vector of another size than the first is left out, and finds nothing.
   void add(std::string id, std::string vector);
