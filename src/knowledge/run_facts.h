@@ -7,7 +7,8 @@
 namespace ez::knowledge {
 
 [[nodiscard]] inline bool uses_knowledge(const orchestration::Task& task) {
-  return task.knowledge.empty() ? task.prompt.has_value() : task.knowledge == "on" && task.needs_agent();
+  if (!task.knowledge.empty()) return task.knowledge == "on" && task.needs_agent();
+  return task.prompt.has_value() && task.workspace != orchestration::WorkspaceMode::kNone;
 }
 [[nodiscard]] bool uses_knowledge(const orchestration::Workflow& workflow);
 
