@@ -76,6 +76,8 @@ void Api::add_routes(Router& router) {
   add_gateway_key_routes(router, context);
   add_artifact_routes(router, context);
   add_queue_routes(router, context);
+  add_forge_routes(router, context);
+  add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
   add_openapi_routes(router, context);
   context.http_metrics = std::make_unique<HttpMetrics>(context.services.metrics, router);

@@ -10,7 +10,7 @@
 #include "agents/remote/served_repository.h"
 #include "agents/workspace/linked_content.h"
 #include "agents/workspace/spool.h"
-#include "api/future.h"
+#include "base/future.h"
 #include "base/sha256.h"
 #include "security/confinement.h"
 #include "security/lease_keys.h"

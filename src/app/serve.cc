@@ -20,6 +20,7 @@
 #include "app/cluster/leadership.h"
 #include "app/cluster/node.h"
 #include "app/data_formats.h"
+#include "app/forge_services.h"
 #include "app/healing.h"
 #include "app/mirror_options.h"
 #include "app/model_gateway.h"
@@ -38,6 +39,7 @@
 #include "identity/authenticator.h"
 #include "identity/identity.h"
 #include "messaging/dispatch.h"
+#include "messaging/stored_triggers.h"
 #include "observability/observer.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
@@ -164,6 +166,8 @@ class Running final : public Role {
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
     EZ_ASSIGN(auto mirror_options,
               read_mirror_options(security_file, options.data, options.tls, limits, *secrets_->store));
+    EZ_TRY(forges_.load(options, limits.outbound));
+    forges_.give_logins(mirror_options);
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
     EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
@@ -174,6 +178,7 @@ class Running final : public Role {
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
     events_ = start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
+    EZ_TRY(forges_.open(*engine_, *stores_.logs, repositories_->mirrors, *authorizer_, *queue_manager_));
     EZ_TRY(make_observer(options));
     EZ_TRY(engine_->start());
     if (events_) events_->live();
@@ -181,6 +186,8 @@ class Running final : public Role {
     if (knowledge_) knowledge_->start();
     triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_);
     EZ_TRY(triggers_->start());
+    EZ_ASSIGN(const auto triggers, messaging::stored_triggers(*queue_manager_));
+    forges_.watch(triggers);
     dispatch_ = std::make_unique<messaging::Dispatch>(
         queues.dispatch,
         messaging::Ports{*engine_, *queue_manager_, *stores_.blobs, *stores_.logs, *metrics_});
@@ -205,6 +212,7 @@ class Running final : public Role {
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
+    services.teamwork = &forges_.team();
     EZ_ASSIGN(healer_, make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_, system_clock(),
                                     options.data},
                                    events_.get()));
@@ -243,6 +251,7 @@ class Running final : public Role {
     data_ = options.data;
     retain_days_ = options.retain_days;
     retain_runs_ = options.retain_runs;
+    forges_.team().start(url_);
     if (leadership_) {
       leadership_->start(*engine_, *stores_.blobs);
     } else {
@@ -266,7 +275,9 @@ class Running final : public Role {
     if (api_) api_->observe(nullptr);
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
+    forges_.cancel();
     if (repositories_) repositories_->stop();
+    forges_.stop();
     if (secrets_) secrets_->stop();
     if (knowledge_) knowledge_->stop();
     if (models_) models_->stop();
@@ -355,6 +366,7 @@ class Running final : public Role {
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<healing::Healer> healer_;
   std::unique_ptr<api::SecretServices> secrets_;
+  ForgeServices forges_;
   std::unique_ptr<api::RepositoryServices> repositories_;
   std::unique_ptr<ModelGateway> models_;
   std::unique_ptr<api::KnowledgeServices> knowledge_;

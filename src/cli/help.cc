@@ -32,6 +32,7 @@ const std::vector<Group>& groups() {
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "fetch", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
+      {"Forges", {"pr", "import-actions"}},
       {"Models", {"models", "prices", "compare", "select", "knowledge"}},
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},

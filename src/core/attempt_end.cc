@@ -10,6 +10,7 @@
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
+#include "core/variables.h"
 #include "core/voters.h"
 
 namespace ez::core {
@@ -113,6 +114,20 @@ bool hold(Context& context, Run& run, std::uint32_t index, const pb::ReportResul
   return true;
 }
 
+// Whether the task merges a commit of others in the place of work of its own.
+bool adopt_commit(Run& run, std::uint32_t index) {
+  const auto& merges = run.definition_of(run.tasks[index]).merges;
+  if (!merges) return false;
+  const auto given = evaluate(run, &run.tasks[index], *merges);
+  if (!given.ok()) return false;
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  detail->branch = given->string_or("branch", "");
+  detail->commit = given->string_or("commit", "");
+  task.detail = std::move(detail);
+  return true;
+}
+
 void executed(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   const std::uint32_t index = lease.task;
   if (!command.knowledge().empty())
@@ -156,7 +171,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   if (run.plan) note_duration(context, run, lease);
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();
-  if (merges) {
+  if (adopt_commit(run, index) || merges) {
     queue_merge(context, run, index);
   } else {
     complete(context, run, index, TaskEvent::kSucceed);

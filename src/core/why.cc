@@ -9,6 +9,7 @@
 #include "core/ready.h"
 #include "core/selection.h"
 #include "core/why_agents.h"
+#include "orchestration/publishing.h"
 
 namespace ez::core {
 namespace {
@@ -311,6 +312,11 @@ class Why {
 
   void signal() {
     const std::string& name = definition_.wait->signal;
+    if (orchestration::is_publishing_task(run_.definition(), name)) {
+      return add("signal",
+                 "It waits for the forge: `ez pr " + to_text(run_.id) + "` says where things stand.",
+                 {{"signal", text(name)}, {"until", Value()}});
+    }
     const std::string limit =
         task_.due_ms == 0 ? "." : ", at the longest until " + format_time(task_.due_ms) + ".";
     add("signal",

@@ -1,6 +1,7 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "base/untrusted.h"
 #include "core/auction.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
@@ -58,11 +59,20 @@ void set_agent(Needing& out, const orchestration::AgentNeed& need) {
   out.max_tokens = need.max_tokens;
 }
 
+// Quoting would not stop a script that hands its words to another shell.
+Status keep_from_shell(std::string_view text, std::string_view key) {
+  if (!holds_untrusted(text)) return {};
+  return Error(Code::InputInvalid, std::string(key) +
+                                       ": the text of a stranger may stand in a prompt only; "
+                                       "a program reads it from the file $EZ_INPUT");
+}
+
 Status render(protocol::OptionalText& out, const core::Run& run, const core::Task& task,
               const std::optional<Template>& text, Template::Quoting quoting, std::string_view key) {
   if (!text) return {};
   auto rendered = core::render(run, &task, *text, quoting);
   if (!rendered.ok()) return rendered.error().in(key);
+  if (quoting == Template::Quoting::kShell) EZ_TRY(keep_from_shell(*rendered, key));
   out = std::move(rendered).value();
   return {};
 }
@@ -128,6 +138,7 @@ Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task,
   for (const auto& [name, text] : definition.env) {
     auto rendered = core::render(run, &task, text, Template::Quoting::kPlain);
     if (!rendered.ok()) return rendered.error().in("env." + name);
+    EZ_TRY(keep_from_shell(*rendered, name));
     item.env.emplace_back(name, std::move(rendered).value());
   }
   return {};
@@ -182,6 +193,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   const orchestration::Task& definition = run.definition_of(task);
   WorkItem item;
   EZ_TRY(set_texts(item, run, task, definition));
+  if (definition.merges && !lease.merge) item.verify = {};  // there is nothing to check before the merge
   item.run = to_text(run.id);
   item.task = lease.task_key;
   item.attempt = lease.attempt;

@@ -37,6 +37,13 @@ class GiteaProject final : public GitHubStyleProject {
     return out;
   }
 
+  // It looks for conflicts some time after a push, and no webhook tells the result.
+  Result<PullRequest> request(std::int64_t number) override {
+    EZ_ASSIGN(PullRequest found, GitHubStyleProject::request(number));
+    found.may_conflict = true;
+    return found;
+  }
+
   Result<PullRequest> open_request(const NewPullRequest& wanted) override {
     const Value body(Value::Map{{"head", wanted.branch},
                                 {"base", wanted.base},

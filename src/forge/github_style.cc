@@ -30,7 +30,6 @@ Comment GitHubStyleProject::comment_of(const Value& item, const std::string& kin
   comment.id = kind + "-" + text_at(item, "id");
   comment.author = person_of(item, "user");
   comment.text = text_at(item, "body");
-  comment.at_ms = time_at(item, kind == "review" ? "submitted_at" : "created_at");
   comment.path = text_at(item, "path");
   return comment;
 }

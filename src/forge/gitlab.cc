@@ -185,7 +185,6 @@ class GitLabProject final : public Project {
     comment.id = "note-" + text_at(note, "id");
     comment.author = person_of(note, "author");
     comment.text = text_at(note, "body");
-    comment.at_ms = time_at(note, "created_at");
     return comment;
   }
 

@@ -38,7 +38,6 @@ struct Comment {
   std::string id;  // unique within its request
   Person author;
   std::string text;
-  std::int64_t at_ms = 0;
   bool asks_for_change = false;  // it stands at a line, or in a review that requests changes
   std::string thread;            // where an answer goes; empty: below the request
   std::string path;

@@ -161,7 +161,7 @@ Result<Section> open_settings(const std::string& path) {
   return root;
 }
 
-Result<std::vector<ForgeSettings>> load_forges(const std::string& path) {
+Result<std::vector<ForgeSettings>> load_forges(const std::string& path, bool with_public) {
   EZ_ASSIGN(Section root, open_settings(path));
   std::vector<ForgeSettings> forges;
   for (auto& [name, section] : root.named("forges")) {
@@ -171,6 +171,7 @@ Result<std::vector<ForgeSettings>> load_forges(const std::string& path) {
   }
   if (const Status done = root.done(); !done.ok())
     return Error(Code::InvalidArgument, done.error().message(), "docs/forges/setup.md has the settings.");
+  if (!with_public) return forges;
   add_public_forge(forges, "github.com", ForgeType::kGitHub, "GH_TOKEN");
   add_public_forge(forges, "github.com", ForgeType::kGitHub, "GITHUB_TOKEN");
   add_public_forge(forges, "gitlab.com", ForgeType::kGitLab, "GITLAB_TOKEN");

@@ -54,7 +54,7 @@ struct ForgeSettings {
 };
 
 // Those of the file, then the public ones whose usual variable is set.
-[[nodiscard]] Result<std::vector<ForgeSettings>> load_forges(const std::string& path);
+[[nodiscard]] Result<std::vector<ForgeSettings>> load_forges(const std::string& path, bool with_public);
 [[nodiscard]] bool matches_any(const std::vector<std::string>& patterns, const std::string& text);
 // "org/name" when the address (http, ssh or scp's form) is that of a repository of this forge; else empty.
 [[nodiscard]] std::string repository_on(const ForgeSettings& forge, std::string_view address);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 #include "orchestration/dag.h"
 #include "orchestration/file/check_rules.h"
@@ -89,6 +90,8 @@ class PublishingTasks {
   }
 
   void note_writer(const Task& task) {
+    const auto& names = task.repositories.empty() ? workflow_.repositories : task.repositories;
+    repositories_.insert(names.begin(), names.end());
     const auto same_check = [&](const Task& known) { return covers_check(known, task); };
     all_checked_ = all_checked_ && has_repeatable_check(task);
     if (has_repeatable_check(task) && checks_.size() < kMaxFinalChecks &&
@@ -125,6 +128,9 @@ class PublishingTasks {
     Task task = task_like(author);
     task.timeout = author.timeout;
     task.owner = author.owner;
+    task.repositories.assign(repositories_.begin(), repositories_.end());
+    // It gets the secrets and the network for which a person was asked.
+    if (author.approval) task.approval = Approval{author.approval->role, {}};
     std::string steps;
     for (const Task& checked : checks_) {
       if (!same_surroundings(checked, author) || (checked.when && !covers_check(author, checked))) continue;
@@ -177,6 +183,7 @@ class PublishingTasks {
       CheckRules rules;
       rules.protect = theirs.protect;
       rules.patterns = theirs.patterns;
+      rules.review = theirs.review;
       task.checks = check_rules_value(rules);
     }
     return task;
@@ -196,8 +203,9 @@ class PublishingTasks {
   Workflow& workflow_;
   const FollowUp& follow_up_;
   std::vector<std::uint32_t> last_;
-  std::vector<Task> checks_;   // the first task of each check
-  std::vector<Task> authors_;  // and of each agent
+  std::vector<Task> checks_;            // the first task of each check
+  std::vector<Task> authors_;           // and of each agent
+  std::set<std::string> repositories_;  // that any task may change
   bool all_checked_ = true;
 };
 

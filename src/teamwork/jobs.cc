@@ -82,9 +82,16 @@ void Jobs::work() {
   }
 }
 
-std::chrono::milliseconds pause_after(std::uint32_t failures) {
-  const std::uint64_t pause = std::min<std::uint64_t>(250ULL << std::min(failures, 20U), 300'000);
-  return std::chrono::milliseconds(pause + system_random().below(pause / 4));
+Jobs::Pause Backoff::failed() {
+  const std::uint64_t usual = std::min<std::uint64_t>(500ULL << std::min(failures_++, 20U), 300'000);
+  const std::chrono::milliseconds pause(usual + system_random().below(usual / 4));
+  until_ = std::chrono::steady_clock::now() + pause;
+  return pause;
+}
+
+Jobs::Pause Backoff::left() const {
+  const auto rest = std::chrono::ceil<std::chrono::milliseconds>(until_ - std::chrono::steady_clock::now());
+  return rest.count() > 0 ? Jobs::Pause(rest) : std::nullopt;
 }
 
 }  // namespace ez::teamwork

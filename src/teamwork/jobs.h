@@ -51,7 +51,17 @@ class Jobs {
   bool open_ = false;
 };
 
-// After so many failures in a row: half a second, doubling up to five minutes, with jitter.
-[[nodiscard]] std::chrono::milliseconds pause_after(std::uint32_t failures);
+// Pauses after failures in a row: half a second, doubling up to five minutes, with jitter.
+class Backoff {
+ public:
+  [[nodiscard]] Jobs::Pause failed();
+  // What is left of the last pause: being woken does not shorten it.
+  [[nodiscard]] Jobs::Pause left() const;
+  [[nodiscard]] std::uint32_t failures() const { return failures_; }
+
+ private:
+  std::uint32_t failures_ = 0;
+  std::chrono::steady_clock::time_point until_;
+};
 
 }  // namespace ez::teamwork

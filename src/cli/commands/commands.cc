@@ -132,6 +132,8 @@ const std::vector<Command>& all_commands() {
                                              queue_backends_command(),
                                              queue_migrate_command(),
                                              queue_bench_command(),
+                                             pr_command(),
+                                             import_actions_command(),
                                              trigger_list_command(),
                                              trigger_show_command(),
                                              trigger_set_command(),

@@ -98,6 +98,8 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.io_threads = static_cast<int>(threads);
   options.report_fd = static_cast<int>(report_fd);
   options.log_file = arguments.text("log-file");
+  options.forges_file = absolute(arguments.text("forges"));
+  options.notices_file = absolute(arguments.text("notices"));
   options.telemetry_file = absolute(arguments.text("telemetry"));
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
@@ -146,6 +148,8 @@ Command up_command() {
        {"--cassette", "FILE", "record calls of models there, or answer them from it"},
        {"--cassette-mode", "MODE", "record, replay or strict (replay)"},
        {"--gateway-url", "URL", "where agents call models (where they reach this server)"},
+       {"--forges", "FILE", "GitHub, GitLab, Gitea (DIR/forges.yaml when it is there)"},
+       {"--notices", "FILE", "where people are told what waits (DIR/notices.yaml when it is there)"},
        {"--telemetry", "FILE", "exporters and alerts (DIR/telemetry.yaml when it is there)"},
        {"--log-file", "FILE", "write the log there instead of standard error"},
        {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"},

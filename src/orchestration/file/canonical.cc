@@ -184,6 +184,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.source("prompt", task.prompt);
   io.named("env", task.env);
   io.source("verify", task.verify);
+  io.source("merges", task.merges);
   io.word("workspace", task.workspace, WorkspaceMode::kWrite);
   io.texts_if_set("repositories", task.repositories);
   io.texts("artifacts", task.artifacts);
@@ -259,6 +260,7 @@ void describe_head(Io& io, T& workflow) {
   });
   io.object_if_set("concurrency", workflow.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
+  io.value_if_set("publish", workflow.publish);
   io.named_if_set("outputs", workflow.outputs);
   io.named_if_set("queries", workflow.queries);
 }

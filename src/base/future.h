@@ -3,8 +3,8 @@
 
 #include "engine/future.h"
 
-namespace ez::api {
+namespace ez {
 
 using engine::future_of;
 
-}  // namespace ez::api
+}  // namespace ez
