@@ -86,7 +86,8 @@ bool settle_overlap(Context& context, const core::Run& run, const core::Lease& l
                     const OverlapBoard::Overlap& found) {
   const core::Task& task = run.tasks[lease.task];
   const orchestration::Task& definition = run.definition_of(task);
-  if (lease.merge || definition.overlap == "off" || core::contract_of(task) != nullptr) return false;
+  const bool wanted = definition.overlap == "tell" || definition.overlap == "order";
+  if (!wanted || lease.merge || core::contract_of(task) != nullptr) return false;
   const std::string files =
       agents::shortened(agents::checks::name_list(found.meeting.same_lines), kMaxNamedFilesBytes);
   const auto unheeded = [](const Result<core::Reply>&) {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "core/auction.h"
 #include "core/command.pb.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -63,6 +64,7 @@ bool take_question(Context& context, Run& run, const Lease& lease, const pb::Rep
   note_heard(task, result.heard());
   if (conversation_of(task).has_question()) edit_conversation(task).clear_question();
   const auto rules = orchestration::conversation_rules_of(definition.conversation);
+  if (contract_of(task) != nullptr) return false;  // a question would undo its deadline
   if (result.outcome() != pb::ReportResult::FAILED || result.final() || result.question().text().empty() ||
       conversation_of(task).questions() >= rules.questions)
     return false;

@@ -45,11 +45,11 @@ class WorkerApiTest(AuctionCase):
     def take(self, agent: str) -> dict[str, Any]:
         return self.server.call("POST", "/v1/work", {"agent": agent, "want": 1, "wait_ms": 25_000})["tasks"][0]
 
-    def work(self, agent: str) -> None:
+    def work(self, agent: str, **keys: Any) -> None:
         item = self.take(agent)
         self.assertFalse(item.get("model_gateway"))
         result = {key: item[key] for key in ("run", "task", "attempt", "fence", "kind")}
-        self.server.call("POST", "/v1/work", {"agent": agent, "results": [{**result, "outcome": "succeeded", "cost_microusd": 9_000_000}]})
+        self.server.call("POST", "/v1/work", {"agent": agent, "results": [{**result, "outcome": "succeeded", "cost_microusd": 9_000_000, **keys}]})
 
     def test_a_hundred_bids_outlive_a_crash_and_the_second_best_takes_over(self) -> None:
         agents = [self.bidder(f"b{i}") for i in range(100)]
@@ -78,6 +78,15 @@ class WorkerApiTest(AuctionCase):
             choices = self.ended()["tasks"][0]["selection"]["choices"]
             self.assertEqual([choice["agents"][0]["outcome"] for choice in choices], ["breached"] * wins + ["accepted"])
         self.assertRegex(ez("agents", "--scores", data=self.box.data).stdout, r"firm@boaster +\$0\S* +1 +\$0.02")
+
+    def test_a_question_is_no_way_out_of_a_contract(self) -> None:
+        first, second = self.bidder("first"), self.bidder("second")
+        self.offer(conversation={"questions": 3})
+        self.bid(first, 100_000)
+        self.bid(second, 150_000)
+        self.work(first, outcome="failed", error={"code": "AGENT_ASKED", "message": "?"}, question={"text": "Which word?"})
+        self.work(second)
+        self.assertEqual(self.ended()["cost_microusd"], 150_000)
 
     def test_wrong_bids_are_refused_and_a_lone_bidder_gets_its_price(self) -> None:
         self.offer(agent={"capabilities": ["gpu"]})

@@ -40,16 +40,17 @@ class OverlapTest(ScriptedAgents):
 
     def test_they_are_seen_and_told_and_resolver_and_person_get_both_sides(self) -> None:
         (self.scripts / "wide.other").write_text("cat $PROMPT; grep -q 'box red' /ez/merge/intents.txt && echo has the file")
-        self.begin(resolver={"agent": {"type": "other"}, "tries": 1})
+        self.begin(defaults={"overlap": "tell"}, resolver={"agent": {"type": "other"}, "tries": 1})
         seen = wait_until(lambda: self.get("overlaps"), "the overlap", 120)
         self.assertEqual({one["task"]: (one["other_task"], one["same_lines"]) for one in seen},
                          {"red": ("wide", ["style"]), "wide": ("red", ["style"])})
-        wait_until(lambda: "overlap: red" in self.ez("logs", self.run_id, "wide"), "the note", 120)
+        wait_until(lambda: self.get("tasks/wide/conversation"), "the warning", 120)
         self.let_go("red")
         self.in_state("succeeded")
         self.let_go("wide")
         conflict = self.in_state("conflict")["conflict"]
         log = self.ez("logs", self.run_id, "wide")
+        self.assertIn("(task red) is changing the same lines of style", log)
         for part in (f"overlap: red of {self.run_id} changes the same lines of style", "> Make the box red.", "has the file"):
             self.assertIn(part, log)
         for part in ("Make the box red.", "Make the box wide.", "+box(red, narrow)", "+box(black, wide)", "merged word by word"):
