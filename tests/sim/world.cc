@@ -28,11 +28,11 @@ World::World(std::uint64_t seed)
   const std::uint64_t kinds = 2 + random_.below(3);
   for (std::uint64_t i = 0; i < kinds; ++i)
     workflows_.push_back(random_workflow(random_, static_cast<int>(i), workflows_));
-  const std::uint64_t agents = 3 + random_.below(4);
+  const std::uint64_t agents = 4 + random_.below(4);
   for (std::uint64_t i = 0; i < agents; ++i) {
     SimAgent agent;
     agent.name = "agent-" + std::to_string(i);
-    agent.type = i == 0 ? "coder" : "exec";
+    agent.type = i == 0 ? "coder" : i == 1 ? "bidder" : "exec";
     agent.capacity = 1 + static_cast<std::uint32_t>(random_.below(3));
     agents_.push_back(agent);
   }
