@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/future.h"
 #include "engine/engine.h"
-#include "engine/future.h"
 #include "knowledge/run_facts.h"
 
 namespace ez::knowledge {
@@ -91,8 +91,7 @@ Status Follower::read_history(const std::string& name_space, const std::string& 
     EZ_ASSIGN(page, engine_.history().list(filter, kLearnedAtOnce, page.next_cursor));
     std::vector<News> runs;
     for (const storage::HistoryRow& row : page.rows) {
-      const auto run =
-          engine::future_of<Cow<core::Run>>([&](auto done) { engine_.find_run(row.id, done); }).get();
+      const auto run = future_of<Cow<core::Run>>([&](auto done) { engine_.find_run(row.id, done); }).get();
       if (!run.ok() && (run.error().retry() || run.error().code() == Code::OutcomeUnknown))
         return run.error();
       if (run.ok()) runs.push_back({*run});  // one that is gone or damaged teaches nothing
@@ -117,7 +116,7 @@ Status Follower::catch_up() {
       done(engine_now(state));
     });
   };
-  EZ_ASSIGN(const EngineNow now, engine::future_of<EngineNow>(look).get());
+  EZ_ASSIGN(const EngineNow now, future_of<EngineNow>(look).get());
   for (const auto& runs : {now.runs, engine_.projector().recent(SIZE_MAX)}) {
     std::vector<News> news;
     for (const Cow<core::Run>& run : runs) news.push_back({run});

@@ -1,7 +1,7 @@
 #include "knowledge/service.h"
 
+#include "base/future.h"
 #include "engine/engine.h"
-#include "engine/future.h"
 #include "knowledge/run_facts.h"
 #include "knowledge/store/neo4j_store.h"
 #include "knowledge/store/sqlite_store.h"
@@ -86,7 +86,7 @@ Result<TaskFacts> Service::task_of(Fence fence) {
       done(engine::WorkTask{lease->second, state.share_run(lease->second.run)});
     });
   };
-  EZ_ASSIGN(const engine::WorkTask work, engine::future_of<engine::WorkTask>(ask).get());
+  EZ_ASSIGN(const engine::WorkTask work, future_of<engine::WorkTask>(ask).get());
   std::optional<TaskFacts> facts = facts_of(*work.run, work.lease.task);
   if (!facts || !gives_) return Error(Code::WrongState, "this task is given no knowledge");
   return std::move(*facts);
