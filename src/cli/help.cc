@@ -97,7 +97,7 @@ std::string help_text(const std::vector<Command>& commands) {
     for (const std::string_view name : group.names) {
       const std::string summary = summary_of(name);
       EZ_CHECK(!summary.empty(), "the help names a command that there is not");
-      out += "  " + padded(name, 12) + summary + "\n";
+      out += "  " + padded(name, 10) + "  " + summary + "\n";
       shown.push_back(name);
     }
   }
@@ -105,7 +105,7 @@ std::string help_text(const std::vector<Command>& commands) {
   for (const Command& command : commands) {
     const std::string_view name = first_word(command.path);
     if (std::find(shown.begin(), shown.end(), name) != shown.end()) continue;
-    others += "  " + padded(name, 12) + summary_of(name) + "\n";
+    others += "  " + padded(name, 10) + "  " + summary_of(name) + "\n";
     shown.push_back(name);
   }
   if (!others.empty()) out += "\nOthers\n" + others;

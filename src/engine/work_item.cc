@@ -216,7 +216,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   for (const orchestration::SecretNeed& need : definition.secrets)
     item.secrets.push_back({need.name, need.variable, need.as_file});
   if (models != nullptr && !item.secrets.empty()) item.secrets_key = models->key;
-  set_agent(item, definition.agent);
+  set_agent(item, task.get().named_agent.empty() ? definition.agent : core::agent_need(run, task));
   item.output_schema = definition.output_schema;
   if (auto rules = orchestration::rules_in_force(definition)) {
     rules->test = task.get().approved_test;
