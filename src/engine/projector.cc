@@ -47,7 +47,9 @@ Projector::Projector(storage::History& history, storage::BlobStore* blobs)
     : history_(history), blobs_(blobs) {}
 
 void Projector::finished(const Cow<core::Run>& run, LogIndex index) {
-  if (index <= history_.position()) return;  // replayed: it is there already
+  // Replayed: it is there already. Of the last record only the first runs may be.
+  const LogIndex position = history_.position();
+  if (index < position || (index == position && history_.get(run->id).ok())) return;
   std::size_t size = 0;
   {
     std::lock_guard lock(mutex_);
