@@ -24,8 +24,8 @@ bool Exchange::complete(Answer answer) {
   EZ_CHECK(!answered_, "a request was answered twice");
   answered_ = true;
   dropped.swap(on_gone_);
+  streaming_ = answer.stream;  // also for a client that has gone: its stream still takes callbacks
   if (gone_) return false;
-  streaming_ = answer.stream;
   buffer_limit_ = answer.stream_options.buffer_bytes;
   answer_.emplace(std::move(answer));
   post_locked(lock);
