@@ -40,9 +40,9 @@ class Answers(unittest.TestCase):
              "--header", f"Authorization: Bearer {token}", "--phases", "examples,coverage", "--max-time", SECONDS,
              "--exclude-path-regex", "(take|events|heartbeat|/v1/work|/logs)$",  # they wait for something to happen
              "--checks", "status_code_conformance,content_type_conformance,not_a_server_error", "--continue-on-failure",
-             "--seed", "1", "--request-timeout", "20", "--workers", "2", "--no-color"],
+             "--seed", "1", "--request-timeout", "20", "--no-color"],  # one worker: Python 3.11 cannot parse in two threads
             cwd=box.root, env={**os.environ, "PYTHONPATH": str(site), "HOME": str(box.root)}, text=True,
-            stdin=subprocess.DEVNULL, capture_output=True, timeout=300)
+            stdin=subprocess.DEVNULL, capture_output=True, timeout=int(SECONDS) + 240)
         self.assertEqual(done.returncode, 0, done.stdout[-6000:] + done.stderr[-2000:])
 
 

@@ -1,0 +1,35 @@
+#include "engine/projector.h"
+
+#include <gtest/gtest.h>
+
+#include "orchestration/file/parse.h"
+#include "storage/test_support.h"
+
+namespace ez::engine {
+namespace {
+
+Cow<core::Run> run_for_history(std::uint64_t id) {
+  const auto version = std::make_shared<core::WorkflowVersion>();
+  version->definition = orchestration::parse_workflow("name: w\ntasks: [{id: a, run: x}]").workflow;
+  core::Run run;
+  run.id = RunId{id};
+  run.workflow = version;
+  return Cow<core::Run>(std::move(run));
+}
+
+TEST(Projector, KeepsEveryRunOfARecordWhenItWritesBetweenThem) {
+  const storage::TemporaryFolder folder;
+  const auto history = storage::History::open(folder.path());
+  ASSERT_TRUE(history.ok());
+  Projector projector(**history, nullptr);
+  for (const std::uint64_t id : {1U, 2U}) {
+    projector.finished(run_for_history(id), LogIndex{7});
+    ASSERT_TRUE(projector.pump().ok());
+    EXPECT_TRUE((*history)->get(RunId{id}).ok()) << id;
+  }
+  projector.finished(run_for_history(1), LogIndex{7});  // replayed
+  EXPECT_TRUE(projector.recent(1).empty());
+}
+
+}  // namespace
+}  // namespace ez::engine
