@@ -179,6 +179,7 @@ Status EnvironmentStore::make(const Request& request) {
   const Status filled = fill();
   if (!filled.ok()) {
     Value said{Value::Map{}};
+    said.set("failed_ms", now_ms());  // the time of a file comes from a coarser clock
     said.set("code", std::string(filled.error().name()));
     said.set("message", filled.error().message().substr(0, kMaxFailureBytes));
     [[maybe_unused]] const Status best_effort = write_text(path_of(request.key, kFailed), to_json(said));
@@ -192,11 +193,9 @@ Status EnvironmentStore::make(const Request& request) {
 
 // Who waited for a try that failed gets its error instead of another try.
 std::optional<Error> EnvironmentStore::failed_since(const std::string& key, std::int64_t since_ms) const {
-  struct stat info {};
-  const std::string path = path_of(key, kFailed);
-  if (::stat(path.c_str(), &info) != 0 || milliseconds_of(info.st_mtim) < since_ms) return std::nullopt;
-  const auto said = parse_json(read_text(path));
-  const CodeInfo* code = said.ok() ? find_code(said->string_or("code", "")) : nullptr;
+  const auto said = parse_json(read_text(path_of(key, kFailed)));
+  if (!said.ok() || said->int_or("failed_ms", 0) < since_ms) return std::nullopt;
+  const CodeInfo* code = find_code(said->string_or("code", ""));
   if (code == nullptr || code->code == Code::TaskCancelled) return std::nullopt;
   return Error(code->code, std::string(said->string_or("message", "")));
 }
