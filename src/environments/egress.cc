@@ -82,7 +82,8 @@ HeadEnd read_head(int from, int stop, milliseconds patience, std::string& out) {
 // A name that is looked up, by a thread that nobody has to wait for: name servers may take their time.
 struct Lookup {
   UniqueFd done{::eventfd(0, EFD_CLOEXEC)};
-  std::vector<Address> addresses;  // once `done` can be read
+  std::atomic<bool> found{false};  // a descriptor orders no memory
+  std::vector<Address> addresses;  // once `found` is set
 };
 
 }  // namespace
@@ -231,10 +232,12 @@ class Egress::Impl {
     const auto lookup = std::make_shared<Lookup>();
     std::thread([lookup, host, port, look_up = outside_.look_up] {
       lookup->addresses = look_up(host, port);
+      lookup->found = true;
       ring(lookup->done.get());
     }).detach();
     const auto end = std::chrono::steady_clock::now() + limits_.connect;
-    return wait_readable(lookup->done.get(), stop_.get(), end) ? lookup->addresses : std::vector<Address>();
+    const bool found = wait_readable(lookup->done.get(), stop_.get(), end) && lookup->found;
+    return found ? lookup->addresses : std::vector<Address>();
   }
 
   void refuse(int client, const ProxyRequest& request, const std::string& why) {
