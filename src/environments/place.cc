@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 #include <pthread.h>
 #include <sched.h>
+#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
@@ -307,9 +308,33 @@ Result<UniqueFd> listen_in(const PlaceDoor& door, std::uint16_t port) {
   return std::move(made[0]);
 }
 
+namespace {
+
+constexpr const char* kTrialPrefix = ".ez-trial-";
+
+void remove_trial(const std::string& folder) {
+  struct stat found {};
+  if (::lstat(folder.c_str(), &found) != 0 || !S_ISDIR(found.st_mode) || found.st_uid != ::geteuid()) return;
+  clear_work(folder + "/work");
+  std::error_code ignored;
+  std::filesystem::remove_all(folder, ignored);
+}
+
+}  // namespace
+
 Status Place::probe(const std::string& folder, Cloning by) {
   namespace fs = std::filesystem;
-  std::string name = folder + "/trial-XXXXXX";
+  // Trials share this lock. Who gets it alone finds only those of processes that were killed.
+  const UniqueFd lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) == 0) {
+    std::error_code unread;
+    for (fs::directory_iterator entry(folder, unread), end; !unread && entry != end;
+         entry.increment(unread)) {
+      if (entry->path().filename().string().starts_with(kTrialPrefix)) remove_trial(entry->path());
+    }
+  }
+  ::flock(lock.get(), LOCK_SH);
+  std::string name = folder + "/" + kTrialPrefix + "XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) return failed(folder, errno);
   const PlaceMount mount{name + "/below", name + "/changes", name + "/work", name + "/at"};
   const auto try_it = [&]() -> Status {
@@ -326,9 +351,7 @@ Status Place::probe(const std::string& folder, Cloning by) {
     return {};
   };
   const Status tried = try_it();
-  clear_work(mount.work);
-  std::error_code ignored;
-  fs::remove_all(name, ignored);
+  remove_trial(name);
   return tried;
 }
 

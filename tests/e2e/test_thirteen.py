@@ -131,8 +131,10 @@ class Thirteen(unittest.TestCase):
             worker.stop()
         # One more start of one worker in each folder clears what the killed ones left.
         for worker in workers[:2]:
+            (worker.workspaces / ".ez-trial-killed").mkdir()  # of one that was trying out mounts
             worker.start()
-            wait_until(lambda folder=worker.workspaces: not list(folder.glob("ez-*")), "the left behind is cleared")
+            wait_until(lambda folder=worker.workspaces: not [*folder.glob("ez-*"), *folder.glob(".ez-trial-*")],
+                       "the left behind is cleared")
             worker.stop()
         self.assertEqual(len(git(self.repository, "worktree", "list").splitlines()), 1)
         self.assertFalse((self.repository / ".git/worktrees").exists() and
