@@ -30,6 +30,9 @@ class PlaceTest : public ::testing::Test {
     std::string name = fs::temp_directory_path() / "ez-place-XXXXXX";
     ASSERT_NE(::mkdtemp(name.data()), nullptr);
     root_ = name;
+#ifdef __SANITIZE_THREAD__
+    GTEST_SKIP() << "the thread sanitizer has a thread in each child, which then cannot make namespaces";
+#endif
     if (const Status works = Place::probe(root_); !works.ok())
       GTEST_SKIP() << "no places on this machine: " << works.error().message();
     fs::create_directories(below_ = root_ + "/be:low, a\\b");

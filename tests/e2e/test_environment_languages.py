@@ -28,7 +28,8 @@ class LanguagesTest(EnvironmentCase):
         offline = 'test -z "$HTTPS_PROXY"; test "$(grep -c : /proc/net/dev)" = 1'
         self.agent_type(f"{offline}; if {check}; then exit 1; fi; sed -i s/41/42/ {next(iter(files))}")
         self.serve("--agent-types", "exec,mine", *options)
-        logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Mend it", "verify": f"{offline}; {check}"},
+        logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Mend it", "verify": f"{offline}; {check}",
+                              "protect": "none"},  # the file to mend is the check itself
                              patience=900)
         self.assertEqual(logs.count("the environment is ready"), 1, logs)
         self.assertIn("1 changed files committed", logs)
