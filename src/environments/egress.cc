@@ -328,7 +328,8 @@ Variables egress_variables(std::uint16_t port, const Variables& given) {
        {"YARN_HTTP_PROXY", url},   {"NODE_USE_ENV_PROXY", "1"},  // fetch() of Node.js since 22.21 and 24
        {"JAVA_TOOL_OPTIONS", java}};
   for (const auto& [name, value] : given) {
-    const auto own = std::find_if(out.begin(), out.end(), [&](const auto& one) { return one.first == name; });
+    const auto own = std::find_if(out.begin(), out.end(),
+                                  [&wanted = name](const auto& one) { return one.first == wanted; });
     if (own == out.end()) continue;
     if (name == "JAVA_TOOL_OPTIONS" && !value.empty()) {
       own->second += " " + value;  // of two that say the same, Java takes the last
