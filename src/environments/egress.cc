@@ -82,7 +82,8 @@ HeadEnd read_head(int from, int stop, milliseconds patience, std::string& out) {
 // A name that is looked up, by a thread that nobody has to wait for: name servers may take their time.
 struct Lookup {
   UniqueFd done{::eventfd(0, EFD_CLOEXEC)};
-  std::vector<Address> addresses;  // once `done` can be read
+  std::atomic<bool> found{false};  // a descriptor orders no memory
+  std::vector<Address> addresses;  // once `found` is set
 };
 
 }  // namespace
@@ -231,10 +232,12 @@ class Egress::Impl {
     const auto lookup = std::make_shared<Lookup>();
     std::thread([lookup, host, port, look_up = outside_.look_up] {
       lookup->addresses = look_up(host, port);
+      lookup->found = true;
       ring(lookup->done.get());
     }).detach();
     const auto end = std::chrono::steady_clock::now() + limits_.connect;
-    return wait_readable(lookup->done.get(), stop_.get(), end) ? lookup->addresses : std::vector<Address>();
+    const bool found = wait_readable(lookup->done.get(), stop_.get(), end) && lookup->found;
+    return found ? lookup->addresses : std::vector<Address>();
   }
 
   void refuse(int client, const ProxyRequest& request, const std::string& why) {
@@ -325,7 +328,8 @@ Variables egress_variables(std::uint16_t port, const Variables& given) {
        {"YARN_HTTP_PROXY", url},   {"NODE_USE_ENV_PROXY", "1"},  // fetch() of Node.js since 22.21 and 24
        {"JAVA_TOOL_OPTIONS", java}};
   for (const auto& [name, value] : given) {
-    const auto own = std::find_if(out.begin(), out.end(), [&](const auto& one) { return one.first == name; });
+    const auto own = std::find_if(out.begin(), out.end(),
+                                  [&wanted = name](const auto& one) { return one.first == wanted; });
     if (own == out.end()) continue;
     if (name == "JAVA_TOOL_OPTIONS" && !value.empty()) {
       own->second += " " + value;  // of two that say the same, Java takes the last
