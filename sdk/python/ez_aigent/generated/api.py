@@ -435,6 +435,26 @@ class Api:
         """Discard dead letters."""
         return cast("T.DiscardDeadLettersAnswer", self._transport.call("POST", "/v1/dead-letters/discard", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def get_pull_requests(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.PullRequests:
+        """The pull requests of a run."""
+        return cast("T.PullRequests", self._transport.call("GET", f"/v1/runs/{segment(run)}/pull-requests", query={"namespace": namespace}, repeatable=repeatable))
+
+    def open_pull_requests(self, run: str, body: T.OpenPullRequestsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.PullRequests:
+        """Open the pull requests of a finished run."""
+        return cast("T.PullRequests", self._transport.call("POST", f"/v1/runs/{segment(run)}/pull-requests", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def take_forge_webhook(self, forge: str, body: dict[str, Any], *, repeatable: bool = False) -> None:
+        """Take a webhook of a forge."""
+        return cast("None", self._transport.call("POST", f"/v1/forges/{segment(forge)}/webhook", body, query={}, repeatable=repeatable))
+
+    def get_answer_page(self, *, token: str, repeatable: bool = False) -> bytes:
+        """The page behind the link of a notice."""
+        return cast("bytes", self._transport.call("GET", "/v1/answer", query={"token": token}, raw=True, repeatable=repeatable))
+
+    def answer_by_link(self, body: bytes, *, token: str, repeatable: bool = False) -> bytes:
+        """Answer by the link of a notice."""
+        return cast("bytes", self._transport.call("POST", "/v1/answer", body, query={"token": token}, raw=True, repeatable=repeatable))
+
     def list_triggers(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListTriggersAnswer:
         """List triggers."""
         return cast("T.ListTriggersAnswer", self._transport.call("GET", "/v1/triggers", query={"namespace": namespace}, repeatable=repeatable))

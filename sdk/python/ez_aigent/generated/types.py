@@ -595,6 +595,16 @@ FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
 FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
     "ticket": "str",
 })
+ForgeSource = TypedDict("ForgeSource", {
+    "repository": "str",
+    "on": "Literal['label', 'assignment', 'push', 'schedule']",
+    "label": NotRequired["str"],
+    "assignee": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "cron": NotRequired["str"],
+    "allow": NotRequired["list[str]"],
+    "since": NotRequired["str"],
+})
 ForgetKnowledgeAnswer = TypedDict("ForgetKnowledgeAnswer", {
     "forgotten": "str",
 })
@@ -1143,6 +1153,15 @@ OfferTotpAnswer = TypedDict("OfferTotpAnswer", {
     "uri": "str",
     "ticket": "str",
 })
+OpenPullRequestsBody = TypedDict("OpenPullRequestsBody", {
+    "title": NotRequired["str"],
+    "labels": NotRequired["list[str]"],
+    "reviewers": NotRequired["list[str]"],
+    "draft": NotRequired["bool"],
+    "stacked": NotRequired["bool"],
+    "base": NotRequired["str"],
+    "remote": NotRequired["str"],
+})
 Overlap = TypedDict("Overlap", {
     "task": NotRequired["str"],
     "other_run": NotRequired["str"],
@@ -1269,6 +1288,20 @@ PublishMessagesAnswer = TypedDict("PublishMessagesAnswer", {
 })
 PublishMessagesBody = TypedDict("PublishMessagesBody", {
     "messages": "list[PublishMessage]",
+})
+PullRequests_Requests_Item = TypedDict("PullRequests_Requests_Item", {
+    "repository": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "commit": NotRequired["str"],
+    "url": NotRequired["str"],
+    "state": NotRequired["str"],
+    "number": NotRequired["int"],
+})
+PullRequests = TypedDict("PullRequests", {
+    "run": "str",
+    "state": "Literal['none', 'working', 'publishing', 'following', 'stuck', 'published']",
+    "problem": "str | None",
+    "requests": "list[PullRequests_Requests_Item]",
 })
 PurgeQueueAnswer = TypedDict("PurgeQueueAnswer", {
     "removed": "int",
@@ -1849,7 +1882,8 @@ SetSecretBody = TypedDict("SetSecretBody", {
     "random": NotRequired["bool"],
 })
 SetTriggerBody = TypedDict("SetTriggerBody", {
-    "topic": "str",
+    "topic": NotRequired["str"],
+    "forge": NotRequired["ForgeSource"],
     "workflow": "str",
     "version": NotRequired["int"],
     "inputs": NotRequired["dict[str, str]"],
@@ -2196,6 +2230,8 @@ Trigger = TypedDict("Trigger", {
     "name": "str",
     "namespace": "str",
     "topic": "str",
+    "forge": NotRequired["ForgeSource"],
+    "watch": NotRequired["dict[str, Any]"],
     "workflow": "str",
     "version": "int",
     "inputs": "dict[str, str]",

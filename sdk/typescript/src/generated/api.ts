@@ -535,6 +535,31 @@ export class Api {
     return this.transport.call("POST", `/v1/dead-letters/discard`, { body, query, ...options });
   }
 
+  /** The pull requests of a run. */
+  getPullRequests(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.PullRequests> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/pull-requests`, { query, ...options });
+  }
+
+  /** Open the pull requests of a finished run. */
+  openPullRequests(run: string, body: T.OpenPullRequestsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.PullRequests> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/pull-requests`, { body, query, ...options });
+  }
+
+  /** Take a webhook of a forge. */
+  takeForgeWebhook(forge: string, body: Record<string, unknown>, options?: CallOptions): Promise<null> {
+    return this.transport.call("POST", `/v1/forges/${segment(forge)}/webhook`, { body, ...options });
+  }
+
+  /** The page behind the link of a notice. */
+  getAnswerPage(query: { token: string; }, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("GET", `/v1/answer`, { query, raw: true, ...options });
+  }
+
+  /** Answer by the link of a notice. */
+  answerByLink(body: Uint8Array, query: { token: string; }, options?: CallOptions): Promise<Uint8Array> {
+    return this.transport.call("POST", `/v1/answer`, { body, query, raw: true, ...options });
+  }
+
   /** List triggers. */
   listTriggers(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListTriggersAnswer> {
     return this.transport.call("GET", `/v1/triggers`, { query, ...options });

@@ -716,6 +716,18 @@ export type FinishForDeviceBody = {
   ticket: string;
 };
 
+export type ForgeSource = {
+  repository: string;
+  on: "label" | "assignment" | "push" | "schedule";
+  label?: string;
+  assignee?: string;
+  branch?: string;
+  cron?: string;
+  allow?: Array<string>;
+  /** Set by the server: what happened earlier starts nothing. */
+  since?: string;
+};
+
 export type ForgetKnowledgeAnswer = {
   forgotten: string;
 };
@@ -1388,6 +1400,23 @@ export type OfferTotpAnswer = {
   ticket: string;
 };
 
+export type OpenPullRequestsBody = {
+  /** With ${{ }} over the inputs; by default the first line of the description. */
+  title?: string;
+  /** Labels of the request. */
+  labels?: Array<string>;
+  /** Logins, or org/team on GitHub and Gitea. */
+  reviewers?: Array<string>;
+  /** Opened as not ready for review. */
+  draft?: boolean;
+  /** One request for each task, each on the one before. */
+  stacked?: boolean;
+  /** The branch to merge into; by default the run's base, or the default branch. */
+  base?: string;
+  /** Of a local clone; by default origin. */
+  remote?: string;
+};
+
 export type Overlap = {
   task?: string;
   other_run?: string;
@@ -1548,6 +1577,20 @@ export type PublishMessagesAnswer = {
 
 export type PublishMessagesBody = {
   messages: Array<PublishMessage>;
+};
+
+export type PullRequests = {
+  run: string;
+  state: "none" | "working" | "publishing" | "following" | "stuck" | "published";
+  problem: string | null;
+  requests: Array<{
+    repository?: string;
+    branch?: string;
+    commit?: string;
+    url?: string;
+    state?: string;
+    number?: number;
+  }>;
 };
 
 export type PurgeQueueAnswer = {
@@ -2266,7 +2309,8 @@ export type SetSecretBody = {
 
 export type SetTriggerBody = {
   /** A topic or a pattern. */
-  topic: string;
+  topic?: string;
+  forge?: ForgeSource;
   workflow: string;
   /** 0: the newest. */
   version?: number;
@@ -2699,6 +2743,9 @@ export type Trigger = {
   name: string;
   namespace: string;
   topic: string;
+  forge?: ForgeSource;
+  /** Of a forge: looked_at, problem, refused, last_refused. */
+  watch?: Record<string, unknown>;
   workflow: string;
   version: number;
   inputs: Record<string, string>;
