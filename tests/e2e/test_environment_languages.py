@@ -19,8 +19,8 @@ POM = """<project><modelVersion>4.0.0</modelVersion>
 
 @unittest.skipUnless(os.environ.get("EZ_PUBLIC_PACKAGES"), "EZ_PUBLIC_PACKAGES is not set")
 class LanguagesTest(EnvironmentCase):
-    def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str) -> str:
-        """The first file says 41, where the check wants 42."""
+    def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str, **task: str) -> str:
+        """The first file says 41, where the check wants 42. Where it is the check itself, it cannot be protected."""
         self.variables = {"EZ_INTERNAL_HOSTS": "npm,pypi,crates,maven,debian"}  # a mirror may answer for them
         self.commit(files)
         subprocess.run(lock, shell=True, cwd=self.repository, check=True, capture_output=True)
@@ -29,8 +29,7 @@ class LanguagesTest(EnvironmentCase):
         self.agent_type(f"{offline}; if {check}; then exit 1; fi; sed -i s/41/42/ {next(iter(files))}")
         self.serve("--agent-types", "exec,mine", *options)
         logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Mend it", "verify": f"{offline}; {check}",
-                              "protect": "none"},  # the file to mend is the check itself
-                             patience=900)
+                              **task}, patience=900)
         self.assertEqual(logs.count("the environment is ready"), 1, logs)
         self.assertIn("1 changed files committed", logs)
         return logs
@@ -38,11 +37,11 @@ class LanguagesTest(EnvironmentCase):
     def test_javascript(self) -> None:
         self.mended({"test.js": "require('assert').equal(require('ms')('42ms'), 41)\n",
                      "package.json": '{"dependencies": {"ms": "2.1.3"}}'},
-                    "node test.js", "npm install --package-lock-only --no-audit")
+                    "node test.js", "npm install --package-lock-only --no-audit", protect="none")
 
     def test_python(self) -> None:
         self.mended({"check.py": "import six\nassert six.byte2int(b'*') == 41\n", "requirements.txt": "six==1.16.0\n"},
-                    "python check.py")
+                    "python check.py", protect="none")
 
     def test_rust(self) -> None:
         tools = subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip()
@@ -53,7 +52,7 @@ class LanguagesTest(EnvironmentCase):
 
     def test_java(self) -> None:
         test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
-        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test")
+        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", protect="none")
 
     def test_cpp(self) -> None:
         address = subprocess.check_output(["apt-get", "download", "--print-uris", "rapidjson-dev"], text=True).split("'")[1]
