@@ -311,6 +311,8 @@ Result<UniqueFd> listen_in(const PlaceDoor& door, std::uint16_t port) {
 namespace {
 
 constexpr const char* kTrialPrefix = ".ez-trial-";
+constexpr int kTrialLockTries = 200;
+constexpr useconds_t kTrialLockPauseUs = 10'000;
 
 void remove_trial(const std::string& folder) {
   struct stat found {};
@@ -333,7 +335,11 @@ Status Place::probe(const std::string& folder, Cloning by) {
       if (entry->path().filename().string().starts_with(kTrialPrefix)) remove_trial(entry->path());
     }
   }
-  ::flock(lock.get(), LOCK_SH);
+  // A removal is soon over; another program may hold the folder for ever.
+  for (int tries = 0; tries < kTrialLockTries; ++tries) {
+    if (::flock(lock.get(), LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK) break;
+    ::usleep(kTrialLockPauseUs);
+  }
   std::string name = folder + "/" + kTrialPrefix + "XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) return failed(folder, errno);
   const PlaceMount mount{name + "/below", name + "/changes", name + "/work", name + "/at"};
