@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -24,15 +25,18 @@ std::string read(const std::string& path) {
 }
 
 // The folders of one mount; names with what parts the options of a mount.
+#ifdef __SANITIZE_THREAD__
+constexpr bool kChildrenHaveThreads = true;
+#else
+constexpr bool kChildrenHaveThreads = false;
+#endif
+
 class PlaceTest : public ::testing::Test {
  protected:
   void SetUp() override {
     std::string name = fs::temp_directory_path() / "ez-place-XXXXXX";
     ASSERT_NE(::mkdtemp(name.data()), nullptr);
     root_ = name;
-#ifdef __SANITIZE_THREAD__
-    GTEST_SKIP() << "the thread sanitizer has a thread in each child, which then cannot make namespaces";
-#endif
     if (const Status works = Place::probe(root_); !works.ok())
       GTEST_SKIP() << "no places on this machine: " << works.error().message();
     fs::create_directories(below_ = root_ + "/be:low, a\\b");
@@ -84,6 +88,7 @@ int inside(const Place& place, const std::function<int()>& work) {
 }
 
 TEST_F(PlaceTest, WhoEntersSeesTheFilesWithTheirOwners) {
+  if (kChildrenHaveThreads) GTEST_SKIP() << "the thread sanitizer has a thread in each child";
   const PlaceMount one = mount("one");
   auto place = Place::make({one});
   ASSERT_TRUE(place.ok());
@@ -97,6 +102,7 @@ TEST_F(PlaceTest, WhoEntersSeesTheFilesWithTheirOwners) {
 }
 
 TEST_F(PlaceTest, EachHasPortsOfItsOwn) {
+  if (kChildrenHaveThreads) GTEST_SKIP() << "the thread sanitizer has a thread in each child";
   auto first = Place::make({});
   auto second = Place::make({});
   ASSERT_TRUE(first.ok() && second.ok());
@@ -107,6 +113,12 @@ TEST_F(PlaceTest, EachHasPortsOfItsOwn) {
   const auto again = listen_in(first->door(), 3128);
   ASSERT_FALSE(again.ok());
   EXPECT_NE(again.error().message().find("in use"), std::string::npos) << again.error().message();
+}
+
+TEST_F(PlaceTest, ATrialEndsWhileAnotherProgramLocksItsFolder) {
+  const UniqueFd held(::open(root_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  ASSERT_EQ(::flock(held.get(), LOCK_EX), 0);
+  EXPECT_TRUE(Place::probe(root_).ok());
 }
 
 TEST_F(PlaceTest, NothingOfItOutlivesItsDescriptors) {
@@ -124,6 +136,7 @@ TEST_F(PlaceTest, NothingOfItOutlivesItsDescriptors) {
 }
 
 TEST_F(PlaceTest, WhatCannotBeMountedIsAnErrorThatNamesTheStep) {
+  if (kChildrenHaveThreads) GTEST_SKIP() << "the thread sanitizer has a thread in each child";
   PlaceMount missing = mount("one");
   missing.below = root_ + "/absent";
   const auto place = Place::make({missing});
