@@ -53,8 +53,7 @@ if(EZ_SANITIZE)
   add_compile_options(-fsanitize=${EZ_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${EZ_SANITIZE})
   if(EZ_SANITIZE MATCHES "thread")
-    # Its instrumentation hides from GCC that what does not return does not.
-    add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-error=return-type>)
+    add_compile_definitions(__SANITIZE_THREAD__=1)  # tests ask for it, and clang 19 does not define it
   endif()
   if(EZ_SANITIZE MATCHES "undefined")
     # A third of the build for what the address sanitizer, the compiler's warnings or the processor report as well.
@@ -76,8 +75,9 @@ endif()
 
 include(cmake/EzModule.cmake)
 include(cmake/EzSbom.cmake)
-foreach(module base expression protocol orchestration core telemetry security log storage http queue environments
-               identity secrets models agents engine planning messaging observability rehearsal api cli app)
+foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
+               identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
+               kube healing forge teamwork api cli app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

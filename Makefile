@@ -1,6 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
-.PHONY: reference screenshots help setup dev build asan demo test lint bench soak mutate clean sim
+PREFIX ?= /usr/local
+.PHONY: install package reference screenshots help setup dev build asan demo test lint bench soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -8,6 +9,10 @@ setup:         ## Install missing Debian packages
 dev:           ## Fast incremental build: build/release/bin/ez
 	@scripts/build release ez
 build: setup dev
+install: build ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
+	@scripts/package --install "$(DESTDIR)$(PREFIX)"
+package: build ## Debian packages and a tarball, with checksums, SBOM and signature, in build/packages
+	@scripts/package
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
 demo: setup    ## Build, run the main job on this repository, print where to look

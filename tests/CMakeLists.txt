@@ -9,7 +9,7 @@ function(ez_python_tests name folder pattern cost)
     "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR}")
 endfunction()
 
-foreach(dir sim tidy fuzz mcp brokers)
+foreach(dir sim cluster tidy fuzz mcp brokers)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt")
     add_subdirectory(${dir})
   endif()

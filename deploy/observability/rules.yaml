@@ -73,6 +73,13 @@ groups:
         annotations:
           summary: "The broker {{ $labels.backend }} does not answer."
 
+      - alert: EzNeedsPerson
+        expr: ez_health_problems{remedy="ask_person"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A problem of kind {{ $labels.kind }} does not heal by itself; `ez health` says which."
+
       - alert: EzDeadLetters
         expr: ez_queue_dead_letters > 0
         for: 10m

@@ -1,11 +1,13 @@
 // Agents: register, list, show, remove, heartbeat.
 #include "api/context.h"
 #include "api/fields.h"
+#include "api/kept_answers.h"
 #include "api/long_poll.h"
 #include "api/pauses.h"
 #include "api/selection.h"
 #include "base/json.h"
 #include "core/view.h"
+#include "healing/healer.h"
 #include "http/json_body.h"
 
 namespace ez::api {
@@ -27,10 +29,15 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   for (std::string& capability : fields.lines("capabilities", kMaxCapabilities, 63)) {
     agent.add_capabilities(std::move(capability));
   }
+  for (const Value& fence : fields.list("leases", kMaxCapacity)) {
+    if (!fence.is_int() || fence.as_int() < 1) return Error(Code::RequestInvalid, "leases: must be fences");
+    agent.add_keep_fences(static_cast<std::uint64_t>(fence.as_int()));
+  }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());
+  for (const std::uint64_t fence : agent.keep_fences()) context.kept_answers->orphan(Fence{fence});
   propose(context, answer, std::move(command), [answer](const core::Reply& reply) {
     const std::string id = to_text(reply.agent);
     answer->responder().header("Location", "/v1/agents/" + id);
@@ -97,6 +104,7 @@ Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) 
   EZ_ASSIGN(const AgentId id, agent_of(request));
   EZ_ASSIGN(const std::string_view body, http::json_body(request));
   EZ_ASSIGN(const protocol::HeartbeatRequest beat, protocol::parse_heartbeat_request(body));
+  if (auto* healer = context.services.healer) healer->heard(id, beat.wait_ms, true, {});
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   // First whether it is known: an agent that was removed must register again, not wait.

@@ -1,8 +1,10 @@
 #include "api/api.h"
 
 #include "api/context.h"
+#include "api/knowledge.h"
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
+#include "api/repositories.h"
 #include "api/secrets.h"
 #include "api/selection.h"
 #include "api/traces.h"
@@ -19,6 +21,7 @@ Api::~Api() {
   context_->renders.stop();
   context_->transfers.stop();
   context_->model_calls.stop();
+  context_->plans.reset();
   context_->password_checks.reset();
   context_->provider_calls.reset();
   if (context_->queue_consumers) context_->queue_consumers->stop();
@@ -28,6 +31,7 @@ void Api::add_routes(Router& router) {
   Context& context = *context_;
   add_status_routes(router, context);
   add_tls_routes(router, context);
+  add_cluster_routes(router, context);
   add_encryption_routes(router, context);
   add_workflow_routes(router, context);
   add_run_routes(router, context);
@@ -40,14 +44,18 @@ void Api::add_routes(Router& router) {
   add_cost_routes(router, context);
   add_selection_routes(router, context);
   add_model_routes(router, context);
+  add_plan_routes(router, context);
   add_provider_routes(router, context);
   add_signal_routes(router, context);
+  add_conversation_routes(router, context);
   add_query_routes(router, context);
   add_task_routes(router, context);
   add_approval_routes(router, context);
   add_authorization_routes(router, context);
   add_audit_routes(router, context);
   add_event_routes(router, context);
+  add_run_feed_routes(router, context);
+  add_run_start_routes(router, context);
   add_log_routes(router, context);
   add_trace_routes(router, context);
   add_monitoring_routes(router, context);
@@ -56,13 +64,20 @@ void Api::add_routes(Router& router) {
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);
+  add_auction_routes(router, context);
+  add_collaboration_routes(router, context);
   add_identity_routes(router, context);
   add_agent_routes(router, context);
+  add_health_routes(router, context);
   add_work_routes(router, context);
   add_secret_routes(router, context);
+  add_repository_routes(router, context);
+  add_knowledge_routes(router, context);
   add_gateway_key_routes(router, context);
   add_artifact_routes(router, context);
   add_queue_routes(router, context);
+  add_forge_routes(router, context);
+  add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
   add_openapi_routes(router, context);
   context.http_metrics = std::make_unique<HttpMetrics>(context.services.metrics, router);

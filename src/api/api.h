@@ -31,6 +31,12 @@
 #include "storage/history.h"
 #include "telemetry/metrics.h"
 
+namespace ez::healing {
+class Healer;
+}
+namespace ez::cluster {
+class Member;
+}
 namespace ez::identity {
 struct Identity;
 }
@@ -41,6 +47,9 @@ namespace ez::observability {
 class Observer;
 class Store;
 }  // namespace ez::observability
+namespace ez::orchestration {
+struct AgentTypes;
+}
 namespace ez::queue {
 class Manager;
 }
@@ -50,6 +59,9 @@ class LeaseKeys;
 class Authority;
 class Keyring;
 }  // namespace ez::security
+namespace ez::teamwork {
+class Teamwork;
+}
 
 namespace ez::api {
 
@@ -66,7 +78,9 @@ using http::Router;
 using http::Server;
 using http::Stream;
 
+struct RepositoryServices;
 struct SecretServices;
+struct KnowledgeServices;
 
 struct Services {
   engine::Engine& engine;
@@ -83,6 +97,8 @@ struct Services {
   security::AuditLog* audit_log = nullptr;  // null: its endpoints say so
   std::string security_file = {};           // where the policy is read again
   identity::Identity* identity = nullptr;   // null: the endpoints of accounts say so
+  healing::Healer* healer = nullptr;        // null: the endpoints of health and scale say so
+  KnowledgeServices* knowledge = nullptr;   // null: it is off
   // Both null: telemetry is off. Without a server there is the store alone.
   observability::Observer* observer = nullptr;
   observability::Store* telemetry_store = nullptr;
@@ -90,13 +106,18 @@ struct Services {
   models::Gateway* gateway = nullptr;
   std::shared_ptr<const security::LeaseKeys> lease_keys = nullptr;  // with a gateway
   SecretServices* secrets = nullptr;                                // null: their endpoints say so
+  // Those that a plan may use, read when one is made; empty: this server does not plan.
+  std::function<Result<orchestration::AgentTypes>()> plan_types = {};
   std::string gateway_url = {};  // what agents are told; empty: the address at which they asked for work
   std::vector<std::string> repository_roots = {};  // below which runs may name repositories; empty: anywhere
+  RepositoryServices* repositories = nullptr;      // null: nothing is fetched or served
   security::Authority* authority = nullptr;        // null: the server does not speak TLS
+  cluster::Member* member = nullptr;               // null: a single server
   security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;
   messaging::Triggers* triggers = nullptr;  // likewise
+  teamwork::Teamwork* teamwork = nullptr;   // likewise
 };
 
 struct Context;

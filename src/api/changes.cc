@@ -8,6 +8,7 @@
 #include "agents/workspace/run_merges.h"
 #include "api/context.h"
 #include "api/task_control.h"
+#include "orchestration/repository_source.h"
 
 namespace ez::api {
 namespace {
@@ -94,12 +95,14 @@ Value file_view(const agents::FileChange& file) {
                           {"patch", file.patch ? Value(*file.patch) : Value()}});
 }
 
-Result<Value> changes_view(const core::Run& run, std::optional<std::uint32_t> task, std::int64_t attempt,
-                           std::optional<std::size_t> file) {
+Result<Value> changes_view(const std::string& data, const core::Run& run, std::optional<std::uint32_t> task,
+                           std::int64_t attempt, std::optional<std::size_t> file) {
   Range range;
   agents::Changes changes;
   if (!run.repository.empty()) {
-    EZ_ASSIGN(const Git git, Git::open(run.repository));
+    EZ_ASSIGN(const std::string folder,
+              orchestration::repository_folder(data, run.workflow->namespace_name, run.repository));
+    EZ_ASSIGN(const Git git, folder == run.repository ? Git::open(folder) : Git::open_dir(folder));
     if (task) {
       const core::Task& one = run.tasks[*task];
       EZ_ASSIGN(range, range_of_task(git, run, one,
@@ -143,9 +146,9 @@ Status show_changes(Context& context, Request& request, const DeferredPtr& answe
           }
           index = *known;
         }
-        transfer(context, answer, [answer, found, index, attempt, file] {
+        transfer(context, answer, [&context, answer, found, index, attempt, file] {
           const auto one = file < 0 ? std::nullopt : std::optional(static_cast<std::size_t>(file));
-          const Result<Value> view = changes_view(*found, index, attempt, one);
+          const Result<Value> view = changes_view(context.services.data_dir, *found, index, attempt, one);
           if (view.ok()) {
             answer->json(200, *view);
           } else {

@@ -37,6 +37,9 @@ class OpenLogs {
 };
 
 class Batches;
+class OverlapBoard;
+class KeptAnswers;
+class LiveAgents;
 class QueueConsumers;
 
 struct Context {
@@ -52,17 +55,22 @@ struct Context {
   const std::int64_t started_ms;
   OpenLogs open_logs;
   std::atomic<std::size_t> followers{0};  // open event streams
+  std::atomic<std::size_t> run_feeds{0};  // those of them that follow all runs
   std::mutex server_mutex;
   const Server* server = nullptr;  // guarded by server_mutex
   std::unique_ptr<HttpMetrics> http_metrics;
   std::vector<telemetry::CollectHandle> collected;
   std::shared_ptr<Batches> batches;
+  std::shared_ptr<OverlapBoard> overlaps;
+  std::shared_ptr<KeptAnswers> kept_answers;
+  std::shared_ptr<LiveAgents> live_agents;
   std::shared_ptr<QueueConsumers> queue_consumers;  // null without a queue
   // Last, so that their threads end before the rest goes.
   Timers timers;
-  Background renders;      // views as JSON: short tasks
-  Background transfers;    // blobs and logs: wait for the disk
-  Background model_calls;  // large requests to models that have to be read
+  Background renders;                 // views as JSON: short tasks
+  Background transfers;               // blobs and logs: wait for the disk
+  Background model_calls;             // large requests to models that have to be read
+  std::unique_ptr<Background> plans;  // wait for a model; null without Services::plan_types
   // Anybody can ask to sign in, so that work has threads of its own. Null without Services::identity.
   std::unique_ptr<Background> password_checks;
   std::unique_ptr<Background> provider_calls;
@@ -179,31 +187,41 @@ void add_workflow_routes(Router& router, Context& context);
 void add_run_routes(Router& router, Context& context);
 void add_check_routes(Router& router, Context& context);
 void add_proof_routes(Router& router, Context& context);
+void add_forge_routes(Router& router, Context& context);
+void add_answer_link_routes(Router& router, Context& context);
 void add_change_routes(Router& router, Context& context);
 void add_batch_routes(Router& router, Context& context);
 void add_export_routes(Router& router, Context& context);
 void add_budget_routes(Router& router, Context& context);
 void add_signal_routes(Router& router, Context& context);
+void add_conversation_routes(Router& router, Context& context);
 void add_query_routes(Router& router, Context& context);
 void add_task_routes(Router& router, Context& context);
 void add_approval_routes(Router& router, Context& context);
 void add_authorization_routes(Router& router, Context& context);
 void add_audit_routes(Router& router, Context& context);
 void add_why_routes(Router& router, Context& context);
+void add_auction_routes(Router& router, Context& context);
+void add_collaboration_routes(Router& router, Context& context);
 void add_pause_routes(Router& router, Context& context);
 void add_migrate_routes(Router& router, Context& context);
 void add_schedule_routes(Router& router, Context& context);
 void add_namespace_routes(Router& router, Context& context);
 void add_identity_routes(Router& router, Context& context);
 void add_agent_routes(Router& router, Context& context);
+void add_health_routes(Router& router, Context& context);
 void add_work_routes(Router& router, Context& context);
 void add_artifact_routes(Router& router, Context& context);
 void add_log_routes(Router& router, Context& context);
 void add_event_routes(Router& router, Context& context);
+void add_run_feed_routes(Router& router, Context& context);
+void add_run_start_routes(Router& router, Context& context);
 void add_model_routes(Router& router, Context& context);
+void add_plan_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);
 void add_tls_routes(Router& router, Context& context);
+void add_cluster_routes(Router& router, Context& context);
 void add_encryption_routes(Router& router, Context& context);
 void add_status_routes(Router& router, Context& context);
 void add_openapi_routes(Router& router, Context& context);

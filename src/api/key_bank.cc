@@ -1,6 +1,6 @@
 #include "api/key_bank.h"
 
-#include "api/future.h"
+#include "base/future.h"
 
 namespace ez::api {
 

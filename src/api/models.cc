@@ -5,6 +5,8 @@
 #include <mutex>
 
 #include "api/context.h"
+#include "api/kept_answers.h"
+#include "api/live_agents.h"
 #include "api/traces.h"
 #include "base/json.h"
 #include "models/dialect/provider_error.h"
@@ -26,7 +28,13 @@ class Link {
  public:
   void gone() {
     const auto call = take(true);
-    if (call) call->cancel();
+    if (call) leave(*call);
+  }
+  // Before set(): the call goes on without its client.
+  void outlive() { outlives_ = true; }
+  [[nodiscard]] bool is_gone() {
+    std::lock_guard lock(mutex_);
+    return gone_;
   }
   void drained() {
     const auto call = take(false);
@@ -38,10 +46,11 @@ class Link {
       call_ = call;
       if (!gone_) return;
     }
-    call->cancel();
+    leave(*call);
   }
 
  private:
+  void leave(models::CallHandle& call) const { outlives_ ? call.drained() : call.cancel(); }
   std::shared_ptr<models::CallHandle> take(bool gone) {
     std::lock_guard lock(mutex_);
     gone_ = gone_ || gone;
@@ -50,6 +59,7 @@ class Link {
   std::mutex mutex_;
   std::weak_ptr<models::CallHandle> call_;
   bool gone_ = false;
+  bool outlives_ = false;
 };
 
 class ModelClient final : public models::CallClient {
@@ -57,7 +67,7 @@ class ModelClient final : public models::CallClient {
   explicit ModelClient(Responder responder) : responder_(std::move(responder)) {
     responder_.on_disconnect([link = link_] { link->gone(); });
   }
-  [[nodiscard]] Link& link() { return *link_; }
+  [[nodiscard]] const std::shared_ptr<Link>& link() const { return link_; }
 
   void answer(int status, http::HeaderList headers, std::string body) override {
     const std::string type = take_headers(headers);
@@ -96,7 +106,19 @@ class ModelClient final : public models::CallClient {
 };
 
 void start_call(Context& context, models::CallRequest request, const std::shared_ptr<ModelClient>& client) {
-  client->link().set(context.services.gateway->start(std::move(request), client));
+  std::shared_ptr<models::CallClient> receiver = client;
+  const Fence fence = request.account->info.fence;
+  if (request.endpoint != ModelEndpoint::kCountTokens && context.live_agents->find(fence)) {
+    const auto refuse = [client, endpoint = request.endpoint] {
+      models::Gateway::refuse(endpoint, overloaded("the agent was stopped for a message"), *client);
+    };
+    if (context.live_agents->hold(fence, refuse)) return;
+    receiver =
+        context.kept_answers->begin(request, client, [link = client->link()] { return link->is_gone(); });
+    if (!receiver) return;
+    client->link()->outlive();
+  }
+  client->link()->set(context.services.gateway->start(std::move(request), std::move(receiver)));
 }
 
 // On the thread for large requests; `request` is shared because a task is copyable.

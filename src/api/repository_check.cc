@@ -12,10 +12,8 @@ namespace ez::api {
 namespace {
 
 Status check_path(const std::string& path, const std::vector<std::string>& roots) {
-  if (path.find('\0') != std::string::npos) return Error(Code::RepositoryInvalid, "the path contains U+0000");
-  if (path.starts_with('/')) return security::confine_repository(path, roots);
-  return Error(Code::RepositoryInvalid, "'" + path.substr(0, 512) + "' is not an absolute path",
-               "Give the full path of the repository on the server's machine.");
+  EZ_TRY(orchestration::parse_repository_sources(path));
+  return security::confine_repository(path, roots);
 }
 
 Result<std::string> rendered(const core::Run& draft, const std::optional<Template>& text) {
@@ -27,6 +25,19 @@ bool writes(const orchestration::Workflow& definition) {
   return std::any_of(definition.tasks.begin(), definition.tasks.end(), [](const orchestration::Task& task) {
     return task.workspace == orchestration::WorkspaceMode::kWrite;
   });
+}
+
+Status check_mirrored(const orchestration::Workflow& definition, const std::string& repository,
+                      bool with_changes) {
+  if (with_changes) {
+    return Error(Code::InvalidArgument, "with_changes needs one repository, named by its path",
+                 "Commit the changes, and push them where the run names an address.");
+  }
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(repository));
+  const std::size_t named = sources.front().name.empty() ? 0 : sources.size();
+  if (named == definition.repositories.size()) return {};
+  return Error(Code::RepositoryInvalid, "an input lists several repositories",
+               "Give one path or address; a workflow names several under `repositories`.");
 }
 
 }  // namespace
@@ -49,7 +60,8 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
     const Value* value = draft.inputs.find(input.name);
     if (input.type != orchestration::InputType::kGit || value == nullptr || !value->is_string()) continue;
     Status usable = check_path(value->as_string(), roots);
-    if (usable.ok() && value->as_string() != repository) {
+    if (usable.ok() && value->as_string() != repository &&
+        !orchestration::is_repository_address(value->as_string())) {
       const auto opened = agents::Git::open(value->as_string());
       if (!opened.ok()) usable = opened.error();
     }
@@ -62,6 +74,11 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   agents::StartQuestion question{repository, "", "", writes(draft.definition())};
   EZ_ASSIGN(question.base, rendered(draft, draft.definition().base));
   EZ_ASSIGN(question.branch, rendered(draft, draft.definition().branch));
+  if (orchestration::is_mirrored(repository)) {
+    EZ_TRY(check_mirrored(draft.definition(), repository, with_changes));
+    point.to_fetch = {workflow->namespace_name, repository, {"", question.branch, "", question.base, 0}};
+    return point;
+  }
   auto start = agents::check_start_point(question);
   if (!start.ok()) return start.error().in("repository");
   point.commit = std::move(*start);

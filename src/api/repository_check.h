@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "agents/mirror/mirrors.h"
 #include "base/result.h"
 #include "base/value.h"
 #include "core/run.h"
@@ -16,6 +17,8 @@ namespace ez::api {
 struct StartPoint {
   std::string commit;         // with which the run begins; empty: it has no repository
   bool with_changes = false;  // it holds what was in no commit
+  // In place of both: what Mirrors::prepare() has to fetch first.
+  std::optional<agents::RunRepository> to_fetch;
 };
 
 // Binds `given` to the declared inputs, checks those of type git and the repository that the workflow names

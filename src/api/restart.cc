@@ -7,6 +7,8 @@ namespace {
 
 using security::Permission;
 
+constexpr std::size_t kMaxAgentChoiceBytes = 256;
+
 core::pb::Command command_for(RunId run, const std::string& task, const std::string& mode,
                               const std::string& principal, const std::string& comment) {
   core::pb::Command command;
@@ -40,11 +42,17 @@ Status retry_task(Context& context, Request& request, const DeferredPtr& answer)
   Fields fields(body);
   const std::string comment = fields.text("comment", kMaxCommentBytes);
   const std::string mode = read_restart_mode(fields);
+  const std::string agent = fields.line("agent", kMaxAgentChoiceBytes);
+  if (!agent.empty() && !orchestration::is_agent_choice(agent))
+    fields.fail("agent", "must be TYPE or TYPE/MODEL, of an agent that takes prompts");
+  if (!agent.empty() && !mode.empty()) fields.fail("agent", "does not go with a mode");
   EZ_TRY(fields.done());
   const std::string task = request.parameter("task");
+  core::pb::Command command = command_for(run, task, mode, answer->principal(), comment);
+  if (!agent.empty()) command.mutable_control_task()->set_agent(agent);
   with_run(
       context, answer, run, Permission::kRunControl,
-      [&context, answer, run, task, mode, comment](const Cow<core::Run>& found) {
+      [&context, answer, run, task, command](const Cow<core::Run>& found) {
         const Result<std::uint32_t> index = task_index(*found, task);
         if (!index.ok()) {
           answer->problem(index.error());
@@ -55,18 +63,16 @@ Status retry_task(Context& context, Request& request, const DeferredPtr& answer)
                                 "Start a run that does this task again with `ez retry RUN TASK --redo`."));
           return;
         }
-        propose(context, answer, command_for(run, task, mode, answer->principal(), comment),
-                [&context, answer, run, task](const core::Reply&) {
-                  with_run(context, answer, run, Permission::kRunControl,
-                           [answer, task](const Cow<core::Run>& now) {
-                             const Result<std::uint32_t> at = task_index(*now, task);
-                             if (at.ok()) {
-                               answer->json(200, core::task_view(*now, *at));
-                             } else {
-                               answer->problem(at.error());
-                             }
-                           });
-                });
+        propose(context, answer, command, [&context, answer, run, task](const core::Reply&) {
+          with_run(context, answer, run, Permission::kRunControl, [answer, task](const Cow<core::Run>& now) {
+            const Result<std::uint32_t> at = task_index(*now, task);
+            if (at.ok()) {
+              answer->json(200, core::task_view(*now, *at));
+            } else {
+              answer->problem(at.error());
+            }
+          });
+        });
       });
   return {};
 }

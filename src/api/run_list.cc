@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "api/live_agents.h"
 #include "api/pauses.h"
 #include "base/clock.h"
 #include "core/view.h"
@@ -68,6 +69,7 @@ void finish(Context& context, const DeferredPtr& answer, const RunListRequest& r
   Page page;
   for (const Cow<core::Run>& run : live) {
     Value view = core::run_summary(*run);
+    context.live_agents->add_silent(view, *run);
     add_held_by(view, board, *run);
     page.emplace(std::pair(run->created_ms, run->id), std::move(view));
   }

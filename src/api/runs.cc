@@ -2,8 +2,10 @@
 #include "api/context.h"
 #include "api/fields.h"
 #include "api/pauses.h"
+#include "api/repositories.h"
 #include "api/repository_check.h"
 #include "api/run_list.h"
+#include "api/run_starts.h"
 #include "api/selection.h"
 #include "api/task_control.h"
 #include "base/json.h"
@@ -50,19 +52,50 @@ Status read_start_labels(Fields& fields, core::pb::StartRun& start) {
   return {};
 }
 
-void propose_start(Context& context, const DeferredPtr& answer, core::pb::StartRun start) {
+void propose_start(Context& context, const StartOutcome& started, core::pb::StartRun start) {
   core::pb::Command command;
   *command.mutable_start_run() = std::move(start);
-  propose(context, answer, std::move(command), [answer](const core::Reply& reply) {
-    const std::string run = to_text(reply.run);
-    answer->responder().header("Location", "/v1/runs/" + run);
-    answer->json(reply.created ? 201 : 200, "{\"created\":" + std::string(reply.created ? "true" : "false") +
-                                                ",\"run\":\"" + run + "\"}");
+  context.services.engine.propose(std::move(command), [started](const Result<core::Reply>& reply) {
+    if (reply.ok() && reply->error) return started(*reply->error);
+    started(reply);
   });
 }
 
-Status start_run(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_ASSIGN(const Value body, request.json_object());
+void render_start(Context& context, const StartOutcome& started, std::function<void()> task) {
+  if (!context.renders.post(std::move(task))) started(overloaded("too many answers wait to be written"));
+}
+
+void fetch_and_start(Context& context, const StartOutcome& started,
+                     const std::shared_ptr<core::pb::StartRun>& start,
+                     const agents::RunRepository& repository) {
+  RepositoryServices* services = context.services.repositories;
+  if (services == nullptr)
+    return started(Error(Code::RepositoryInvalid, "this server fetches no repositories"));
+  const bool taken = services->fetches.post([&context, services, started, start, repository] {
+    if (services->stopping.cancelled()) return started(Error(Code::ShuttingDown, "the server stops"));
+    const auto commit = services->mirrors.prepare(repository);
+    if (!commit.ok()) return started(commit.error().in("repository"));
+    start->set_start_commit(*commit);
+    propose_start(context, started, std::move(*start));
+  });
+  if (!taken) started(overloaded("too many runs wait for their repositories"));
+}
+
+StartOutcome answer_start(const DeferredPtr& answer) {
+  return [answer](const Result<core::Reply>& reply) {
+    if (!reply.ok()) {
+      answer->problem(reply.error());
+      return;
+    }
+    answer->responder().header("Location", "/v1/runs/" + to_text(reply->run));
+    answer->json(reply->created ? 201 : 200, started_json(*reply));
+  };
+}
+
+}  // namespace
+
+Status begin_start(Context& context, const Request& request, const Value& body, const DeferredPtr& answer,
+                   const StartOutcome& started) {
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
@@ -96,7 +129,8 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
 
   // Shared by the steps, which copy what they hold; the last one takes it.
   const auto shared = std::make_shared<core::pb::StartRun>(std::move(start));
-  context.services.engine.read([&context, answer, shared, inputs, with_changes](const core::State& state) {
+  context.services.engine.read([&context, answer, started, shared, inputs,
+                                with_changes](const core::State& state) {
     const core::pb::StartRun& wanted = *shared;
     // A repeated request is answered with its run even when the repository has gone meanwhile.
     const bool repeated = !wanted.idempotency_key().empty() &&
@@ -105,28 +139,31 @@ Status start_run(Context& context, Request& request, const DeferredPtr& answer) 
     const bool raises = workflow && raises_budget(wanted, *workflow->definition);
     // Core names what is wrong, but knows nothing of the disk.
     const bool looks = !repeated && workflow && names_repositories(*workflow);
-    if (!raises && !looks) return propose_start(context, answer, std::move(*shared));
-    render(context, answer, [&context, answer, shared, workflow, inputs, with_changes, raises, looks] {
-      const security::Object object{shared->workflow(), answer->principal()};
-      const Status may =
-          raises ? answer->permit(Permission::kBudgetRaise, shared->namespace_(), object) : Status();
-      if (!may.ok()) {
-        answer->problem(may.error());
-        return;
-      }
-      if (!looks) return propose_start(context, answer, std::move(*shared));
-      const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
-      if (!point.ok()) {
-        answer->problem(point.error());
-        return;
-      }
-      shared->set_start_commit(point->commit);
-      // A run that takes this one up begins with the same changes.
-      if (point->with_changes) shared->set_resume_base(point->commit);
-      propose_start(context, answer, std::move(*shared));
-    });
+    if (!raises && !looks) return propose_start(context, started, std::move(*shared));
+    render_start(
+        context, started, [&context, answer, started, shared, workflow, inputs, with_changes, raises, looks] {
+          const security::Object object{shared->workflow(), answer->principal()};
+          const Status may =
+              raises ? answer->permit(Permission::kBudgetRaise, shared->namespace_(), object) : Status();
+          if (!may.ok()) return started(may.error());
+          if (!looks) return propose_start(context, started, std::move(*shared));
+          const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
+          if (!point.ok()) return started(point.error());
+          if (point->to_fetch) return fetch_and_start(context, started, shared, *point->to_fetch);
+          shared->set_start_commit(point->commit);
+          // A run that takes this one up begins with the same changes.
+          if (point->with_changes) shared->set_resume_base(point->commit);
+          propose_start(context, started, std::move(*shared));
+        });
   });
   return {};
+}
+
+namespace {
+
+Status start_run(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  return begin_start(context, request, body, answer, answer_start(answer));
 }
 
 Status list(Context& context, Request& request, const DeferredPtr& answer) {
@@ -230,7 +267,7 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
         }
         start->set_idempotency_key(key);
         start->set_principal(answer->principal());
-        propose_start(context, answer, std::move(start).value());
+        propose_start(context, answer_start(answer), std::move(start).value());
       });
   return {};
 }

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "api/fields.h"
-#include "api/future.h"
 #include "base/base64.h"
+#include "base/future.h"
 #include "security/crypto/primitives.h"
 #include "security/lease_keys.h"
 #include "security/token_file.h"

@@ -1,5 +1,6 @@
 #include "api/selection.h"
 
+#include "core/auction.h"
 #include "engine/selection/reports.h"
 #include "engine/selection/scorebook.h"
 #include "models/gateway/gateway.h"
@@ -51,6 +52,19 @@ Result<ServedModel> served_model(const models::ModelsConfig& config, const std::
   return ServedModel{targets[0], price.rates.input};
 }
 
+void read_bidding(Fields& fields, bool has_models, core::pb::RegisterAgent& agent) {
+  for (const std::string& capability : agent.capabilities()) {
+    if (capability.starts_with(core::kBidderPrefix))
+      fields.fail("capabilities", "bidder:… is given by `bids: true`");
+  }
+  if (!fields.flag("bids", false)) return;
+  if (has_models) fields.fail("bids", "a worker either bids or offers `models`");
+  if (!orchestration::is_agent_choice(agent.type()) ||
+      (agent.type() + agent.name()).find('/') != std::string::npos)
+    fields.fail("bids", "needs a type that takes prompts, and no / in type and name");
+  agent.add_capabilities(std::string(core::kBidderPrefix) + agent.name());
+}
+
 }  // namespace
 
 void read_run_terms(Fields& fields, core::pb::StartRun& start) {
@@ -85,6 +99,7 @@ bool raises_budget(const core::pb::StartRun& start, const orchestration::Workflo
 void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent& agent) {
   const std::vector<std::string> names = fields.lines("models", core::kMaxOffers, 200);
   const bool own_account = fields.flag("own_account", false);
+  read_bidding(fields, !names.empty(), agent);
   const models::Gateway* gateway = context.services.gateway;
   if (names.empty() || (!own_account && gateway == nullptr)) return;
   const auto ratings = models::Ratings::load(context.services.data_dir);

@@ -4,6 +4,7 @@
 #include "api/context.h"
 #include "api/fields.h"
 #include "queue/message.h"
+#include "teamwork/teamwork.h"
 
 namespace ez::api {
 namespace {
@@ -18,7 +19,7 @@ Result<messaging::Triggers*> triggers_of(Context& context) {
   return Error(Code::NotLeader, "this server has no triggers");
 }
 
-Value trigger_view(const messaging::TriggerState& state) {
+Value trigger_view(const Context& context, const messaging::TriggerState& state) {
   const auto number = [](std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); };
   const messaging::TriggerSpec& spec = state.spec;
   Value::Map inputs;
@@ -37,16 +38,20 @@ Value trigger_view(const messaging::TriggerState& state) {
                         {"skipped", number(state.skipped)},
                         {"failed", number(state.failed)}});
   if (!state.last_error.empty()) view.set("last_error", Value(state.last_error));
+  if (!spec.forge.is_null() && context.services.teamwork != nullptr) {
+    view.set("forge", spec.forge);
+    view.set("watch", context.services.teamwork->intake().view(spec.name_space, spec.name));
+  }
   return view;
 }
 
 Status list_triggers(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(messaging::Triggers* const triggers, triggers_of(context));
-  render(context, answer, [answer, triggers, name_space = std::string(request.name_space())] {
+  render(context, answer, [&context, answer, triggers, name_space = std::string(request.name_space())] {
     Value::List items;
     for (const messaging::TriggerState& state : triggers->list(name_space))
-      items.push_back(trigger_view(state));
+      items.push_back(trigger_view(context, state));
     answer->list(items, "");
   });
   return {};
@@ -56,8 +61,24 @@ Status show_trigger(Context& context, Request& request, const DeferredPtr& answe
   EZ_ASSIGN(messaging::Triggers* const triggers, triggers_of(context));
   EZ_ASSIGN(const messaging::TriggerState state,
             triggers->find(std::string(request.name_space()), request.parameter("name")));
-  answer->json(200, trigger_view(state));
+  answer->json(200, trigger_view(context, state));
   return {};
+}
+
+Status settle_forge_source(const Context& context, messaging::TriggerSpec& spec) {
+  if (context.services.teamwork == nullptr) return Error(Code::NotLeader, "this server talks to no forge");
+  const std::string topic = "forge." + spec.name;
+  if (!spec.topic.empty() && spec.topic != topic)
+    return Error(Code::InvalidArgument, "topic: a trigger on a forge has its own");
+  spec.topic = topic;
+  const auto old = context.services.triggers->find(spec.name_space, spec.name);
+  EZ_ASSIGN(spec.forge, context.services.teamwork->intake().read_source(
+                            spec.name_space, spec.forge, old.ok() ? old->spec.forge : Value()));
+  return {};
+}
+
+void watch_forge(const Context& context, const teamwork::ForgeTrigger& trigger) {
+  if (context.services.teamwork != nullptr) context.services.teamwork->intake().watch(trigger);
 }
 
 Status set_trigger(Context& context, Request& request, const DeferredPtr& answer) {
@@ -67,7 +88,9 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
   messaging::TriggerSpec spec;
   spec.name_space = request.name_space();
   spec.name = request.parameter("name");
-  spec.topic = fields.need_line("topic", queue::kMaxTopicBytes);
+  if (!fields.any("forge").is_null()) spec.forge = fields.map("forge");
+  spec.topic = spec.forge.is_null() ? fields.need_line("topic", queue::kMaxTopicBytes)
+                                    : fields.line("topic", queue::kMaxTopicBytes);
   spec.workflow = fields.need_line("workflow", 63);
   spec.version = static_cast<std::uint32_t>(fields.number("version", 0, 0, UINT32_MAX));
   spec.when = fields.text("when", kMaxText);
@@ -83,20 +106,22 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
     }
   }
   EZ_TRY(fields.done());
+  if (!spec.forge.is_null()) EZ_TRY(settle_forge_source(context, spec));
   EZ_TRY(messaging::check_trigger(spec));
   EZ_TRY(answer->permit(Permission::kRunStart, spec.name_space,
                         security::Object{spec.workflow, spec.principal}));
   if (spec.topic.find('/') != std::string::npos) {
     return Error(Code::InvalidArgument, "topic: holds a slash; name the namespace with ?namespace=");
   }
-  transfer(context, answer, [answer, triggers, spec] {
+  transfer(context, answer, [&context, answer, triggers, spec] {
     if (const Status status = triggers->set(spec); !status.ok()) {
       answer->problem(status.error());
       return;
     }
+    watch_forge(context, {spec.name_space, spec.name, spec.topic, spec.forge});
     const auto state = triggers->find(spec.name_space, spec.name);
     if (state.ok()) {
-      answer->json(200, trigger_view(*state));
+      answer->json(200, trigger_view(context, *state));
     } else {
       answer->problem(state.error());
     }
@@ -106,15 +131,16 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
 
 Status remove_trigger(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(messaging::Triggers* const triggers, triggers_of(context));
-  transfer(
-      context, answer,
-      [answer, triggers, name_space = std::string(request.name_space()), name = request.parameter("name")] {
-        if (const Status status = triggers->remove(name_space, name); !status.ok()) {
-          answer->problem(status.error());
-        } else {
-          answer->json(200, Value(Value::Map{{"removed", Value(name)}}));
-        }
-      });
+  transfer(context, answer,
+           [&context, answer, triggers, name_space = std::string(request.name_space()),
+            name = request.parameter("name")] {
+             if (const Status status = triggers->remove(name_space, name); !status.ok()) {
+               answer->problem(status.error());
+             } else {
+               watch_forge(context, {name_space, name, "", {}});
+               answer->json(200, Value(Value::Map{{"removed", Value(name)}}));
+             }
+           });
   return {};
 }
 

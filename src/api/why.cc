@@ -2,6 +2,7 @@
 #include "core/why.h"
 
 #include "api/context.h"
+#include "api/live_agents.h"
 #include "api/task_control.h"
 #include "engine/selection/reports.h"
 
@@ -10,12 +11,24 @@ namespace {
 
 using security::Permission;
 
+// What only the task's worker knows.
+void add_live_reason(Value& view, const std::optional<LiveAgents::Report>& live) {
+  if (!live || (live->silence.empty() && live->taken_by.empty())) return;
+  const bool taken = !live->taken_by.empty();
+  const std::string words =
+      taken ? live->taken_by + " has taken its workspace over." : "Its agent " + live->silence + ".";
+  Value reasons = *view.find("reasons");
+  reasons.push(Value::Map{{"kind", taken ? "taken_over" : "silent"}, {"text", words}});
+  view.set("reasons", std::move(reasons));
+  view.set("summary", std::string(view.string_or("summary", "")) + " " + words);
+}
+
 Status why(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const RunId run, run_of(request));
   with_run(context, answer, run, Permission::kRunRead,
            [&context, answer, run, task = request.parameter("task")](const Cow<core::Run>& found) {
-             context.services.engine.read([answer, found, run, task](const core::State& state) {
+             context.services.engine.read([&context, answer, found, run, task](const core::State& state) {
                // The run as it is now, which may be further than when it was found.
                const core::Run* live = state.find_run(run);
                const core::Run& seen = live == nullptr ? *found : *live;
@@ -23,8 +36,9 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
                if (!index.ok()) {
                  answer->problem(index.error());
                } else {
-                 answer->json(200,
-                              core::why_view(state, seen, *index, engine::has_options(state, seen, *index)));
+                 Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index));
+                 add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
+                 answer->json(200, view);
                }
              });
            });

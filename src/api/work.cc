@@ -2,11 +2,15 @@
 #include <algorithm>
 
 #include "api/context.h"
+#include "api/kept_answers.h"
+#include "api/knowledge.h"
+#include "api/live_agents.h"
 #include "api/long_poll.h"
 #include "api/traces.h"
 #include "api/work_request.h"
 #include "engine/work_item.h"
 #include "engine/work_result.h"
+#include "healing/healer.h"
 #include "http/json_body.h"
 #include "models/gateway/gateway.h"
 #include "security/lease_keys.h"
@@ -25,6 +29,14 @@ protocol::Acceptance acceptance_of(Reply::Result result) {
                                              : protocol::Acceptance::kStale;
 }
 
+// A cassette knows requests word by word, so agents get only what their workflow names.
+void fit_to_cassette(protocol::WorkItem& item) {
+  item.conversation.set("recorded", true);
+  if (item.conversation.find("questions") == nullptr) item.conversation.set("questions", 0);
+  if (item.conversation.find("resume") == nullptr) item.conversation.set("resume", false);
+  if (item.instructions.is_null()) item.instructions.set("none", true);
+}
+
 // The JSON of the item, as long as the answer has room for it.
 Result<std::string> item_json(Context& context, const engine::WorkTask& task,
                               const std::string& gateway_url) {
@@ -32,9 +44,13 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   const bool gateway = context.services.gateway != nullptr;
   if (gateway) models = {gateway_url, context.services.lease_keys->make(task.lease.run, task.lease.fence)};
   EZ_ASSIGN(protocol::WorkItem item, engine::work_item(*task.run, task.lease, gateway ? &models : nullptr));
+  if (gateway && context.services.gateway->config().cassette_mode != models::CassetteMode::kOff)
+    fit_to_cassette(item);
   std::string out;
   out.reserve(kUsualItemBytes);
   item.takes_spans = takes_agent_spans(context);
+  if (context.services.knowledge != nullptr && !item.model_gateway.key.empty())
+    item.knowledge = context.services.knowledge->mode_of(task);
   append_json(out, item);
   if (out.size() <= kMaxWorkAnswerBytes) return out;
   return Error(Code::PayloadTooLarge,
@@ -92,9 +108,13 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
     // What the work cost is in the log before its result is.
     for (const auto& result : read.request.results) {
       context.services.gateway->ledger().close(Fence{result.fence()});
+      context.live_agents->forget(Fence{result.fence()});
+      context.kept_answers->forget(Fence{result.fence()});
     }
   }
   trace_steps(context, read.steps);
+  if (auto* healer = context.services.healer)
+    healer->heard(read.request.agent, read.wait_ms, false, read.ends);
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   auto waiting = context.services.engine.work(

@@ -17,6 +17,13 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
   out.wait_ms = request.wait_ms;
   out.request.results.reserve(request.results.size());
   for (std::size_t i = 0; i < request.results.size(); ++i) {
+    if (const protocol::TaskResult& one = request.results[i]; one.outcome != protocol::Outcome::kCancelled) {
+      const std::hash<std::string> hash;
+      out.ends.push_back({out.request.agent.value,
+                          hash(one.run) ^ hash(one.task),
+                          one.error_code,
+                          {one.used_memory_mb, one.used_millicores}});
+    }
     const Value spans = request.results[i].spans;
     EZ_ASSIGN(engine::WorkResult result, engine::take_result(std::move(request.results[i]),
                                                              "results[" + std::to_string(i) + "]", blobs));

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "engine/engine.h"
+#include "fleet/agent_health.h"
 #include "storage/attempt_logs.h"
 #include "storage/blob_store.h"
 
@@ -29,6 +30,7 @@ struct WorkBody {
     Value spans;
   };
   std::vector<Steps> steps;
+  std::vector<fleet::AttemptEnd> ends;  // what results tell of their agent
 };
 
 // Blobs that a result names must be stored. Errors: JSON_INVALID, REQUEST_INVALID with the field,

@@ -1,5 +1,6 @@
-ez_module(app TIER 8 DEPS base expression protocol orchestration core telemetry security log storage http queue models
-              environments identity secrets agents engine planning messaging observability rehearsal api cli)
+ez_module(app TIER 8 DEPS base expression fleet kube healing forge teamwork
+              protocol orchestration core telemetry security log storage http queue models
+              environments identity secrets agents engine planning cluster messaging observability knowledge rehearsal api cli)
 
 add_executable(ez main.cc)
 ez_use_modules(ez app base expression protocol orchestration environments agents models planning http cli)

@@ -4,6 +4,7 @@
 
 #include "environments/address.h"
 #include "http/message.h"
+#include "orchestration/repository_source.h"
 
 namespace ez::app {
 namespace {
@@ -30,8 +31,7 @@ Result<http::AddressGuard> read_outbound(security::Section section, bool shared)
     if (std::any_of(allowed.begin(), allowed.end(),
                     [host](const std::string& each) { return http::same_name(each, host); }))
       return {};
-    return Error(Code::AddressRefused,
-                 refusal + " and is not under `outbound.allow` of the worker's security.yaml");
+    return Error(Code::AddressRefused, refusal + " and is not under `outbound.allow` of security.yaml");
   });
 }
 
@@ -51,7 +51,8 @@ Result<AbuseLimits> read_abuse_limits(const security::SecurityFile& file, bool s
   if (section.has("repositories") && limits.repository_roots.empty())
     section.fail("repositories", "names no folder; leave it out to allow all");
   for (const std::string& root : limits.repository_roots) {
-    if (!root.starts_with('/')) section.fail("repositories", "takes absolute paths: not " + root);
+    if (!orchestration::parse_repository_source(root).ok())
+      section.fail("repositories", "takes absolute paths and addresses: not " + root);
   }
   EZ_TRY(section.done());
   EZ_ASSIGN(limits.outbound, read_outbound(file.section("outbound"), shared));

@@ -14,6 +14,7 @@ namespace {
 constexpr std::chrono::milliseconds kCallTimeout{60'000};
 constexpr std::chrono::milliseconds kTransferSilence{60'000};
 constexpr std::chrono::milliseconds kUploadTimeout{900'000};
+constexpr std::chrono::milliseconds kStartTimeout{7'200'000};  // a repository may be cloned first
 constexpr JsonLimits kAnswerLimits{64 * 1024 * 1024, 64, 10'000'000};
 
 class HttpApi final : public cli::Api {
@@ -77,7 +78,9 @@ class HttpApi final : public cli::Api {
 
  private:
   Result<Value> call(http::ClientRequest request) {
-    request.timeout = kCallTimeout;
+    const bool starts = request.method == http::Method::kPost &&
+                        request.target.substr(0, request.target.find('?')) == "/v1/runs";
+    request.timeout = starts ? kStartTimeout : kCallTimeout;
     EZ_ASSIGN(const http::ClientAnswer answer, client_->send(request));
     if (answer.body.empty()) return Value();
     auto value = parse_json(answer.body, kAnswerLimits);

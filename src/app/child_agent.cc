@@ -9,11 +9,19 @@
 #include <cerrno>
 #include <csignal>
 
+#include "base/own_program.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
 
-ChildAgent::ChildAgent(std::vector<std::string> argv) : argv_(std::move(argv)), thread_([this] { run(); }) {}
+std::vector<std::string> present_environment() {
+  std::vector<std::string> all;
+  for (char** entry = environ; *entry != nullptr; ++entry) all.emplace_back(*entry);
+  return all;
+}
+
+ChildAgent::ChildAgent(std::vector<std::string> argv, std::vector<std::string> environment)
+    : argv_(std::move(argv)), environment_(std::move(environment)), thread_([this] { run(); }) {}
 
 ChildAgent::~ChildAgent() { stop(std::chrono::milliseconds(0)); }
 
@@ -37,6 +45,10 @@ void ChildAgent::live_once() {
   std::vector<char*> argv;
   for (const std::string& argument : argv_) argv.push_back(const_cast<char*>(argument.c_str()));
   argv.push_back(nullptr);
+  std::vector<char*> environment;
+  for (const std::string& entry : environment_) environment.push_back(const_cast<char*>(entry.c_str()));
+  environment.push_back(nullptr);
+  const std::string executable = own_executable();
   const pid_t parent = ::getpid();
   pid_t child = 0;
   {
@@ -56,7 +68,7 @@ void ChildAgent::live_once() {
         ::dup2(null, STDIN_FILENO);
         ::dup2(null, STDOUT_FILENO);
       }
-      ::execv("/proc/self/exe", argv.data());  // this very program, even when its file was replaced
+      ::execve(executable.c_str(), argv.data(), environment.data());
       ::_exit(127);
     }
     if (child > 0) pid_ = child;

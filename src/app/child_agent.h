@@ -15,6 +15,9 @@
 
 namespace ez::app {
 
+// The variables of this process as they are now, each "NAME=value".
+[[nodiscard]] std::vector<std::string> present_environment();
+
 class ChildAgent {
  public:
   static constexpr std::chrono::milliseconds kFirstPause{200};
@@ -22,7 +25,8 @@ class ChildAgent {
   static constexpr std::chrono::milliseconds kSteady{30'000};  // a life that long resets the pause
 
   // The program is this one; argv[0] is the name that it shows.
-  explicit ChildAgent(std::vector<std::string> argv);
+  explicit ChildAgent(std::vector<std::string> argv,
+                      std::vector<std::string> environment = present_environment());
   ~ChildAgent();  // stop() without patience
 
   // SIGTERM, and SIGKILL when it has not ended after `patience`. Idempotent.
@@ -33,7 +37,7 @@ class ChildAgent {
   // One life of the child; false: it could not be started or stop() was called.
   void live_once();
 
-  const std::vector<std::string> argv_;
+  const std::vector<std::string> argv_, environment_;
   std::mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ = false;

@@ -16,6 +16,8 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kCallTimeout{30'000};
 constexpr milliseconds kTransferTimeout{900'000};
+constexpr std::chrono::hours kOutagePatience{1};
+constexpr milliseconds kOutagePause{500};
 constexpr std::size_t kExtraConnections = 8;
 constexpr std::size_t kPiece = 256 * 1024;
 
@@ -75,6 +77,10 @@ class HttpControlPlane final : public agents::ControlPlane {
                           {"capabilities", Value(Value::List(registration.capabilities.begin(),
                                                              registration.capabilities.end()))},
                           {"capacity", Value(registration.capacity)}});
+    if (registration.bids) body.set("bids", true);
+    Value leases;
+    for (const Fence fence : registration.leases) leases.push(static_cast<std::int64_t>(fence.value));
+    if (!leases.is_null()) body.set("leases", std::move(leases));
     if (!registration.models.empty()) {
       body.set("models", Value::List(registration.models.begin(), registration.models.end()));
       body.set("own_account", registration.own_account);
@@ -106,6 +112,10 @@ class HttpControlPlane final : public agents::ControlPlane {
   void interrupt() override { waits_.cancel(); }
 
   Status fetch(const std::string& sha256, const std::string& path) override {
+    return outlast_outage([&] { return fetch_once(sha256, path); });
+  }
+
+  Status fetch_once(const std::string& sha256, const std::string& path) {
     const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0) return system_error(Code::IoFailed, Code::DiskFull, "create " + path, errno);
     Sha256 hash;
@@ -165,11 +175,28 @@ class HttpControlPlane final : public agents::ControlPlane {
     request.content_type = "application/octet-stream";
     request.timeout = kTransferTimeout;
     if (size > 0) request.body_file = path;
-    EZ_TRY(client_->send(request));
+    const auto send = [&]() -> Status {
+      EZ_TRY(client_->send(request));
+      return {};
+    };
+    EZ_TRY(outlast_outage(send));
     return ref;
   }
 
  private:
+  // Work does not fail because the server is being started again.
+  Status outlast_outage(const std::function<Status()>& transfer) {
+    const auto until = std::chrono::steady_clock::now() + kOutagePatience;
+    while (true) {
+      const Status done = transfer();
+      if (done.ok()) return done;
+      const Code code = done.error().code();
+      const bool away =
+          code == Code::ServerUnreachable || code == Code::OutcomeUnknown || code == Code::ShuttingDown;
+      if (!away || std::chrono::steady_clock::now() > until || waits_.wait_for(kOutagePause)) return done;
+    }
+  }
+
   // Calls that wait at the server end with interrupt(); others run to their end.
   Result<std::string> post(const std::string& target, std::string body, milliseconds wait) {
     http::ClientRequest request;

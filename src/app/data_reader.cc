@@ -4,6 +4,7 @@
 
 #include "api/api.h"
 #include "app/api_over_http.h"
+#include "app/data_formats.h"
 #include "app/encrypted_log.h"
 #include "app/stores.h"
 #include "base/clock.h"
@@ -37,6 +38,7 @@ class DataReader final : public cli::Api {
     {
       // What opening the stores tidies up must not meet a server that begins to write.
       EZ_ASSIGN(const auto lock, log::posix_disk().lock_existing(data + "/log/LOCK"));
+      EZ_TRY(check_data_readable(data, version));
       EZ_ASSIGN(history_, storage::History::open(data));
       EZ_ASSIGN(blobs_, storage::BlobStore::open(data, {}, system_clock()));
       EZ_ASSIGN(logs_, storage::AttemptLogs::open(data, {}));

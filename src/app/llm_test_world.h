@@ -12,6 +12,7 @@
 #include "agents/attempt/test_ports.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/llm/scripted_model.h"
+#include "agents/llm/transcript.h"
 #include "base/json.h"
 #include "http/web.h"
 

@@ -1,6 +1,7 @@
 // The only place that wires concrete parts together.
 #include "app/api_over_http.h"
 #include "app/bench_gateway.h"
+#include "app/data_formats.h"
 #include "app/data_reader.h"
 #include "app/flow_load.h"
 #include "app/planner_model.h"
@@ -14,6 +15,7 @@ int main(int argc, char** argv) {
   ez::cli::Ports ports;
   ports.connect = ez::app::api_over_http;
   ports.read_data = [](const std::string& data) { return ez::app::read_data(data, EZ_VERSION); };
+  ports.formats = ez::app::data_formats();
   ports.serve = ez::app::serve;
   ports.work = ez::app::work;
   ports.rehearse = ez::app::rehearse;

@@ -11,10 +11,8 @@
 #include "telemetry/log.h"
 
 namespace ez::app {
-Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOptions& options,
-                                                          engine::Engine& engine,
-                                                          secrets::GatewayKeys& generated,
-                                                          telemetry::Registry& metrics) {
+
+Result<models::ModelsConfig> take_models_config(const cli::ServeOptions& options) {
   EZ_ASSIGN(const ModelsSource source, read_models_source(options.models_file, options.data));
   std::set<std::string> taken;  // variables that hold keys
   for (std::string& name : models::key_variables(models::ready_made_key_names()))
@@ -24,7 +22,6 @@ Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOption
     const char* value = std::getenv(name.c_str());
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
-  models::GatewayOptions settings;
   models::LoadOptions load;
   load.folder = source.folder;
   load.data = options.data;
@@ -34,9 +31,18 @@ Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOption
     const char* value = std::getenv(name.c_str());
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
-  EZ_ASSIGN(settings.config, models::load_models(source.text, load, environment));
+  EZ_ASSIGN(models::ModelsConfig config, models::load_models(source.text, load, environment));
   EZ_TRY(models::Ratings::load(options.data));  // read again whenever a worker registers
   for (const std::string& name : taken) ::unsetenv(name.c_str());
+  return config;
+}
+
+Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const cli::ServeOptions& options,
+                                                          engine::Engine& engine,
+                                                          secrets::GatewayKeys& generated,
+                                                          telemetry::Registry& metrics) {
+  models::GatewayOptions settings;
+  EZ_ASSIGN(settings.config, take_models_config(options));
   settings.http.user_agent = "ez/" + options.version;
   EZ_ASSIGN(std::string secret, security::load_or_create_token(options.data + "/gateway.secret"));
 

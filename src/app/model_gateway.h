@@ -15,6 +15,9 @@
 
 namespace ez::app {
 
+// Reads it, and takes the variables that hold keys out of the environment.
+[[nodiscard]] Result<models::ModelsConfig> take_models_config(const cli::ServeOptions& options);
+
 class ModelGateway {
  public:
   // Reads --models FILE, or <data>/models.yaml when it is there, and takes the providers' keys out of the

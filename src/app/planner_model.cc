@@ -1,14 +1,12 @@
 #include "app/planner_model.h"
 
 #include <algorithm>
-#include <condition_variable>
 #include <cstdlib>
 #include <mutex>
 
-#include "agents/llm/message.h"
+#include "api/gateway_planner.h"
 #include "app/models_source.h"
 #include "base/clock.h"
-#include "base/json.h"
 #include "base/random.h"
 #include "models/gateway/gateway.h"
 #include "telemetry/log.h"
@@ -55,113 +53,31 @@ class PlannerBank final : public models::Bank {
     }
     done({});
   }
-  [[nodiscard]] std::int64_t spent_microusd() const {
-    std::lock_guard lock(mutex_);
-    return spent_;
-  }
 
  private:
   const std::int64_t limit_;
-  mutable std::mutex mutex_;
+  std::mutex mutex_;
   std::int64_t spent_ = 0;
   std::int64_t open_ = 0;
 };
 
-// Waits for the whole answer.
-class WholeAnswer final : public models::CallClient {
- public:
-  void answer(int given, http::HeaderList, std::string text) override { end(given, std::move(text)); }
-  void begin_stream(http::HeaderList) override {}
-  [[nodiscard]] bool send(std::string_view) override { return true; }
-  void end_stream() override { end(0, "the answer is a stream, which was not asked for"); }
-
-  void wait() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return over_; });
+struct OwnGateway {
+  explicit OwnGateway(std::int64_t limit_microusd) : bank(limit_microusd) {}
+  ~OwnGateway() {
+    if (gateway) gateway->stop();
   }
-  int status = 0;
-  std::string body;
-
- private:
-  void end(int given, std::string text) {
-    std::lock_guard lock(mutex_);
-    status = given;
-    body = std::move(text);
-    over_ = true;
-    changed_.notify_all();
-  }
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  bool over_ = false;
+  PlannerBank bank;
+  telemetry::Registry metrics;
+  std::unique_ptr<models::Gateway> gateway;
 };
 
-// Errors of ours stand at the beginning of the message, in whatever dialect.
-Error error_of_answer(int status, const std::string& body) {
-  if (const auto parsed = parse_json(body); parsed.ok()) {
-    if (const Value* error = parsed->find("error"); error != nullptr && error->is_map()) {
-      const std::string message(error->string_or("message", ""));
-      if (const CodeInfo* own = find_code(message.substr(0, message.find(':'))); own != nullptr)
-        return Error(own->code, message.substr(std::min(message.size(), message.find(':') + 2)));
-    }
-  }
-  return agents::model_error(status, body);
-}
-
-class GatewayPlanner final : public planning::PlannerModel {
+class StandalonePlanner final : public api::GatewayPlanner {
  public:
-  explicit GatewayPlanner(std::int64_t limit_microusd) : bank_(limit_microusd) {}
-  ~GatewayPlanner() override {
-    if (gateway_) gateway_->stop();
-  }
-
-  Status start(models::GatewayOptions options) {
-    strict_ = options.config.cassette_mode == models::CassetteMode::kStrict;
-    EZ_ASSIGN(gateway_, models::Gateway::start(std::move(options), bank_, system_clock(), system_random(),
-                                               metrics_, &telemetry::process_logger().redactor()));
-    return {};
-  }
-
-  bool serves(const std::string& model) const override {
-    return strict_ || gateway_->config().resolve(model).ok();  // a recording needs no key
-  }
-
-  Result<Value> ask(const Value& request) override {
-    models::CallRequest call;
-    call.endpoint = models::Endpoint::kMessages;
-    call.body = to_json(request);
-    call.headers = {{"anthropic-version", "2023-06-01"}};
-    call.id = "plan-" + std::to_string(++calls_);
-    Status opened;
-    gateway_->ledger().open(kPlannerLease, [&](Result<models::AccountPtr> account) {  // of this bank: at once
-      if (account.ok()) {
-        call.account = std::move(account).value();
-      } else {
-        opened = account.error();
-      }
-    });
-    EZ_TRY(opened);
-    const auto client = std::make_shared<WholeAnswer>();
-    const auto handle = gateway_->start(std::move(call), client);
-    client->wait();
-    if (client->status != 200) return error_of_answer(client->status, client->body);
-    auto answer = parse_json(client->body);
-    if (!answer.ok()) return Error(Code::ModelReplyInvalid, "the model's answer is no JSON");
-    return answer;
-  }
-
-  std::int64_t spent_microusd() const override {
-    (void)gateway_->ledger().flush(true);
-    return bank_.spent_microusd();
-  }
-
-  const models::PriceTable& prices() const override { return *gateway_->config().prices; }
+  StandalonePlanner(std::unique_ptr<OwnGateway> own, models::AccountPtr account)
+      : GatewayPlanner(*own->gateway, std::move(account)), own_(std::move(own)) {}
 
  private:
-  PlannerBank bank_;
-  telemetry::Registry metrics_;
-  std::unique_ptr<models::Gateway> gateway_;
-  bool strict_ = false;
-  int calls_ = 0;
+  std::unique_ptr<OwnGateway> own_;
 };
 
 }  // namespace
@@ -180,9 +96,18 @@ Result<std::unique_ptr<planning::PlannerModel>> planner_model(const cli::Planner
   models::GatewayOptions settings;
   EZ_ASSIGN(settings.config, models::load_models(source.text, load, environment));
   settings.http.user_agent = "ez/" + options.version;
-  auto planner = std::make_unique<GatewayPlanner>(options.limit_microusd);
-  EZ_TRY(planner->start(std::move(settings)));
-  return std::unique_ptr<planning::PlannerModel>(std::move(planner));
+  auto own = std::make_unique<OwnGateway>(options.limit_microusd);
+  EZ_ASSIGN(own->gateway,
+            models::Gateway::start(std::move(settings), own->bank, system_clock(), system_random(),
+                                   own->metrics, &telemetry::process_logger().redactor()));
+  Result<models::AccountPtr> account = models::AccountPtr();
+  own->gateway->ledger().open(kPlannerLease,
+                              [&](Result<models::AccountPtr> opened) {  // of this bank: at once
+                                account = std::move(opened);
+                              });
+  if (!account.ok()) return account.error();
+  return std::unique_ptr<planning::PlannerModel>(
+      std::make_unique<StandalonePlanner>(std::move(own), *account));
 }
 
 }  // namespace ez::app

@@ -11,12 +11,21 @@
 
 #include "api/api.h"
 #include "api/console.h"
+#include "api/knowledge.h"
+#include "api/repositories.h"
 #include "api/secrets.h"
 #include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
+#include "app/cluster/leadership.h"
+#include "app/cluster/node.h"
+#include "app/data_formats.h"
+#include "app/forge_services.h"
+#include "app/healing.h"
+#include "app/mirror_options.h"
 #include "app/model_gateway.h"
 #include "app/queues.h"
+#include "app/retention_rules.h"
 #include "app/served_types.h"
 #include "app/server_tls.h"
 #include "app/stores.h"
@@ -30,6 +39,7 @@
 #include "identity/authenticator.h"
 #include "identity/identity.h"
 #include "messaging/dispatch.h"
+#include "messaging/stored_triggers.h"
 #include "observability/observer.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
@@ -41,8 +51,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFirstHousekeeping{1'000};  // also when a step left something to do
-constexpr milliseconds kHousekeeping{60'000};
 constexpr milliseconds kAgentPatience{20'000};  // stopping, its work is reported as interrupted
 constexpr milliseconds kServerGrace{5'000};
 
@@ -96,15 +104,23 @@ void report(int fd, const std::string& line) {
 
 std::vector<std::string> agent_command(const cli::ServeOptions& options, const std::string& url) {
   const std::int64_t cores = std::max<std::int64_t>(1, std::thread::hardware_concurrency());
-  std::vector<std::string> argv{options.program, "agent",
-                                "--data",        options.data,
-                                "--server",      url,
-                                "--token-file",  options.data + "/token",
+  const std::string name = options.node_name.empty() ? "local" : "local-" + options.node_name;
+  std::vector<std::string> argv{options.program,
+                                "agent",
+                                "--data",
+                                options.data,
+                                "--server",
+                                url,
+                                "--token-file",
+                                options.data + "/token",
                                 "--name",
-                                "local",  // always the same: after a crash its old leases end at once
-                                "--capacity",    std::to_string(options.agents < 0 ? cores : options.agents),
-                                "--workspaces",  options.data + "/workspaces",
-                                "--log-level",   options.log_level};
+                                name,  // always the same: after a crash its old leases end at once
+                                "--capacity",
+                                std::to_string(options.agents < 0 ? cores : options.agents),
+                                "--workspaces",
+                                options.data + "/workspaces",
+                                "--log-level",
+                                options.log_level};
   const auto add_list = [&argv](const std::string& option, const std::vector<std::string>& values) {
     std::string list;
     for (const std::string& value : values) list += (list.empty() ? "" : ",") + value;
@@ -122,40 +138,56 @@ std::vector<std::string> agent_command(const cli::ServeOptions& options, const s
 }
 
 // Everything that runs, in the order in which it has to end.
-class Running {
+class Running final : public Role {
  public:
+  explicit Running(Leadership* leadership = nullptr) : leadership_(leadership) {}
+
   Status start(const cli::ServeOptions& options, cli::StopSignals& signals) {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
     EZ_ASSIGN(const security::SecurityFile security_file, load_security_file(options));
     EZ_ASSIGN(const AbuseLimits limits, read_abuse_limits(security_file, options.tls));
-    EZ_ASSIGN(stores_, open_stores(options.data, security_file, system_clock()));
+    if (!leadership_) EZ_TRY(prepare_data_directory(options.data, options.version));
+    EZ_ASSIGN(stores_, leadership_ ? leadership_->open_stores(options.data, security_file)
+                                   : open_stores(options.data, security_file, system_clock()));
     EZ_ASSIGN(tls_, ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
     EZ_ASSIGN(access_, start_access_control(security_file, options));
     authorizer_ = access_.authorizer;
     EZ_TRY(open_identity(security_file, options.data));
     metrics_ = std::make_unique<telemetry::Registry>();
-    engine_ =
-        std::make_unique<engine::Engine>(engine::KernelOptions{}, std::move(stores_.log), *stores_.history,
-                                         stores_.blobs.get(), system_clock(), jitter_);
+    engine_ = std::make_unique<engine::Engine>(
+        leadership_ ? leadership_->kernel_options() : engine::KernelOptions{}, std::move(stores_.log),
+        *stores_.history, stores_.blobs.get(), system_clock(), jitter_);
+    if (leadership_) engine_->tell(leadership_->archive());
     engine_->on_failure([&signals](const Error&) { signals.wake(); });
     stores_.queue->on_failure([&signals](const Error&) { signals.wake(); });
     EZ_ASSIGN(auto secret_store,
               secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
+    EZ_ASSIGN(auto mirror_options,
+              read_mirror_options(security_file, options.data, options.tls, limits, *secrets_->store));
+    EZ_TRY(forges_.load(options, limits.outbound));
+    forges_.give_logins(mirror_options);
+    repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
     EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
+    EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
+                                                       models_->gateway()));
     EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
     queues.folder = options.data;
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
     events_ = start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
+    EZ_TRY(forges_.open(*engine_, *stores_.logs, repositories_->mirrors, *authorizer_, *queue_manager_));
     EZ_TRY(make_observer(options));
     EZ_TRY(engine_->start());
     if (events_) events_->live();
     secrets_->start(*engine_);
+    if (knowledge_) knowledge_->start();
     triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_);
     EZ_TRY(triggers_->start());
+    EZ_ASSIGN(const auto triggers, messaging::stored_triggers(*queue_manager_));
+    forges_.watch(triggers);
     dispatch_ = std::make_unique<messaging::Dispatch>(
         queues.dispatch,
         messaging::Ports{*engine_, *queue_manager_, *stores_.blobs, *stores_.logs, *metrics_});
@@ -169,13 +201,22 @@ class Running {
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
+    services.knowledge = knowledge_.get();
+    services.plan_types = [data = options.data] { return server_agent_types(data); };
     services.gateway_url = options.gateway_url;
     services.authority = tls_ ? tls_->authority().get() : nullptr;
+    services.member = leadership_ ? &leadership_->member() : nullptr;
     services.data_keys = stores_.keys.get();
     services.repository_roots = limits.repository_roots;
+    services.repositories = repositories_.get();
     services.queue = queue_manager_.get();
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
+    services.teamwork = &forges_.team();
+    EZ_ASSIGN(healer_, make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_, system_clock(),
+                                    options.data},
+                                   events_.get()));
+    services.healer = healer_.get();
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
@@ -194,6 +235,7 @@ class Running {
     settings.io_threads = options.io_threads;
     settings.upload_dir = options.data + "/uploads";
     settings.on_access = api_->on_access();
+    if (leadership_) leadership_->configure(settings);
     http::GateOptions gate{options.hosts, options.origins};
     gate.limiter = settings.limiter;
     gate.hosts.push_back(listen.address);
@@ -209,9 +251,15 @@ class Running {
     data_ = options.data;
     retain_days_ = options.retain_days;
     retain_runs_ = options.retain_runs;
-    EZ_TRY(cli::write_server_file(
-        data_, {url_, ::getpid(), cli::process_start(::getpid()), options.version, options.report_fd >= 0}));
+    forges_.team().start(url_);
+    if (leadership_) {
+      leadership_->start(*engine_, *stores_.blobs);
+    } else {
+      EZ_TRY(cli::write_server_file(data_, {url_, ::getpid(), cli::process_start(::getpid()), options.version,
+                                            options.report_fd >= 0}));
+    }
     if (options.agents != 0) EZ_TRY(start_agent(options));
+    start_healer(options);
     housekeeping_ = std::make_unique<Housekeeping>(data_, *stores_.history, *stores_.blobs, *stores_.logs,
                                                    system_clock());
     learn_rules();
@@ -220,12 +268,18 @@ class Running {
 
   // Agents first: while the server still listens they can give back what they hold.
   void stop() {
+    if (healer_) healer_->stop();
     if (agent_) agent_->stop(kAgentPatience);
-    if (!url_.empty()) cli::remove_server_file(data_, ::getpid());
+    if (!url_.empty() && !leadership_) cli::remove_server_file(data_, ::getpid());
+    if (leadership_) leadership_->stop();
     if (api_) api_->observe(nullptr);
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
+    forges_.cancel();
+    if (repositories_) repositories_->stop();
+    forges_.stop();
     if (secrets_) secrets_->stop();
+    if (knowledge_) knowledge_->stop();
     if (models_) models_->stop();
     if (triggers_) triggers_->stop();
     if (dispatch_) dispatch_->stop();
@@ -235,7 +289,7 @@ class Running {
     if (observer_) observer_->stop();
   }
 
-  ~Running() {
+  ~Running() override {
     stop();
     server_.reset();
     api_.reset();
@@ -248,12 +302,11 @@ class Running {
   }
 
   [[nodiscard]] const std::string& url() const { return url_; }
-  [[nodiscard]] std::optional<Error> failure() const {
+  [[nodiscard]] std::optional<Error> failure() const override {
     if (auto failed = engine_->failure()) return failed;
     return stores_.queue->failure();
   }
-  // True: there is more to do soon.
-  bool keep_house() {
+  bool keep_house() override {
     learn_rules();
     return housekeeping_->step();
   }
@@ -287,19 +340,16 @@ class Running {
     return {};
   }
 
-  // The newest version of a workflow says how long its finished runs stay. They take effect a step later.
-  void learn_rules() {
-    engine_->read([this](const core::State& state) {
-      std::vector<storage::RetentionRule> rules;
-      if (retain_days_ > 0 || retain_runs_ > 0) rules.push_back({"", "", retain_days_, retain_runs_});
-      for (const auto& [name, versions] : state.workflows) {
-        const auto& retention = versions.back()->definition->retention;
-        if (retention) rules.push_back({name.first, name.second, retention->days, retention->runs});
-      }
-      housekeeping_->retain(std::move(rules));
-    });
+  // Workers of pools start like the embedded one; each pool adds its own name, type and capacity.
+  void start_healer(cli::ServeOptions options) {
+    options.agent_types.clear();
+    options.capabilities.clear();
+    healer_->start(agent_command(options, url_));
   }
 
+  void learn_rules() { learn_retention_rules(*engine_, *housekeeping_, retain_days_, retain_runs_); }
+
+  Leadership* const leadership_;  // null: a single server
   std::int64_t retain_days_ = 0;
   std::int64_t retain_runs_ = 0;
   std::string data_, url_;
@@ -314,8 +364,12 @@ class Running {
   std::unique_ptr<observability::Store> telemetry_store_;
   std::unique_ptr<observability::Observer> observer_;
   std::unique_ptr<engine::Engine> engine_;
+  std::unique_ptr<healing::Healer> healer_;
   std::unique_ptr<api::SecretServices> secrets_;
+  ForgeServices forges_;
+  std::unique_ptr<api::RepositoryServices> repositories_;
   std::unique_ptr<ModelGateway> models_;
+  std::unique_ptr<api::KnowledgeServices> knowledge_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;
   std::unique_ptr<messaging::Triggers> triggers_;
@@ -326,19 +380,45 @@ class Running {
   std::unique_ptr<Housekeeping> housekeeping_;
 };
 
+void say_ready(const cli::ServeOptions& options, const std::string& url) {
+  EZ_LOG(kInfo, "up", "ready", {"url", url}, {"data", options.data}, {"version", options.version});
+  if (options.report_fd >= 0) {
+    report(options.report_fd, "ready " + url);
+  } else {
+    const std::string line = "ez: ready at " + url + " (data " + options.data + ")\n";
+    (void)!::write(STDOUT_FILENO, line.data(), line.size());
+  }
+}
+
+Status serve_in_cluster(const cli::ServeOptions& options, cli::StopSignals& signals) {
+  EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
+  const auto own_url = [&](std::uint16_t port) { return url_of(listen.address, port, options.tls); };
+  const auto lead = [&signals](cli::ServeOptions of_term,
+                               Leadership& leadership) -> Result<std::unique_ptr<Role>> {
+    of_term.agents = 0;  // the member's worker outlives the term
+    auto running = std::make_unique<Running>(&leadership);
+    EZ_TRY(running->start(of_term, signals));
+    return std::unique_ptr<Role>(std::move(running));
+  };
+  bool was_ready = false;
+  const auto ready = [&](const std::string& url) {
+    was_ready = true;
+    say_ready(options, url);
+  };
+  Status ended =
+      serve_as_member(options, {listen.address, listen.port, own_url, lead, agent_command, ready}, signals);
+  if (!ended.ok() && !was_ready) report(options.report_fd, "failed " + http::problem_json(ended.error(), ""));
+  return ended;
+}
+
 Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& signals) {
+  if (!options.cluster_url.empty()) return serve_in_cluster(options, signals);
   Running running;
   if (Status started = running.start(options, signals); !started.ok()) {
     report(options.report_fd, "failed " + http::problem_json(started.error(), ""));
     return started;
   }
-  EZ_LOG(kInfo, "up", "ready", {"url", running.url()}, {"data", options.data}, {"version", options.version});
-  if (options.report_fd >= 0) {
-    report(options.report_fd, "ready " + running.url());
-  } else {
-    const std::string line = "ez: ready at " + running.url() + " (data " + options.data + ")\n";
-    (void)!::write(STDOUT_FILENO, line.data(), line.size());
-  }
+  say_ready(options, running.url());
   auto next = std::chrono::steady_clock::now() + kFirstHousekeeping;
   while (true) {
     const auto left = std::chrono::duration_cast<milliseconds>(next - std::chrono::steady_clock::now());

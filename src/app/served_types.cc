@@ -11,6 +11,12 @@
 
 namespace ez::app {
 
+Result<orchestration::AgentTypes> server_agent_types(const std::string& data) {
+  std::error_code failed;
+  const std::string file = data + "/agents.yaml";
+  return cli::load_agent_types(std::filesystem::exists(file, failed) ? file : "");
+}
+
 Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
                                               const models::ModelsConfig& models) {
   std::vector<std::string> out;
@@ -21,10 +27,7 @@ Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
       std::find(options.agent_types.begin(), options.agent_types.end(), cli::kTypesThatWork);
   if (automatic == options.agent_types.end()) return options.agent_types;
   add("exec");
-  std::error_code failed;
-  const std::string file = options.data + "/agents.yaml";
-  EZ_ASSIGN(const orchestration::AgentTypes types,
-            cli::load_agent_types(std::filesystem::exists(file, failed) ? file : ""));
+  EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
   const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
   const auto signed_in = [&](const orchestration::AgentType& type) {

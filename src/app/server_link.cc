@@ -16,8 +16,9 @@ namespace ez::app {
 
 Result<std::unique_ptr<ServerLink>> ServerLink::open(const cli::AgentOptions& options) {
   std::unique_ptr<ServerLink> link(new ServerLink);
-  EZ_ASSIGN(const http::ServerAddress server, http::parse_server_address(options.endpoint.url));
-  link->origin_ = server.authority();
+  EZ_ASSIGN(const auto servers, http::parse_server_addresses(options.endpoint.url));
+  const http::ServerAddress& server = servers.front();
+  for (const http::ServerAddress& each : servers) link->origins_.push_back(each.authority());
   link->file_ = options.endpoint.data + "/tls/workers/" + options.name + ".pem";
   link->client_.server = options.endpoint.url;
   if (!options.join_token.empty()) {
@@ -43,8 +44,9 @@ Result<std::unique_ptr<ServerLink>> ServerLink::open(const cli::AgentOptions& op
 
 std::string ServerLink::gateway_url(const std::string& named) const {
   const auto gateway = http::parse_server_address(named);
-  return tunnel_ && gateway.ok() && gateway->secure && gateway->authority() == origin_ ? tunnel_->url()
-                                                                                       : named;
+  return tunnel_ && gateway.ok() && gateway->secure && std::ranges::count(origins_, gateway->authority()) > 0
+             ? tunnel_->url()
+             : named;
 }
 
 Status ServerLink::join(const std::string& token) {

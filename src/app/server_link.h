@@ -35,7 +35,7 @@ class ServerLink {
   std::string file_;
   std::string heading_;  // the first line of the file: tells the token that was used
   http::ClientOptions client_;
-  std::string origin_;  // of the server, with its port
+  std::vector<std::string> origins_;  // of the servers, with their ports
   std::unique_ptr<http::TlsTunnel> tunnel_;
   Cancellation stop_;
   std::jthread thread_;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "app/encrypted_log.h"
+#include "cluster/member/backing.h"
 #include "log/disk_posix.h"
 #include "log/local_log.h"
 #include "secrets/master_key.h"
@@ -24,6 +25,8 @@ Result<DataKeys> open_data_keys(const std::string& data, const security::Securit
   return security::Keyring::open(data + kDataKeysFile, std::move(master));
 }
 
+}  // namespace
+
 // A directory that has keys stays encrypted, also when the file does not mention it.
 Result<DataKeys> configured_data_keys(const std::string& data, const security::SecurityFile& file) {
   const bool has_keys = !security::is_absent(data + kDataKeysFile);
@@ -38,16 +41,38 @@ Result<DataKeys> configured_data_keys(const std::string& data, const security::S
   return open_data_keys(data, file);
 }
 
-}  // namespace
-
 Result<DataKeys> existing_data_keys(const std::string& data) {
   if (security::is_absent(data + kDataKeysFile)) return DataKeys();
   EZ_ASSIGN(const auto file, security::SecurityFile::load(data + "/security.yaml"));
   return open_data_keys(data, file);
 }
 
+Status open_projections(const std::string& data, Clock& clock, Stores& stores) {
+  EZ_ASSIGN(stores.history, storage::History::open(data));
+  EZ_ASSIGN(stores.blobs, storage::BlobStore::open(data, {}, clock));
+  if (stores.keys) {
+    stores.history->encrypt_with(*stores.keys);
+    stores.blobs->encrypt_with(*stores.keys);
+  }
+  EZ_ASSIGN(stores.logs, storage::AttemptLogs::open(data, {}));
+  return {};
+}
+
+Status empty_uploads(const std::string& data) {
+  std::error_code failed;
+  // Bodies that were under way when an earlier server ended.
+  fs::remove_all(data + "/uploads", failed);
+  fs::create_directory(data + "/uploads", failed);
+  if (failed) return Error(Code::DataDirUnusable, "create " + data + "/uploads: " + failed.message());
+  return {};
+}
+
 Result<Stores> open_stores(const std::string& data, const security::SecurityFile& security_file,
                            Clock& clock) {
+  if (!security::is_absent(data + cluster::kMemberFile)) {
+    return Error(Code::ClusterMismatch, data + " is the data directory of a member of a cluster",
+                 "Start it with `ez up --cluster URL`, or call another member with --server.");
+  }
   std::error_code failed;
   fs::create_directories(data, failed);
   if (failed) return Error(Code::DataDirUnusable, "create " + data + ": " + failed.message());
@@ -62,13 +87,7 @@ Result<Stores> open_stores(const std::string& data, const security::SecurityFile
   }
   EZ_ASSIGN(stores.keys, configured_data_keys(data, security_file));
   stores.log = encrypted_log(std::move(stores.log), stores.keys.get(), "log");
-  EZ_ASSIGN(stores.history, storage::History::open(data));
-  EZ_ASSIGN(stores.blobs, storage::BlobStore::open(data, {}, clock));
-  if (stores.keys) {
-    stores.history->encrypt_with(*stores.keys);
-    stores.blobs->encrypt_with(*stores.keys);
-  }
-  EZ_ASSIGN(stores.logs, storage::AttemptLogs::open(data, {}));
+  EZ_TRY(open_projections(data, clock, stores));
   log::OpenReport queue_report;
   EZ_ASSIGN(auto queue_log, log::open_local_log(log::posix_disk(), data + "/queue",
                                                 queue::EmbeddedBus::log_options(), &queue_report));
@@ -79,10 +98,7 @@ Result<Stores> open_stores(const std::string& data, const security::SecurityFile
   }
   queue_log = encrypted_log(std::move(queue_log), stores.keys.get(), "queue");
   EZ_ASSIGN(stores.queue, queue::EmbeddedBus::open(std::move(queue_log)));
-  // Bodies that were under way when an earlier server ended.
-  fs::remove_all(data + "/uploads", failed);
-  fs::create_directory(data + "/uploads", failed);
-  if (failed) return Error(Code::DataDirUnusable, "create " + data + "/uploads: " + failed.message());
+  EZ_TRY(empty_uploads(data));
   EZ_LOG(kInfo, "up", "data directory opened", {"data", data}, {"fresh", report.fresh},
          {"log_last", report.last_index.value}, {"segments", report.segments});
   return stores;

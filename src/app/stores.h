@@ -33,6 +33,13 @@ struct Stores {
 [[nodiscard]] Result<Stores> open_stores(const std::string& data, const security::SecurityFile& security_file,
                                          Clock& clock);
 
+// The steps of that which the member of a cluster takes too. The projections are history, blobs and the logs
+// of attempts, with the keys that `stores` has.
+[[nodiscard]] Result<std::unique_ptr<security::Keyring>> configured_data_keys(
+    const std::string& data, const security::SecurityFile& file);
+[[nodiscard]] Status open_projections(const std::string& data, Clock& clock, Stores& stores);
+[[nodiscard]] Status empty_uploads(const std::string& data);
+
 // The keys that the data is encrypted with; null when it has none. Errors: those of the master key.
 [[nodiscard]] Result<std::unique_ptr<security::Keyring>> existing_data_keys(const std::string& data);
 

@@ -3,22 +3,32 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
+#include <list>
 #include <thread>
 
+#include "agents/a2a/a2a_agents.h"
 #include "agents/attempt/environments.h"
 #include "agents/attempt/exec_runner.h"
 #include "agents/attempt/worker.h"
 #include "agents/checks/colleagues.h"
+#include "agents/collaboration/server_calls.h"
+#include "agents/conversation/session.h"
+#include "agents/conversation/session_store.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
+#include "agents/remote/repositories.h"
 #include "agents/sandbox/orphans.h"
 #include "agents/sandbox/process_cgroup.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
 #include "app/abuse_limits.h"
 #include "app/control_plane_over_http.h"
+#include "app/conversations_over_http.h"
+#include "app/knowledge_over_http.h"
+#include "app/managed_worker.h"
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
 #include "app/server_link.h"
@@ -73,12 +83,18 @@ void stop_all(const std::vector<std::unique_ptr<agents::Worker>>& workers) {
   for (std::thread& thread : threads) thread.join();
 }
 
+bool is_remote_type(const cli::AgentOptions& options, const std::string& type) {
+  return std::any_of(options.a2a.begin(), options.a2a.end(),
+                     [&](const std::string& one) { return one.starts_with(type + "="); });
+}
+
 // A worker of one agent type among several in this process; the first keeps the process's name.
 agents::Worker::Options settings_of(const cli::AgentOptions& options, const std::string& type,
                                     const orchestration::AgentTypes& types) {
   agents::Worker::Options settings;
   settings.registration.name = type == options.types[0] ? options.name : options.name + "-" + type;
   settings.registration.type = type;
+  settings.registration.bids = is_remote_type(options, type);
   settings.registration.capabilities = options.capabilities;
   if (const orchestration::AgentType* known = types.find(type)) {
     settings.registration.models = known->models;
@@ -93,9 +109,9 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   return settings;
 }
 
-protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents::Colleagues colleagues,
-                              const protocol::WorkItem& item, agents::LogPort& log,
-                              const Cancellation& cancel) {
+protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, const agents::A2aAgents& remotes,
+                              agents::Colleagues colleagues, const protocol::WorkItem& item,
+                              agents::LogPort& log, const Cancellation& cancel) {
   ports.colleagues = &colleagues;
   agents::LlmRunner models(ports, web, colleagues.types);
   agents::CliRunner programs(ports, web, colleagues.types);
@@ -103,9 +119,12 @@ protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, agents
     const orchestration::AgentType* type = colleagues.types.find(of.agent_type);
     return type != nullptr && type->runner == "cli";
   };
-  colleagues.bodies = [&](const protocol::WorkItem& of) {
+  colleagues.bodies = [&](const protocol::WorkItem& of) -> Result<std::unique_ptr<agents::Attempt::Body>> {
+    if (remotes.contains(of.agent_type)) return agents::a2a_body(remotes.at(of.agent_type));
     return is_program(of) ? programs.body_of(of) : models.body_of(of);
   };
+  if (remotes.contains(item.agent_type) && item.kind == protocol::WorkKind::kExecute)
+    return agents::run_made(ports, item, log, cancel, colleagues.bodies);
   if (item.agent_type != "exec" && item.kind == protocol::WorkKind::kExecute)
     return is_program(item) ? programs.run(item, log, cancel) : models.run(item, log, cancel);
   return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
@@ -122,16 +141,41 @@ Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
 agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLimits& limits,
-                                     const ServerLink& link) {
-  return [&limits, &link, run = std::move(inner)](protocol::WorkItem item, agents::LogPort& log,
-                                                  const Cancellation& cancel) {
+                                     const ServerLink& link, agents::Repositories& repositories) {
+  return [&limits, &link, &repositories, run = std::move(inner)](
+             protocol::WorkItem item, agents::LogPort& log, const Cancellation& cancel) {
     const std::string& repository = item.workspace.repository;
     const Status confined =
         repository.empty() ? Status() : security::confine_repository(repository, limits.repository_roots);
     if (!confined.ok()) return protocol::failure_of(item, protocol::Outcome::kFailed, confined.error());
     item.model_gateway.url = link.gateway_url(item.model_gateway.url);
+    return repositories.run(item, cancel,
+                            [&](const protocol::WorkItem& here) { return run(here, log, cancel); });
+  };
+}
+
+// One that goes on with what an earlier worker of its name was doing, and keeps what a later one needs for
+// that.
+std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings,
+                                                const agents::AttemptPorts& ports,
+                                                agents::ControlPlane& plane, agents::Worker::Runner inner) {
+  settings.interrupted = ports.sessions->interrupted(settings.registration.type);
+  // A fence alone may be that of another server's lease.
+  std::erase_if(settings.interrupted, [&](const protocol::WorkItem& item) {
+    const auto known =
+        ports.conversations->exchange(Value::Map{{"key", item.model_gateway.key}}, Cancellation());
+    return !known.ok() && !known.error().retry();
+  });
+  settings.settled = [sessions = ports.sessions](Fence fence, bool taken) { sessions->close(fence, taken); };
+  auto keeping = [ports, run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
+                                                 const Cancellation& cancel) {
+    const Status kept = agents::outlives_worker(ports, item) ? ports.sessions->open(item) : Status();
+    if (!kept.ok())
+      EZ_LOG(kWarning, "agent", "a session will not outlive this worker",
+             {"error", kept.error().to_string()});
     return run(item, log, cancel);
   };
+  return std::make_unique<agents::Worker>(std::move(settings), plane, std::move(keeping));
 }
 
 }  // namespace
@@ -146,7 +190,10 @@ Status work(const cli::AgentOptions& options) {
 
   EZ_ASSIGN(const orchestration::AgentTypes types, cli::load_agent_types(options.agents_file));
   for (const std::string& type : options.types) {
-    if (type != "exec" && types.find(type) == nullptr)
+    const bool remote = is_remote_type(options, type);
+    if (remote && types.find(type) != nullptr)
+      return Error(Code::InvalidArgument, "--a2a: there is an agent type " + type + " already");
+    if (type != "exec" && !remote && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
   EZ_ASSIGN(const AbuseLimits limits, limits_of_worker(options));
@@ -154,6 +201,10 @@ Status work(const cli::AgentOptions& options) {
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
   EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
+  EZ_ASSIGN(
+      const auto conversations,
+      conversations_over_http(client, static_cast<std::size_t>(options.capacity) * options.types.size()));
+  EZ_ASSIGN(const auto knowledge_source, knowledge_over_http(client));
   EZ_ASSIGN(const InputOpener sealed_inputs,
             InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
@@ -174,13 +225,17 @@ Status work(const cli::AgentOptions& options) {
     EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
            {"why", cloning.why});
   agents::WorkspaceManager workspaces(std::move(places));
+  agents::SessionStore sessions(options.workspaces + "/sessions", options.name, options.endpoint.url);
+  EZ_ASSIGN(auto repository_client, http::Client::create(client));
+  agents::Repositories repositories(std::move(repository_client), options.workspaces + "/repositories");
   agents::remove_stale_cgroups();
   if (const std::size_t killed = agents::kill_orphaned_sandboxes(); killed > 0)
     EZ_LOG(kInfo, "agent", "sandboxes of a killed worker were ended", {"count", killed});
-  clear_left_behind(workspaces);
+  sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
 
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
   if (const Status probe = sandbox.probe(); !probe.ok()) {
+    if (!options.probes.empty()) return probe;  // whoever probes it can start another elsewhere
     EZ_LOG(kError, "agent", "no sandbox here: every task will fail with this error",
            {"error", probe.error().to_string()});
   }
@@ -191,28 +246,48 @@ Status work(const cli::AgentOptions& options) {
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
   web->set_guard(limits.outbound);
+  const agents::A2aAgents remotes = agents::a2a_agents(options.a2a, web->guarded());
+  http::ClientOptions for_calls = client;
+  for_calls.max_connections = static_cast<std::size_t>(options.capacity + 1) * options.types.size() * 2;
+  EZ_ASSIGN(auto calls_client, http::Client::create(for_calls));
+  agents::ServerCalls server_calls(std::move(calls_client));
   const agents::McpSignIns sign_ins(options.sign_ins);
   std::vector<std::unique_ptr<agents::Worker>> workers;
+  std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
+    ports.server = &server_calls;
+    ports.knowledge_source = knowledge_source.get();
+    ports.tools.push_back(&agents::knowledge_tools());
     ports.secret_source = secret_source.get();
     ports.sealed_inputs = &sealed_inputs;
+    ports.conversations = conversations.get();
+    ports.sessions = &sessions;
     agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
                                             const Cancellation& cancel) {
-      return run_work(ports, *web, {types, options.types, {}}, item, log, cancel);
+      return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
     };
-    workers.push_back(std::make_unique<agents::Worker>(settings_of(options, options.types[i], types),
-                                                       *planes[i],
-                                                       within_bounds(std::move(run), limits, *link)));
+    run = with_usage(std::move(run));
+    workers.push_back(resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
+                                      within_bounds(std::move(run), limits, *link, repositories)));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();
+    if (remotes.contains(options.types[i])) {
+      bidders.emplace_back(remotes.at(options.types[i]), *workers.back(), server_calls,
+                           [](std::string_view line) {
+                             EZ_LOG(kWarning, "agent", "bidding", {"what", line});
+                           });
+    }
   }
+  EZ_ASSIGN(const auto probes, start_probes(options.probes, workers));
   int signal = 0;
   while (signal == 0) {
     signal = signals.wait_for(kLook);
-    if (signal == 0) clear_left_behind(workspaces);
+    if (signal == 0) sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
   }
+  bidders.clear();
+  if (signal == SIGTERM && options.drain_ms > 0) drain_workers(workers, options.drain_ms, signals);
   std::size_t running = 0;
   for (const auto& worker : workers) running += worker->running();
   EZ_LOG(kInfo, "agent", "stopping", {"signal", signal}, {"running", running});

@@ -1,4 +1,5 @@
-ez_module(cli TIER 7 DEPS base expression protocol orchestration telemetry log storage http queue environments agents
+ez_module(cli TIER 7 DEPS base expression fleet kube
+              protocol orchestration telemetry log storage http queue environments agents
               security models planning)
 
 # The examples that need nothing else become a part of the program: `ez examples`, `ez run @hello`.

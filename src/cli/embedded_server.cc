@@ -64,13 +64,6 @@ Result<StartedServer> wait_for_other(const std::string& data, const Error& refus
 
 }  // namespace
 
-Result<std::string> own_program() {
-  std::error_code failed;
-  const auto path = std::filesystem::read_symlink("/proc/self/exe", failed);
-  if (failed) return Error(Code::IoFailed, "/proc/self/exe: " + failed.message());
-  return path.string();
-}
-
 Result<StartedServer> start_server(const std::string& data, const std::vector<std::string>& agent_types) {
   EZ_ASSIGN(const std::string program, own_program());
   std::error_code failed;
@@ -88,6 +81,7 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
+  const std::string executable = own_executable();
   const pid_t child = ::fork();
   if (child < 0) {
     const Error error = system_error(Code::IoFailed, Code::IoFailed, "fork", errno);
@@ -98,7 +92,7 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   if (child == 0) {
     leave_terminal();
     ::fcntl(report[1], F_SETFD, 0);
-    ::execv("/proc/self/exe", argv.data());  // this very program, even when its file was replaced
+    ::execv(executable.c_str(), argv.data());
     ::_exit(127);
   }
   ::close(report[1]);

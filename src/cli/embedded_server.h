@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/own_program.h"
 #include "base/result.h"
 #include "cli/ports.h"
 
@@ -38,8 +39,5 @@ void end_own_server(const StartedServer& server, Api* api, const EndOfServer& en
 
 // Asks the process to stop and waits until it is gone. SERVER_BUSY when it is not gone in time.
 [[nodiscard]] Status stop_server(std::int64_t pid);
-
-// The path of this program.
-[[nodiscard]] Result<std::string> own_program();
 
 }  // namespace ez::cli

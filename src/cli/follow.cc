@@ -20,6 +20,7 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "orchestration/publishing.h"
 
 namespace ez::cli {
 namespace {
@@ -226,6 +227,7 @@ class RunFollower {
       if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
     }
     if (state == "running") tell_choice(id);
+    if (state == "signal" && id == orchestration::review_task(1)) tell_pull_requests();
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);
     if (choice_.approve && state == "approval") {
       const auto decided = api_.post(task_target(run_, id, "/approve"),
@@ -233,6 +235,14 @@ class RunFollower {
       note(stamped(decided.ok() ? id + " approved, because of --approve"
                                 : id + " could not be approved: " + decided.error().to_string()));
     }
+  }
+
+  void tell_pull_requests() {
+    const auto view = api_.get(run_target(run_, "/pull-requests"));
+    if (!view.ok()) return;
+    for (const Value& request : view->find("requests")->as_list())
+      note(stamped(printable(request.string_or("url", "")) +
+                   " is open; the run follows it until it is merged or closed"));
   }
 
   // Who was chosen and why; events do not carry that.

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/utf8.h"
 #include "cli/text.h"
+#include "orchestration/repository_source.h"
 
 namespace ez::cli {
 namespace {
@@ -24,8 +25,9 @@ const Look& look_of(std::string_view state) {
       {"merge_queued", {"⇢", ">", "36"}}, {"merge_ready", {"⇢", ">", "36"}}, {"merging", {"⇢", ">", "36"}},
       {"timer", {"◷", "~", "36"}},        {"signal", {"◇", "~", "36"}},      {"child", {"●", "*", "36"}},
       {"expanded", {"▤", "#", "36"}},     {"backoff", {"↻", "~", "33"}},     {"approval", {"◆", "?", "33;1"}},
-      {"conflict", {"◆", "?", "33;1"}},   {"paused", {"◆", "?", "33;1"}},    {"skipped", {"⊘", "-", "2"}},
-      {"cancelled", {"⊗", "-", "2"}},     {"ready", {"◌", ".", ""}},         {"throttled", {"◌", ".", ""}}};
+      {"question", {"◆", "?", "33;1"}},   {"conflict", {"◆", "?", "33;1"}},  {"paused", {"◆", "?", "33;1"}},
+      {"skipped", {"⊘", "-", "2"}},       {"cancelled", {"⊗", "-", "2"}},    {"ready", {"◌", ".", ""}},
+      {"throttled", {"◌", ".", ""}}};
   static const Look waiting{"○", ".", "2"};
   const auto found = looks.find(state);
   return found == looks.end() ? waiting : found->second;
@@ -93,6 +95,7 @@ int rank_of(const TaskPicture& task) {
 
 std::string command_for(const RunPicture& run, const TaskPicture& task) {
   const std::string place = run.id + " " + task.id;
+  if (task.state == "question") return "ez answer " + place + " TEXT";
   if (task.state == "paused") return "ez retry " + place + "   or   ez reject " + place;
   return "ez approve " + place + "   or   ez reject " + place;
 }
@@ -263,9 +266,10 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "backoff")
     return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {
-    std::string text = task.id + (state == "approval" ? " waits for approval"
-                                  : state == "paused" ? " paused"
-                                                      : " conflict");
+    std::string text = task.id + (state == "approval"   ? " waits for approval"
+                                  : state == "question" ? " asks"
+                                  : state == "paused"   ? " paused"
+                                                        : " conflict");
     if (!task.message.empty()) text += ": " + printable(task.message);
     return text + "\n  " + command_for(run, task);
   }
@@ -318,6 +322,10 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
     out += "  branch " + printable(run.branch) + (run.head.empty() ? "" : " at " + run.head.substr(0, 12)) +
            (run.repository.empty() ? "" : " of " + printable(run.repository)) + "\n";
     const std::string branch = printable(run.branch);
+    if (!run.head.empty() && orchestration::is_mirrored(run.repository)) {
+      const bool one = orchestration::is_repository_address(run.repository);
+      out += "  ez fetch " + run.id + (one ? "" : " NAME") + "   brings it into your clone\n";
+    }
     if (!run.head.empty() && branch.starts_with("ez/"))
       out += "  git merge " + branch + "   takes it over; git diff HEAD..." + branch + " shows it\n";
   }

@@ -26,17 +26,19 @@ const std::vector<Group>& groups() {
       {"Begin here", {"init", "run", "show", "logs", "up"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
-      {"Watch the server", {"status", "alerts"}},
+      {"Talk to agents", {"questions", "answer", "tell", "attach"}},
+      {"Watch the server", {"status", "health", "alerts"}},
       {"Decide about runs",
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
-      {"Check and undo finished runs", {"test", "validate", "proof", "report", "rollback", "clean"}},
+      {"Check and undo finished runs", {"test", "validate", "proof", "report", "fetch", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
-      {"Models", {"models", "prices", "compare", "select"}},
+      {"Forges", {"pr", "import-actions"}},
+      {"Models", {"models", "prices", "compare", "select", "knowledge"}},
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
-       {"down", "agent", "agents", "env", "mcp", "namespace", "queue", "dlq", "doctor", "bench", "completion",
-        "version"}}};
+       {"down", "cluster", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor",
+        "upgrade", "downgrade", "bench", "completion", "version"}}};
   return all;
 }
 
@@ -59,11 +61,13 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
+      {"cluster", "Servers that share one log: status, step-down, remove"},
       {"tls", "Workers with certificates: invite, list, revoke"},
       {"encryption", "The keys of the data on disk: look, rotate"},
       {"dlq", "Messages that could not be delivered: look, send again, discard"},
       {"account", "People and services: add, list, roles, passwords, second factors"},
       {"key", "API keys: create, list, rotate, revoke"},
+      {"knowledge", "What agents have learned: lessons, solutions, queries"},
       {"mcp", "Sign-ins at MCP servers, of this machine"},
       {"namespace", "Shares and limits of namespaces"},
       {"prices", "What calls to models cost: list, update, set"},
@@ -93,7 +97,7 @@ std::string help_text(const std::vector<Command>& commands) {
     for (const std::string_view name : group.names) {
       const std::string summary = summary_of(name);
       EZ_CHECK(!summary.empty(), "the help names a command that there is not");
-      out += "  " + padded(name, 12) + summary + "\n";
+      out += "  " + padded(name, 10) + "  " + summary + "\n";
       shown.push_back(name);
     }
   }
@@ -101,7 +105,7 @@ std::string help_text(const std::vector<Command>& commands) {
   for (const Command& command : commands) {
     const std::string_view name = first_word(command.path);
     if (std::find(shown.begin(), shown.end(), name) != shown.end()) continue;
-    others += "  " + padded(name, 12) + summary_of(name) + "\n";
+    others += "  " + padded(name, 10) + "  " + summary_of(name) + "\n";
     shown.push_back(name);
   }
   if (!others.empty()) out += "\nOthers\n" + others;

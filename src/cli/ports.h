@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -43,11 +44,18 @@ struct ServeOptions {
   bool tls = false;
   std::string tls_certificate;  // absolute, like the next; empty: one of the built-in authority
   std::string tls_key;
+  std::string cluster_url;       // etcd://… or postgres://…; empty: a single server
+  std::string blobs_url;         // s3://…; empty: in the tables of PostgreSQL
+  std::string cluster_key_file;  // absolute; empty: keys lie in the cluster's store as they are
+  std::string node_name;         // empty: made of the advertised address
+  std::string advertise;         // HOST:PORT at which other members reach this one; empty: where it listens
   int io_threads = 1;
   std::int64_t retain_days = 0;  // of finished runs; 0: no limit
   std::int64_t retain_runs = 0;
   std::string security_file;   // absolute; empty: <data>/security.yaml when it is there
   std::string telemetry_file;  // absolute; empty: <data>/telemetry.yaml when it is there
+  std::string forges_file;     // absolute; empty: <data>/forges.yaml when it is there
+  std::string notices_file;    // absolute; empty: <data>/notices.yaml when it is there
   std::string queues_file;     // absolute; empty: <data>/queues.yaml when it is there
   std::string queue_url;       // the broker that is every topic's primary; not with queues_file
   std::string models_file;     // absolute; empty: <data>/models.yaml when it is there
@@ -72,12 +80,15 @@ struct AgentOptions {
   std::vector<std::string> shown;          // more folders that sandboxes see, read-only; absolute
   std::int64_t capacity = 1;               // of each type
   std::vector<std::string> capabilities;
+  std::vector<std::string> a2a;              // NAME=URL of each agent that it bids for
   std::string workspaces;                    // absolute folder
   std::string environments;                  // likewise, on the same file system
   std::string sign_ins;                      // absolute folder: who is signed in at MCP servers
   std::vector<std::string> payload_keys;     // files of private keys that open sealed inputs
   std::vector<std::string> trusted_signers;  // files of public keys
   std::string opened_payloads;               // absolute folder: which run has used which sealed input
+  std::int64_t drain_ms = 0;                 // that attempts may go on after SIGTERM
+  std::string probes;                        // ADDRESS:PORT of /healthz and /readyz; empty: none
   std::string log_level = "info";
   std::string version;
 };
@@ -150,6 +161,8 @@ struct Ports {
   std::function<Result<Rehearsal>(const orchestration::Workflow& workflow, const std::string& tests,
                                   const std::string& only)>
       rehearse;
+  // The versions of what this ez writes into a data directory, by part.
+  std::map<std::string, std::int64_t> formats;
   // Calls from here to anywhere.
   std::function<std::unique_ptr<http::Web>()> web;
   std::string version;

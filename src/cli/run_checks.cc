@@ -14,6 +14,7 @@
 #include "cli/api_artifacts.h"
 #include "cli/frame.h"
 #include "cli/log_filter.h"
+#include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/signals.h"
 #include "cli/terminal.h"
@@ -128,6 +129,9 @@ Result<Place> place_of(const Arguments& arguments, const Value& view, const std:
   Place place;
   place.branch = view.string_or("branch", "");
   place.repository = checks.front().work.workspace.repository;
+  if (orchestration::is_mirrored(place.repository)) {
+    EZ_ASSIGN(place.repository, mirror_folder(arguments, view));
+  }
   if (arguments.has("repository")) {
     std::error_code failed;
     place.repository = fs::absolute(arguments.text("repository"), failed).lexically_normal().string();

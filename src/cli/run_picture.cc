@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "cli/text.h"
+#include "orchestration/publishing.h"
 
 namespace ez::cli {
 
@@ -32,7 +33,7 @@ bool is_done(std::string_view state) {
 }
 
 bool waits_for_person(std::string_view state) {
-  return state == "approval" || state == "conflict" || state == "paused";
+  return state == "approval" || state == "conflict" || state == "paused" || state == "question";
 }
 
 bool is_over(std::string_view state) {
@@ -96,6 +97,10 @@ void RunPicture::take_task(const Value& view) {
   task->group = view.string_or("group", "");
   task->is_group = view.int_or("instances", 0) > 0;
   task->remarks.clear();
+  const Value* output = task->id == orchestration::kOpenTask ? view.find("output") : nullptr;
+  if (const Value* requests = output ? output->find("requests") : nullptr; requests && requests->is_list()) {
+    for (const Value& request : requests->as_list()) task->remarks.emplace_back(request.string_or("url", ""));
+  }
   if (const Value* list = view.find("remarks"); list != nullptr && list->is_list()) {
     for (const Value& remark : list->as_list()) task->remarks.emplace_back(remark.string_or("text", ""));
   }

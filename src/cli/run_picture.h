@@ -31,7 +31,7 @@ struct TaskPicture {
 };
 
 [[nodiscard]] bool is_done(std::string_view task_state);           // succeeded, failed, skipped, cancelled
-[[nodiscard]] bool waits_for_person(std::string_view task_state);  // approval, conflict, paused
+[[nodiscard]] bool waits_for_person(std::string_view task_state);
 [[nodiscard]] bool is_over(std::string_view run_state);            // succeeded, failed, cancelled
 
 // "CODE: message" of a view with an error; empty otherwise.

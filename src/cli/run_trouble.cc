@@ -34,8 +34,8 @@ bool any_stands(Api& api, const Value& run, int depth) {
   if (counts == nullptr || depth > kDeepestChild) return false;
   const auto count = [&](std::string_view name) { return counts->int_or(name, 0); };
   constexpr std::array<std::string_view, 4> kAtWork{"running", "merge_queued", "merge_ready", "merging"};
-  constexpr std::array<std::string_view, 6> kMoves{"ready", "throttled", "backoff",
-                                                   "timer", "signal",    "approval"};
+  constexpr std::array<std::string_view, 7> kMoves{"question", "ready",  "throttled", "backoff",
+                                                   "timer",    "signal", "approval"};
   const auto none = [&](const auto& states) {
     return std::none_of(states.begin(), states.end(), [&](std::string_view name) { return count(name) > 0; });
   };

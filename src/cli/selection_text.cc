@@ -55,14 +55,32 @@ std::string choices_text(const Value& selection) {
 std::string scores_text(const Value& scores) {
   std::vector<std::vector<std::string>> rows{
       {"AGENT", "STATE", "SOLVES", "PRICE", "TIME", "ATTEMPTS", "ACCEPTED"}};
+  std::vector<std::vector<std::string>> bidders{{"BIDDER", "EARNED", "BREACHES", "PENALTIES"}};
   for (const Value& one : list_member(scores, "items")) {
     rows.push_back({printable(one.string_or("agent", "")), printable(one.string_or("state", "")),
                     percent_cell(one, "solves_percent"), money_cell(one, "cost_microusd"),
                     time_cell(one, "time_ms"), std::to_string(one.int_or("attempts", 0)),
                     std::to_string(one.int_or("accepted", 0))});
+    if (const Value* contracts = one.find("contracts")) {
+      bidders.push_back({rows.back()[0], money_cell(*contracts, "earned_microusd"),
+                         std::to_string(contracts->int_or("breaches", 0)),
+                         money_cell(*contracts, "penalties_microusd")});
+    }
   }
+  if (bidders.size() > 1) return table_text(rows) + "\n" + table_text(bidders);
   return rows.size() > 1 ? table_text(rows)
                          : "No agent to choose from yet: `ez models` shows which have a key.\n";
+}
+
+std::string voters_text(const Value& voters) {
+  std::vector<std::vector<std::string>> rows{{"AGENT", "WEIGHT", "VOTES", "LIED", "STALLED", "COPIED"}};
+  for (const Value& one : list_member(voters, "items")) {
+    rows.push_back({printable(one.string_or("agent", "")),
+                    std::to_string(one.int_or("weight_permille", 0) / 10) + " %"});
+    for (const char* key : {"votes", "lied", "stalled", "copied"})
+      rows.back().push_back(std::to_string(one.int_or(key, 0)));
+  }
+  return rows.size() > 1 ? table_text(rows) : "Nobody has voted yet.\n";
 }
 
 std::string forecast_text(const Value& forecast) {

@@ -15,6 +15,7 @@ namespace ez::cli {
 // Of `selection` of a task: a table for each choice.
 [[nodiscard]] std::string choices_text(const Value& selection);
 [[nodiscard]] std::string scores_text(const Value& scores);
+[[nodiscard]] std::string voters_text(const Value& voters);
 // The figures, and what to do when a limit is in danger.
 [[nodiscard]] std::string forecast_text(const Value& forecast);
 [[nodiscard]] std::string forecast_basis_text(const Value& forecast);

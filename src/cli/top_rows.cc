@@ -46,7 +46,8 @@ TopTable runs_table(const TopData& data, std::int64_t now_ms) {
         {std::string(run.string_or("id", "")),
          state,
          {std::string(run.string_or("id", "")), printable(run.string_or("workflow", "")),
-          state + (is_map_at(run, "held_by") ? " (held)" : ""),
+          state + (is_map_at(run, "held_by") ? " (held)" : "") +
+              (run.find("silent") != nullptr ? " (silent)" : ""),
           std::to_string(total - count_at(run, "counts", "open")) + "/" + std::to_string(total),
           std::to_string(busy), std::to_string(count_at(run, "counts", "failed")),
           digits(run, "waiting_for_person"), duration_text(run.int_or("duration_ms", now_ms - created)),
@@ -220,6 +221,14 @@ std::vector<std::string> top_figures(const TopData& data, std::int64_t now_ms) {
     const std::string name = printable(alert.string_or("name", "")) + " ";
     if (alert.string_or("state", "") == "firing" && !alerts.ends_with(name)) alerts += name;
   }
+  std::string silent;
+  for (const Value& run : data.runs) {
+    for (const Value& task : view_items(run, "silent")) {
+      silent += printable(run.string_or("id", "")) + "/" + printable(task.string_or("task", "")) + " " +
+                printable(task.string_or("reason", "")) + "  ";
+    }
+  }
+  if (!silent.empty()) first = "SILENT " + silent + first;
   if (!alerts.empty()) first = "ALERT " + alerts + " " + first;
   return {first, second};
 }

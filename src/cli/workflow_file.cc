@@ -12,6 +12,7 @@
 #include "cli/saved_text.h"
 #include "cli/text.h"
 #include "orchestration/file/advice.h"
+#include "orchestration/repository_source.h"
 
 namespace ez::cli {
 namespace {
@@ -85,7 +86,7 @@ Value lines_of(const std::string& text) {
 
 Result<Value> input_value(const orchestration::Input& input, const std::string& text) {
   if (input.type == InputType::kGit) {
-    if (text.find("://") != std::string::npos) return Value(text);
+    if (orchestration::is_repository_address(text)) return Value(text);
     std::error_code failed;
     const char* home = std::getenv("HOME");
     // Shells leave a ~ in the middle of a word alone.

@@ -58,6 +58,9 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kSetPause:
       apply_set_pause(context, command.set_pause());
       break;
+    case pb::Command::kTellTask:
+      apply_tell_task(context, command.tell_task());
+      break;
     case pb::Command::kSendSignal:
       apply_send_signal(context, command.send_signal());
       break;
@@ -84,6 +87,9 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
       break;
     case pb::Command::kImportRun:
       apply_import_run(context, command.import_run());
+      break;
+    case pb::Command::kPlaceBid:
+      apply_place_bid(context, command.place_bid());
       break;
     case pb::Command::kSelectAgents:
       apply_select_agents(context, command.select_agents());

@@ -1,13 +1,17 @@
 #include "core/attempt_end.h"
 
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/command.pb.h"
+#include "core/conversation.h"
 #include "core/delay.h"
 #include "core/held_work.h"
 #include "core/progress.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
+#include "core/variables.h"
+#include "core/voters.h"
 
 namespace ez::core {
 namespace {
@@ -54,7 +58,6 @@ void take_output(TaskDetail& detail, const pb::ReportResult& command) {
   detail.evidence = command.evidence();
 }
 
-// What the resolver did is kept with the task, its transcripts beside what the attempt left.
 void take_resolution(TaskDetail& detail, const pb::ReportResult& command) {
   detail.resolution = nullptr;
   if (!command.has_resolution()) return;
@@ -65,10 +68,21 @@ void take_resolution(TaskDetail& detail, const pb::ReportResult& command) {
         {bounded(given.error_code(), 64), bounded(given.error_message(), kMaxResolverText)});
   }
   detail.resolution = std::make_shared<const Resolution>(std::move(resolution));
+}
+
+// The transcripts of the resolver and the sides of a conflict, beside what the attempt left.
+void add_merge_artifacts(TaskDetail& detail, const pb::ReportResult& command) {
   for (const pb::Artifact& artifact : command.artifacts()) {
     std::erase_if(detail.artifacts, [&](const Artifact& kept) { return kept.name == artifact.name(); });
     detail.artifacts.push_back({artifact.name(), artifact.sha256(), artifact.size()});
   }
+}
+
+void take_knowledge(Task& task, std::uint32_t attempt, const std::string& report) {
+  auto detail = task.edit();
+  detail->knowledge[attempt] = report;
+  if (detail->knowledge.size() > kMaxAttemptRecords) detail->knowledge.erase(detail->knowledge.begin());
+  task.detail = std::move(detail);
 }
 
 TaskError error_of(const pb::ReportResult& command) {
@@ -100,8 +114,24 @@ bool hold(Context& context, Run& run, std::uint32_t index, const pb::ReportResul
   return true;
 }
 
+// Whether the task merges a commit of others in the place of work of its own.
+bool adopt_commit(Run& run, std::uint32_t index) {
+  const auto& merges = run.definition_of(run.tasks[index]).merges;
+  if (!merges) return false;
+  const auto given = evaluate(run, &run.tasks[index], *merges);
+  if (!given.ok()) return false;
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  detail->branch = given->string_or("branch", "");
+  detail->commit = given->string_or("commit", "");
+  task.detail = std::move(detail);
+  return true;
+}
+
 void executed(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   const std::uint32_t index = lease.task;
+  if (!command.knowledge().empty())
+    take_knowledge(run.tasks.write(index), lease.attempt, command.knowledge());
   // All attempts before the first merge begin with the same commit, also when the repository moves on.
   if (context.semantics >= 4 && run.start_commit.empty() && run.head.empty())
     run.start_commit = command.base();
@@ -111,6 +141,9 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     take_artifacts(*detail, command);
     task.detail = std::move(detail);
   }
+  if (!run.definition_of(run.tasks[index]).quorum.is_null())
+    note_vote(context.state, run.workflow->namespace_name, command.evidence());
+  if (take_question(context, run, lease, command)) return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
@@ -132,12 +165,13 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
       auto detail = task.edit();
       take_output(*detail, command);
       task.detail = std::move(detail);
+      remark_on_unheard(task);
     }
   }
   if (run.plan) note_duration(context, run, lease);
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();
-  if (merges) {
+  if (adopt_commit(run, index) || merges) {
     queue_merge(context, run, index);
   } else {
     complete(context, run, index, TaskEvent::kSucceed);
@@ -151,8 +185,10 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
     return queue_merge(context, run, index);
   }
   if (!command.into().empty()) run.branch = command.into();
+  judge_merged_contract(context, run, task, command);
   auto detail = task.edit();
   take_resolution(*detail, command);
+  if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(*detail, command);
   add_remarks(*detail, command);
   switch (command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
@@ -171,6 +207,7 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
       return leave_merge_queue(context, run, index);
     default:
       // The check failed on the merged tree (or git did): the work is done again from the new head.
+      if (context.semantics >= 5) detail->findings = bounded(command.findings(), kMaxFindingsBytes);
       task.detail = std::move(detail);
       leave_merge_queue(context, run, index);
       return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),

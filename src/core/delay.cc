@@ -4,6 +4,7 @@
 
 #include "core/command.pb.h"
 #include "core/ready.h"
+#include "core/selection.h"
 #include "orchestration/retry.h"
 
 namespace ez::core {
@@ -36,7 +37,10 @@ bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease
   const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   Task& task = run.tasks.write(index);
   ++task.delays;
-  if (rests) due = first_free_ms(state, run.workflow->classes[task.definition], due);
+  if (rests) {
+    const orchestration::AgentNeed need = task.get().selection ? definition.agent : agent_need(run, task);
+    due = first_free_ms(state, state.class_of(need.type, need.capabilities), due);
+  }
   const bool at_once = rests && due <= now;
   due = std::max(due, now + orchestration::backoff_ms(definition.retry, task.delays + 1,
                                                       jitter_permille(context, run.id, index)));

@@ -13,6 +13,7 @@ void encode_experience(const Experience& experience, pb::ExperienceRecord& out) 
   };
   out.set_revision(experience.revision);
   for (const auto& [key, score] : experience.scores) *out.add_scores() = *score;
+  for (const auto& [key, voter] : experience.voters) *out.add_voters() = *voter;
   for (const auto& verdict : experience.verdicts) *out.add_verdicts() = *verdict;
   for (const auto& [agent, until_ms] : experience.away_until_ms) fill(out.add_away(), agent, until_ms);
   for (const auto& [key, passed] : experience.baselines) fill(out.add_baselines(), key, passed ? 1 : 0);
@@ -26,6 +27,8 @@ void decode_experience(const pb::ExperienceRecord& in, State& state) {
   experience.revision = in.revision();
   for (const pb::AgentScore& score : in.scores())
     experience.scores[{score.namespace_(), score.agent()}] = std::make_shared<pb::AgentScore>(score);
+  for (const pb::VoterRecord& voter : in.voters())
+    experience.voters[{voter.namespace_(), voter.agent()}] = std::make_shared<pb::VoterRecord>(voter);
   for (const pb::AgentVerdict& verdict : in.verdicts())
     experience.verdicts.push_back(std::make_shared<pb::AgentVerdict>(verdict));
   for (const auto& entry : in.away()) experience.away_until_ms[entry.key()] = entry.value();

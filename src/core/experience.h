@@ -16,6 +16,7 @@ class AgentScore;
 class AgentVerdict;
 class ExperienceRecord;
 class ModelOffer;
+class VoterRecord;
 }  // namespace pb
 class State;
 
@@ -33,13 +34,14 @@ struct Experience {
 
   std::uint64_t revision = 0;
   std::map<ScoreKey, std::shared_ptr<const pb::AgentScore>> scores;
+  std::map<ScoreKey, std::shared_ptr<const pb::VoterRecord>> voters;
   std::vector<std::shared_ptr<const pb::AgentVerdict>> verdicts;  // that the leader has yet to learn from
   std::map<std::string, std::int64_t> away_until_ms;              // by agent: its provider does not serve
   std::vector<std::pair<std::string, bool>> baselines;            // whether the check passed; oldest first
   std::map<std::string, UsualDuration> durations;                 // by namespace, workflow and task
   std::set<std::string> types;  // that were chosen: they stay known, like those that workflows name
 
-  [[nodiscard]] bool empty() const { return revision == 0 && durations.empty(); }
+  [[nodiscard]] bool empty() const { return revision == 0 && durations.empty() && voters.empty(); }
 };
 
 void encode_experience(const Experience& experience, pb::ExperienceRecord& out);

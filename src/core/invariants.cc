@@ -4,6 +4,7 @@
 
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/family.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -159,6 +160,8 @@ class Scan {
       ++timers_;
     }
     expect(task.state != TaskState::kBackoff || task.due_ms != 0, name + " backs off without a timer");
+    expect(task.state != TaskState::kQuestion || (has_open_question(task) && task.held == 0),
+           name + " waits without a question, or holds a place meanwhile");
     check_wait(run, task, name);
     check_child(run, task, name);
     const bool active = run.state == RunState::kRunning;
@@ -170,7 +173,7 @@ class Scan {
       expect(known || !active, name + ": merges have no class");
       if (known) {
         const ClassId id =
-            task.state == TaskState::kReady ? run.workflow->classes[task.definition] : merge->second;
+            task.state == TaskState::kReady ? find_class(state_, run, task).value_or(0) : merge->second;
         expect(contains_ready(state_, id, *run.workflow, serve_key(run, index)) == active,
                name + ": readiness and ready set disagree");
       }

@@ -347,7 +347,8 @@ void enqueue(Context& context, Run& run, std::uint32_t index) {
   }
   Task& task = run.tasks.write(index);
   // One that stood in a line when its run moved to a version that chooses keeps its agent.
-  if (task.get().selection || (task.state != TaskState::kThrottled && selects_agent(run, definition)))
+  if (task.get().selection ||
+      (task.state != TaskState::kThrottled && selects_agent(run, definition) && has_defined_agent(task)))
     open_selection(task);
   // One that comes out of a line keeps its rank.
   if (task.state != TaskState::kThrottled) task.ready_ms = context.now_ms;

@@ -50,7 +50,7 @@ void hold(State& state, const Place& place, const Run& run, const Task& task, st
 
 ClassId ready_class(State& state, const Run& run, const Task& task) {
   if (task.state == TaskState::kMergeReady) return state.merge_class();
-  if (!task.get().selection) return run.workflow->classes[task.definition];
+  if (has_defined_agent(task)) return run.workflow->classes[task.definition];
   const orchestration::AgentNeed need = agent_need(run, task);
   return state.class_of(need.type, need.capabilities);
 }

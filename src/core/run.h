@@ -21,6 +21,7 @@
 namespace ez::core {
 
 namespace pb {
+class Conversation;
 class RunPlan;
 class Selection;
 }  // namespace pb
@@ -109,10 +110,15 @@ struct TaskDetail {
   std::string concurrency_key;
   RunId child;           // that it started last
   std::string findings;  // of the last attempt that failed: what the next one has to know
+  std::shared_ptr<const pb::Conversation> conversation;  // null: nothing was said (conversation.h)
 
   std::string evidence;        // JSON text: what the checks of the accepted attempt said
   std::string merge_evidence;  // and that of its merge
   std::string approved_test;   // the branch with the test that a person approved before the work
+
+  // JSON texts by attempt, the newest kMaxAttemptRecords: what they told the knowledge graph.
+  std::map<std::uint32_t, std::string> knowledge;
+  std::string named_agent;  // "type" or "type/model" that a person gave it to; it has no selection then
 
   std::shared_ptr<const pb::Selection> selection;  // null: its agent is not chosen (selection.h)
 };

@@ -70,7 +70,14 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   out.set_findings(detail.findings);
   if (!detail.evidence.empty()) out.set_evidence(detail.evidence);
   if (!detail.merge_evidence.empty()) out.set_merge_evidence(detail.merge_evidence);
+  for (const auto& [attempt, report] : detail.knowledge) {
+    auto* slot = out.add_knowledge();
+    slot->set_attempt(attempt);
+    slot->set_report(report);
+  }
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
+  if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
+  if (detail.conversation) *out.mutable_conversation() = *detail.conversation;
   if (detail.selection) *out.mutable_selection() = *detail.selection;
 }
 
@@ -91,7 +98,9 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->conflict = in.conflict();
   detail->evidence = in.evidence();
   detail->merge_evidence = in.merge_evidence();
+  for (const auto& slot : in.knowledge()) detail->knowledge[slot.attempt()] = slot.report();
   detail->approved_test = in.approved_test();
+  detail->named_agent = in.named_agent();
   if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());
   if (in.has_resolution()) {
     Resolution resolution{in.resolution().agent_type(), {}};
@@ -115,6 +124,7 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->concurrency_key = in.concurrency_key();
   detail->child = RunId{in.child()};
   detail->findings = in.findings();
+  if (in.has_conversation()) detail->conversation = std::make_shared<pb::Conversation>(in.conversation());
   return std::shared_ptr<const TaskDetail>(std::move(detail));
 }
 

@@ -1,5 +1,6 @@
 #include "core/selection.h"
 
+#include "core/auction.h"
 #include "core/selection.pb.h"
 
 namespace ez::core {
@@ -41,15 +42,21 @@ std::int64_t chosen_reserve(const Task& task) {
 orchestration::AgentNeed agent_need(const Run& run, const Task& task) {
   if (runs_baseline(task)) return {};
   orchestration::AgentNeed need = run.definition_of(task).agent;
-  if (const auto& selection = task.get().selection) {
+  if (const pb::Bid* contract = contract_of(task)) {
+    need.type = contract->type();
+    need.capabilities = with_bidder(std::move(need.capabilities), contract->worker());
+  } else if (const auto& selection = task.get().selection) {
     need.type = selection->agent().empty() ? orchestration::kAutoType : type_part(selection->agent());
     need.model = model_part(selection->agent());
+  } else if (const std::string& named = task.get().named_agent; !named.empty()) {
+    need.type = type_part(named);
+    need.model = model_part(named);
   }
   return need;
 }
 
 std::optional<ClassId> find_class(const State& state, const Run& run, const Task& task) {
-  if (!task.get().selection) return run.workflow->classes[task.definition];
+  if (has_defined_agent(task)) return run.workflow->classes[task.definition];
   if (is_unchosen(task)) return std::nullopt;
   const orchestration::AgentNeed need = agent_need(run, task);
   const auto found = state.class_ids.find(class_key(need.type, need.capabilities));
@@ -77,6 +84,8 @@ void retry_selection(Task& task) {
   pb::Selection& selection = edit_selection(task);
   selection.clear_refused();
   selection.clear_unusable();
+  selection.clear_bids();
+  selection.clear_closes_ms();
   selection.clear_spent_microusd();
   selection.set_retried(true);
 }

@@ -21,6 +21,10 @@ class ReportResult;
 
 [[nodiscard]] bool selects_agent(const Run& run, const orchestration::Task& definition);
 [[nodiscard]] bool selects_any(const Run& run);
+// Neither a choice nor a person has replaced the agent of its definition.
+[[nodiscard]] inline bool has_defined_agent(const Task& task) {
+  return !task.get().selection && task.get().named_agent.empty();
+}
 [[nodiscard]] bool is_unchosen(const Task& task);
 [[nodiscard]] bool runs_baseline(const Task& task);
 // What its chosen attempt may cost; 0 while there is none.

@@ -1,5 +1,7 @@
 // What the end of an attempt says of its agent, and the step to the next one; see selection.h.
 #include "base/json.h"
+#include "core/auction.h"
+#include "core/blame.h"
 #include "core/command.pb.h"
 #include "core/delay.h"
 #include "core/ready.h"
@@ -20,7 +22,7 @@ Blame blame_for(std::string_view code) {
   if (among({"VERIFY_FAILED", "CHECK_REFUSED", "OUTPUT_INVALID", "COMMAND_FAILED", "COMMAND_TIMEOUT",
              "TASK_TIMEOUT", "BUDGET_EXCEEDED", "AGENT_ASKED", "AGENT_FAILED", "AGENT_STUCK", "AGENT_SILENT",
              "AGENT_NO_RESULT", "AGENT_TURN_LIMIT", "AGENT_TOKEN_LIMIT", "MODEL_DECLINED",
-             "MODEL_CONTEXT_FULL", "MODEL_REPLY_INVALID"}))
+             "MODEL_CONTEXT_FULL", "MODEL_REPLY_INVALID", "QUORUM_NOT_REACHED"}))
     return Blame::kAgent;
   if (among({"MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN", "AGENT_LIMIT_REACHED"}))
     return Blame::kPassing;
@@ -89,6 +91,7 @@ class SelectedEnd {
   // Whether another agent comes next.
   bool take_attempt() {
     pb::Choice& choice = *selection_.mutable_choices()->rbegin();
+    if (choice.has_contract()) return take_contract(choice);
     const std::int64_t reserve = choice.reserve_microusd();
     choice.set_spent_microusd(lease_.metered ? reserve - lease_.reserve_microusd + lease_.open_microusd
                                              : std::clamp<std::int64_t>(result_.cost_microusd(), 0, reserve));
@@ -100,18 +103,44 @@ class SelectedEnd {
     if (result_.outcome() != pb::ReportResult::FAILED || blame == Blame::kNobody) return false;
     if (blame == Blame::kPassing) note_limit();
     if (selection_.refused_size() > refused_before) {
-      const orchestration::Task& definition = run_.definition_of(task_);
-      const std::int64_t close_ms = definition.timeout.schedule_to_close_ms;
-      if (task_.failures + 1 >= definition.retry.max_attempts ||
-          (close_ms != 0 && context_.now_ms >= task_.scheduled_ms + close_ms))
-        return false;
-      ++task_.failures;
-      task_.delays = task_.losses = 0;
+      if (!count_failure()) return false;
     } else {
       if (task_.delays >= kMaxLosses) return false;
       ++task_.delays;
     }
     tell_next_agent(blame);
+    return true;
+  }
+
+  // False: it was the last attempt.
+  bool count_failure() {
+    const orchestration::Task& definition = run_.definition_of(task_);
+    const std::int64_t close_ms = definition.timeout.schedule_to_close_ms;
+    if (task_.failures + 1 >= definition.retry.max_attempts ||
+        (close_ms != 0 && context_.now_ms >= task_.scheduled_ms + close_ms))
+      return false;
+    ++task_.failures;
+    task_.delays = task_.losses = 0;
+    return true;
+  }
+
+  // A bidder answers for whatever goes wrong.
+  bool take_contract(pb::Choice& choice) {
+    const orchestration::Task& definition = run_.definition_of(task_);
+    if (delivers_work(result_)) {
+      choice.set_spent_microusd(choice.reserve_microusd());
+      selection_.set_spent_microusd(selection_.spent_microusd() + choice.spent_microusd());
+      if (definition.workspace != orchestration::WorkspaceMode::kWrite || result_.commit().empty())
+        judge_contract(context_, run_, selection_,
+                       succeeded() ? pb::Considered::ACCEPTED : pb::Considered::REFUSED);
+      return false;
+    }
+    const bool gone = result_.outcome() == pb::ReportResult::CANCELLED || error_.code == "SHUTTING_DOWN";
+    const bool late = error_.code == "TASK_TIMEOUT" || error_.code == "COMMAND_TIMEOUT";
+    judge_contract(context_, run_, selection_,
+                   gone || late ? pb::Considered::BREACHED : pb::Considered::REFUSED);
+    if ((gone && definition.retry.ends_when_lost()) || !count_failure()) return false;
+    tell_next_agent(Blame::kAgent);
     return true;
   }
 
@@ -191,6 +220,8 @@ class SelectedEnd {
 };
 
 }  // namespace
+
+bool is_fault_of_agent(std::string_view code) { return blame_for(code) == Blame::kAgent; }
 
 bool end_selected_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result,
                           const TaskError& error) {

@@ -1,4 +1,5 @@
 // The choices of a task as people and programs see them; see selection.h.
+#include "core/auction.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 
@@ -14,27 +15,42 @@ Value word_view(int number, std::initializer_list<std::string_view> from_one) {
   return number < 1 || number > static_cast<int>(from_one.size()) ? Value() : from_one.begin()[number - 1];
 }
 
+Value bid_view(const pb::Bid& bid) {
+  return Value::Map{{"agent", bidder_name(bid.type(), bid.worker())},
+                    {"price_microusd", bid.price_microusd()},
+                    {"time_ms", bid.time_ms()},
+                    {"chance_percent", std::int64_t{bid.chance_percent()}}};
+}
+
 Value choice_view(const pb::Choice& choice) {
   Value::List agents;
   for (const pb::Considered& one : choice.agents()) {
     const bool chosen = agents.size() < choice.starters();
-    agents.emplace_back(
-        Value::Map{{"agent", one.agent()},
-                   {"chosen", chosen},
-                   {"solves_percent", chance_view(one.solves())},
-                   {"accepted_percent", chance_view(one.accepted())},
-                   {"confidence_percent", chance_view(one.confidence())},
-                   {"cost_microusd", one.cost_microusd()},
-                   {"time_ms", one.time_ms()},
-                   {"index_microusd", one.index_microusd()},
-                   {"standing", one.standing()},
-                   {"outcome", word_view(one.outcome(), {"accepted", "refused", "unavailable"})}});
+    agents.emplace_back(Value::Map{
+        {"agent", one.agent()},
+        {"chosen", chosen},
+        {"solves_percent", chance_view(one.solves())},
+        {"accepted_percent", chance_view(one.accepted())},
+        {"confidence_percent", chance_view(one.confidence())},
+        {"cost_microusd", one.cost_microusd()},
+        {"time_ms", one.time_ms()},
+        {"index_microusd", one.index_microusd()},
+        {"standing", one.standing()},
+        {"outcome", word_view(one.outcome(), {"accepted", "refused", "unavailable", "breached"})}});
   }
-  return Value::Map{{"attempt", choice.starters() == 0 ? Value() : Value(std::int64_t{choice.attempt()})},
-                    {"reason", choice.reason()},
-                    {"reserve_microusd", choice.reserve_microusd()},
-                    {"spent_microusd", choice.spent_microusd()},
-                    {"agents", std::move(agents)}};
+  Value view =
+      Value::Map{{"attempt", choice.starters() == 0 ? Value() : Value(std::int64_t{choice.attempt()})},
+                 {"reason", choice.reason()},
+                 {"reserve_microusd", choice.reserve_microusd()},
+                 {"spent_microusd", choice.spent_microusd()},
+                 {"agents", std::move(agents)}};
+  if (choice.has_contract()) {
+    Value contract = bid_view(choice.contract());
+    contract.set("payment_microusd", choice.reserve_microusd());
+    contract.set("penalty_microusd", choice.penalty_microusd());
+    view.set("contract", std::move(contract));
+  }
+  return view;
 }
 
 std::string check_before_text(pb::CheckBefore check) {
@@ -55,6 +71,8 @@ std::string check_before_text(pb::CheckBefore check) {
 
 std::string selection_text(const pb::Selection& selection) {
   if (selection.stage() == pb::Selection::BASELINE) return "Its check is run on the untouched tree first.";
+  if (selection.choices().empty() && selection.closes_ms() != 0)
+    return "It is on offer; answers of bidders so far: " + std::to_string(selection.bids_size()) + ".";
   if (selection.choices().empty()) return "No agent has been chosen.";
   return "The choice: " + selection.choices().rbegin()->reason() + ". " +
          check_before_text(selection.check());
@@ -63,10 +81,18 @@ std::string selection_text(const pb::Selection& selection) {
 Value selection_view(const pb::Selection& selection) {
   Value::List choices;
   for (const pb::Choice& choice : selection.choices()) choices.push_back(choice_view(choice));
-  return Value::Map{{"agent", selection.agent().empty() ? Value() : Value(selection.agent())},
-                    {"check", word_view(selection.check(), {"red", "green", "unknown", "none"})},
-                    {"text", selection_text(selection)},
-                    {"choices", std::move(choices)}};
+  Value view = Value::Map{{"agent", selection.agent().empty() ? Value() : Value(selection.agent())},
+                          {"check", word_view(selection.check(), {"red", "green", "unknown", "none"})},
+                          {"text", selection_text(selection)},
+                          {"choices", std::move(choices)}};
+  if (selection.closes_ms() == 0) return view;
+  Value::List bids;
+  for (const pb::Bid& bid : selection.bids()) {
+    if (!bid.declined() && !selection.agent().empty())
+      bids.push_back(bid_view(bid));  // sealed until the award
+  }
+  view.set("bids", std::move(bids));
+  return view;
 }
 
 }  // namespace ez::core

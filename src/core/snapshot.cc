@@ -261,7 +261,7 @@ Status encode_snapshot(const Frozen& frozen, const std::function<Status(std::str
   {
     pb::Item item;
     pb::Header* header = item.mutable_header();
-    header->set_semantics(kSemantics);
+    header->set_semantics(frozen.semantics);
     header->set_next_run(frozen.next_run);
     header->set_next_agent(frozen.next_agent);
     header->set_next_fence(frozen.next_fence);

@@ -19,6 +19,7 @@ namespace ez::core {
 
 // The primary state at one log index, immutable.
 struct Frozen {
+  std::uint32_t semantics = kSemantics;  // that a reader has to know
   std::uint64_t next_run = 0;
   std::uint64_t next_agent = 0;
   std::uint64_t next_fence = 0;

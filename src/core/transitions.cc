@@ -85,6 +85,14 @@ constexpr Row kTable[] = {
     {S::kPaused, E::kFail, S::kFailed},
     {S::kPaused, E::kCancel, S::kCancelled},
 
+    {S::kRunning, E::kAsk, S::kQuestion},
+    {S::kQuestion, E::kThrottle, S::kThrottled},
+    {S::kQuestion, E::kEnqueue, S::kReady},
+    {S::kQuestion, E::kFail, S::kFailed},
+    {S::kQuestion, E::kPause, S::kPaused},  // no answer in time, and no default
+    {S::kQuestion, E::kCancel, S::kCancelled},
+    {S::kQuestion, E::kRestart, S::kWaiting},
+
     {S::kExpanded, E::kSucceed, S::kSucceeded},
     {S::kExpanded, E::kFail, S::kFailed},
     {S::kExpanded, E::kCancel, S::kCancelled},
@@ -147,7 +155,7 @@ std::string_view to_text(TaskState state) {
   constexpr std::string_view kNames[kTaskStates] = {
       "waiting", "approval",  "throttled", "ready",  "running",  "merge_queued", "merge_ready",
       "merging", "backoff",   "conflict",  "paused", "expanded", "succeeded",    "failed",
-      "skipped", "cancelled", "timer",     "signal", "child"};
+      "skipped", "cancelled", "timer",     "signal", "child",    "question"};
   return kNames[static_cast<int>(state)];
 }
 

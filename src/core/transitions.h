@@ -26,15 +26,16 @@ enum class TaskState : std::uint8_t {
   kFailed = 13,
   kSkipped = 14,
   kCancelled = 15,
-  kTimer = 16,   // for time to pass (definition: wait)
-  kSignal = 17,  // for a signal (definition: wait)
-  kChild = 18,   // for the run that it started (definition: workflow)
+  kTimer = 16,     // for time to pass (definition: wait)
+  kSignal = 17,    // for a signal (definition: wait)
+  kChild = 18,     // for the run that it started (definition: workflow)
+  kQuestion = 19,  // for the answer to what its agent asks
 };
-inline constexpr int kTaskStates = 19;
+inline constexpr int kTaskStates = 20;
 
 enum class TaskEvent : std::uint8_t {
   kSkip,
-  kAsk,       // needs a person's approval first
+  kAsk,       // needs a person's approval, or answer
   kThrottle,  // no place under its key
   kEnqueue,   // may be given to an agent
   kLease,

@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -25,6 +26,9 @@ Value artifact_list(const Task& task) {
 }
 
 std::string approval_message(const Run& run, const Task& task) {
+  if (has_open_question(task))
+    return (task.state == TaskState::kPaused ? "Its question needs `ez answer`: " : "") +
+           task.get().error.message;
   const auto& definition = run.definition_of(task);
   if (task.state == TaskState::kConflict) {
     if (holds_work(task.get().error.code)) return held_work_message(task.get());
@@ -60,6 +64,21 @@ Value remarks_view(const Task& task) {
                                    {"files", Value(Value::List(remark.files.begin(), remark.files.end()))}}));
   }
   return Value(std::move(out));
+}
+
+// What its attempts were given by the knowledge graph.
+Value::List knowledge_view(const TaskDetail& detail) {
+  Value::List out;
+  for (const auto& [attempt, text] : detail.knowledge) {
+    const auto report = parse_json(text);
+    const Value* given = report.ok() ? report->find("given") : nullptr;
+    if (given == nullptr || !given->is_list()) continue;
+    Value::List names = given->as_list();
+    std::erase_if(names, [](const Value& name) { return !name.is_string(); });
+    if (!names.empty())
+      out.emplace_back(Value::Map{{"attempt", number(attempt)}, {"given", std::move(names)}});
+  }
+  return out;
 }
 
 std::string_view approval_kind(TaskState state) {
@@ -132,7 +151,8 @@ Value error_view(const TaskError& error) {
 
 Value run_summary(const Run& run) {
   std::int64_t waiting = 0;
-  for (const TaskState state : {TaskState::kApproval, TaskState::kConflict, TaskState::kPaused}) {
+  for (const TaskState state :
+       {TaskState::kApproval, TaskState::kConflict, TaskState::kPaused, TaskState::kQuestion}) {
     waiting += run.counts[static_cast<int>(state)];
   }
   return Value(
@@ -225,6 +245,7 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"group", task.instance == kNoInstance ? Value() : Value(definition.id)},
                  {"instances", group ? number(task.child_count) : Value()},
                  {"item", task.instance == kNoInstance ? Value() : item_of(run, task)}};
+  if (auto given = knowledge_view(detail); !given.empty()) map.emplace_back("knowledge", std::move(given));
   if (!detail.evidence.empty()) {
     if (auto evidence = parse_json(detail.evidence); evidence.ok())
       map.emplace_back("evidence", std::move(*evidence));
@@ -232,7 +253,8 @@ Value task_view(const Run& run, std::uint32_t index) {
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));
-  if (waits_for_person(task.state)) map.emplace_back("message", Value(approval_message(run, task)));
+  if (waits_for_person(task.state) || has_open_question(task))
+    map.emplace_back("message", Value(approval_message(run, task)));
   if (definition.workflow)
     map.emplace_back("child", detail.child.valid() ? Value(to_text(detail.child)) : Value());
   if (definition.wait && !definition.wait->signal.empty())

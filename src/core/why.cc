@@ -4,10 +4,12 @@
 
 #include "base/clock.h"
 #include "core/budget.h"
+#include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "core/why_agents.h"
+#include "orchestration/publishing.h"
 
 namespace ez::core {
 namespace {
@@ -69,6 +71,12 @@ class Why {
   }
 
   void of_task() {
+    if (has_open_question(task_)) {
+      return add("question",
+                 "It waits for `ez answer " + to_text(run_.id) + " " + run_.key_of(task_) +
+                     " TEXT`. Its agent asks: " + task_.get().error.message,
+                 {{"question", question_view(task_)}});
+    }
     switch (task_.state) {
       case TaskState::kWaiting:
         return dependencies();
@@ -304,6 +312,11 @@ class Why {
 
   void signal() {
     const std::string& name = definition_.wait->signal;
+    if (orchestration::is_publishing_task(run_.definition(), name)) {
+      return add("signal",
+                 "It waits for the forge: `ez pr " + to_text(run_.id) + "` says where things stand.",
+                 {{"signal", text(name)}, {"until", Value()}});
+    }
     const std::string limit =
         task_.due_ms == 0 ? "." : ", at the longest until " + format_time(task_.due_ms) + ".";
     add("signal",

@@ -64,7 +64,8 @@ bool Dispatcher::withdraw(const core::State& state, DemandId id) {
 }
 
 bool Dispatcher::takes_nothing(const core::Agent& agent, std::uint32_t taken) const {
-  return agent.running + taken >= agent.capacity || agent.rests_until_ms > now_ms_;
+  return agent.running + taken >= agent.capacity || agent.rests_until_ms > now_ms_ ||
+         aside_.contains(agent.id);
 }
 
 void Dispatcher::line_up(const core::State& state, DemandId id, Demand& demand) {

@@ -65,6 +65,8 @@ class Dispatcher {
   // Whether tasks for it are on their way through the log.
   [[nodiscard]] bool proposed(DemandId id) const;
 
+  // These, and no others, get no new work.
+  void set_aside(std::set<AgentId> agents) { aside_ = std::move(agents); }
   // The agent is about to leave the state or has left it: its demands are dropped.
   void forget_agent(AgentId agent);
   // No longer leading: every demand is dropped.
@@ -99,6 +101,7 @@ class Dispatcher {
   std::size_t known_classes_ = 0;
   std::int64_t now_ms_ = 0;    // of the last choose()
   std::set<DemandId> parked_;  // their agent takes nothing; looked at again in every choose()
+  std::set<AgentId> aside_;
   // Repositories, by hash, of which an agent probably has a worktree: those it worked on last.
   std::map<AgentId, std::vector<std::size_t>> warm_;
   Outlook outlook_;  // what is on the way through the log

@@ -340,6 +340,10 @@ std::shared_ptr<Waiting> Engine::work(WorkRequest request, std::function<bool(Re
   return call;
 }
 
+void Engine::set_aside(std::set<AgentId> agents) {
+  post([this, all = std::move(agents)] { kernel_.set_aside(all); }, [](const Error&) {});
+}
+
 // ---- heartbeats ----
 
 struct Engine::HeartbeatCall final : Waiting, std::enable_shared_from_this<HeartbeatCall> {
@@ -439,9 +443,8 @@ void Engine::leadership(Epoch, bool leading) {
   {
     std::lock_guard lock(mutex_);
     counters_.leading = leading;  // whom start() lets go on may ask at once
-    started_ = started_ || leading;
+    started_ = started_ || leading || kernel_.options().follows;
   }
-  if (!leading) return;
   changed_.notify_all();
 }
 
@@ -462,6 +465,7 @@ void Engine::failed(const Error& error) {
 void Engine::begin_snapshot() {
   if (snapshot_thread_.joinable()) snapshot_thread_.join();  // the last one has ended: snapshot_due() says so
   auto frozen = std::make_shared<core::Frozen>(core::freeze(kernel_.state()));
+  frozen->semantics = kernel_.options().semantics;
   const Epoch epoch = kernel_.epoch();
   kernel_.snapshot_started();
   snapshot_thread_ = std::thread([this, frozen, epoch] {

@@ -108,6 +108,9 @@ class Engine final : private KernelListener {
   std::shared_ptr<Waiting> heartbeat(AgentId agent, std::vector<Fence> fences, bool wait,
                                      std::function<void(HeartbeatAnswer)> answer);
 
+  // These agents, and no others, get no new work. In this leader's memory only.
+  void set_aside(std::set<AgentId> agents);
+
   [[nodiscard]] EventHub& events() { return events_; }
   [[nodiscard]] Projector& projector() { return projector_; }
   [[nodiscard]] storage::History& history() { return history_; }

@@ -160,7 +160,7 @@ void Kernel::append_proposals() {
     using google::protobuf::internal::WireFormatLite;
     std::string batch;
     append_field(batch, core::pb::Batch::kSemanticsFieldNumber, WireFormatLite::WIRETYPE_VARINT,
-                 core::kSemantics);
+                 options_.semantics);
     std::vector<Proposal> proposals;
     while (!queue_.empty() && batch.size() < kBatchBytes && proposals.size() < kBatchCommands) {
       proposals.push_back(std::move(queue_.front()));
@@ -194,7 +194,7 @@ void Kernel::committed(const log::Record& record) {
     in_flight_ -= proposals.size();
     ++counters_.records;
     for (Proposal& proposal : proposals) {
-      carry_out(proposal.command, record, core::kSemantics, event_id, &proposal.done);
+      carry_out(proposal.command, record, options_.semantics, event_id, &proposal.done);
     }
     return;
   }

@@ -65,6 +65,8 @@ struct KernelOptions {
   std::uint64_t snapshot_bytes = 64 * 1024 * 1024;  // of log since the last snapshot
   std::int64_t agent_timeout_ms = 90'000;           // an agent that says nothing that long is removed
   std::int64_t retry_internal_ms = 500;             // after a refused proposal of the kernel's own
+  std::uint32_t semantics = core::kSemantics;       // of what is written: in a cluster, what all members know
+  bool follows = false;                             // it applies what another server writes, and never leads
 };
 
 struct KernelCounters {
@@ -113,6 +115,7 @@ class Kernel final : public log::LogListener {
   void withdraw(DemandId id);
   // Whether work for that demand was chosen and waits for the log.
   [[nodiscard]] bool on_its_way(DemandId id) const { return dispatcher_.proposed(id); }
+  void set_aside(std::set<AgentId> agents) { dispatcher_.set_aside(std::move(agents)); }
   // The work never reached the agent (its connection was gone): the leases end at once.
   void undelivered(const std::vector<core::Lease>& leases);
 
@@ -131,6 +134,7 @@ class Kernel final : public log::LogListener {
   void snapshot_ended(LogIndex index, bool ok);
 
   [[nodiscard]] const core::State& state() const { return state_; }
+  [[nodiscard]] const KernelOptions& options() const { return options_; }
   [[nodiscard]] bool leading() const { return leading_; }
   [[nodiscard]] Epoch epoch() const { return epoch_; }
   [[nodiscard]] const KernelCounters& counters() const { return counters_; }

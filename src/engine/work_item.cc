@@ -1,12 +1,17 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "base/untrusted.h"
+#include "core/auction.h"
+#include "core/command.pb.h"
+#include "core/conversation.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
 #include "orchestration/file/check_rules.h"
+#include "protocol/session.h"
 
 namespace ez::engine {
 namespace {
@@ -54,11 +59,20 @@ void set_agent(Needing& out, const orchestration::AgentNeed& need) {
   out.max_tokens = need.max_tokens;
 }
 
+// Quoting would not stop a script that hands its words to another shell.
+Status keep_from_shell(std::string_view text, std::string_view key) {
+  if (!holds_untrusted(text)) return {};
+  return Error(Code::InputInvalid, std::string(key) +
+                                       ": the text of a stranger may stand in a prompt only; "
+                                       "a program reads it from the file $EZ_INPUT");
+}
+
 Status render(protocol::OptionalText& out, const core::Run& run, const core::Task& task,
               const std::optional<Template>& text, Template::Quoting quoting, std::string_view key) {
   if (!text) return {};
   auto rendered = core::render(run, &task, *text, quoting);
   if (!rendered.ok()) return rendered.error().in(key);
+  if (quoting == Template::Quoting::kShell) EZ_TRY(keep_from_shell(*rendered, key));
   out = std::move(rendered).value();
   return {};
 }
@@ -89,6 +103,15 @@ void set_workspace(WorkItem& item, const core::Run& run, const core::Lease& leas
   item.workspace.run_created_ms = run.created_ms;
 }
 
+void set_repositories(WorkItem& item, const orchestration::Workflow& workflow,
+                      const orchestration::Task& task) {
+  if (workflow.repositories.empty() || task.workspace != WorkspaceMode::kWrite) return;
+  item.workspace.repositories = task.repositories.empty() ? workflow.repositories : task.repositories;
+  if (!item.prompt.given()) return;
+  item.prompt += "\n\nEach folder at the top of the workspace is a repository. Change files only in:";
+  for (const std::string& name : item.workspace.repositories) item.prompt += " " + name + "/";
+}
+
 Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task,
                  const orchestration::Task& definition) {
   const core::TaskDetail& detail = task.get();
@@ -115,9 +138,26 @@ Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task,
   for (const auto& [name, text] : definition.env) {
     auto rendered = core::render(run, &task, text, Template::Quoting::kPlain);
     if (!rendered.ok()) return rendered.error().in("env." + name);
+    EZ_TRY(keep_from_shell(*rendered, name));
     item.env.emplace_back(name, std::move(rendered).value());
   }
   return {};
+}
+
+// The rules as the file has them, and what earlier attempts have left.
+void set_conversation(WorkItem& item, const core::Task& task, const orchestration::Task& definition) {
+  const core::TaskDetail& detail = task.get();
+  Value& out = item.conversation = definition.conversation;
+  if (detail.conversation) {
+    out.set("said", core::said_view(task, 0));
+    out.set("asked", std::int64_t{detail.conversation->questions()});
+  }
+  if (!detail.error.code.empty()) out.set("last_error", detail.error.code);
+  if (!detail.commit.empty())
+    out.set("last_work", Value::Map{{"base", detail.base}, {"commit", detail.commit}});
+  for (const core::Artifact& artifact : detail.artifacts) {
+    if (artifact.name == protocol::kSessionArtifact) out.set("session", artifact.sha256);
+  }
 }
 
 // The task's check as a command that changes nothing.
@@ -125,7 +165,7 @@ void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
   item.prompt = {};
   item.model_gateway = {};
-  item.checks = item.output_schema = item.mcp = {};
+  item.checks = item.quorum = item.output_schema = item.mcp = {};
   item.artifacts.clear();
   item.workspace.mode = orchestration::to_text(WorkspaceMode::kRead);
 }
@@ -136,6 +176,7 @@ void set_selection(WorkItem& item, const core::Run& run, const core::Task& task)
   if (core::runs_baseline(task)) return make_baseline(item);
   if (selection.stage() != core::pb::Selection::CHOSEN || selection.choices().empty()) return;
   const core::pb::Choice& choice = *selection.choices().rbegin();
+  if (choice.has_contract()) item.model_gateway = {};  // its models are in its price
   if (choice.starters() < 2) return;
   orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
   rules.protect = rules.protect && !item.checks.is_null();
@@ -152,6 +193,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   const orchestration::Task& definition = run.definition_of(task);
   WorkItem item;
   EZ_TRY(set_texts(item, run, task, definition));
+  if (definition.merges && !lease.merge) item.verify = {};  // there is nothing to check before the merge
   item.run = to_text(run.id);
   item.task = lease.task_key;
   item.attempt = lease.attempt;
@@ -163,7 +205,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   item.workflow = run.definition().name;
   item.workflow_version = run.workflow->version;
   item.heartbeat_ms = lease.heartbeat_ms;
-  item.start_to_close_ms = definition.lease_ms(lease.merge);
+  item.start_to_close_ms = core::lease_limit_ms(run, task, lease.merge);
   if (lease.reserve_microusd >= 0) item.budget_microusd = lease.reserve_microusd;
   const bool asks_models =
       !lease.merge || (definition.resolver != nullptr && definition.resolver->agent.type != "exec");
@@ -174,7 +216,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   for (const orchestration::SecretNeed& need : definition.secrets)
     item.secrets.push_back({need.name, need.variable, need.as_file});
   if (models != nullptr && !item.secrets.empty()) item.secrets_key = models->key;
-  set_agent(item, definition.agent);
+  set_agent(item, task.get().named_agent.empty() ? definition.agent : core::agent_need(run, task));
   item.output_schema = definition.output_schema;
   if (auto rules = orchestration::rules_in_force(definition)) {
     rules->test = task.get().approved_test;
@@ -186,7 +228,13 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
     item.checks = orchestration::check_rules_value(*rules);
   }
   item.mcp = definition.mcp;
+  item.quorum = definition.quorum;
+  item.overlap = definition.overlap;
+  item.instructions = definition.instructions;
+  if (definition.prompt && !lease.merge) set_conversation(item, task, definition);
   set_workspace(item, run, lease, definition.workspace);
+  set_repositories(item, run.definition(), definition);
+  if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;
   if (definition.environment != nullptr) item.environment = *definition.environment;
   item.sandbox = sandbox_of(definition.sandbox);
   if (lease.merge) EZ_TRY(set_merge(item, run, task, definition));

@@ -87,6 +87,7 @@ ReportResult report_of(RunId run, TaskResult result) {
   }
   if (!result.output.is_null()) out.set_output(to_json(result.output));
   if (!result.evidence.is_null()) out.set_evidence(to_json(result.evidence));
+  if (!result.knowledge.is_null()) out.set_knowledge(to_json(result.knowledge));
   set_text(result.output_blob, [&](std::string text) { out.set_output_blob(std::move(text)); });
   set_text(result.error_code, [&](std::string text) { out.set_error_code(std::move(text)); });
   set_text(result.error_message, [&](std::string text) { out.set_error_message(std::move(text)); });
@@ -97,6 +98,13 @@ ReportResult report_of(RunId run, TaskResult result) {
   set_text(result.head, [&](std::string text) { out.set_head(std::move(text)); });
   set_text(result.findings, [&](std::string text) { out.set_findings(std::move(text)); });
   set_text(result.conflict, [&](std::string text) { out.set_conflict(std::move(text)); });
+  out.set_heard(static_cast<std::uint32_t>(result.heard));
+  if (!result.question.text.empty()) {
+    core::pb::Question& question = *out.mutable_question();
+    question.set_text(result.question.text);
+    for (const std::string& choice : result.question.choices) question.add_choices(choice);
+    question.set_default_answer(result.question.default_answer);
+  }
   add_lists(out, result);
   return out;
 }

@@ -88,10 +88,11 @@ class AnswerBody final : public BodySink {
 
 struct Client::Impl {
   ClientOptions options;
-  ServerAddress address;
+  std::vector<ServerAddress> addresses;
+  std::atomic<std::size_t> current{0};  // the one that is called; changed with mutex
   Cancellation cancellation;
   std::mutex mutex;
-  std::vector<Wire> idle;     // guarded by mutex
+  std::vector<Wire> idle;     // to that one; guarded by mutex
   std::size_t under_way = 0;  // guarded by mutex
 
   // The place of one call among max_connections.
@@ -105,18 +106,19 @@ struct Client::Impl {
 
   // What was said between the sending and the answer decides how a failure is reported.
   struct Attempt {
+    std::size_t server = 0;
     bool reused = false;    // on a kept connection
     bool sent = false;      // some byte of the request may have reached the server
     bool answered = false;  // some byte of the answer has arrived
   };
 
-  Wire take_idle() {
+  Wire take_idle(std::size_t server) {
     const std::int64_t oldest_us = system_clock().monotonic_us() - options.keep_idle.count() * 1000;
     while (true) {
       Wire wire;
       {
         std::lock_guard lock(mutex);
-        if (idle.empty()) return wire;
+        if (idle.empty() || server != current) return wire;
         wire = std::move(idle.back());
         idle.pop_back();
       }
@@ -124,13 +126,20 @@ struct Client::Impl {
       if (wire.idle_since_us >= oldest_us && wire.fresh()) return wire;
     }
   }
-  void keep(Wire wire) {
+  void keep(Wire wire, std::size_t server) {
     wire.idle_since_us = system_clock().monotonic_us();
     std::lock_guard lock(mutex);
-    if (idle.size() < options.max_connections) idle.push_back(std::move(wire));
+    if (idle.size() < options.max_connections && server == current) idle.push_back(std::move(wire));
+  }
+  void leave(std::size_t server) {
+    std::lock_guard lock(mutex);
+    if (server != current) return;
+    current = (server + 1) % addresses.size();
+    idle.clear();
   }
 
-  std::string head(const ClientRequest& request, std::uint64_t body_bytes) const {
+  std::string head(const ServerAddress& address, const ClientRequest& request,
+                   std::uint64_t body_bytes) const {
     std::string out(method_name(request.method));
     out.append(" ").append(request.target).append(" HTTP/1.1\r\n");
     append_header(out, "Host", address.authority());
@@ -145,15 +154,40 @@ struct Client::Impl {
     return out;
   }
 
+  Result<ClientAnswer> call(const ClientRequest& request, const Upload* upload, Attempt& attempt) {
+    WaitLimits limits;
+    limits.deadline_us = system_clock().monotonic_us() + request.timeout.count() * 1000;
+    limits.cancellations.push_back(&cancellation);
+    if (request.cancellation != nullptr) limits.cancellations.push_back(request.cancellation);
+
+    Result<ClientAnswer> answer = exchange(request, upload, limits, attempt, true);
+    const auto unreachable = [&] { return !answer.ok() && answer.error().code() == Code::ServerUnreachable; };
+    // The server may close a kept connection in the moment of its reuse. Once more, on a connection of its
+    // own.
+    if (unreachable() && attempt.reused && !attempt.answered &&
+        (may_repeat(request.method) || !attempt.sent) && system_clock().monotonic_us() < limits.deadline_us) {
+      attempt = {attempt.server};
+      answer = exchange(request, upload, limits, attempt, false);
+    }
+    if (unreachable() && attempt.sent && !may_repeat(request.method)) {
+      return Error(Code::OutcomeUnknown, answer.error().message());
+    }
+    if (!answer.ok()) return answer.error();
+    if (answer->status >= 400 && !request.any_status) {
+      return error_of_answer(answer->status, answer->headers.find("content-type").value_or(""), answer->body);
+    }
+    return answer;
+  }
+
   Result<ClientAnswer> exchange(const ClientRequest& request, const Upload* upload, WaitLimits limits,
                                 Attempt& attempt, bool may_reuse) {
-    Wire wire = may_reuse ? take_idle() : Wire();
+    Wire wire = may_reuse ? take_idle(attempt.server) : Wire();
     attempt.reused = static_cast<bool>(wire);
     if (!wire) {
       WaitLimits connecting = limits;
       connecting.deadline_us = std::min(
           limits.deadline_us, system_clock().monotonic_us() + options.connect_timeout.count() * 1000);
-      EZ_ASSIGN(wire, Wire::connect(address, options, connecting));
+      EZ_ASSIGN(wire, Wire::connect(addresses[attempt.server], options, connecting));
     }
     bool reusable = true;
     EZ_TRY(send_request(wire, request, upload, limits, attempt, reusable));
@@ -162,7 +196,8 @@ struct Client::Impl {
 
   Status send_request(Wire& wire, const ClientRequest& request, const Upload* upload,
                       const WaitLimits& limits, Attempt& attempt, bool& reusable) const {
-    std::string out = head(request, upload != nullptr ? upload->size : request.body.size());
+    std::string out =
+        head(addresses[attempt.server], request, upload != nullptr ? upload->size : request.body.size());
     if (upload == nullptr) out.append(request.body);
     Result<std::size_t> sent = wire.send(out, limits);
     // A connection that refuses the first byte was closed before: nothing has reached the server.
@@ -233,7 +268,8 @@ struct Client::Impl {
     answer.status = parser.head().status;
     std::swap(answer.headers, parser.head().headers);
     answer.body = std::move(body.text);
-    if (parser.done() && parser.head().keep_alive && reusable && pending.empty()) keep(std::move(wire));
+    if (parser.done() && parser.head().keep_alive && reusable && pending.empty())
+      keep(std::move(wire), attempt.server);
     return answer;
   }
 };
@@ -243,10 +279,10 @@ Client::~Client() = default;
 
 Result<std::unique_ptr<Client>> Client::create(ClientOptions options) {
   auto impl = std::make_unique<Impl>();
-  EZ_ASSIGN(impl->address, parse_server_address(options.server));
+  EZ_ASSIGN(impl->addresses, parse_server_addresses(options.server));
   if (has_control(options.token))
     return Error(Code::InvalidArgument, "the token holds spaces or control characters");
-  if (impl->address.secure && !options.tls) options.tls = TlsContext::for_client({});
+  if (impl->addresses.front().secure && !options.tls) options.tls = TlsContext::for_client({});
   impl->options = std::move(options);
   return std::unique_ptr<Client>(new Client(std::move(impl)));
 }
@@ -270,28 +306,18 @@ Result<ClientAnswer> Client::send(const ClientRequest& request) {
     EZ_ASSIGN(Upload opened, Upload::open(*request.body_file));
     upload.emplace(std::move(opened));
   }
-  WaitLimits limits;
-  limits.deadline_us = system_clock().monotonic_us() + request.timeout.count() * 1000;
-  limits.cancellations.push_back(&impl.cancellation);
-  if (request.cancellation != nullptr) limits.cancellations.push_back(request.cancellation);
-
-  Impl::Attempt attempt;
-  Result<ClientAnswer> answer = impl.exchange(request, upload ? &*upload : nullptr, limits, attempt, true);
-  const auto unreachable = [&] { return !answer.ok() && answer.error().code() == Code::ServerUnreachable; };
-  // The server may close a kept connection in the moment of its reuse. Once more, on a connection of its own.
-  if (unreachable() && attempt.reused && !attempt.answered && (may_repeat(request.method) || !attempt.sent) &&
-      system_clock().monotonic_us() < limits.deadline_us) {
-    attempt = {};
-    answer = impl.exchange(request, upload ? &*upload : nullptr, limits, attempt, false);
+  // Of a cluster the next member is asked, when this one has certainly done nothing or doing it twice is
+  // right.
+  const std::size_t first = impl.current, members = impl.addresses.size();
+  for (std::size_t tried = 0;; ++tried) {
+    Impl::Attempt attempt{(first + tried) % members};
+    Result<ClientAnswer> answer = impl.call(request, upload ? &*upload : nullptr, attempt);
+    if (answer.ok() || members == 1) return answer;
+    const Code code = answer.error().code();
+    const bool undone = code == Code::NotLeader || (code == Code::ServerUnreachable && !attempt.answered);
+    if (undone || code == Code::ServerUnreachable || code == Code::OutcomeUnknown) impl.leave(attempt.server);
+    if (!undone || tried + 1 == members) return answer;
   }
-  if (unreachable() && attempt.sent && !may_repeat(request.method)) {
-    return Error(Code::OutcomeUnknown, answer.error().message());
-  }
-  if (!answer.ok()) return answer.error();
-  if (answer->status >= 400 && !request.any_status) {
-    return error_of_answer(answer->status, answer->headers.find("content-type").value_or(""), answer->body);
-  }
-  return answer;
 }
 
 Result<ClientAnswer> Client::get(std::string target) {

@@ -34,8 +34,8 @@ namespace ez::http {
 class TlsContext;
 
 struct ClientOptions {
-  std::string server = "http://127.0.0.1:7878";
-  std::string token;  // sent as a bearer token; empty: none
+  std::string server = "http://127.0.0.1:7878";  // or several of one cluster, with commas between them
+  std::string token;                             // sent as a bearer token; empty: none
   std::chrono::milliseconds connect_timeout{3'000};
   std::chrono::milliseconds keep_idle{
       30'000};  // shorter than the server's idle_timeout, so that reuse seldom fails

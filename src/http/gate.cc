@@ -108,7 +108,7 @@ Status Gate::identify(Request& request, const Route& route, std::string_view aut
     if (hosts == 0) return Error(Code::RequestInvalid, "the request has no Host header");
     authority = *request.headers.find("host");
   }
-  EZ_TRY(check_host(authority));
+  if (!request.host_checked) EZ_TRY(check_host(authority));
   EZ_TRY(check_origin(request, authority));
   if (!route.permission) return {};
   const Result<std::string_view> token = credential(request, route);

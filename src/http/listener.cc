@@ -58,6 +58,11 @@ int open_reserve() { return ::open("/dev/null", O_RDONLY | O_CLOEXEC); }
 }  // namespace
 
 Result<std::unique_ptr<Listener>> Listener::bind(const ServerOptions& options) {
+  if (options.socket >= 0) {
+    const int copy = ::fcntl(options.socket, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0) return system_error(Code::IoFailed, Code::IoFailed, "use the listening socket", errno);
+    return std::unique_ptr<Listener>(new Listener(copy, open_reserve(), options.port));
+  }
   const std::string where = options.address + " port " + std::to_string(options.port);
   Address address;
   if (!parse(options.address, options.port, address)) {

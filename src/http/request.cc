@@ -63,6 +63,7 @@ Result<Value> Request::json_object() const {
 }
 
 void Request::clear() {
+  host_checked = false;
   method = Method::kOther;
   path.clear();
   query = Query();

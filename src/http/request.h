@@ -53,6 +53,7 @@ struct Request {
   std::string peer_address;                              // of the connection's other end, without the port
   bool secure = false;                                   // it came over TLS
   std::shared_ptr<const security::Principal> certified;  // whose client certificate the connection has
+  bool host_checked = false;                             // by the member of the cluster that passed it on
   const Route* route = nullptr;
   std::vector<std::pair<std::string_view, std::string>>
       parameters;  // of the pattern; names live in the route

@@ -63,6 +63,9 @@ struct ServerOptions {
   std::shared_ptr<const TlsContext> tls;  // null: plain HTTP
   std::shared_ptr<const security::Authority> authority;  // says whose a client certificate is
   std::shared_ptr<Limiter> limiter;                      // of the connections of an address; null: none
+  int socket = -1;  // one that listens on that address and port already; it stays its owner's
+  // Sees each request before the gate does, and may refuse it. I/O thread, must not block.
+  std::function<Status(Request&)> before_gate;
 };
 
 struct ServerFigures {

@@ -251,11 +251,12 @@ struct StreamClient::Impl {
     for (const auto& [name, value] : call.request.headers) {
       call.headers = curl_slist_append(call.headers, (name + ": " + value).c_str());
     }
-    if (call.request.method == "POST") {
+    if (call.request.method == "POST" || !call.request.body.empty()) {
       curl_easy_setopt(easy, CURLOPT_POST, 1L);
       curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(call.request.body.size()));
       curl_easy_setopt(easy, CURLOPT_POSTFIELDS, call.request.body.data());
-    } else if (call.request.method != "GET") {
+    }
+    if (call.request.method != "GET" && call.request.method != "POST") {
       curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, call.request.method.c_str());
     }
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, call.headers);

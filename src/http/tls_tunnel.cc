@@ -18,7 +18,7 @@ constexpr std::chrono::milliseconds kAfterFailedAccept{50};
 
 Result<std::unique_ptr<TlsTunnel>> TlsTunnel::start(ClientOptions options) {
   std::unique_ptr<TlsTunnel> tunnel(new TlsTunnel);
-  EZ_ASSIGN(tunnel->server_, parse_server_address(options.server));
+  EZ_ASSIGN(tunnel->servers_, parse_server_addresses(options.server));
   EZ_ASSIGN(tunnel->listener_, Listener::bind({}));
   tunnel->options_ = std::move(options);
   tunnel->acceptor_ = std::jthread([self = tunnel.get()] { self->accept_all(); });
@@ -52,7 +52,12 @@ Status TlsTunnel::carry(Wire near) const {
   };
   const int on = 1;
   (void)::setsockopt(near.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  EZ_ASSIGN(Wire far, Wire::connect(server_, options_, within(options_.connect_timeout.count() * 1000)));
+  Result<Wire> connected = Wire();
+  for (const ServerAddress& server : servers_) {
+    connected = Wire::connect(server, options_, within(options_.connect_timeout.count() * 1000));
+    if (connected.ok()) break;
+  }
+  EZ_ASSIGN(Wire far, std::move(connected));
   while (!stop_.cancelled()) {
     pollfd watched[] = {{far.fd(), POLLIN, 0}, {near.fd(), POLLIN, 0}, {stop_.fd(), POLLIN, 0}};
     if (::poll(watched, 3, -1) <= 0) continue;

@@ -33,7 +33,7 @@ class TlsTunnel {
   [[nodiscard]] Status carry(Wire near) const;
 
   ClientOptions options_;
-  ServerAddress server_;
+  std::vector<ServerAddress> servers_;
   std::unique_ptr<Listener> listener_;
   Cancellation stop_;
   std::list<Carrier> carriers_;  // of the acceptor

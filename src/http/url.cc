@@ -200,4 +200,18 @@ Result<ServerAddress> parse_server_address(std::string_view url) {
   return address;
 }
 
+Result<std::vector<ServerAddress>> parse_server_addresses(std::string_view urls) {
+  std::vector<ServerAddress> all;
+  while (true) {
+    const std::size_t comma = urls.find(',');
+    EZ_ASSIGN(ServerAddress one, parse_server_address(urls.substr(0, comma)));
+    if (!all.empty() && one.secure != all.front().secure)
+      return Error(Code::InvalidArgument,
+                   "the addresses of one cluster all begin with https://, or none does");
+    all.push_back(std::move(one));
+    if (comma == std::string_view::npos) return all;
+    urls.remove_prefix(comma + 1);
+  }
+}
+
 }  // namespace ez::http

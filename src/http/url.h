@@ -62,5 +62,7 @@ struct ServerAddress {
   [[nodiscard]] std::string authority() const;  // as the Host header wants it
 };
 [[nodiscard]] Result<ServerAddress> parse_server_address(std::string_view url);
+// The members of a cluster, with commas between them: at least one, and all with TLS or none.
+[[nodiscard]] Result<std::vector<ServerAddress>> parse_server_addresses(std::string_view urls);
 
 }  // namespace ez::http

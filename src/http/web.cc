@@ -31,15 +31,8 @@ Result<WebAnswer> Web::send(const WebRequest& request) {
   const std::size_t slash = std::min(request.url.find('/', kScheme.size()), request.url.size());
   EZ_ASSIGN(Client * client, client_for(request.url.substr(0, slash)));
   ClientRequest call;
-  if (request.method == "GET") {
-    call.method = Method::kGet;
-  } else if (request.method == "POST") {
-    call.method = Method::kPost;
-  } else if (request.method == "DELETE") {
-    call.method = Method::kDelete;
-  } else {
-    return Error(Code::InvalidArgument, "the method " + request.method);
-  }
+  call.method = parse_method(request.method);
+  if (call.method == Method::kOther) return Error(Code::InvalidArgument, "the method " + request.method);
   call.target = slash == request.url.size() ? "/" : request.url.substr(slash);
   call.headers = request.headers;
   call.body = request.body;

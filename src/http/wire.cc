@@ -113,6 +113,11 @@ Status Wire::shake_hands(const TlsContext& context, const std::string& host, con
   }
 }
 
+Result<std::string> Wire::accept_tls(const TlsContext& context, const WaitLimits& limits) {
+  EZ_TRY(shake_hands(context, "", limits));
+  return std::exchange(unread_, {});
+}
+
 Result<std::size_t> Wire::send(std::string_view bytes, const WaitLimits& limits) {
   return write(bytes, limits, true);
 }

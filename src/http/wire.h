@@ -30,6 +30,11 @@ class Wire {
   [[nodiscard]] static Result<Wire> connect(const ServerAddress& address, const ClientOptions& options,
                                             const WaitLimits& limits);
 
+  // The server's side of TLS, on a connection that was accepted; gives what came behind the handshake. The
+  // context outlives it.
+  [[nodiscard]] Result<std::string> accept_tls(const TlsContext& context, const WaitLimits& limits);
+  [[nodiscard]] const TlsSession* tls() const { return tls_.get(); }  // null: plain
+
   // Errors of both: SERVER_UNREACHABLE (broken or too late), CALL_CANCELLED.
   // Sends as much as it can; returns early with what was sent when the peer has already answered.
   [[nodiscard]] Result<std::size_t> send(std::string_view bytes, const WaitLimits& limits);

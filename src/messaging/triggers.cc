@@ -5,6 +5,8 @@
 #include "base/json.h"
 #include "base/thread_name.h"
 #include "base/trace_context.h"
+#include "messaging/stored_triggers.h"
+#include "orchestration/publishing.h"
 #include "queue/topic.h"
 #include "queue/wait_for.h"
 
@@ -44,6 +46,7 @@ std::string encode(const TriggerSpec& spec) {
                                   {"inputs", Value(std::move(inputs))},
                                   {"when", Value(spec.when)},
                                   {"paused", Value(spec.paused)},
+                                  {"forge", spec.forge},
                                   {"principal", Value(spec.principal)}}));
 }
 
@@ -58,6 +61,7 @@ Result<TriggerSpec> decode(const std::string& text) {
   spec.when = value.string_or("when", "");
   spec.paused = value.bool_or("paused", false);
   spec.principal = value.string_or("principal", "");
+  if (const Value* forge = value.find("forge")) spec.forge = *forge;
   if (const Value* inputs = value.find("inputs"); inputs != nullptr && inputs->is_map()) {
     for (const auto& [name, input] : inputs->as_map()) {
       if (input.is_string()) spec.inputs.emplace_back(name, input.as_string());
@@ -78,7 +82,7 @@ Result<Compiled> compile(const TriggerSpec& spec) {
     if (!parsed.ok()) return parsed.error().in("inputs." + name);
     for (const Expression& expression : parsed->expressions()) {
       for (const std::string& variable : expression.variables()) {
-        if (variable != "message") {
+        if (variable != "message" && (variable != "event" || spec.forge.is_null())) {
           return Error(Code::ExpressionInvalid,
                        "inputs." + name + ": there is no '" + variable + "' here, only message");
         }
@@ -90,13 +94,24 @@ Result<Compiled> compile(const TriggerSpec& spec) {
     auto parsed = Expression::parse(spec.when);
     if (!parsed.ok()) return parsed.error().in("when");
     for (const std::string& variable : parsed->variables()) {
-      if (variable != "message") {
+      if (variable != "message" && (variable != "event" || spec.forge.is_null())) {
         return Error(Code::ExpressionInvalid, "when: there is no '" + variable + "' here, only message");
       }
     }
     out.when.push_back(std::move(*parsed));
   }
   return out;
+}
+
+void label_with_issue(core::pb::StartRun& start, const TriggerSpec& spec, const Value& event) {
+  const Value* issue = event.find("issue");
+  if (spec.forge.is_null() || issue == nullptr) return;
+  const std::string place =
+      std::string(spec.forge.string_or("repository", "")) + "#" + std::to_string(issue->int_or("number", 0));
+  if (!orchestration::is_label_value(place)) return;
+  core::pb::Label* label = start.add_labels();
+  label->set_name(std::string(orchestration::kIssueLabel));
+  label->set_value(place);
 }
 
 Error unknown(const std::string& name) { return Error(Code::TriggerNotFound, "there is no trigger " + name); }
@@ -146,16 +161,22 @@ Value trigger_message(const queue::Delivery& delivery) {
       {"payload", parsed.ok() ? std::move(*parsed) : Value(message.payload)}});
 }
 
+Result<std::vector<TriggerSpec>> stored_triggers(queue::EmbeddedBus& bus) {
+  std::vector<TriggerSpec> specs;
+  for (const auto& [key, text] : bus.settings("trigger/")) {
+    EZ_ASSIGN(specs.emplace_back(), decode(text));
+  }
+  return specs;
+}
+
 Triggers::Triggers(engine::Engine& engine, queue::EmbeddedBus& bus) : engine_(engine), bus_(bus) {}
 
 Triggers::~Triggers() { stop(); }
 
 Status Triggers::start() {
   thread_ = std::thread([this] { work(); });
-  for (const auto& [key, text] : bus_.settings("trigger/")) {
-    EZ_ASSIGN(const TriggerSpec spec, decode(text));
-    EZ_TRY(begin(spec));
-  }
+  EZ_ASSIGN(const auto specs, stored_triggers(bus_));
+  for (const TriggerSpec& spec : specs) EZ_TRY(begin(spec));
   return {};
 }
 
@@ -322,7 +343,9 @@ void Triggers::work() {
 void Triggers::handle(Job job) {
   const Running& trigger = *job.trigger;
   const Value message = trigger_message(job.delivery);
-  const Variables variables = [&](std::string_view name) { return name == "message" ? &message : nullptr; };
+  const Variables variables = [&](std::string_view name) {
+    return name == "message" ? &message : name == "event" ? message.find("payload") : nullptr;
+  };
   if (!trigger.compiled.when.empty()) {
     const auto wanted = trigger.compiled.when[0].evaluate(variables);
     if (!wanted.ok()) return bury(job, "when: " + wanted.error().to_string());
@@ -346,6 +369,7 @@ void Triggers::handle(Job job) {
   start.set_inputs(to_json(inputs));
   start.set_idempotency_key("trigger/" + trigger.spec.name + "/" + job.delivery.message.id);
   start.set_principal(trigger.spec.principal);
+  label_with_issue(start, trigger.spec, *message.find("payload"));
   for (const auto& [name, value] : job.delivery.message.headers) {
     const auto sender = name == "traceparent" ? parse_traceparent(value) : std::nullopt;
     if (sender) start.set_traceparent(traceparent_text(*sender));

@@ -44,6 +44,7 @@ struct TriggerSpec {
   std::string when;                                         // an expression; empty: always
   bool paused = false;
   std::string principal;  // who made it: its runs are started as that
+  Value forge = {};       // what is watched on a forge, whose events come to the topic; null: nothing
 };
 
 struct TriggerState {

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/base64.h"
 #include "base/json.h"
+#include "http/mail.h"
 #include "http/url.h"
 #include "security/security_file.h"
 
@@ -89,13 +90,10 @@ void read_backend_headers(Section& section, Backend& backend) {
 }
 
 void read_mail_addresses(Section& section, Backend& backend) {
-  const auto is_address = [](const std::string& text) {
-    return is_one_line(text) && std::ranges::count(text, '@') == 1 && text.find_first_of(" <>,") == text.npos;
-  };
   backend.from = section.need_text("from");
   backend.to = section.texts("to");
-  if (!is_address(backend.from)) section.fail("from", "must be an address such as ez@example.org");
-  if (backend.to.empty() || !std::ranges::all_of(backend.to, is_address))
+  if (!http::is_mail_address(backend.from)) section.fail("from", "must be an address such as ez@example.org");
+  if (backend.to.empty() || !std::ranges::all_of(backend.to, http::is_mail_address))
     section.fail("to", "must be addresses such as team@example.org");
 }
 

@@ -128,4 +128,29 @@ Estimate estimate_plan(const Plan& plan, const std::vector<orchestration::AgentT
   return out;
 }
 
+Value plan_view(const Plan& plan, const Estimate& estimate, const std::string& planner,
+                std::int64_t spent_microusd) {
+  Value::List tasks;
+  for (const TaskEstimate& task : estimate.tasks) {
+    tasks.push_back(Value(Value::Map{{"task", Value(task.task)},
+                                     {"agent", Value(task.agent)},
+                                     {"size", task.size.empty() ? Value() : Value(task.size)},
+                                     {"tokens", Value(task.tokens)},
+                                     {"cost_microusd", task.priced ? Value(task.cost_microusd) : Value()},
+                                     {"minutes", Value(task.minutes)}}));
+  }
+  return Value(
+      Value::Map{{"name", Value(plan.workflow->name)},
+                 {"summary", Value(plan.summary)},
+                 {"planner", Value(planner)},
+                 {"answers", Value(static_cast<std::int64_t>(plan.answers))},
+                 {"planning_cost_microusd", Value(spent_microusd)},
+                 {"estimate", Value(Value::Map{{"cost_microusd", Value(estimate.cost_microusd)},
+                                               {"cost_low_microusd", Value(estimate.cost_low_microusd)},
+                                               {"cost_high_microusd", Value(estimate.cost_high_microusd)},
+                                               {"minutes", Value(estimate.minutes)},
+                                               {"minutes_alone", Value(estimate.minutes_alone)},
+                                               {"tasks", Value(std::move(tasks))}})}});
+}
+
 }  // namespace ez::planning

@@ -40,4 +40,8 @@ struct Estimate {
 [[nodiscard]] Estimate estimate_plan(const Plan& plan, const std::vector<orchestration::AgentType>& types,
                                      const models::PriceTable& prices);
 
+// A plan as `ez new --json` and the API show it. `planner`: the model.
+[[nodiscard]] Value plan_view(const Plan& plan, const Estimate& estimate, const std::string& planner,
+                              std::int64_t spent_microusd);
+
 }  // namespace ez::planning

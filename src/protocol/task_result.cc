@@ -63,6 +63,16 @@ void describe_remarks(Io& io, Remarks& remarks) {
   io.list("remarks", remarks, kMaxRemarks, describe_remark, Unset::kLeftOut);
 }
 
+template <typename Io, typename Asked>
+void describe_question(Io& io, Asked& question) {
+  constexpr std::size_t kChoices = 20;  // that are kept
+  io.object("question", !question.text.empty(), [&](auto& inner) {
+    inner.prose("text", question.text, kMaxErrorBytes);
+    inner.prose_list("choices", question.choices, kMaxArtifacts, kChoices, kMaxRemarkBytes);
+    inner.prose("default", question.default_answer, kMaxRemarkBytes);
+  });
+}
+
 template <typename Io, typename Message>
 void describe_resolver(Io& io, Message& result) {
   io.object("resolver", !result.resolver_type.empty(), [&](auto& resolver) {
@@ -98,6 +108,12 @@ void describe(Io& io, Message& result) {
   io.number("exit_code", result.exit_code, INT32_MIN, INT32_MAX);
   describe_artifacts(io, result.artifacts);
   describe_remarks(io, result.remarks);
+  io.value("knowledge", result.knowledge);
+  if constexpr (Io::kReads) {
+    if (!result.knowledge.is_null() &&
+        (!result.knowledge.is_map() || to_json(result.knowledge).size() > kMaxKnowledgeBytes))
+      io.fail("knowledge", "must be an object of at most 8 KiB");
+  }
   io.value("evidence", result.evidence);
   if constexpr (Io::kReads) {
     if (!result.evidence.is_null() && !is_evidence(result.evidence))
@@ -113,7 +129,13 @@ void describe(Io& io, Message& result) {
   io.time("not_before", result.not_before_ms);
   io.flag("agent_rests", result.agent_rests, Unset::kLeftOut);
   io.prose("findings", result.findings, kMaxFindings);
+  describe_question(io, result.question);
+  io.number("heard", result.heard, 0, INT32_MAX, Unset::kLeftOut);
   io.number("cost_microusd", result.cost_microusd, 0, kMaxMicrousd);
+  io.object("used", result.used_memory_mb > 0, [&](auto& used) {
+    used.number("memory_mb", result.used_memory_mb, 0, INT32_MAX);
+    used.number("millicores", result.used_millicores, 0, INT32_MAX);
+  });
   io.prose("conflict", result.conflict, kMaxConflictBytes);
   io.value("spans", result.spans);
 }

@@ -22,6 +22,7 @@ inline constexpr std::size_t kMaxOutputBytes = 1024 * 1024;  // of $EZ_OUTPUT
 inline constexpr std::size_t kMaxErrorBytes = 4 * 1024;      // of an error's message
 inline constexpr std::size_t kMaxFindings = 8 * 1024;
 inline constexpr std::size_t kMaxConflictBytes = 16 * 1024;
+inline constexpr std::size_t kMaxKnowledgeBytes = 8 * 1024;  // as compact JSON
 inline constexpr std::size_t kMaxEvidenceBytes = 16 * 1024;  // as compact JSON
 inline constexpr std::size_t kMaxRemarks = 16;
 inline constexpr std::size_t kMaxRemarkBytes = 1'000;
@@ -49,6 +50,13 @@ struct Remark {
   friend bool operator==(const Remark&, const Remark&) = default;
 };
 
+// What an agent wants to know of a person.
+struct Question {
+  std::string text;
+  std::vector<std::string> choices;
+  std::string default_answer;  // JSON "default"; empty: none
+};
+
 struct TaskResult {
   std::string run;
   std::string task;
@@ -74,14 +82,20 @@ struct TaskResult {
   std::int64_t not_before_ms = 0;
   bool agent_rests = false;
   std::string findings;  // of a failure: what the next attempt has to know; at most kMaxFindings are kept
+  Question question;     // of a failure, with a text: the task waits for the answer
+  std::int64_t heard = 0;  // number of the last message that reached the agent
   std::int64_t changed_files = 0;
   std::int64_t cost_microusd = 0;
+  std::int64_t used_memory_mb = 0;   // used.memory_mb: the most that one of its commands had; 0: not measured
+  std::int64_t used_millicores = 0;  // used.millicores: CPU time over the whole attempt
   std::string conflict;
   std::string resolver_type;  // merge: resolver.agent_type, of the one that was asked; empty: none
   std::vector<ResolverTry> resolver_tries;
   std::vector<Remark> remarks;
   Value evidence;  // what its checks said (docs/formats/proof.md); null: nothing
   Value spans;     // its steps, for the trace; null: none
+  // For the knowledge graph (docs/formats/knowledge.md); null: nothing.
+  Value knowledge;
 
   // For those who run the work; not in the JSON.
   bool merged = false;  // false: the work was on the branch already

@@ -71,6 +71,9 @@ void describe_workspace(Io& io, Item& workspace) {
   io.text("branch", workspace.branch, unset);
   io.text("run_head", workspace.run_head, unset);
   io.number("run_created_ms", workspace.run_created_ms, 0, kAny, unset);
+  io.text("key", workspace.key);
+  if (Io::kReads || !workspace.repositories.empty())
+    io.texts("repositories", workspace.repositories, kMaxListed);
 }
 
 template <typename Io, typename Limits>
@@ -165,12 +168,17 @@ void describe(Io& io, Item& item) {
   io.object("agent", true, [&](auto& agent) { describe_agent(agent, item); });
   io.value("output_schema", item.output_schema);
   io.value("mcp", item.mcp);
+  io.value("conversation", item.conversation);
+  io.value("instructions", item.instructions);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
   io.value("environment", item.environment);
+  io.text("knowledge", item.knowledge);
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });
   io.text("verify", item.verify);
   io.value("checks", item.checks);
+  io.value("quorum", item.quorum);
+  io.text("overlap", item.overlap);
   io.text("run_command", item.run_command);
   io.text("prompt", item.prompt);
   io.text_map("env", item.env, kMaxListed);

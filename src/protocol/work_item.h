@@ -98,6 +98,8 @@ struct WorkItem {
   } model_gateway;
   Value output_schema;  // JSON Schema of the output; null: none
   Value mcp;            // servers by name; null: none
+  Value conversation;   // its rules, what was said, the session to go on with; null: nothing of these
+  Value instructions;   // standing instructions that the task adds and leaves out; null: none
   OptionalText run_command;
   OptionalText prompt;
   std::vector<std::pair<std::string, std::string>> env;
@@ -105,6 +107,8 @@ struct WorkItem {
   std::string secrets_key;  // what POST /v1/work/secrets asks for; ends with the lease
   OptionalText verify;
   Value checks;          // how the work is judged; null: by `verify` in its own workspace
+  Value quorum;          // who votes, and how; null: nobody
+  std::string overlap;   // off, tell or order; empty: the workflow says nothing
   std::string findings;  // of the attempt before this one; JSON "previous": {"findings"}
   Value inputs;
   Value item;  // of for_each
@@ -116,8 +120,10 @@ struct WorkItem {
     std::string base;
     std::string run_branch;
     std::string branch;
-    std::string run_head;             // of run_branch after the run's last merge; empty: none yet
-    std::int64_t run_created_ms = 0;  // tells runs of one number apart; 0: an older server
+    std::string run_head;                   // of run_branch after the run's last merge; empty: none yet
+    std::int64_t run_created_ms = 0;        // tells runs of one number apart; 0: an older server
+    std::string key;                        // opens the repository at the server; ends with the lease
+    std::vector<std::string> repositories;  // of a run on several: those that the task may change
   } workspace;
   struct {
     std::string branch;
@@ -130,6 +136,8 @@ struct WorkItem {
   std::vector<std::string> artifacts;  // globs
   SandboxLimits sandbox;
   Value environment;  // as the workflow has it; null: the repository says it
+  // "report": the result tells the graph of the work; "ask": and the graph may be asked. Empty: off.
+  std::string knowledge;
   std::vector<WorkflowFile> files;
   std::string traceparent;   // W3C: the span of this attempt or merge
   bool takes_spans = false;  // the gateway takes the agent's own, by OTLP

@@ -76,6 +76,8 @@ Result<std::shared_ptr<Vault>> Vault::configure(const security::SecurityFile& fi
     section.fail("address", "must begin with https:// or http://");
   if (section.has("namespace")) vault->name_space_ = read_vault_path(section, "namespace");
   vault->timeout_ = std::chrono::milliseconds(section.duration_ms("timeout").value_or(kVaultTimeoutMs));
+  vault->guard_ = std::make_unique<CallGuard>(
+      CallGuardOptions{"vault", vault->address_, kConnections, vault->timeout_, {5, 100, 2'000}});
   vault->read_auth(section.map("auth"));
   EZ_TRY(section.done());
   return vault;
@@ -110,8 +112,16 @@ Result<http::WebAnswer> Vault::send(const std::string& method, const std::string
   if (!token.empty()) request.headers.emplace_back("X-Vault-Token", token);
   if (!name_space_.empty()) request.headers.emplace_back("X-Vault-Namespace", name_space_);
   if (!body.is_null()) request.body = to_json(body);
-  request.timeout = request.idle_timeout = timeout_;
+  auto place = guard_->begin();
+  if (!place.ok()) return Error(Code::VaultUnreachable, "Vault does not answer: " + place.error().message());
+  request.timeout = request.idle_timeout = place->timeout();
   auto answer = web_.send(request);
+  // A sealed Vault answers at once, and its own words help most.
+  if (answer.ok()) {
+    place->succeeded();
+  } else {
+    place->end_http(answer);
+  }
   if (!answer.ok())
     return Error(Code::VaultUnreachable, "Vault does not answer: " + answer.error().message());
   return answer;

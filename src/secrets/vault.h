@@ -9,6 +9,7 @@
 #include <mutex>
 #include <string>
 
+#include "base/call_guard.h"
 #include "base/value.h"
 #include "http/web.h"
 #include "secrets/credential.h"
@@ -49,6 +50,7 @@ class Vault {
   std::string role_;
   Credential credential_;
   http::Web web_{"ez", kConnections};
+  std::unique_ptr<CallGuard> guard_;
   std::mutex mutex_;  // guards what follows; never held during a request
   std::string token_;
   std::chrono::steady_clock::time_point replace_at_;

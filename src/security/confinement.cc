@@ -3,10 +3,21 @@
 #include <algorithm>
 #include <filesystem>
 
-namespace ez::security {
+#include "orchestration/repository_source.h"
 
-Status confine_repository(const std::string& path, const std::vector<std::string>& roots) {
-  if (roots.empty()) return {};
+namespace ez::security {
+namespace {
+
+Status confine_address(const orchestration::RepositorySource& source, const std::vector<std::string>& roots) {
+  for (const std::string& each : roots) {
+    const auto root = orchestration::parse_repository_source(each);
+    if (root.ok() && source.is_within(*root)) return {};
+  }
+  return Error(Code::RepositoryInvalid, source.location + " is not among the addresses that runs may use",
+               "Ask an administrator to add it to `limits.repositories` of security.yaml.");
+}
+
+Status confine_folder(const std::string& path, const std::vector<std::string>& roots) {
   std::error_code failed;
   const auto real = std::filesystem::canonical(path, failed);  // empty when it fails
   for (const std::string& each : roots) {
@@ -18,6 +29,17 @@ Status confine_repository(const std::string& path, const std::vector<std::string
       Code::RepositoryInvalid,
       "'" + path.substr(0, 512) + "' is no repository in the folders that runs may use",
       "Use one below `limits.repositories` of security.yaml, or ask an administrator to add its folder.");
+}
+
+}  // namespace
+
+Status confine_repository(const std::string& path, const std::vector<std::string>& roots) {
+  if (roots.empty()) return {};
+  if (!orchestration::is_mirrored(path)) return confine_folder(path, roots);
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(path));
+  for (const orchestration::RepositorySource& source : sources)
+    EZ_TRY(source.host.empty() ? confine_folder(source.path, roots) : confine_address(source, roots));
+  return {};
 }
 
 }  // namespace ez::security

@@ -17,8 +17,9 @@ using orchestration::NodeId;
 using orchestration::SourceTree;
 
 constexpr std::size_t kMaxSecurityFileBytes = 1024 * 1024;
-constexpr std::string_view kSectionNames[] = {"policy",     "audit",      "signin", "secrets", "vault",
-                                              "master_key", "encryption", "tls",    "limits",  "outbound"};
+constexpr std::string_view kSectionNames[] = {"policy", "audit",      "signin",     "secrets",
+                                              "vault",  "master_key", "encryption", "tls",
+                                              "limits", "outbound",   "git"};
 
 Error mistake_at(const std::string& path, orchestration::Position at, const std::string& what) {
   const std::string place =

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "base/file_replica.h"
 #include "base/random.h"
 #include "base/unique_fd.h"
 
@@ -134,7 +135,9 @@ Result<std::string> load_or_create_token(const std::filesystem::path& file) {
     if (errno != ENOENT) return failed("stat " + file.string());
     EZ_TRY(create(file));
   }
-  return read_token(file);
+  EZ_ASSIGN(std::string token, read_token(file));
+  if (const auto replica = file_replica_of(file)) EZ_TRY(replica->keep(file, token + "\n"));
+  return token;
 }
 
 bool same_secret(std::string_view a, std::string_view b) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "storage/files.h"
+#include "storage/shared_logs.h"
 
 namespace ez::storage {
 namespace {
@@ -114,6 +115,7 @@ namespace {
 struct Entry {
   LogState state;
   bool truncated = false;
+  bool fetched = false;  // it has all that is shared
   UniqueFd fd;
   std::string path;  // empty: no file yet
   Hooks hooks;
@@ -136,6 +138,7 @@ struct Shard {
 struct AttemptLogs::State {
   std::string folder;
   AttemptLogLimits limits;
+  ObjectStore* shared = nullptr;
   std::size_t open_per_shard = 1;
   std::atomic<std::uint64_t> used{0};
   std::shared_ptr<std::atomic<std::size_t>> subscriptions = std::make_shared<std::atomic<std::size_t>>(0);
@@ -228,6 +231,34 @@ struct AttemptLogs::State {
     return {};
   }
 
+  Status open_to_append(Shard& shard, Entry& entry, const AttemptId& id) const {
+    if (entry.path.empty()) {
+      const std::string run = run_folder(folder, id.run);
+      EZ_TRY(make_folders(run));
+      entry.path = run + "/" + id.task + "." + std::to_string(id.attempt) + ".open";
+    }
+    return open_file(shard, entry);
+  }
+
+  Status share_and_grow(Entry& entry, const AttemptId& id, std::string_view bytes) {
+    if (shared != nullptr) EZ_TRY(share_log(*shared, id, entry.state.size, bytes));
+    return grow(entry, bytes);
+  }
+
+  // As find(), with what earlier leaders have appended.
+  Result<Entry*> find_whole(Shard& shard, const AttemptId& id) {
+    EZ_ASSIGN(Entry * entry, find(shard, id));
+    if (shared == nullptr || entry->fetched) return entry;
+    const auto take = [&](std::string_view bytes) -> Status {
+      EZ_TRY(open_to_append(shard, *entry, id));
+      return grow(*entry, bytes);
+    };
+    EZ_TRY(fetch_shared_log(*shared, id, entry->state.size, take));
+    entry->truncated = entry->state.size > limits.max_attempt_bytes;
+    entry->fetched = true;
+    return entry;
+  }
+
   static Hooks hooks_of(Entry& entry) {
     entry.prune();
     return entry.hooks;
@@ -244,6 +275,8 @@ void notify(const Hooks& hooks, const LogState& state) {
 
 AttemptLogs::AttemptLogs(std::unique_ptr<State> state) : state_(std::move(state)) {}
 AttemptLogs::~AttemptLogs() = default;
+
+void AttemptLogs::share_with(ObjectStore& objects) { state_->shared = &objects; }
 
 Result<std::unique_ptr<AttemptLogs>> AttemptLogs::open(const std::string& folder,
                                                        const AttemptLogLimits& limits) {
@@ -275,7 +308,7 @@ Result<AppendedLog> AttemptLogs::append(const AttemptId& id, std::uint64_t offse
   {
     Shard& shard = state_->shard(id);
     std::lock_guard lock(shard.mutex);
-    EZ_ASSIGN(Entry * entry, state_->find(shard, id));
+    EZ_ASSIGN(Entry * entry, state_->find_whole(shard, id));
     if (entry->truncated) {
       // After the limit every offset is good: the bytes are dropped.
       return AppendedLog{std::max(entry->state.size, offset + bytes.size()), true};
@@ -288,12 +321,7 @@ Result<AppendedLog> AttemptLogs::append(const AttemptId& id, std::uint64_t offse
       return AppendedLog{entry->state.size, false};  // a repetition
     if (entry->state.finished) return Error(Code::WrongState, "this log is finished");
     bytes.remove_prefix(entry->state.size - offset);
-    if (entry->path.empty()) {
-      const std::string run = run_folder(state_->folder, id.run);
-      EZ_TRY(make_folders(run));
-      entry->path = run + "/" + id.task + "." + std::to_string(id.attempt) + ".open";
-    }
-    EZ_TRY(state_->open_file(shard, *entry));
+    EZ_TRY(state_->open_to_append(shard, *entry, id));
     const std::uint64_t limit = state_->limits.max_attempt_bytes;
     const std::uint64_t end = entry->state.size + bytes.size();
     if (end > limit) {
@@ -302,11 +330,11 @@ Result<AppendedLog> AttemptLogs::append(const AttemptId& id, std::uint64_t offse
       last += kMarkerStart;
       last += std::to_string(limit);
       last += kMarkerEnd;
-      EZ_TRY(state_->grow(*entry, last));
+      EZ_TRY(state_->share_and_grow(*entry, id, last));
       entry->truncated = true;
       result = {std::max(entry->state.size, end), true};
     } else {
-      EZ_TRY(state_->grow(*entry, bytes));
+      EZ_TRY(state_->share_and_grow(*entry, id, bytes));
       result = {entry->state.size, false};
     }
     hooks = State::hooks_of(*entry);
@@ -320,7 +348,7 @@ Result<LogChunk> AttemptLogs::read(const AttemptId& id, std::uint64_t offset, st
   EZ_TRY(check_id(id));
   Shard& shard = state_->shard(id);
   std::lock_guard lock(shard.mutex);
-  EZ_ASSIGN(Entry * entry, state_->find(shard, id));
+  EZ_ASSIGN(Entry * entry, state_->find_whole(shard, id));
   LogChunk chunk;
   chunk.state = entry->state;
   if (offset >= entry->state.size) return chunk;
@@ -335,7 +363,7 @@ Result<LogState> AttemptLogs::state(const AttemptId& id) const {
   EZ_TRY(check_id(id));
   Shard& shard = state_->shard(id);
   std::lock_guard lock(shard.mutex);
-  EZ_ASSIGN(Entry * entry, state_->find(shard, id));
+  EZ_ASSIGN(Entry * entry, state_->find_whole(shard, id));
   return entry->state;
 }
 

@@ -28,6 +28,8 @@
 
 namespace ez::storage {
 
+class ObjectStore;
+
 inline constexpr std::size_t kShards = 16;
 inline constexpr std::size_t kMaxRemembered = 8192;
 inline constexpr std::size_t kMaxSubscriptions = 4096;
@@ -89,6 +91,9 @@ class AttemptLogs {
   [[nodiscard]] static Result<std::unique_ptr<AttemptLogs>> open(const std::string& folder,
                                                                  const AttemptLogLimits& limits);
   ~AttemptLogs();
+  // Before any other call. From now on an append is durable in `objects`, which outlives the store, and the
+  // folder is a cache of it: remove_run() leaves the objects.
+  void share_with(ObjectStore& objects);
 
   // All methods refuse names that are not of the described form with INVALID_ARGUMENT, and say IO_FAILED.
 

@@ -98,7 +98,8 @@ void BlobStore::State::mark_damaged(const std::string& sha256) {
 }
 
 Result<std::optional<BlobInfo>> BlobStore::State::renew(std::string_view sha256) {
-  if (damaged.contains(sha256)) return std::optional<BlobInfo>();
+  // Of a shared blob the object has the put time, which only a new put renews.
+  if (shared != nullptr || damaged.contains(sha256)) return std::optional<BlobInfo>();
   UniqueFd fd;
   BlobHeader header;
   auto found = inspect(sha256, fd, header);
@@ -246,6 +247,7 @@ Result<BlobInfo> BlobWriter::commit() {
   }
   set_time(s.fd.get(), store.clock->now_ms());
   if (::fsync(s.fd.get()) != 0) return file_error("fsync", s.path, errno);
+  if (store.shared != nullptr) EZ_TRY(store.share(sha256, s.path));
 
   std::lock_guard lock(store.mutex);
   // Another put of the same bytes may have come first since the look above; its file is as good as this one.
@@ -323,6 +325,7 @@ Result<BlobReader> BlobStore::open_blob(std::string_view sha256) const {
   if (!is_sha256_hex(sha256)) {
     return Error(Code::InvalidArgument, "not a SHA-256 in lower-case hexadecimal digits");
   }
+  EZ_TRY(state_->fetch(sha256));
   auto reader = std::make_unique<BlobReader::State>();
   reader->store = state_.get();
   reader->path = state_->path(sha256);

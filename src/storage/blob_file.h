@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <mutex>
 #include <set>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 
@@ -54,6 +55,10 @@ struct BlobStore::State {
   int collect_prefix = 0;
   std::string collect_after;
 
+  ObjectStore* shared = nullptr;
+  std::shared_mutex sharing_mutex;  // no object is removed while one is put
+  std::string shared_after;         // where collect_shared() goes on
+
   [[nodiscard]] std::string prefix_path(std::string_view prefix) const {
     return folder + "/" + std::string(prefix);
   }
@@ -68,6 +73,9 @@ struct BlobStore::State {
   // IO_FAILED.
   [[nodiscard]] Result<BlobInfo> inspect(std::string_view sha256, UniqueFd& fd, BlobHeader& header) const;
   void mark_damaged(const std::string& sha256);
+  [[nodiscard]] Status share(const std::string& sha256, const std::string& file);
+  // Brings a shared blob into the folder, unless a good file is there or nobody has it.
+  [[nodiscard]] Status fetch(std::string_view sha256);
   // Renews the put time when a good file of that name is there. Called with mutex held.
   [[nodiscard]] Result<std::optional<BlobInfo>> renew(std::string_view sha256);
 };

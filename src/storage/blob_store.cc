@@ -144,6 +144,7 @@ Result<BlobInfo> BlobStore::stat(std::string_view sha256) const {
   if (!is_sha256_hex(sha256)) {
     return Error(Code::InvalidArgument, "not a SHA-256 in lower-case hexadecimal digits");
   }
+  EZ_TRY(state_->fetch(sha256));
   UniqueFd fd;
   BlobHeader header;
   return state_->inspect(sha256, fd, header);
@@ -171,7 +172,7 @@ Status BlobStore::add_refs(std::string_view owner, std::span<const std::string> 
     if (!is_sha256_hex(sha256))
       return Error(Code::InvalidArgument, "not a SHA-256 in lower-case hexadecimal digits");
     struct stat info {};
-    if (::lstat(state_->path(sha256).c_str(), &info) == 0) continue;
+    if (state_->shared != nullptr || ::lstat(state_->path(sha256).c_str(), &info) == 0) continue;
     if (errno == ENOENT) return Error(Code::BlobNotFound, "no blob " + sha256);
     return file_error("stat", state_->path(sha256), errno);
   }
@@ -242,7 +243,7 @@ Result<CollectResult> BlobStore::collect(std::int64_t now_ms, std::int64_t grace
       const auto used = s.has_ref.bind(1, std::string_view(sha256)).step();
       s.has_ref.reset();
       if (!used.ok()) return used.error();
-      if (*used) continue;
+      if (*used && s.shared == nullptr) continue;
       if (::unlink(path.c_str()) != 0) return file_error("remove", path, errno);
       s.release(static_cast<std::uint64_t>(info.st_size));
       s.blobs.fetch_sub(1);

@@ -38,6 +38,8 @@ class Keyring;
 
 namespace ez::storage {
 
+class ObjectStore;
+
 struct BlobLimits {
   std::uint64_t max_blob_bytes = 1ULL << 30;
   std::uint64_t total_bytes = 64ULL << 30;     // of all files as stored
@@ -104,6 +106,9 @@ class BlobStore {
   ~BlobStore();
   // Before any other call. Blobs are written encrypted from now on; the keys outlive the store.
   void encrypt_with(const security::Keyring& keys);
+  // Before any other call. From now on a put is durable in `objects`, which outlives the store, and the
+  // folder is a cache of it: collect() removes every file that is older than the grace period.
+  void share_with(ObjectStore& objects);
 
   // Puts are idempotent: the same bytes again are not written again.
   [[nodiscard]] Result<BlobInfo> put(std::string_view bytes);
@@ -131,6 +136,8 @@ class BlobStore {
   // wait.
   [[nodiscard]] Result<CollectResult> collect(std::int64_t now_ms, std::int64_t grace_ms,
                                               std::size_t max_blobs);
+  // The same for a page of the shared objects; gives how many were removed. For one who knows all references.
+  [[nodiscard]] Result<std::uint64_t> collect_shared(std::int64_t now_ms, std::int64_t grace_ms);
   [[nodiscard]] bool references_trusted() const;
   [[nodiscard]] Status trust_references();
 

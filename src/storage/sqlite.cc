@@ -5,7 +5,29 @@
 
 #include <utility>
 
+#include "base/file_replica.h"
+
 namespace ez::storage {
+namespace {
+
+constexpr int kCheckpointPages = 1000;             // as the hook of SQLite's own, which this one replaces
+constexpr int kNotReplicated = SQLITE_IOERR_AUTH;  // SQLite leaves this code to extensions
+
+// After each commit of a database that a cluster replicates; what it returns is the commit's result.
+int replicate_database(void* name, sqlite3* handle, const char* schema, int pages) {
+  const std::string& path = *static_cast<const std::string*>(name);
+  const auto replica = file_replica_of(path);
+  sqlite3_int64 size = 0;
+  const std::unique_ptr<void, void (*)(void*)> image(sqlite3_serialize(handle, schema, &size, 0),
+                                                     sqlite3_free);
+  if (!replica || !image) return kNotReplicated;
+  if (!replica->keep(path, {static_cast<const char*>(image.get()), static_cast<std::size_t>(size)}).ok())
+    return kNotReplicated;
+  if (pages >= kCheckpointPages) sqlite3_wal_checkpoint(handle, schema);
+  return SQLITE_OK;
+}
+
+}  // namespace
 
 Statement::Statement(Statement&& other) noexcept
     : database_(other.database_), statement_(std::exchange(other.statement_, nullptr)) {}
@@ -38,7 +60,8 @@ Result<bool> Statement::step() {
   const int result = sqlite3_step(statement_);
   if (result == SQLITE_ROW) return true;
   if (result == SQLITE_DONE) return false;
-  return database_->error(result, "step");
+  // Only the reset tells why a hook has failed a commit.
+  return database_->error(result == SQLITE_ERROR ? sqlite3_reset(statement_) : result, "step");
 }
 
 Status Statement::run() {
@@ -82,6 +105,12 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, Mode m
                           "PRAGMA journal_size_limit=67108864;"));
   }
   EZ_TRY(database->execute("PRAGMA cell_size_check=ON; PRAGMA cache_size=-8192;"));
+  if (mode == Mode::kReadWrite && file_replica_of(path)) {
+    void* const name = const_cast<std::string*>(&database->path_);
+    sqlite3_wal_hook(database->handle_, replicate_database, name);
+    const int kept = replicate_database(name, database->handle_, "main", 0);
+    if (kept != SQLITE_OK) return database->error(kept, "open");
+  }
   return database;
 }
 
@@ -157,6 +186,8 @@ Status Database::check() {
 }
 
 Error Database::error(int result, std::string_view doing) const {
+  if (result == kNotReplicated)
+    return Error(Code::OutcomeUnknown, path_ + ": the cluster's store did not confirm the change");
   const int primary = result & 0xff;
   std::string text = path_ + ": " + std::string(doing) + ": ";
   text += handle_ != nullptr ? sqlite3_errmsg(handle_) : sqlite3_errstr(result);

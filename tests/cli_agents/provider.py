@@ -106,6 +106,8 @@ class Provider:
         pair = next((pair for pair in self.tools if pair[0] in offered and pair[1] in offered), None)
         if pair is None:
             return self.without_tools(text)
+        if "The greeting is written." in text:  # its session goes on after the check
+            results -= 2
         if results >= 2:
             return "The greeting is written.", []
         word = self.word(text)
@@ -133,16 +135,21 @@ class Provider:
             text, calls = self.reply(offered, results, json.dumps(body["messages"]))
             if not body.get("stream"):
                 return self.send_json(handler, anthropic_answer(model, text, calls))
-            return self.send_events(handler, [(name, {"type": name, **data}) for name, data in anthropic_events(model, text, calls)],
-                                    results)
+            return self.send_events(handler, [(name, {"type": name, **data}) for name, data in anthropic_events(model, text, calls)])
         if path == "/v1/responses":
             read_responses(as_published(body))
             items = body["input"] if isinstance(body["input"], list) else []
             offered = {tool.get("name"): tool.get("parameters", {}) for tool in body.get("tools", [])}
+            # The tools of an MCP server stand in a namespace, which a call names.
+            spaces = {tool["name"]: space["name"] for space in body.get("tools", []) for tool in space.get("tools", [])}
             results = sum(item.get("type", "").endswith("_output") for item in items)
-            text, calls = self.reply(offered, results, json.dumps(body["input"]))
-            return self.send_events(handler, [(name, {"type": name, "sequence_number": number, **data}) for number, (name, data)
-                                              in enumerate(responses_events(model, text, calls))], results)
+            text, calls = self.reply(dict.fromkeys(spaces, {}) | offered, results, json.dumps(body["input"]))
+            events = list(responses_events(model, text, calls))
+            for _, data in events:
+                if data.get("item", {}).get("name") in spaces:
+                    data["item"]["namespace"] = spaces[data["item"]["name"]]
+            return self.send_events(handler, [(name, {"type": name, "sequence_number": number, **data})
+                                              for number, (name, data) in enumerate(events)])
         if path == "/v1/chat/completions":
             read_chat(as_published(body))
             offered = {tool["function"]["name"]: tool["function"].get("parameters", {}) for tool in body.get("tools", [])}
@@ -151,8 +158,7 @@ class Provider:
             usage = body.get("stream_options", {}).get("include_usage", False)
             if not body.get("stream"):
                 return self.send_json(handler, self.whole(list(chat_chunks(model, text, calls, True)), text))
-            return self.send_events(handler, [*(("", chunk) for chunk in chat_chunks(model, text, calls, usage)), ("", "[DONE]")],
-                                    results)
+            return self.send_events(handler, [*(("", chunk) for chunk in chat_chunks(model, text, calls, usage)), ("", "[DONE]")])
         handler.send_error(404)
 
     @staticmethod
@@ -170,13 +176,12 @@ class Provider:
         handler.end_headers()
         handler.wfile.write(data)
 
-    @staticmethod
-    def send_events(handler, events: list, turn: int = 0):
+    def send_events(self, handler, events: list):
         text = "".join((f"event: {name}\n" if name else "") + f"data: {data if isinstance(data, str) else json.dumps(data)}\n\n"
                        for name, data in events)
         # No id comes twice in a conversation.
         for name in ("toolu_0", "call_0", "msg_up1", "resp_up1", "msg_i0", "fc_i0"):
-            text = text.replace(name, f"{name}{turn}")
+            text = text.replace(name, f"{name}{len(self.seen)}")
         text = text.encode()
         handler.send_response(200)
         handler.send_header("Content-Type", "text/event-stream")

@@ -44,3 +44,23 @@ export async function api(method, path, body) {
   if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`);
   return JSON.parse(text);
 }
+
+// Milliseconds from the address to the runs on the home page.
+export async function firstViews(browser, rounds) {
+  const times = [];
+  for (let round = 0; round < rounds; round++) {
+    const fresh = await browser.newContext({ viewport: { width: 1360, height: 860 } }); // with nothing in its cache
+    const first = await fresh.newPage();
+    await first.addInitScript(() => {
+      new MutationObserver((_, observer) => {
+        if (!document.querySelector("table.runs")) return;
+        observer.disconnect();
+        requestAnimationFrame(() => { window.shown_ms = performance.now(); });
+      }).observe(document, { childList: true, subtree: true });
+    });
+    await first.goto(signedIn("/"), { waitUntil: "commit" });
+    times.push(await (await first.waitForFunction(() => window.shown_ms)).jsonValue());
+    await fresh.close();
+  }
+  return times;
+}

@@ -1,7 +1,7 @@
 // A person at the console, in a real browser, over a real server with real runs.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
-import { api, axe, open, settled, signedIn, world } from "./browser.mjs";
+import { api, axe, firstViews, open, settled, signedIn, world } from "./browser.mjs";
 
 const BOUND_MS = Number(process.env.EZ_FIRST_VIEW_MS ?? 3000);
 
@@ -13,7 +13,7 @@ before(async () => {
   ({ browser, context, page } = await open());
   page.on("pageerror", (error) => faults.push(`script: ${error.message}`));
   page.on("console", (message) => {
-    if (message.type() === "error" && !/status of (401|404|409|400)/.test(message.text())) faults.push(message.text());
+    if (message.type() === "error" && !/status of (401|404|409|400|422)/.test(message.text())) faults.push(message.text());
   });
   page.on("request", (request) => {
     if (!request.url().startsWith(world.url) && !/^(blob|data):/.test(request.url())) faults.push(`asked ${request.url()}`);
@@ -111,6 +111,68 @@ test("a merge that does not fit shows its lines", async () => {
   const item = page.locator("article", { hasText: "reformat" });
   await item.getByText("What conflicts").click();
   await item.getByText("numbers.txt").first().waitFor();
+  assert.deepEqual((await item.locator("figure pre").allInnerTexts()).slice(0, 3), ["ten", "10", "TEN"]);
+  clean();
+});
+
+test("a task is retried by another agent, which is told something while it works", async () => {
+  const { agent } = await api("POST", "/v1/agents", { name: "android", type: "android" });
+  await go(`/runs/${runs.clash}/tasks/capitals`);
+  await page.getByRole("button", { name: "Retry" }).click();
+  await page.getByRole("dialog").getByRole("combobox").selectOption("android");
+  await page.getByRole("dialog").getByText(`ez retry ${runs.clash} capitals --agent android`).waitFor();
+  await page.getByRole("button", { name: "Try again" }).click();
+  const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 10000 });
+  assert.equal(work.tasks[0].task, "capitals");
+  await page.getByRole("button", { name: "Tell" }).click();
+  await page.getByLabel("Your words").fill("Keep the word.");
+  await page.getByRole("dialog").getByRole("button", { name: "Tell" }).click();
+  await page.getByText("The agent of capitals is told").waitFor();
+  assert.equal((await api("GET", `/v1/runs/${runs.clash}/tasks/capitals/conversation`)).items.at(-1).text, "Keep the word.");
+  clean();
+});
+
+test("an agent's question is answered by one of its choices", async () => {
+  await go("/waiting");
+  const item = page.locator("article", { hasText: "Which database" });
+  await item.getByRole("button", { name: "SQLite" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Answer" }).click();
+  await item.waitFor({ state: "detached" });
+  assert.equal((await api("GET", `/v1/runs/${runs.question}/tasks/store/conversation`)).items.at(-1).text, "SQLite");
+  clean();
+});
+
+test("a description becomes a plan, which is edited and started", async () => {
+  await go("/start");
+  await page.getByRole("link", { name: "Plan from a description" }).click();
+  await page.getByLabel("What is wanted").fill("a shop");
+  await page.getByRole("button", { name: "Make a plan" }).click();
+  await page.getByRole("table", { name: "Planned tasks" }).getByText("ground").waitFor();
+  const file = page.getByLabel("The workflow file");
+  const planned = await file.inputValue();
+  await file.fill(planned.replace("dependencies", "dependancies"));
+  await page.reload(); // loses nothing
+  await page.getByRole("button", { name: "Register and go on" }).click();
+  await page.getByRole("alert").getByText("dependancies").waitFor();
+  await file.fill(planned.replace("name: shop", "name: bakery"));
+  await page.getByRole("button", { name: "Register and go on" }).click();
+  await page.getByLabel(/^repo/).fill(world.repository);
+  await page.getByRole("button", { name: "Start the run" }).click();
+  await page.waitForURL(/\/runs\/r\d+$/);
+  await page.getByRole("heading", { name: /bakery/ }).waitFor();
+  clean();
+});
+
+test("health shows its checks, and an alert is silenced and heard again", async () => {
+  await go("/health");
+  await page.getByRole("table", { name: "Checks" }).getByText("disk").first().waitFor();
+  const alert = page.locator("article", { hasText: "LettersDied" });
+  await alert.getByRole("button", { name: "Silence" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Silence" }).click();
+  await alert.getByText("silenced").waitFor();
+  await page.getByRole("table", { name: "Silences" }).getByRole("button", { name: "End" }).click();
+  await page.getByRole("button", { name: "End it" }).click();
+  await alert.getByText("firing").waitFor();
   clean();
 });
 
@@ -241,7 +303,7 @@ test("the page comes back by itself when the server was away", async () => {
 
 test("axe finds nothing, in both themes and at the width of a phone", async () => {
   const places = ["/", "/waiting", "/runs", `/runs/${runs.done}`, `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, `/runs/${runs.done}/changes`, `/runs/${runs.done}/about`,
-    `/runs/${runs.done}/files`, "/start", "/start/ship", "/agents", "/queues", "/schedules", "/costs"];
+    `/runs/${runs.done}/files`, "/start", "/start/ship", "/agents", "/queues", "/schedules", "/costs", "/plan", "/health"];
   // Numbers of lines are as high as their lines; "Send back" takes the same comment (WCAG 2.5.8, equivalent control).
   const all = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
   const some = ["/", "/waiting", "/runs", `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, "/start/ship", "/queues"];
@@ -263,21 +325,7 @@ test("axe finds nothing, in both themes and at the width of a phone", async () =
 
 // The bound leaves room for tests that run beside this one; EZ_FIRST_VIEW_MS=300 is the aim on a free machine.
 test("the first view comes at once", async () => {
-  const times = [];
-  for (let round = 0; round < 3; round++) {
-    const fresh = await browser.newContext({ viewport: { width: 1360, height: 860 } }); // with nothing in its cache
-    const first = await fresh.newPage();
-    await first.addInitScript(() => {
-      new MutationObserver((_, observer) => {
-        if (!document.querySelector("table.runs")) return;
-        observer.disconnect();
-        requestAnimationFrame(() => { window.shown_ms = performance.now(); });
-      }).observe(document, { childList: true, subtree: true });
-    });
-    await first.goto(signedIn("/"), { waitUntil: "commit" });
-    times.push(await (await first.waitForFunction(() => window.shown_ms)).jsonValue());
-    await fresh.close();
-  }
+  const times = await firstViews(browser, 3);
   console.log(`first view: ${times.map(Math.round).join(", ")} ms`);
   assert.ok(Math.min(...times) < BOUND_MS, `${times.map(Math.round).join(", ")} ms`);
 });

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shows every page of the console, in both themes and at the width of a phone: screenshots.py [FOLDER [PART-OF-NAME]]."""
+"""Shows every page of the console, in both themes and at the width of a phone: screenshots.py [FOLDER [PATTERN]]."""
 import subprocess
 import sys
 from pathlib import Path

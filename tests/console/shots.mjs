@@ -9,7 +9,7 @@ const PAGES = {
   home: "/", waiting: "/waiting", runs: "/runs", run: `/runs/${runs.ship}`, task: `/runs/${runs.done}/tasks/api`, review: `/runs/${runs.done}/tasks/api?tab=changes`,
   split: `/runs/${runs.done}/changes?view=split`, failed: `/runs/${runs.broken}/tasks/check`, costs: `/runs/${runs.done}/costs`, files: `/runs/${runs.done}/files`, about: `/runs/${runs.done}/about`,
   start: "/start", form: "/start/ship", agents: "/agents", queues: "/queues", schedules: "/schedules", money: "/costs",
-  accounts: "/security", audit: "/security/audit",
+  plan: "/plan", health: "/health", conflict: `/runs/${runs.clash}/tasks/capitals`, accounts: "/security", audit: "/security/audit",
 };
 
 mkdirSync(folder, { recursive: true });
@@ -21,8 +21,13 @@ for (const [name, options] of Object.entries({
   const { browser, page } = await open(options);
   await page.goto(signedIn("/"));
   for (const [title, path] of Object.entries(PAGES)) {
-    if (!`${title}-${name}`.includes(only)) continue;
+    if (!new RegExp(only).test(`${title}-${name}`)) continue;
     await page.goto(world.url + path);
+    if (title === "plan") {
+      await page.getByLabel("What is wanted").fill("A shop made of one file");
+      await page.getByRole("button", { name: "Make a plan" }).click();
+      await page.getByRole("table").waitFor();
+    }
     await settled(page);
     await page.screenshot({ path: `${folder}/${title}-${name}.png` });
   }

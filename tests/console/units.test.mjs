@@ -8,6 +8,7 @@ const { plain, money, shell, bytes } = await load("lib/text.ts");
 const { duration, ago } = await load("lib/time.ts");
 const { readEvents } = await load("api/stream.ts");
 const { rowsOf, pairsOf } = await load("review/diff.ts");
+const { parseConflict } = await load("review/conflict-text.ts");
 const { colourer } = await load("review/colours.ts");
 const { pieces } = await load("run/ansi.ts");
 const { LogText } = await load("run/log-text.ts");
@@ -79,4 +80,14 @@ test("tasks stand after what they depend on, and never on each other", () => {
   for (const a of layout.nodes) for (const b of layout.nodes) if (a !== b && a.x === b.x) assert.ok(Math.abs(a.y - b.y) >= HEIGHT, `${a.id} ${b.id}`);
   assert.deepEqual([...criticalPath([{ id: "a", dependencies: [] }, { id: "b", dependencies: ["a"] }, { id: "c", dependencies: ["a"] }], (id) => ({ a: 1, b: 5, c: 2 })[id])], ["b", "a"]);
   assert.deepEqual(layOut([]), { nodes: [], edges: [], width: 0, height: 0 });
+});
+
+test("a conflict comes apart into its sides, also without a base and when it is cut off", () => {
+  const { clashes, rest } = parseConflict(
+    "CONFLICT in a\n\n--- a\n@@ line 3\n<<<<<<< x\nours\n--- b\n||||||| y\n=======\r\ntheirs\n=======\n>>>>>>> z\n@@ line 20\n<<<<<<< x\none\n=======\ntw");
+  assert.equal(rest, "CONFLICT in a");
+  assert.deepEqual(clashes, [
+    { path: "a", line: "3", ours: ["ours", "--- b"], base: [], theirs: ["theirs", "======="] },
+    { path: "a", line: "20", ours: ["one"], base: undefined, theirs: ["tw"] },
+  ]);
 });

@@ -9,6 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/e2e"))
+import planner_cassette  # noqa: E402
 from harness import Sandbox, Server, git, make_repository, wait_until  # noqa: E402
 
 HOSTILE = "<img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
@@ -105,6 +106,19 @@ tasks:
     approval: {message: Send it?}
 """
 
+QUESTION = """
+name: storage
+tasks:
+  - {id: store, agent: {type: asker}, prompt: Store the boards.}
+"""
+
+RULES = """
+groups:
+  - name: ours
+    rules:
+      - {alert: LettersDied, expr: ez_queue_dead_letters > 0, annotations: {summary: Orders were given up.}}
+"""
+
 LONG = """
 name: migrate-tenants
 description: One tenant after the other.
@@ -160,7 +174,12 @@ def count(boards):
 class World:
     def __init__(self, agents: int = 4):
         self.sandbox = Sandbox()
-        self.server = Server(self.sandbox.data, agents=agents)
+        root = self.sandbox.root
+        plans = planner_cassette.write(root / "plans.jsonl", [planner_cassette.GOOD] * 3)
+        (root / "rules.yaml").write_text(RULES)
+        (root / "telemetry.yaml").write_text("interval: 1s\nalerts: {rules: [rules.yaml]}\n")
+        self.server = Server(self.sandbox.data, agents=agents, extra=[
+            "--cassette", str(plans), "--cassette-mode", "strict", "--telemetry", str(root / "telemetry.yaml")])
         self.repository = make_repository(self.sandbox.root / "boards")
         (self.repository / "boards.py").write_text(BOARDS)
         git(self.repository, "add", "-A")
@@ -183,11 +202,17 @@ class World:
         given = {**(inputs or {}), **({"repo": str(self.repository)} if repository else {})}
         return self.server.start_run(name, given)
 
+    def take(self, kind: str) -> tuple[str, dict]:
+        agent = self.server.call("POST", "/v1/agents", {"name": kind, "type": kind})["agent"]
+        return agent, self.server.call("POST", "/v1/work", {"agent": agent, "want": 1, "wait_ms": 30_000})["tasks"][0]
+
+    def report(self, agent: str, item: dict, **result: object) -> None:
+        result |= {name: item[name] for name in ("run", "task", "attempt", "fence", "kind")}
+        self.server.call("POST", "/v1/work", {"agent": agent, "want": 0, "results": [result]})
+
     def work_as_robot(self, file: str, text: str) -> None:
         """Does the next task for the agent type `robot`: one commit on top of main, wherever the run is."""
-        call = self.server.call
-        agent = call("POST", "/v1/agents", {"name": "robot", "type": "robot"})["agent"]
-        item = call("POST", "/v1/work", {"agent": agent, "want": 1, "wait_ms": 30_000})["tasks"][0]
+        agent, item = self.take("robot")
         branch = f"ez/{item['run']}.tasks/{item['task']}.{item['attempt']}"  # the run's own branch is ez/RUN
         if not git(self.repository, "branch", "--list", item["workspace"]["run_branch"]):
             git(self.repository, "branch", item["workspace"]["run_branch"], "main")
@@ -198,10 +223,7 @@ class World:
         git(folder, "commit", "-qm", item["prompt"])
         commit = git(folder, "rev-parse", "HEAD").strip()
         git(self.repository, "worktree", "remove", str(folder))
-        result = {name: item[name] for name in ("run", "task", "attempt", "fence", "kind")}
-        call("POST", "/v1/work", {"agent": agent, "want": 0, "results": [
-            {**result, "outcome": "succeeded", "branch": branch, "commit": commit, "changed_files": 1,
-             "cost_microusd": 1_250_000}]})
+        self.report(agent, item, outcome="succeeded", branch=branch, commit=commit, changed_files=1, cost_microusd=1_250_000)
 
     def waiting(self, run: str) -> dict:
         """The run, once a person is asked."""
@@ -226,6 +248,9 @@ class World:
         self.waiting(runs["asked"])
         self.server.call("POST", f"/v1/runs/{runs['done']}/tasks/release/approve", {"comment": "go"})
         self.server.wait_for_run(runs["done"])
+        runs["question"] = self.run(QUESTION)
+        self.report(*self.take("asker"), outcome="failed", question={
+            "text": "Which database shall hold the boards?", "choices": ["PostgreSQL", "SQLite"], "default": "SQLite"})
         return runs
 
 

@@ -26,7 +26,7 @@ class Problem(Exception):
         self.body = body
 
 
-def wait_until(condition, what: str, patience: float = PATIENCE):
+def wait_until(condition, what: str, patience: float = PATIENCE, pause_s: float = 0.02):
     """Polls a fact of another process; the bound is only there to end a broken test."""
     deadline = time.monotonic() + patience
     pause = threading.Event()
@@ -36,7 +36,7 @@ def wait_until(condition, what: str, patience: float = PATIENCE):
             return value
         if time.monotonic() > deadline:
             raise AssertionError(f"waited {patience:.0f} s in vain for: {what}")
-        pause.wait(0.02)
+        pause.wait(pause_s)
 
 
 class Server:
@@ -47,6 +47,8 @@ class Server:
         self.agents = agents
         self.wrapper = wrapper or []
         self.extra = extra or []
+        self.binary = EZ
+        self.listen = "127.0.0.1:0"
         self.process: subprocess.Popen | None = None
         self.url = ""
         self.log = self.data.parent / (self.data.name + ".log")
@@ -55,7 +57,7 @@ class Server:
         (self.data / "server.json").unlink(missing_ok=True)
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
-                [*self.wrapper, EZ, "up", "--data", str(self.data), "--listen", "127.0.0.1:0",
+                [*self.wrapper, self.binary, "up", "--data", str(self.data), "--listen", self.listen,
                  "--agents", str(self.agents), *self.extra],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         wait_until(self._ready, f"the server on {self.data} (log: {self.tail()})")

@@ -63,6 +63,7 @@ class Provider:
     def __init__(self, script: list, stream=messages_stream):
         provider = self
         self.script = script
+        self.headers: dict[str, str] = {}  # of its answers, besides the usual ones
         self.requests: list = []
         self.lock = threading.Lock()
 
@@ -77,6 +78,8 @@ class Provider:
                 self.send_response(200)
                 self.send_header("Content-Type", "text/event-stream")
                 self.send_header("Connection", "close")
+                for name, value in provider.headers.items():
+                    self.send_header(name, value)
                 self.end_headers()
                 self.wfile.write(stream(turn, *script[min(turn, len(script) - 1)]).encode())
                 self.close_connection = True

@@ -15,7 +15,7 @@ from typing import Iterator, NamedTuple
 
 from harness import ROOT
 
-FOLDERS = ("start", "workflows", "agents", "runs", "messaging", "operate", "security", "reference", "contributing")
+FOLDERS = ("start", "sdk", "workflows", "agents", "runs", "forges", "knowledge", "messaging", "operate", "security", "reference", "contributing")
 
 FAR = re.compile(r"\b(ssh|scp|npm|pip|apt|apt-get)\b|://(?!127\.0\.0\.1|localhost|\$)")
 

@@ -24,6 +24,11 @@ class Sink:
 
             def do_POST(self) -> None:
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                while self.headers.get("Transfer-Encoding") == "chunked":
+                    size = int(self.rfile.readline(), 16)
+                    body += self.rfile.read(size + 2)[:size]
+                    if size == 0:
+                        break
                 status, text = sink.answer()
                 if status == 200:
                     sink.requests.append(Request(self.path, dict(self.headers), body))

@@ -20,7 +20,7 @@ ADMIN = MAINTAINER | AUDITOR | AGENT | {"admin.read", "admin.write", "identity.w
 ROLES = {"viewer": VIEWER, "operator": OPERATOR, "maintainer": MAINTAINER, "auditor": AUDITOR, "agent": AGENT,
          "admin": ADMIN, "reviewer": VIEWER | {"approval.decide"}}
 SERVER_WIDE = re.compile(r"admin\..*|identity\..*|audit\.read|agent\.(register|work)|/metrics|/v1/alerts|/v1/queue-backends")
-OPEN = re.compile(r"/healthz|/readyz|/v1/signin(/.*)?|/v1/join")
+OPEN = re.compile(r"/healthz|/readyz|/v1/signin(/.*)?|/v1/join|/v1/answer|/v1/forges/.*/webhook")
 
 POLICY = "policy:\n  roles:\n    reviewer: {inherits: viewer, permissions: approval.decide}\n"
 MARK = "zebra"  # in all that belongs to the other namespace

@@ -6,7 +6,7 @@ import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import planner_cassette
-from harness import EZ, Sandbox, ez, git, make_repository
+from harness import EZ, Problem, Sandbox, Server, ez, git, make_repository, wait_until
 from planner_cassette import GOOD, NOT_VALID, NOT_YAML
 from terminal import Terminal
 
@@ -183,6 +183,23 @@ class NewTest(unittest.TestCase):
                 branches = git(repository, "branch", "--list", "ez/*")
                 self.assertEqual("ez/r1" in branches, runs)
         self.assertTrue((self.here / "n.yaml").exists())
+
+    def test_a_server_plans_and_books_what_that_costs(self) -> None:
+        provider = Provider([NOT_VALID, GOOD])
+        self.addCleanup(provider.close)
+        (self.here / "models.yaml").write_text(MODELS % provider.url)
+        (self.here / "prices.json").write_text(json.dumps(PRICES))
+        server = Server(self.box.data, wrapper=["env", "EZ_TEST_KEY=key-of-the-test"],
+                        extra=["--models", str(self.here / "models.yaml")]).start()
+        self.addCleanup(server.stop)
+        for bad in ({"description": " "}, {"description": "a shop", "template": "none"}, {"description": "a shop", "agent": "gpt"}):
+            with self.assertRaises(Problem):
+                server.call("POST", "/v1/plans", bad)
+        self.assertEqual(provider.asked, [])
+        plan = server.call("POST", "/v1/plans", {"description": "a shop"})
+        self.assertEqual((plan["source"], plan["answers"], plan["planning_cost_microusd"]), (GOOD, 2, 64_000))
+        self.assertEqual(server.call("GET", "/v1/workflows")["items"], [])
+        wait_until(lambda: "64000" in json.dumps(server.call("GET", "/v1/costs")), "the cost in the namespace's books")
 
 
 if __name__ == "__main__":

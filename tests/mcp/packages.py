@@ -15,14 +15,14 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 
 
-def install() -> tuple[Path | None, str]:
+def install(project: Path = HERE) -> tuple[Path | None, str]:
     """(folder with node_modules, "") or (None, why not)."""
     npm = shutil.which("npm")
     if npm is None:
         return None, "npm is not installed"
-    lock_file = (HERE / "package-lock.json").read_bytes()
+    lock_file = (project / "package-lock.json").read_bytes()
     root = Path(os.environ.get("EZ_TEST_CACHE", Path.home() / ".cache" / "ez-tests"))
-    folder = root / ("mcp-" + hashlib.sha256(lock_file).hexdigest()[:16])
+    folder = root / (project.name + "-" + hashlib.sha256(lock_file).hexdigest()[:16])
     folder.mkdir(parents=True, exist_ok=True)
     with open(folder / ".lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # several test programs may start at once
@@ -30,7 +30,7 @@ def install() -> tuple[Path | None, str]:
         if done.exists():
             return folder, ""
         for name in ("package.json", "package-lock.json"):
-            shutil.copy(HERE / name, folder / name)
+            shutil.copy(project / name, folder / name)
         ran = subprocess.run([npm, "ci", "--omit=dev", "--no-audit", "--no-fund", "--ignore-scripts"], cwd=folder,
                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
         if ran.returncode != 0:

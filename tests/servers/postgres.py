@@ -11,7 +11,7 @@ USER, PASSWORD = "owner", "owner-of-the-test"
 
 
 class Postgres(Server):
-    def __init__(self) -> None:
+    def __init__(self, durable: bool = False, host: str = "127.0.0.1") -> None:
         found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"))
         if not found:
             raise Unavailable("postgresql is not installed")
@@ -25,7 +25,11 @@ class Postgres(Server):
             as_user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig=KILL"]
         subprocess.run([*as_user, self.programs / "initdb", "-D", "data", "-U", USER, "--pwfile=password", "-A", "scram-sha-256",
                         "--no-sync", "--no-locale"], cwd=self.folder, check=True, capture_output=True)
-        command = [*as_user, str(self.programs / "postgres"), "-D", "data", "-F", "-h", "127.0.0.1", "-p", str(self.port), "-k", ""]
+        command = [*as_user, str(self.programs / "postgres"), "-D", "data", *([] if durable else ["-F"]),
+                   "-h", ",".join({"127.0.0.1", host}), "-p", str(self.port), "-k", ""]
+        with open(self.folder / "data/pg_hba.conf", "a") as rules:
+            rules.write("host all all samenet scram-sha-256\n")
+        self.address = f"postgres://{USER}:{PASSWORD}@{host}:{self.port}/postgres"
         self.nodes = [Process(command, self.folder / "log", cwd=self.folder)]
 
     def psql(self) -> list[str]:

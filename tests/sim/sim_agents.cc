@@ -2,6 +2,7 @@
 // die.
 #include <algorithm>
 
+#include "core/auction.h"
 #include "world.h"
 
 namespace ez::sim {
@@ -14,12 +15,17 @@ void World::agent_register(SimAgent& agent) {
   body->set_type(agent.type);
   body->set_capacity(agent.capacity);
   body->add_capabilities("fast");
+  if (agent.type == "bidder") body->add_capabilities(std::string(core::kBidderPrefix) + agent.name);
   for (const auto& [model, solves] : {std::pair("small", 70), std::pair("large", 80)}) {
-    if (agent.type == "exec") break;
+    if (agent.type != "coder") break;
     core::pb::ModelOffer& offer = *body->add_offers();
     offer.set_model(model);
     offer.set_solves_percent(solves);
     offer.set_cost_microusd(solves - 65);
+  }
+  // Nobody works on these any more, so they expire.
+  for (const core::Lease& lease : agent.work) {
+    if (agent.type != "exec") body->add_keep_fences(lease.fence.value);
   }
   agent.registering = true;
   kernel_->propose(std::move(command), [this, &agent, life = life_](const Result<core::Reply>& reply) {
@@ -30,6 +36,22 @@ void World::agent_register(SimAgent& agent) {
     // Registering anew means starting anew: the old work is dropped.
     agent.work.clear();
   });
+}
+
+void World::agent_bid(const SimAgent& agent) {
+  for (const core::ReadyKey& key : kernel_->state().unchosen) {
+    const core::Run& run = *kernel_->state().find_run(key.run);
+    if (!core::is_on_offer(run.tasks[key.task])) continue;
+    core::pb::Command command;
+    core::pb::PlaceBid& place = *command.mutable_place_bid();
+    place.set_run(key.run.value);
+    place.set_task(run.key_of(run.tasks[key.task]));
+    place.set_agent(agent.id->value);
+    place.mutable_bid()->set_price_microusd(static_cast<std::int64_t>(random_.below(10)));
+    place.mutable_bid()->set_time_ms(static_cast<std::int64_t>(random_.below(30'000)));
+    place.mutable_bid()->set_chance_percent(99);
+    kernel_->propose(std::move(command), [](const Result<core::Reply>&) {});
+  }
 }
 
 void World::agent_offer(SimAgent& agent) {
@@ -104,6 +126,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
   result.set_run(lease.run.value);
   result.set_outcome(core::pb::ReportResult::SUCCEEDED);
   if (agent.type != "exec") ++tally_.chosen;
+  if (agent.type == "bidder") ++tally_.contracts;
   const std::uint64_t luck = kind ? 100 : random_.below(100);
   if (luck < 15) {
     result.set_outcome(core::pb::ReportResult::FAILED);
@@ -119,6 +142,12 @@ void World::agent_finish(SimAgent& agent, bool kind) {
     result.set_error_code("AGENT_LIMIT_REACHED");
     result.set_not_before_ms(clock_.now_ms() + static_cast<std::int64_t>(lease.fence.value % 90) * 1'000);
     result.set_agent_rests(lease.fence.value % 2 == 0);
+  } else if (luck < 45 && agent.type != "exec") {
+    result.set_outcome(core::pb::ReportResult::FAILED);
+    result.set_error_code("AGENT_ASKED");
+    result.mutable_question()->set_text("which?");
+    if (luck % 2 == 0) result.mutable_question()->set_default_answer("this");
+    result.set_heard(static_cast<std::uint32_t>(luck % 5));
   }
   if (lease.merge && random_.chance(1, 4)) {
     result.mutable_resolution()->set_agent_type("claude");
@@ -182,6 +211,7 @@ void World::agent_turn(SimAgent& agent, bool kind) {
     lie.set_outcome(core::pb::ReportResult::SUCCEEDED);
     send_result(agent, lie, true);
   }
+  if (agent.type == "bidder") agent_bid(agent);
   if (random_.chance(1, 4)) call_models(agent);
   if (random_.chance(1, 2)) {
     agent_finish(agent, kind);

@@ -67,6 +67,7 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     sum.rolled_back += world.tally().rolled_back;
     sum.draws += world.tally().draws;
     sum.chosen += world.tally().chosen;
+    sum.contracts += world.tally().contracts;
   }
   std::printf(
       "%llu seeds: %llu runs finished, %llu crashes, %llu changes of leader, %llu snapshots, %llu stale and "
@@ -85,6 +86,7 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     EXPECT_GT(sum.crashes, count);
     EXPECT_GT(sum.draws, count);
     EXPECT_GT(sum.chosen, count / 2);
+    EXPECT_GT(sum.contracts, 0U);
     EXPECT_GT(sum.takeovers, count);
     EXPECT_GT(sum.snapshots, count / 2);
     EXPECT_GT(sum.stale, count / 4);

@@ -43,7 +43,10 @@ std::string random_child(SeededRandom& random, const std::string& own, int numbe
 
 std::string random_choice(SeededRandom& random, bool repository) {
   std::string text = "    prompt: work\n";
-  text += random.chance(1, 2) ? "    agent: {type: auto}\n" : "    agent: {type: [coder/large]}\n";
+  if (repository) text += "    conversation: {wait: 2s}\n";
+  text += random.chance(1, 3) ? "    assign: auction\n    race: 1\n    agent: {type: [coder/small, bidder]}\n"
+          : random.chance(1, 2) ? "    agent: {type: auto}\n"
+                                : "    agent: {type: [coder/large]}\n";
   if (repository) text += "    verify: check " + std::to_string(random.below(3)) + "\n";
   return text;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/apply.h"
+#include "core/conversation.h"
 #include "core/invariants.h"
 #include "core/snapshot.h"
 #include "orchestration/file/parse.h"
@@ -27,11 +28,11 @@ World::World(std::uint64_t seed)
   const std::uint64_t kinds = 2 + random_.below(3);
   for (std::uint64_t i = 0; i < kinds; ++i)
     workflows_.push_back(random_workflow(random_, static_cast<int>(i), workflows_));
-  const std::uint64_t agents = 3 + random_.below(4);
+  const std::uint64_t agents = 4 + random_.below(4);
   for (std::uint64_t i = 0; i < agents; ++i) {
     SimAgent agent;
     agent.name = "agent-" + std::to_string(i);
-    agent.type = i == 0 ? "coder" : "exec";
+    agent.type = i == 0 ? "coder" : i == 1 ? "bidder" : "exec";
     agent.capacity = 1 + static_cast<std::uint32_t>(random_.below(3));
     agents_.push_back(agent);
   }
@@ -228,7 +229,7 @@ void World::decide(bool kindly) {
   std::vector<core::TaskState> states;
   kernel_->state().each_run([&](const Cow<core::Run>& run) {
     for (std::uint32_t i = 0; i < run->tasks.size(); ++i) {
-      if (!core::waits_for_person(run->tasks[i].state)) continue;
+      if (!core::waits_for_person(run->tasks[i].state) && !core::has_open_question(run->tasks[i])) continue;
       waiting.emplace_back(run->id, run->key_of(run->tasks[i]));
       states.push_back(run->tasks[i].state);
     }
@@ -237,6 +238,14 @@ void World::decide(bool kindly) {
   if (waiting.empty()) return;
   const std::size_t pick = random_.below(waiting.size());
   core::pb::Command command;
+  if (states[pick] == core::TaskState::kQuestion && (kindly || random_.chance(2, 3))) {
+    core::pb::TellTask& said = *command.mutable_tell_task();
+    said.set_run(waiting[pick].first.value);
+    said.set_task(waiting[pick].second);
+    said.set_kind(random_.chance(1, 4) ? core::pb::Said::TELL : core::pb::Said::ANSWER);
+    kernel_->propose(std::move(command), [](const Result<core::Reply>&) {});
+    return;
+  }
   auto* body = command.mutable_control_task();
   body->set_run(waiting[pick].first.value);
   body->set_task(waiting[pick].second);
@@ -247,6 +256,9 @@ void World::decide(bool kindly) {
   if (!kindly && random_.chance(1, 8)) body->set_action(core::pb::ControlTask::CANCEL);
   // What another workflow cannot do, it cannot do the next time either.
   const core::Run& asked = *kernel_->state().find_run(waiting[pick].first);
+  if (!kindly && waiting.size() % 2 == 0 &&
+      asked.definition_of(asked.tasks[asked.find(waiting[pick].second)]).prompt)
+    body->set_agent("coder");
   if (kindly && !approval && random_.chance(1, 3) &&
       asked.definition_of(asked.tasks[asked.find(waiting[pick].second)]).workflow) {
     body->set_action(core::pb::ControlTask::REJECT);

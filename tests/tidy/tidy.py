@@ -92,9 +92,9 @@ def is_test(path: str) -> bool:
 
 
 def rule_sizes(tree: Tree) -> Iterator[Finding]:
-    """No source file over 600 lines, no line of C++ over 110 characters."""
+    """No source file over 600 lines unless it is generated, no line of C++ over 110 characters."""
     for path, text in tree.files.items():
-        count = text.count("\n")
+        count = 0 if re.match(r"sdk/.*/generated/", path) else text.count("\n")
         if path.endswith((".cc", ".h", ".py", ".ts", ".tsx", ".def", ".proto", ".cmake")) and count > MAX_FILE_LINES:
             yield Finding(path, count, "file-size", f"{count} lines, at most {MAX_FILE_LINES}: split it")
     for path, text in tree.code():

@@ -11,7 +11,9 @@ import { usePlace, type Place } from "./lib/router";
 import { AccountPage } from "./pages/account";
 import { Agents } from "./pages/agents";
 import { CostsPage } from "./pages/costs";
+import { HealthPage } from "./pages/health";
 import { Home } from "./pages/home";
+import { PlanPage } from "./pages/plan";
 import { RunPage } from "./pages/run";
 import { Queues } from "./pages/queues";
 import { Runs } from "./pages/runs";
@@ -35,6 +37,8 @@ function View({ place }: { place: Place }) {
   if (first === "waiting") return <Waiting />;
   if (first === "runs") return second === "" ? <Runs /> : <RunPage key={second} id={second} view={third} task={fourth} />;
   if (first === "start") return second === "" ? <Workflows /> : <StartForm key={second} name={second} />;
+  if (first === "plan") return <PlanPage />;
+  if (first === "health") return <HealthPage />;
   if (first === "agents") return <Agents />;
   if (first === "queues") return <Queues />;
   if (first === "schedules") return <Schedules />;

@@ -11,8 +11,10 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/attempt/steps.h"
-#include "agents/checks/checked_attempt.h"
 #include "agents/checks/work_judge.h"
+#include "agents/collaboration/overlap_watch.h"
+#include "agents/collaboration/voted_attempt.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
@@ -151,7 +153,10 @@ Status Attempt::prepare_and_run(Body& body) {
     EZ_TRY(judge_->begin());
   }
   EZ_TRY(move_in());
-  EZ_TRY(TimedStep(body.step(), item_.agent_type).ends_with(body.work(*this)));
+  {
+    const OverlapWatch watch(*this);
+    EZ_TRY(TimedStep(body.step(), item_.agent_type).ends_with(body.work(*this)));
+  }
   EZ_TRY(given_output_ ? keep_output(*given_output_) : read_output());
   EZ_TRY(judge_ ? check_protected(body) : check(body));
   auto artifacts =
@@ -237,6 +242,7 @@ SandboxSpec Attempt::sandbox_spec() const {
                                                    {"EZ_DEPENDENCIES", "/ez/dependencies"},
                                                    {"EZ_FILES", "/ez/files"}});
   workspace_->show_in(spec);
+  show_briefing(*this, spec);
   spec.mounts.insert(spec.mounts.end(), {{base + "/input.json", "/ez/input.json", false},
                                          {base + "/dependencies", "/ez/dependencies", false},
                                          {base + "/files", "/ez/files", false},
@@ -476,8 +482,9 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
                         Error(Code::IoFailed, "no place for the task's log in /tmp"));
   } else {
     const auto begin = [&](const AttemptPorts& with_secrets, const protocol::WorkItem& opened) {
-      Attempt attempt(with_secrets, opened, *spool, cancel, began);
-      return work(attempt);
+      AttemptKnowledge knowledge(with_secrets, opened, *spool, cancel);
+      Attempt attempt(knowledge.ports(), opened, *spool, cancel, began);
+      return knowledge.reported(work(attempt));
     };
     result = secrets.around(ports, item, *spool, cancel, begin);
     // A log that did not arrive whole does not undo the work; the control plane sees what is missing by its
@@ -494,7 +501,7 @@ protocol::TaskResult run_with_log(const AttemptPorts& ports, const protocol::Wor
 protocol::TaskResult run_item(const AttemptPorts& ports, const protocol::WorkItem& item, LogPort& log,
                               const Cancellation& cancel, Attempt::Body& body) {
   return run_with_log(ports, item, log, cancel,
-                      [&body](Attempt& attempt) { return checks::execute_checked(attempt, body); });
+                      [&body](Attempt& attempt) { return execute_voted(attempt, body); });
 }
 
 protocol::TaskResult run_made(const AttemptPorts& ports, const protocol::WorkItem& item, LogPort& log,

@@ -30,12 +30,19 @@
 
 namespace ez::agents {
 
+class AttemptKnowledge;
+class AgentTools;
 class AttemptSecrets;
+class Conversation;
+class ConversationPort;
 class Environments;
+class KnowledgePort;
 class McpSignIns;
 class SealedInputs;
 class SecretPort;
+class ServerCalls;
 class Services;
+class SessionStore;
 class SharedNetwork;
 class WorkJudge;
 struct Colleagues;
@@ -59,9 +66,15 @@ struct AttemptPorts {
   const McpSignIns* mcp_sign_ins = nullptr;     // null: nobody is signed in at MCP servers
   Environments* environments = nullptr;         // null: workspaces hold the repository alone
   const Colleagues* colleagues = nullptr;       // null: no other agent can be asked
+  ServerCalls* server = nullptr;                // null: nothing is known of other attempts
+  std::vector<const AgentTools*> tools = {};    // that ez offers to every agent
+  ConversationPort* conversations = nullptr;    // null: nobody talks to agents
+  SessionStore* sessions = nullptr;             // null: no session outlives this process
   SecretPort* secret_source = nullptr;          // null: there is no lease to get secrets with
   const SealedInputs* sealed_inputs = nullptr;  // null: they stay sealed
   const AttemptSecrets* secrets = nullptr;      // of one attempt, set by run_item(); null: it has none
+  KnowledgePort* knowledge_source = nullptr;    // null: there is no graph to ask
+  AttemptKnowledge* knowledge = nullptr;        // of one attempt, set by run_item(); null: it asks nothing
 };
 
 class Attempt {
@@ -104,6 +117,9 @@ class Attempt {
   [[nodiscard]] Guest work_in(Workspace& place, Body& body);
   // Before execute(), for an item that only reads: that commit in place of the run's branch.
   void look_at(std::string commit) { looks_at_ = std::move(commit); }
+  // Before execute(): people can talk to its agent. The conversation outlives that call.
+  void set_conversation(Conversation* conversation) { conversation_ = conversation; }
+  [[nodiscard]] Conversation* conversation() const { return conversation_; }  // may be null
   // A check has passed here: the next one of the run may have what it left (workspace.h).
   void keep_ignored() { WorkspaceManager::keep_ignored(*workspace_); }
   [[nodiscard]] std::chrono::steady_clock::time_point began() const { return began_; }
@@ -198,6 +214,7 @@ class Attempt {
   protocol::TaskResult result_;
   std::optional<Value> given_output_;
   std::string looks_at_;
+  Conversation* conversation_ = nullptr;
   std::shared_ptr<WorkJudge> judge_;  // of an item with `checks`
   std::vector<SandboxMount> shown_;
   std::vector<std::pair<std::string, std::string>> variables_;

@@ -8,6 +8,8 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/steps.h"
 #include "agents/checks/work_judge.h"
+#include "agents/collaboration/conflict_brief.h"
+#include "agents/llm/tool_box.h"
 
 namespace ez::agents {
 namespace {
@@ -89,6 +91,9 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
   if (resolver) resolver->report(merged.ok() && merged->conflict.empty(), result_);
   if (!merged.ok()) {
     fail(merged.error());
+    if (merged.error().code() == Code::VerifyFailed && !item_.conversation.bool_or("recorded", false))
+      result_.findings = "Its check failed together with the work of other tasks:\n\n" +
+                         shortened(printed, kMaxCheckText / 4);
     return std::move(result_);
   }
   result_.into = merged->into;
@@ -114,6 +119,8 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
   }
   result_.outcome = protocol::Outcome::kConflict;
   result_.conflict = merged->conflict;
+  if (const Status briefed = brief_person(*this, result_); !briefed.ok())
+    log_.note("the sides are not shown: " + briefed.error().to_string());
   return std::move(result_);
 }
 

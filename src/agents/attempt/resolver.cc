@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "agents/collaboration/conflict_brief.h"
 #include "agents/sandbox/files.h"
 #include "base/json.h"
 
@@ -119,7 +120,12 @@ Result<bool> Resolver::settle(Workspace& place, const MergeProblem& problem) {
                       (problem.check_failed ? "the check fails on the merged tree"
                                             : "the merge conflicts in " + paths_of(problem)));
   EZ_TRY(show_merge(place, problem));
-  const protocol::WorkItem item = item_of_try(place, problem);
+  const MergedIntents intents =
+      merged_intents(attempt_, *place.git(), problem.ours,
+                     problem.check_failed ? std::vector<std::string>() : problem.allowed);
+  if (!intents.text.empty()) EZ_TRY(write_file(place.root() + "/ez/merge/intents.txt", intents.text));
+  protocol::WorkItem item = item_of_try(place, problem);
+  if (!item.prompt.empty() && !intents.recorded) item.prompt += intents.text;
   Attempt::Guest guest;
   auto body = bodies_ ? bodies_(item)
                       : Result<std::unique_ptr<Attempt::Body>>(

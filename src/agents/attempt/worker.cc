@@ -63,17 +63,23 @@ class Worker::Impl {
     heart_ = std::thread([this] { heartbeat_loop(); });
   }
 
-  void stop() {
+  void drain() {
     const std::lock_guard one_at_a_time(stop_mutex_);
-    if (stopped_) return;
-    stopped_ = true;
     std::unique_lock lock(mutex_);
+    if (stopping_) return;
     stopping_ = true;
     changed_.notify_all();
     lock.unlock();
     plane_.interrupt();
     if (poller_.joinable()) poller_.join();  // after this no new item comes
-    lock.lock();
+  }
+
+  void stop() {
+    drain();
+    const std::lock_guard one_at_a_time(stop_mutex_);
+    if (stopped_) return;
+    stopped_ = true;
+    std::unique_lock lock(mutex_);
     changed_.wait_for(lock, options_.stop_wait, [&] { return running_.empty() && queue_.empty(); });
     killing_ = true;
     for (auto& [fence, lease] : running_) lease->token.cancel();
@@ -120,9 +126,32 @@ class Worker::Impl {
     changed_.wait_for(lock, pause, [&] { return stopping_; });
   }
 
+  void settle(Fence fence, bool taken) const {
+    if (options_.settled) options_.settled(fence, taken);
+  }
+
+  [[nodiscard]] std::vector<Fence> interrupted_leases() const {
+    std::vector<Fence> fences;
+    for (const protocol::WorkItem& item : options_.interrupted) fences.push_back(item.fence);
+    return fences;
+  }
+
+  // Those whose leases the registration has kept. Without an answer all: the next heartbeat ends the others.
+  void take_up_interrupted() {
+    if (options_.interrupted.empty()) return;
+    const auto reply = plane_.heartbeat(agent(), interrupted_leases(), 0);
+    const std::lock_guard lock(mutex_);
+    for (const protocol::WorkItem& item : options_.interrupted) {
+      if (!reply.ok() || std::count(reply->unknown.begin(), reply->unknown.end(), item.fence) == 0)
+        accept(to_json(item));
+    }
+  }
+
   // Makes sure that there is a registration other than `known_bad`. False when the worker stops first.
   bool ensure_registered(const std::string& known_bad) {
     const std::lock_guard one_at_a_time(register_mutex_);
+    Registration registration = options_.registration;
+    if (known_bad.empty()) registration.leases = interrupted_leases();
     Backoff backoff(options_.first_pause, options_.longest_pause);
     while (true) {
       {
@@ -130,7 +159,9 @@ class Worker::Impl {
         if (!agent_.empty() && agent_ != known_bad) return true;
         if (stopping_ && known_bad.empty()) return false;
       }
-      auto registered = plane_.register_agent(options_.registration);
+      auto registered = plane_.register_agent(registration);
+      // A server that knows no such field ends those leases.
+      if (!registered.ok() && registered.error().code() == Code::RequestInvalid) registration.leases.clear();
       std::unique_lock lock(mutex_);
       if (registered.ok()) {
         agent_ = registered->agent;
@@ -157,6 +188,7 @@ class Worker::Impl {
       protocol::TaskResult result = runner_(lease.item, *log, lease.token);
       lock.lock();
       running_.erase(lease.item.fence);
+      if (lease.lost) settle(lease.item.fence, false);
       if (!lease.lost) {
         if (killing_ && result.outcome == protocol::Outcome::kCancelled) {
           const Error why(Code::ShuttingDown, "the agent was stopped while the task ran");
@@ -198,6 +230,9 @@ class Worker::Impl {
     request.wait_ms = wait_ms;
     request.results = std::move(batch);
     auto reply = plane_.work(request);
+    if (reply.ok()) {
+      for (const auto& [fence, acceptance] : reply->accepted) settle(fence, acceptance != Acceptance::kStale);
+    }
     std::unique_lock lock(mutex_);
     in_delivery_ -= request.results.size();
     for (protocol::TaskResult& result : request.results) {
@@ -239,6 +274,7 @@ class Worker::Impl {
     if (refusals.replaced) {
       report("the failure of " + whose + " is refused too, its lease will expire: " + error.to_string());
       refused_.erase(found);
+      settle(result.fence, false);
       return true;
     }
     report("the result of " + whose + " is refused, its task fails: " + error.to_string());
@@ -299,6 +335,7 @@ class Worker::Impl {
 
   void poll_loop() {
     if (!ensure_registered("")) return;
+    take_up_interrupted();
     Backoff backoff(options_.first_pause, options_.longest_pause);
     std::unique_lock lock(mutex_);
     while (true) {
@@ -430,6 +467,7 @@ Worker::Worker(Options options, ControlPlane& plane, Runner runner)
     : impl_(std::make_unique<Impl>(std::move(options), plane, std::move(runner))) {}
 Worker::~Worker() { impl_->stop(); }
 void Worker::start() { impl_->start(); }
+void Worker::drain() { impl_->drain(); }
 void Worker::stop() { impl_->stop(); }
 std::string Worker::agent() const { return impl_->agent(); }
 std::size_t Worker::running() const { return impl_->running(); }

@@ -43,6 +43,8 @@ struct Registration {
   std::vector<std::pair<std::string, std::string>> labels;
   std::vector<std::string> models = {};  // that the server may choose from
   bool own_account = false;              // they are not called through the gateway
+  bool bids = false;                     // in auctions
+  std::vector<Fence> leases = {};        // of an earlier worker of this name, which this one goes on with
 };
 struct Registered {
   std::string agent;                   // "a7"
@@ -87,6 +89,9 @@ class Worker {
     std::chrono::milliseconds deliver_wait{10'000};
     std::function<void(std::string_view)>
         report;  // lines for the operator: lost server, lost leases; any thread; may be empty
+    std::vector<protocol::WorkItem> interrupted;  // by the death of an earlier worker of this name
+    // Once for each item that ran; may be empty. `taken`: the server has its result.
+    std::function<void(Fence, bool taken)> settled;
   };
   // The control plane outlives the worker.
   Worker(Options options, ControlPlane& plane, Runner runner);
@@ -96,6 +101,8 @@ class Worker {
 
   // Registers (retrying while the server cannot be reached, until stop()) and works in the background.
   void start();
+  // Takes no more work; what runs goes on and is delivered. Idempotent.
+  void drain();
   // Ends cleanly; returns when every thread has ended. Idempotent.
   void stop();
   // The agent's id now; empty before the first registration.

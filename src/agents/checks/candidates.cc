@@ -49,6 +49,8 @@ Status run_tests_of(Attempt& attempt, const Git& git, const Candidate& tester, s
   return {};
 }
 
+}  // namespace
+
 void set_aside(Attempt& attempt, const Git& git, protocol::TaskResult& result) {
   if (result.commit.empty()) return;
   const std::string name = result.branch + std::string(kNotTakenSuffix);
@@ -56,8 +58,6 @@ void set_aside(Attempt& attempt, const Git& git, protocol::TaskResult& result) {
   if (renamed.ok()) result.branch = name;
   attempt.log().note(renamed.ok() ? "stays for a day: " + name : renamed.error().to_string());
 }
-
-}  // namespace
 
 protocol::TaskResult run_candidates(Attempt& attempt, const protocol::WorkItem& item,
                                     const std::vector<std::string>& types) {

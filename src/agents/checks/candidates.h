@@ -16,4 +16,7 @@ namespace ez::agents::checks {
 [[nodiscard]] protocol::TaskResult run_candidates(Attempt& attempt, const protocol::WorkItem& item,
                                                   const std::vector<std::string>& types);
 
+// Work that was not taken: its branch gets a name under which it stays for a day.
+void set_aside(Attempt& attempt, const Git& git, protocol::TaskResult& result);
+
 }  // namespace ez::agents::checks

@@ -59,4 +59,11 @@ Value name_values(const std::vector<std::string>& names) {
   return out;
 }
 
+std::string quoted_section(std::string_view title, const std::string& text) {
+  if (text.empty()) return {};
+  std::string out = "\n## " + std::string(title) + "\n\n";
+  for (const std::string_view line : lines_of(text)) out.append("> ").append(line).push_back('\n');
+  return out;
+}
+
 }  // namespace ez::agents::checks

@@ -19,6 +19,8 @@ inline constexpr std::size_t kMaxNames = 20;  // in a message or in evidence
 // The name without its last extension.
 [[nodiscard]] std::string_view file_stem(std::string_view path);
 [[nodiscard]] bool contains(std::string_view text, std::string_view part);
+// Every line is marked, so that nothing in it can pass for a part of the prompt.
+[[nodiscard]] std::string quoted_section(std::string_view title, const std::string& text);
 // "a, b and 3 more".
 [[nodiscard]] std::string name_list(const std::vector<std::string>& names);
 // The first of them, each cut to a length that evidence has room for.

@@ -4,6 +4,7 @@
 #include "agents/checks/colleagues.h"
 #include "agents/checks/race.h"
 #include "agents/checks/test_writer.h"
+#include "agents/conversation/session.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -27,7 +28,7 @@ protocol::TaskResult execute_checked(Attempt& attempt, Attempt::Body& body) {
   orchestration::CheckRules rules = orchestration::check_rules_of(attempt.item().checks);
   if (!rules.write && !rules.race.empty()) return run_race(attempt, attempt.item(), rules.race);
   if (!rules.write)
-    return rules.candidates.empty() ? attempt.execute(body)
+    return rules.candidates.empty() ? execute_in_session(attempt, body)
                                     : run_candidates(attempt, attempt.item(), rules.candidates);
   protocol::WorkItem item = attempt.item();
   const auto git = Git::open(item.workspace.repository);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "agents/checks/check_text.h"
 #include "agents/checks/colleagues.h"
 #include "agents/checks/coverage.h"
 #include "agents/sandbox/files.h"
@@ -100,7 +101,20 @@ ProtectedPaths protected_paths_of(const protocol::WorkItem& item) {
   for (const auto& [name, value] : item.env) {
     if (name == "PATH") search_path = value;
   }
-  return {orchestration::check_rules_of(item.checks), item.verify, search_path};
+  orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  // What is protected at the top of a repository is so in the folder of each of several.
+  for (const std::string& name : item.workspace.repositories) {
+    const auto protect = [&](std::string_view pattern) {
+      if (pattern.starts_with('/'))
+        rules.patterns.insert(rules.patterns.begin(), "/" + name + std::string(pattern));
+    };
+    for (const std::string& pattern : patterns_of_verify(item.verify, search_path)) protect(pattern);
+    for (const Convention& convention : conventions()) {
+      if (convention.role == FileRole::kGenerated) continue;
+      for (const std::string_view pattern : words_of(convention.patterns, " ")) protect(pattern);
+    }
+  }
+  return {rules, item.verify, search_path};
 }
 
 }  // namespace ez::agents::checks

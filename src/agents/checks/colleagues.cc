@@ -37,6 +37,8 @@ protocol::WorkItem side_item(const protocol::WorkItem& item) {
   side.prompt.clear();
   side.run_command.clear();
   side.findings.clear();
+  side.instructions = Value::Map{{"none", true}};  // the work that it judges may have changed them
+  side.knowledge.clear();
   side.artifacts.clear();
   side.checks = side.output_schema = side.mcp = {};
   return side;

@@ -21,14 +21,6 @@ constexpr std::string_view kVerdictSchema = R"({
       "properties": {"file": {"type": "string"}, "line": {"type": "integer"},
                      "text": {"type": "string", "maxLength": 800}}}}}})";
 
-// Every line is marked, so that nothing in it can pass for a part of the prompt.
-std::string quoted_section(std::string_view title, const std::string& text) {
-  if (text.empty()) return {};
-  std::string out = "\n## " + std::string(title) + "\n\n";
-  for (const std::string_view line : lines_of(text)) out.append("> ").append(line).push_back('\n');
-  return out;
-}
-
 Result<std::string> review_prompt(const protocol::WorkItem& item, const ReviewRequest& request) {
   const auto is_read = [](const WorkFile& file) { return file.role != FileRole::kGenerated; };
   EZ_ASSIGN(const std::string diff, request.changes.diff(is_read, kMaxReviewedDiff));

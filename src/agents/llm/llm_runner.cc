@@ -8,6 +8,10 @@
 #include <array>
 #include <memory>
 
+#include "agents/conversation/agent_tools.h"
+#include "agents/conversation/conversation.h"
+#include "agents/conversation/standing_instructions.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/attempt_log.h"
 #include "agents/llm/command_tool.h"
 #include "agents/llm/file_tools.h"
@@ -15,6 +19,7 @@
 #include "agents/llm/model_client.h"
 #include "agents/llm/prompts.h"
 #include "agents/llm/question.h"
+#include "agents/llm/replay.h"
 #include "agents/llm/transcript.h"
 #include "agents/mcp/mcp_tools.h"
 #include "agents/secrets/attempt_secrets.h"
@@ -69,14 +74,16 @@ class LlmRunner::Body final : public Attempt::Body {
     --checks_left_;
     log_->note("the check's result goes back to the model");
     transcript_->add("check_failed",
-                     Value::Map{{"message", failure.message()}, {"text", shortened(text, 64 * 1024)}});
-    loop_->again(check_prompt(attempt.item(), failure, text));
+                     Value::Map{{"attempt", static_cast<std::int64_t>(attempt.item().attempt)},
+                                {"message", failure.message()},
+                                {"text", shortened(text, 64 * 1024)}});
+    tell(check_prompt(attempt.item(), failure, text));
     const Status done = drive_to_end(attempt);
     if (done.ok()) return true;
     const Code code = done.error().code();
     if (code == Code::BudgetExceeded) attempt.make_final();
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        code == Code::BudgetExceeded)
+        code == Code::BudgetExceeded || talk_->has_asked())
       return done.error();
     log_->note("the model could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
@@ -92,7 +99,8 @@ class LlmRunner::Body final : public Attempt::Body {
       if (!loop_->status().ok()) line.set("error", loop_->status().error().to_string());
     }
     transcript_->add("end", std::move(line));
-    if (Status kept = attempt.add_artifact(std::string(kTranscriptName), transcript_path_); !kept.ok())
+    if (Status kept = attempt.add_artifact(std::string(kTranscriptName), talk_->transcript_path());
+        !kept.ok())
       attempt.log().note("the transcript could not be kept: " + kept.error().to_string());
   }
 
@@ -101,13 +109,13 @@ class LlmRunner::Body final : public Attempt::Body {
     const protocol::WorkItem& item = attempt.item();
     if (item.model_gateway.url.empty())
       return Error(Code::GatewayMissing, "the work item names no model gateway");
-    transcript_path_ = attempt.ez_dir() + "/" + std::string(kTranscriptName);
-    transcript_ = std::make_unique<Transcript>(transcript_path_);
+    talk_ = &Conversation::of(attempt, own_talk_);
+    transcript_ = &talk_->transcript();
     log_ = std::make_unique<AttemptLog>(
         attempt.log(),
         2 * kMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
     client_ = std::make_unique<ModelClient>(web_, item.model_gateway.url, item.model_gateway.key);
-    checks_left_ = type_.limits.checks;
+    checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
 
     LoopSettings settings = loop_settings(item, type_);
     if (!item.output_schema.is_null()) {
@@ -124,12 +132,32 @@ class LlmRunner::Body final : public Attempt::Body {
                           [&cancel] { return cancel.cancelled(); }));
     secrets_ = attempt.ports().secrets;
     EZ_TRY(add_command_tool(tools_, attempt, *log_, milliseconds(type_.limits.command_timeout_ms)));
+    EZ_TRY(add_agent_tools(tools_, attempt));
     mcp_ = std::make_unique<McpTools>(attempt, web_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
+    return resume(item, settings) ? Status() : start(attempt, std::move(settings));
+  }
 
-    const std::string system = system_prompt(types_, type_);
+  bool resume(const protocol::WorkItem& item, const LoopSettings& settings) {
+    ReplayedLoop replayed = replay_loop(talk_->transcript_path(), settings, tools_.definitions());
+    if (!replayed.loop) return false;
+    loop_ = std::move(replayed.loop);
+    answers_ = std::move(replayed.answers);
+    interrupted_ = loop_->next() == Loop::Next::kTools;
+    log_->note("agent " + type_.name + " goes on with its session");
+    if (const auto number = static_cast<std::int64_t>(item.attempt); number != replayed.attempt) {
+      transcript_->add("renewed", Value::Map{{"attempt", number}});
+      loop_->renew();
+    }
+    return true;
+  }
+
+  Status start(Attempt& attempt, LoopSettings settings) {
+    const protocol::WorkItem& item = attempt.item();
+    EZ_ASSIGN(const StandingInstructions standing, standing_instructions(attempt, {}));
+    const std::string system = system_prompt(types_, type_) + talk_->tool_prompt() + standing.prompt;
     const bool prepared = attempt.workspace().ground() != nullptr;
-    const std::string task = task_prompt(item, PromptReader::kLoop, prepared);
+    const std::string task = task_prompt(item, PromptReader::kLoop, prepared) + briefing_section(attempt);
     transcript_->add("start",
                      Value::Map{{"run", item.run},
                                 {"task", item.task},
@@ -140,8 +168,29 @@ class LlmRunner::Body final : public Attempt::Body {
                                 {"prompt", task},
                                 {"tools", tools_.definitions()}});
     log_->note("agent " + type_.name + " with " + settings.models[0]);
-    loop_.emplace(std::move(settings), system, task, tools_.definitions());
+    loop_ = std::make_unique<Loop>(std::move(settings), system, task, tools_.definitions());
+    if (!talk_->everything().empty()) tell(talk_->everything());
+    if (!own_talk_) talk_->confirm(true);
     return {};
+  }
+
+  void tell(const std::string& text) {
+    transcript_->add("told", Value::Map{{"text", text}});
+    loop_->hear(text);
+  }
+
+  // Whether there is more to do, once the model has been given what was said meanwhile.
+  bool goes_on() {
+    if (loop_->can_hear() || talk_->has_asked()) {
+      const Result<std::string> news = talk_->listen();
+      if (!news.ok()) {
+        loop_->stop(news.error());
+      } else if (!news->empty()) {
+        tell(*news);
+        talk_->confirm(true);
+      }
+    }
+    return loop_->next() != Loop::Next::kDone;
   }
 
   // A model that ends with a question is told once to decide by itself.
@@ -150,16 +199,16 @@ class LlmRunner::Body final : public Attempt::Body {
     for (bool told = false; done.ok() && !loop_->output(); told = true) {
       const auto question = find_question(loop_->summary());
       if (!question || (question->is_offer && !attempt.item().verify.empty())) break;
-      if (told) return Error(Code::AgentAsked, question->text);
+      if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
       log_->note("the model asks, and is told to decide by itself");
-      loop_->again(answer_to_question(question->text));
+      tell(answer_to_question(question->text));
       done = drive(attempt);
     }
     return done;
   }
 
   Status drive(Attempt& attempt) {
-    while (loop_->next() != Loop::Next::kDone) {
+    while (goes_on()) {
       if (attempt.cancel().cancelled()) {
         loop_->stop(Error(Code::TaskCancelled, "cancelled while the agent was at work"));
       } else if (const auto left = attempt.time_left(); left && left->count() <= 0) {
@@ -174,6 +223,7 @@ class LlmRunner::Body final : public Attempt::Body {
         transcript_->add("note", Value::Map{{"text", note}});
       }
     }
+    talk_->inbox().set_silence("");
     mcp_->close();  // whoever is alive could still change what is checked and committed
     EZ_TRY(loop_->status());
     log_->note("done after " + std::to_string(loop_->turns()) + " turns: " + loop_->summary());
@@ -192,12 +242,17 @@ class LlmRunner::Body final : public Attempt::Body {
                                            {"messages", static_cast<std::int64_t>(loop_->messages().size())},
                                            {"estimated_tokens", loop_->estimated_tokens()}});
     Result<ModelReply> reply = Error(Code::Internal, "not asked");
+    const std::int64_t outages = talk_->inbox().server().outages;
+    talk_->inbox().set_silence(
+        loop_->stale_turns() < kStaleWarning ? "" : "makes the same calls with the same results");
     milliseconds pause = kBrokenPause;
     for (int broken = 0;; ++broken) {
       reply = client_->ask(
           request, [this](std::string_view piece) { log_->text(piece); }, attempt.cancel(),
           attempt.time_left());
       log_->end_line();
+      // Not the model's fault: it is asked again when the server is back.
+      if (!reply.ok() && reply.error().retry() && talk_->inbox().exchange().outages != outages) return;
       if (reply.ok() || reply.error().code() != Code::ModelStreamBroken || broken == kBrokenStreams) break;
       log_->note(reply.error().message() + "; it is asked again");
       pollfd cancelled{attempt.cancel().fd(), POLLIN, 0};
@@ -217,20 +272,34 @@ class LlmRunner::Body final : public Attempt::Body {
       }
       return;
     }
-    transcript_->add("reply", Value::Map{{"model", reply->model},
-                                         {"content", reply->content},
-                                         {"stop_reason", reply->stop_reason},
-                                         {"usage", to_value(reply->usage)}});
+    transcript_->add("reply", reply_line(*reply));
     loop_->replied(std::move(*reply));
   }
 
+  ToolAnswer run_call(const ToolCall& call) {
+    const bool repeatable =
+        call.name == "read_file" || call.name == "write_file" || call.name == "ask_person";
+    if (std::exchange(interrupted_, false) && !repeatable)
+      return tool_error(
+          "interrupted by a restart: look whether it has had its effect before you call it again");
+    const std::int64_t patience_ms = talk_->rules().stuck_after_ms;
+    talk_->inbox().set_silence(
+        talk_->without_secrets("has waited over " + std::to_string(patience_ms / 1'000) + " s for " +
+                               call.name + " " + to_json(call.input)),
+        milliseconds(patience_ms));
+    ToolAnswer answer = tools_.run(call);
+    talk_->inbox().set_silence("");
+    return answer;
+  }
+
   void run_calls() {
-    std::vector<ToolAnswer> answers;
-    for (const ToolCall& call : loop_->calls()) {
+    std::vector<ToolAnswer> answers = std::exchange(answers_, {});
+    while (answers.size() < loop_->calls().size()) {
+      const ToolCall& call = loop_->calls()[answers.size()];
       log_->note("> " + call.name + " " + to_json(call.input));
       // After one that ends the attempt the others do not run.
       const bool ended = !answers.empty() && answers.back().fatal;
-      ToolAnswer answer = ended ? answers.back() : tools_.run(call);
+      ToolAnswer answer = ended ? answers.back() : run_call(call);
       if (secrets_ != nullptr) answer.text = secrets_->mask().text(answer.text);
       if (answer.is_error) log_->note("  " + call.name + " failed: " + answer.text);
       transcript_->add("tool", Value::Map{{"id", call.id},
@@ -246,14 +315,17 @@ class LlmRunner::Body final : public Attempt::Body {
   http::Web& web_;
   const orchestration::AgentTypes& types_;
   const orchestration::AgentType& type_;
-  std::string transcript_path_;
-  std::unique_ptr<Transcript> transcript_;
+  std::unique_ptr<Conversation> own_talk_;
+  Conversation* talk_ = nullptr;
+  Transcript* transcript_ = nullptr;
   std::unique_ptr<AttemptLog> log_;
   std::unique_ptr<ModelClient> client_;
   std::unique_ptr<McpTools> mcp_;
   ToolBox tools_;
   const AttemptSecrets* secrets_ = nullptr;
-  std::optional<Loop> loop_;
+  std::unique_ptr<Loop> loop_;
+  std::vector<ToolAnswer> answers_;  // that the calls of a resumed turn had already
+  bool interrupted_ = false;         // the next of those calls may have run
   std::uint32_t checks_left_ = 0;
 };
 

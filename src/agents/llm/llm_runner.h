@@ -18,7 +18,6 @@
 
 namespace ez::agents {
 
-inline constexpr std::string_view kTranscriptName = "transcript.jsonl";
 inline constexpr int kBrokenStreams = 2;  // in a row that are asked again
 
 class LlmRunner {

@@ -361,6 +361,15 @@ void Loop::again(const std::string& text) {
   before_asking();
 }
 
+void Loop::hear(const std::string& text) { next_ == Next::kDone ? again(text) : tell(text); }
+
+void Loop::renew() {
+  turns_ = repairs_ = stale_turns_ = failing_turns_ = 0;
+  usage_ = {};
+  model_ = 0;
+  if (!std::exchange(status_, Status()).ok()) before_asking();
+}
+
 void Loop::finish(Status status) {
   status_ = std::move(status);
   next_ = Next::kDone;

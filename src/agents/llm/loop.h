@@ -55,6 +55,13 @@ class Loop {
   void answered(const std::vector<ToolAnswer>& answers);  // one for each of calls()
   void stop(const Error& error);
   void again(const std::string& text);
+  // Words for the model, before it is asked or after a success.
+  [[nodiscard]] bool can_hear() const { return next_ != Next::kTools && status_.ok(); }
+  void hear(const std::string& text);
+  // Another attempt goes on with this conversation: its limits begin anew, and what had ended it is
+  // forgotten.
+  void renew();
+  [[nodiscard]] int stale_turns() const { return stale_turns_; }
 
   [[nodiscard]] const Status& status() const { return status_; }
   [[nodiscard]] const std::string& summary() const { return summary_; }

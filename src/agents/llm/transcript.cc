@@ -5,14 +5,22 @@
 
 #include <cerrno>
 
+#include "agents/sandbox/files.h"
 #include "base/json.h"
 
 namespace ez::agents {
 
 Transcript::Transcript(const std::string& path)
-    : file_(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600)) {}
+    : file_(::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600)) {
+  const off_t size = ::lseek(file_.get(), 0, SEEK_END);
+  if (size <= 0) return;
+  bytes_ = static_cast<std::size_t>(size);
+  char last = 0;
+  if (::pread(file_.get(), &last, 1, size - 1) == 1 && last != '\n') write("\n");  // a crash cut that line
+}
 
 void Transcript::add(std::string_view type, Value line) {
+  const std::lock_guard lock(mutex_);
   if (!file_.valid() || cut_) return;
   line.set("type", type);
   std::string text = to_json(line) + "\n";
@@ -20,6 +28,10 @@ void Transcript::add(std::string_view type, Value line) {
     cut_ = true;
     text = "{\"type\":\"cut\"}\n";
   }
+  write(text);
+}
+
+void Transcript::write(std::string_view text) {
   std::size_t done = 0;
   while (done < text.size()) {
     const ssize_t wrote = ::write(file_.get(), text.data() + done, text.size() - done);
@@ -31,6 +43,17 @@ void Transcript::add(std::string_view type, Value line) {
     done += static_cast<std::size_t>(wrote);
   }
   bytes_ += text.size();
+}
+
+void read_transcript(const std::string& path,
+                     const std::function<void(std::string_view type, const Value& line)>& take) {
+  const auto text = read_file(path, 2 * kMaxTranscriptBytes);
+  std::string_view rest = text.ok() ? std::string_view(*text) : std::string_view();
+  for (std::size_t end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
+    if (const auto line = parse_json(rest.substr(0, end)); line.ok())
+      take(line->string_or("type", ""), *line);
+    rest.remove_prefix(end + 1);
+  }
 }
 
 }  // namespace ez::agents

@@ -2,9 +2,11 @@
 // lines. It never holds the gateway's key, which no part of the conversation knows.
 //
 // Bounds: kMaxTranscriptBytes, after which one line {"type":"cut"} stands at its end. A disk that refuses
-// stops it quietly: the work goes on. One thread.
+// stops it quietly: the work goes on. Thread-safe.
 #pragma once
 
+#include <functional>
+#include <mutex>
 #include <string>
 
 #include "agents/sandbox/process.h"
@@ -13,19 +15,27 @@
 
 namespace ez::agents {
 
+inline constexpr std::string_view kTranscriptName = "transcript.jsonl";
 inline constexpr std::size_t kMaxTranscriptBytes = 64 * 1024 * 1024;
 
 class Transcript {
  public:
-  // Creates the file. Without one (open() failed) add() does nothing.
+  // Creates the file, or goes on at its end. Without one (open() failed) add() does nothing.
   explicit Transcript(const std::string& path);
   void add(std::string_view type, Value line);
   [[nodiscard]] bool written() const { return bytes_ > 0; }
 
  private:
+  void write(std::string_view text);
+
+  std::mutex mutex_;
   UniqueFd file_;
   std::size_t bytes_ = 0;
   bool cut_ = false;
 };
+
+// Each line that is whole, in order.
+void read_transcript(const std::string& path,
+                     const std::function<void(std::string_view type, const Value& line)>& take);
 
 }  // namespace ez::agents

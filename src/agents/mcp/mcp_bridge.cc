@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "agents/secrets/attempt_secrets.h"
 #include "base/json.h"
 #include "base/random.h"
 #include "base/sha256.h"
@@ -26,7 +27,7 @@ std::string secret_path() {
 
 }  // namespace
 
-Result<std::unique_ptr<McpBridge>> McpBridge::start(Attempt& attempt, http::Web& web) {
+Result<std::unique_ptr<McpBridge>> McpBridge::start(Attempt& attempt, http::Web& web, ToolBox own) {
   std::unique_ptr<McpBridge> bridge(new McpBridge(attempt, web));
   std::vector<Tool>& tools = bridge->tools_;
   EZ_TRY(bridge->mcp_.start_all(attempt.item().mcp,
@@ -35,12 +36,34 @@ Result<std::unique_ptr<McpBridge>> McpBridge::start(Attempt& attempt, http::Web&
                                   return Status();
                                 }));
   const std::string secret = secret_path();
-  for (const auto& [name, server] : attempt.item().mcp.as_map())
-    bridge->servers_.push_back({name, secret + "/" + name});
+  if (const Value& named = attempt.item().mcp; named.is_map()) {
+    for (const auto& [name, server] : named.as_map()) bridge->servers_.push_back({name, secret + "/" + name});
+  }
+  bridge->own_ = std::move(own);
+  if (bridge->own_.size() > 0) bridge->offer_own(attempt, secret);
   McpBridge* const self = bridge.get();
   EZ_ASSIGN(bridge->server_, http::LoopbackServer::start(
                                  [self](const http::LoopbackCall& call) { return self->answer(call); }));
   return bridge;
+}
+
+void McpBridge::offer_own(const Attempt& attempt, const std::string& secret) {
+  std::string server = "ez";
+  while (attempt.item().mcp.find(server) != nullptr) server += "0";
+  servers_.push_back({server, secret + "/" + server});
+  const Value definitions = own_.definitions();
+  for (const Value& definition : definitions.as_list()) {
+    McpTool tool;
+    tool.name = definition.string_or("name", "");
+    tool.description = definition.string_or("description", "");
+    tool.input_schema = *definition.find("input_schema");
+    const auto run = [this, name = tool.name, secrets = attempt.ports().secrets](const Value& input) {
+      ToolAnswer given = own_.run({"", name, input, ""});
+      if (secrets != nullptr) given.text = secrets->mask().text(given.text);
+      return given;
+    };
+    tools_.push_back({server, std::move(tool), run});
+  }
 }
 
 McpBridge::~McpBridge() {

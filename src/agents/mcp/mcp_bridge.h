@@ -23,9 +23,10 @@ namespace ez::agents {
 
 class McpBridge {
  public:
-  // Starts the servers of the attempt's item. The attempt and the port outlive it. REQUEST_INVALID,
-  // MCP_FAILED, SIGN_IN_MISSING, TASK_CANCELLED, IO_FAILED.
-  [[nodiscard]] static Result<std::unique_ptr<McpBridge>> start(Attempt& attempt, http::Web& web);
+  // Starts the servers of the attempt's item, and one more for the `own` tools of ez. The attempt and the
+  // port outlive it. REQUEST_INVALID, MCP_FAILED, SIGN_IN_MISSING, TASK_CANCELLED, IO_FAILED.
+  [[nodiscard]] static Result<std::unique_ptr<McpBridge>> start(Attempt& attempt, http::Web& web,
+                                                                ToolBox own);
   ~McpBridge();
 
   [[nodiscard]] std::uint16_t port() const { return server_->port(); }
@@ -39,12 +40,14 @@ class McpBridge {
 
  private:
   McpBridge(Attempt& attempt, http::Web& web) : mcp_(attempt, web) {}
+  void offer_own(const Attempt& attempt, const std::string& secret);
   [[nodiscard]] http::LoopbackReply answer(const http::LoopbackCall& call);
   [[nodiscard]] Value result_of(const std::string& server, const std::string& method, const Value* params,
                                 Value& error);
 
   std::mutex mutex_;  // one call at a time, and none while the servers end
   McpTools mcp_;
+  ToolBox own_;
   struct Tool {
     std::string server;
     McpTool what;

@@ -4,9 +4,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <optional>
 
 #include "agents/llm/tool_box.h"
+#include "base/call_guard.h"
 #include "base/json.h"
 #include "base/sse.h"
 
@@ -27,6 +31,18 @@ bool has_authorization(const McpServer& server) {
            std::equal(kName.begin(), kName.end(), header.first.begin(),
                       [](char a, char b) { return a == (b >= 'A' && b <= 'Z' ? b - 'A' + 'a' : b); });
   });
+}
+
+// One for all attempts of this worker that call that address.
+std::shared_ptr<CallGuard> guard_of_mcp_server(const McpServer& server) {
+  constexpr std::size_t kKeptGuards = 256;
+  static std::mutex mutex;
+  static std::map<std::string, std::shared_ptr<CallGuard>> guards;
+  const std::lock_guard lock(mutex);
+  if (guards.size() > kKeptGuards) guards.clear();
+  std::shared_ptr<CallGuard>& guard = guards[server.url];
+  if (!guard) guard = std::make_shared<CallGuard>(CallGuardOptions{"mcp", server.name, 256});
+  return guard;
 }
 
 }  // namespace
@@ -100,7 +116,15 @@ class McpHttp::Listener {
     request.timeout = std::max(left, milliseconds(1));
     request.idle_timeout = request.timeout;
     request.sink = [this](std::string_view piece) { return feed(piece); };
-    return http_.web_.send(request);
+    const std::shared_ptr<CallGuard> guard = guard_of_mcp_server(http_.server_);
+    EZ_ASSIGN(CallGuard::Call place, guard->begin());
+    auto answer = http_.web_.send(request);
+    if (kind_ == Kind::kStream) {
+      place.succeeded();   // a stream may end early and be taken up again
+    } else if (!late()) {  // a slow tool is no fault of the server
+      place.end_http(answer);
+    }
+    return answer;
   }
 
   // A stream of an older revision that ended before the response may be taken up again.

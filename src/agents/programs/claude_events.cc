@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "agents/programs/cli_events.h"
+#include "base/json.h"
 
 namespace ez::agents {
 namespace {
@@ -62,8 +63,11 @@ class ClaudeEvents final : public JsonCliEvents {
         report_.question =
             block.string_or("name", "") == "AskUserQuestion" ? question_of(map_of(&block, "input")) : "";
         show_call(block.string_or("name", "?"), block.find("input"));
-      } else if (kind == "tool_result" && block.bool_or("is_error", false)) {
-        log_.note("  that failed: " + std::string(block.string_or("content", "")));
+      } else if (kind == "tool_result") {
+        const Value* given = block.find("content");
+        count_result(given == nullptr ? "" : to_json(*given));
+        if (block.bool_or("is_error", false))
+          log_.note("  that failed: " + std::string(block.string_or("content", "")));
       }
     }
   }

@@ -5,6 +5,7 @@
 #include "agents/llm/tool_box.h"
 #include "base/check.h"
 #include "base/json.h"
+#include "base/sha256.h"
 
 namespace ez::agents {
 namespace {
@@ -55,6 +56,17 @@ void CliEvents::show_call(std::string_view name, const Value* input) {
   if (input != nullptr)
     text += " " + shortened(input->is_string() ? input->as_string() : to_json(*input), kMaxShownInput);
   log_.note(text);
+  ++report_.calls;
+  report_.last_call = text.substr(2);
+  call_hash_ = sha256_hex(std::string(name) + (input == nullptr ? "" : to_json(*input)));
+}
+
+void CliEvents::count_result(std::string_view text) {
+  // Calls that ran side by side count as one, the last.
+  if (++report_.results < report_.calls) return;
+  std::string turn = call_hash_ + sha256_hex(text);
+  report_.repeats = turn == turn_hash_ ? report_.repeats + 1 : 0;
+  turn_hash_ = std::move(turn);
 }
 
 void CliEvents::say(std::string_view text) {

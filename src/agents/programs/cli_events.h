@@ -50,6 +50,10 @@ struct CliReport {
   std::int64_t limited_until_ms = 0;  // its account has reached a limit, as an event says; 0: none does
   std::string question;               // that it put to a person, by a tool made for that
   std::optional<CliUsage> usage;
+  std::int64_t calls = 0;    // of tools
+  std::int64_t results = 0;  // of those calls
+  std::int64_t repeats = 0;  // calls in a row that were as the one before, with the same result
+  std::string last_call;
 };
 
 class CliEvents {
@@ -72,12 +76,17 @@ class CliEvents {
  protected:
   void show(std::string_view text);  // as a text of its own
   void show_call(std::string_view name, const Value* input);
+  void count_result(std::string_view text);  // of a call
   void say(std::string_view text);  // its last words so far
 
   AttemptLog& log_;
   Transcript& transcript_;
   CliReport report_;
   std::uint64_t unreadable_ = 0;
+
+ private:
+  std::string call_hash_;
+  std::string turn_hash_;  // of the last call with its result
 };
 
 // `events` is one of orchestration::kCliEvents.

@@ -14,6 +14,9 @@
 #include <set>
 
 #include "agents/attempt/leftovers.h"
+#include "agents/conversation/agent_tools.h"
+#include "agents/conversation/standing_instructions.h"
+#include "agents/knowledge/attempt_knowledge.h"
 #include "agents/llm/prompts.h"
 #include "agents/llm/question.h"
 #include "agents/llm/tool_box.h"
@@ -21,6 +24,7 @@
 #include "agents/programs/agent_proxy.h"
 #include "agents/programs/agent_sign_in.h"
 #include "agents/programs/cli_events.h"
+#include "agents/programs/cli_session.h"
 #include "agents/programs/cli_verdict.h"
 #include "agents/programs/gateway_door.h"
 #include "agents/programs/usage_check.h"
@@ -41,7 +45,6 @@ constexpr std::uint64_t kCliMiB = 1024 * 1024;
 constexpr std::size_t kMaxPromptArgument = 120 * 1024;  // the kernel's own bound of one word is 128 KiB
 constexpr std::size_t kMaxErrorTail = 2'000;            // of what it printed as errors
 constexpr std::int64_t kOutputFactor = 16;              // events are much longer than what is shown of them
-constexpr std::string_view kCliTranscript = "transcript.jsonl";
 constexpr std::string_view kUsualPath = "/usr/local/bin:/usr/bin:/bin";
 constexpr std::string_view kPromptFile = "/ez/prompt.md";
 constexpr std::array<std::string_view, 5> kVisible{"/usr/", "/bin/", "/sbin/", "/lib/", "/lib64/"};
@@ -115,28 +118,32 @@ class CliRunner::Body final : public Attempt::Body {
     --checks_left_;
     log_->note("the check's result goes to the agent, which is started again");
     const std::string found =
-        "An agent has worked on this task before you, in this working tree. The check has failed "
-        "on what it left: " +
+        (session_->resumes() ? "The check has failed on what you left: "
+                             : "An agent has worked on this task before you, in this working tree. The check "
+                               "has failed on what it left: ") +
         failure.message() + ". The end of what the check printed:\n\n" + shortened(text, kMaxCheckText) +
         "\n\nMend the work, not the check." +
         (left_.empty()
              ? ""
              : "\n\nProcesses that still ran in the background when it ended were ended with it: " +
                    names_of_leftovers(left_) + ". Wait for what you start, or start it where it is needed.");
-    transcript_->add("check_failed", Value::Map{{"message", failure.message()}, {"text", text}});
+    transcript_->add("check_failed",
+                     Value::Map{{"attempt", static_cast<std::int64_t>(attempt.item().attempt)},
+                                {"message", failure.message()},
+                                {"text", text}});
     Status done = start_and_answer(attempt, found);
     if (done.ok()) done = take_output(attempt);
     if (done.ok()) return true;
     const Code code = done.error().code();
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        code == Code::BudgetExceeded || code == Code::AgentLimitReached)
+        code == Code::BudgetExceeded || code == Code::AgentLimitReached || talk_->has_asked())
       return done.error();
     log_->note("the agent could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
   }
 
   void finish(Attempt& attempt) override {
-    if (transcript_ == nullptr || !started_) return;
+    if (log_ == nullptr || !transcript_->written()) return;
     Value line(Value::Map{{"starts", starts_}});
     if (usage_) line.set("usage", usage_value(*usage_));
     if (!attempt.item().model_gateway.url.empty() && !attempt.cancel().cancelled()) reconcile(attempt, line);
@@ -145,7 +152,8 @@ class CliRunner::Body final : public Attempt::Body {
     // On a subscription it is no money that anybody pays.
     if (usage_ && usage_->cost_microusd && type_.cli.sign_in.empty())
       attempt.claim_cost(*usage_->cost_microusd);
-    if (Status kept = attempt.add_artifact(std::string(kCliTranscript), transcript_path_); !kept.ok())
+    if (Status kept = attempt.add_artifact(std::string(kTranscriptName), talk_->transcript_path());
+        !kept.ok())
       attempt.log().note("the transcript could not be kept: " + kept.error().to_string());
   }
 
@@ -171,19 +179,24 @@ class CliRunner::Body final : public Attempt::Body {
     }
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(attempt.workspace()));
-    if (!item.mcp.is_null()) EZ_TRY(start_mcp(attempt));
+    EZ_TRY(start_mcp(attempt));
     if (sends_spans(attempt)) otel_text_ = filled(type_.cli.otel, item, "");
     for (const auto& [path, text] : type_.cli.files) {
       const std::string whole = attempt.workspace().home() + "/" + path;
       EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
       EZ_TRY(write_file(whole, filled(text, item, ""), 0600));
     }
-    transcript_path_ = attempt.ez_dir() + "/" + std::string(kCliTranscript);
-    transcript_ = std::make_unique<Transcript>(transcript_path_);
+    talk_ = &Conversation::of(attempt, own_talk_);
+    transcript_ = &talk_->transcript();
+    session_.emplace(attempt, *talk_, type_.cli);
+    said_ = talk_->last_words().value_or("");
+    EZ_ASSIGN(standing_, standing_instructions(attempt, type_.cli.reads));
     log_ = std::make_unique<AttemptLog>(
         attempt.log(),
         2 * kCliMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
-    checks_left_ = type_.limits.checks;
+    checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
+    sign_in_.secrets.push_back(item.model_gateway.key);
+    talk_->hide(sign_in_.secrets);
     return {};
   }
 
@@ -217,12 +230,15 @@ class CliRunner::Body final : public Attempt::Body {
   }
 
   Status start_mcp(Attempt& attempt) {
+    ToolBox own;
+    if (mentions(type_.cli, "{mcp}")) EZ_TRY(add_agent_tools(own, attempt));
+    if (own.size() == 0 && attempt.item().mcp.is_null()) return {};
     if (!mentions(type_.cli, "{mcp}")) {
       return Error(Code::InputInvalid,
                    "an agent of the type " + type_.name +
                        " takes no MCP servers (`mcp` of the task); its type has no `cli.mcp`");
     }
-    EZ_ASSIGN(bridge_, McpBridge::start(attempt, web_));
+    EZ_ASSIGN(bridge_, McpBridge::start(attempt, web_, std::move(own)));
     const bool by_lines = type_.cli.mcp.ends_with('\n');
     const std::uint16_t port = attempt.item().sandbox.network ? bridge_->port() : kMcpDoorPort;
     for (const McpBridge::Server& server : bridge_->servers()) {
@@ -251,7 +267,8 @@ class CliRunner::Body final : public Attempt::Body {
   [[nodiscard]] std::string prompt(const Attempt& attempt, const std::string& more) const {
     std::string text =
         task_prompt(attempt.item(), PromptReader::kProgram, attempt.workspace().ground() != nullptr);
-    for (const std::string& part : {type_.system_prompt, types_.cli_prompt, more}) {
+    text += briefing_section(attempt) + standing_.prompt;
+    for (const std::string& part : {type_.system_prompt, types_.cli_prompt + talk_->tool_prompt(), more}) {
       if (!part.empty()) text += "\n\n" + part;
     }
     return text;
@@ -286,6 +303,11 @@ class CliRunner::Body final : public Attempt::Body {
     spec.argv = {program_};
     const std::vector<std::string>& words = type_.cli.command;
     for (std::size_t i = 1; i < words.size(); ++i) {
+      if (words[i] == "{resume}") {
+        if (session_->resumes())
+          spec.argv.insert(spec.argv.end(), type_.cli.resume.begin(), type_.cli.resume.end());
+        continue;
+      }
       spec.argv.push_back(filled(words[i], item, prompt));
       if (spec.argv.back().size() > kMaxPromptArgument)
         return Error(Code::InputInvalid,
@@ -305,19 +327,30 @@ class CliRunner::Body final : public Attempt::Body {
       spec.environment.emplace_back(name, filled(text, item, ""));
     spec.environment.insert(spec.environment.end(), sign_in_.variables.begin(), sign_in_.variables.end());
     spec.mounts.insert(spec.mounts.end(), sign_in_.mounts.begin(), sign_in_.mounts.end());
+    EZ_TRY(session_->show_in(spec));
+    for (const std::string& path : standing_.hidden) {
+      if (open_beneath(attempt.workspace().tree(), path).ok())
+        spec.files.emplace_back("/workspace/" + path, "");
+    }
     spec.files.emplace_back(std::string(kPromptFile), prompt + "\n");
     spec.limits.output_mb = std::max<std::int64_t>(1, spec.limits.output_mb) * kOutputFactor;
     return spec;
   }
 
-  // One life; when it ends with a question, another one that is told to decide by itself.
+  // When it ends with a question that no person gets, it is told to decide by itself.
   Status start_and_answer(Attempt& attempt, const std::string& more) {
-    Status done = start(attempt, prompt(attempt, more));
-    if (!done.ok() && done.error().code() == Code::AgentAsked && checks_left_ > 0) {
+    const auto life = [&](const std::string& words) {
+      const Status lived = start(attempt, session_->resumes() ? words : prompt(attempt, words));
+      if (lived.ok()) transcript_->add("done", Value::Map{{"text", said_}});
+      return lived;
+    };
+    Status done = session_->run(more, life);
+    if (!done.ok() && done.error().code() == Code::AgentAsked &&
+        !talk_->ask_in_words(done.error().message()) && checks_left_ > 0) {
       --checks_left_;
       log_->note("the agent asks, and is started again to decide by itself: " + done.error().message());
       const std::string answer = answer_to_question(done.error().message());
-      done = start(attempt, prompt(attempt, more.empty() ? answer : more + "\n\n" + answer));
+      done = session_->run(more.empty() ? answer : more + "\n\n" + answer, life);
     }
     return done;
   }
@@ -343,14 +376,15 @@ class CliRunner::Body final : public Attempt::Body {
                                          {"command", std::move(words)},
                                          {"prompt", prompt}});
     log_->note("agent " + type_.name + " with " + filled("{model}", item, ""));
-    started_ = true;
     ++starts_;
 
     const std::unique_ptr<CliEvents> events = cli_events(type_.cli.events, *log_, *transcript_);
     std::string errors;  // the end of what it printed there
-    std::vector<std::string> secrets = sign_in_.secrets;
-    secrets.push_back(item.model_gateway.key);
-    LineCutter out(secrets, [&](std::string_view line, bool cut) { events->line(line, cut); });
+    const std::vector<std::string>& secrets = sign_in_.secrets;
+    LineCutter out(secrets, [&](std::string_view line, bool cut) {
+      events->line(line, cut);
+      session_->note_progress(events->report());
+    });
     LineCutter err(secrets, [&](std::string_view line, bool cut) {
       transcript_->add("stderr", Value::Map{{"text", std::string(line)}, {"cut", cut}});
       log_->end_line();
@@ -373,7 +407,8 @@ class CliRunner::Body final : public Attempt::Body {
         lingered = true;
         return Error(Code::AgentSilent, "it did not end after its result");
       }
-      if (quiet <= milliseconds(type_.cli.silence_ms)) return {};
+      if (quiet <= milliseconds(type_.cli.silence_ms))
+        return session_->watch(events->report(), std::chrono::duration_cast<milliseconds>(quiet));
       return Error(Code::AgentSilent,
                    "the agent printed nothing for " + std::to_string(type_.cli.silence_ms / 1000) + " s");
     };
@@ -397,7 +432,7 @@ class CliRunner::Body final : public Attempt::Body {
     const CliReport& report = events->report();
     if (report.usage) {
       if (!usage_) usage_.emplace();
-      usage_->add(*report.usage);
+      usage_->add(session_->usage_of_life(*report.usage));
     }
     said_ = report.text;
     transcript_->add("exit",
@@ -505,8 +540,11 @@ class CliRunner::Body final : public Attempt::Body {
   const orchestration::AgentType& type_;
   std::string program_;
   std::optional<JsonSchema> schema_;
-  std::string transcript_path_;
-  std::unique_ptr<Transcript> transcript_;
+  std::unique_ptr<Conversation> own_talk_;
+  Conversation* talk_ = nullptr;
+  Transcript* transcript_ = nullptr;
+  std::optional<CliSession> session_;
+  StandingInstructions standing_;
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
   AgentSignIn sign_in_;
@@ -517,7 +555,6 @@ class CliRunner::Body final : public Attempt::Body {
   std::string said_;
   std::vector<std::string> left_;  // by its last life
   std::int64_t starts_ = 0;
-  bool started_ = false;
   std::uint32_t checks_left_ = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agents/programs/cli_events.h"
+#include "base/json.h"
 
 namespace ez::agents {
 namespace {
@@ -42,12 +43,17 @@ class CodexEvents final : public JsonCliEvents {
     } else if (type == "command_execution") {
       if (!completed) return show_call("run", item.find("command"));
       show(item.string_or("aggregated_output", ""));
+      count_result(item.string_or("aggregated_output", ""));
       if (const std::int64_t status = item.int_or("exit_code", 0); status != 0)
         log_.note("  that ended with status " + std::to_string(status));
     } else if (type == "file_change" && completed) {
       show_call("change", item.find("changes"));
+      count_result(item.string_or("id", ""));  // it names only the files: no two are known to be the same
     } else if (type == "mcp_tool_call" && !completed) {
       show_call(item.string_or("tool", "?"), item.find("arguments"));
+    } else if (type == "mcp_tool_call") {
+      const Value* given = item.find("result");
+      count_result(given == nullptr ? "" : to_json(*given));
     } else if (type == "error" && completed) {
       log_.note("Codex: " + std::string(item.string_or("message", "")));
     }

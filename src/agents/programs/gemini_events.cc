@@ -28,6 +28,7 @@ class GeminiEvents final : public JsonCliEvents {
       said_.clear();
       show_call(event.string_or("tool_name", "?"), event.find("parameters"));
     } else if (type == "tool_result") {
+      count_result(event.string_or("output", ""));
       const Value* error = map_of(&event, "error");
       if (event.string_or("status", "") == "error")
         log_.note("  that failed: " + std::string(error == nullptr ? "" : error->string_or("message", "")));

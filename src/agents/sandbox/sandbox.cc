@@ -23,6 +23,7 @@
 #include "agents/sandbox/sandbox_command.h"
 #include "agents/sandbox/sandbox_network.h"
 #include "agents/sandbox/seccomp_filter.h"
+#include "agents/sandbox/usage_meter.h"
 
 namespace ez::agents {
 namespace {
@@ -358,6 +359,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   EZ_TRY(warden.finish());
   if (warden.lacks_network()) return run(spec, sink, cancel);  // with the machine's, as why_not() says now
   if (!ran.ok()) return unavailable(ran.error().message());
+  UsageMeter::add(warden.outcome.peak_memory_bytes, warden.outcome.cpu_ms);
   warden.outcome.process = std::move(ran).value();
   ProcessOutcome& outcome = warden.outcome.process;
   if (!outcome.stopped && warden.ended_by_caller()) outcome.stopped = *warden.ended_by_caller();

@@ -100,6 +100,10 @@ protocol::TaskResult AttemptSecrets::around(const AttemptPorts& ports, const pro
   MaskedArtifacts artifacts(ports.artifacts, mask(), log);
   AttemptPorts masked{ports.sandbox, ports.workspaces, artifacts, ports.mcp_sign_ins, ports.environments};
   masked.secrets = this;
+  masked.server = ports.server;
+  masked.knowledge_source = ports.knowledge_source;
+  masked.tools = ports.tools;
+  masked.conversations = ports.conversations;
   masked.colleagues = ports.colleagues;
   protocol::TaskResult result = work(masked, opened);
   cut_from(result);

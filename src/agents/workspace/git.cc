@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "agents/sandbox/files.h"
+#include "agents/workspace/spool.h"
 
 namespace ez::agents {
 namespace {
@@ -177,7 +178,7 @@ Error failed(const GitCall& call, const std::string& what) {
 }
 
 // Of the repository's configuration, what is asked for later.
-constexpr std::string_view kKnownSettings[] = {"commit.gpgsign", "core.worktree", "lfs.storage"};
+constexpr std::string_view kKnownSettings[] = {"commit.gpgsign", "core.worktree", "ez.cache", "lfs.storage"};
 
 std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines(1);
@@ -199,6 +200,21 @@ std::string user_name(uid_t id) {
     return found->pw_name;
   return "user " + std::to_string(id);
 }
+
+class GitOutputFile final : public ProcessHooks {
+ public:
+  explicit GitOutputFile(int fd) : fd_(fd) {}
+  bool output(std::string_view bytes) override {
+    if (status_.ok()) status_ = append_bytes(fd_, bytes);
+    return true;
+  }
+  bool error_output(std::string_view) override { return false; }
+  [[nodiscard]] const Status& status() const { return status_; }
+
+ private:
+  const int fd_;
+  Status status_;
+};
 
 // Why git finds no repository at a path, and the way out.
 Error not_opened(const std::string& path, const std::string& said) {
@@ -357,6 +373,7 @@ Result<ProcessOutcome> Git::run(const GitCall& call, const Cancellation* cancel)
   spec.directory = call.work_tree.empty() ? "/" : call.work_tree;
   spec.place = call.place;
   spec.input = call.input;
+  spec.input_fd = call.input_fd;
   spec.timeout = call.timeout;
   spec.max_capture_bytes = call.max_output_bytes;
   if (call.lock != nullptr) {
@@ -402,7 +419,14 @@ Result<ProcessOutcome> Git::run(const GitCall& call, const Cancellation* cancel)
     const bool excludes = !call.excludes.empty() && overrides[i].first == "core.excludesFile";
     add("GIT_CONFIG_VALUE_" + std::to_string(i), excludes ? call.excludes : overrides[i].second);
   }
-  auto outcome = run_process(spec, nullptr, cancel);
+  for (const std::string& variable : call.environment) {
+    const std::string name = variable.substr(0, variable.find('=') + 1);
+    std::erase_if(spec.environment, [&name](const std::string& ours) { return ours.starts_with(name); });
+    spec.environment.push_back(variable);
+  }
+  GitOutputFile file(call.output_fd);
+  auto outcome = run_process(spec, call.output_fd < 0 ? nullptr : &file, cancel);
+  EZ_TRY(file.status());
   if (!outcome.ok()) return failed(call, outcome.error().message());
   if (outcome->stopped) {
     if (outcome->stopped->code() == Code::TaskCancelled) return *outcome->stopped;

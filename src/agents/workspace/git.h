@@ -34,7 +34,7 @@ struct GitCall {
   std::string work_tree;               // empty: none
   std::string index_file;              // empty: git's own choice
   std::string excludes;                // a file of more patterns like those of .gitignore; empty: none
-  PlaceDoor place;       // where the working tree is seen; closed: everywhere
+  PlaceDoor place;                     // where the working tree is seen; closed: everywhere
   std::string input;
   std::size_t max_output_bytes = 8 * 1024 * 1024;
   std::chrono::milliseconds timeout{600'000};
@@ -43,6 +43,9 @@ struct GitCall {
   const FileLock* lock = nullptr;
   // Looks at a person's own working tree: with that person's settings, as their git would, but without hooks.
   bool as_owner = false;
+  std::vector<std::string> environment;  // NAME=value, over ours
+  int input_fd = -1;                     // read in place of `input`; stays the caller's
+  int output_fd = -1;                    // gets the output, however long; likewise
 };
 
 class Git {
@@ -66,6 +69,8 @@ class Git {
   [[nodiscard]] std::string setting(std::string_view name) const;
   // Some objects may be left at another repository (`git clone --filter=…`).
   [[nodiscard]] bool is_partial() const { return partial_; }
+  // A worker's copy of a server's repository (agents/remote/cache.h): the branches of runs are not in it.
+  [[nodiscard]] bool is_cache() const { return !setting("ez.cache").empty(); }
 
   // Any exit status; errors only when git could not run to its end: GIT_FAILED, TASK_CANCELLED.
   [[nodiscard]] Result<ProcessOutcome> run(const GitCall& call, const Cancellation* cancel = nullptr) const;

@@ -64,6 +64,17 @@ std::string created_trailer(const RunOrigin& origin) {
   return "Ez-Run-Created: " + format_time(origin.created_ms) + "\n";
 }
 
+std::string attempt_branch_name(const RunOrigin& origin, const RunBranch& run, const std::string& wanted) {
+  // refs/heads/x is a file, so refs/heads/x/y cannot be one below it.
+  const std::string below = origin.branch + "/";
+  const std::string own = "ez/" + origin.run + "/";
+  if (wanted.starts_with(below)) return run.name + ".tasks/" + wanted.substr(below.size());
+  if (!wanted.starts_with(own)) return wanted;
+  const std::string rest = wanted.substr(own.size());
+  if (run_of_branch(run.name) == origin.run) return run.name + ".tasks/" + rest;
+  return (run.barred ? "ez-" : "ez/") + origin.run + (run.taken ? ".tasks/" : "/") + rest;
+}
+
 std::string run_of_branch(const std::string& branch) {
   if (!branch.starts_with("ez/r") && !branch.starts_with("ez-r")) return "";
   std::size_t end = 4;
@@ -74,6 +85,7 @@ std::string run_of_branch(const std::string& branch) {
 }
 
 Result<RunBranch> find_run_branch(const Git& git, const RunOrigin& origin) {
+  if (git.is_cache()) return RunBranch{origin.branch, origin.head};
   const bool own_name = origin.branch == "ez/" + origin.run && origin.created_ms != 0 && origin.head.empty();
   std::vector<std::string> names{origin.branch, "ez/" + origin.run};
   if (own_name) {

@@ -39,6 +39,10 @@ struct RunBranch {
 // The commit that work on the run begins with now. REPOSITORY_INVALID when there is none.
 [[nodiscard]] Result<std::string> run_start(const Git& git, const RunOrigin& origin, const RunBranch& branch);
 
+// The name that git can hold beside the run's branch, for an attempt's branch that the server calls `wanted`.
+[[nodiscard]] std::string attempt_branch_name(const RunOrigin& origin, const RunBranch& run,
+                                              const std::string& wanted);
+
 // The run of which a branch is; empty: it is no branch of ez.
 [[nodiscard]] std::string run_of_branch(const std::string& branch);
 

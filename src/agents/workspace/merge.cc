@@ -47,6 +47,18 @@ void append_hunks(std::string& out, const std::string& path, const std::string& 
   }
 }
 
+void add_hunks(const Git& git, const std::string& tree, MergeProblem& problem) {
+  const std::vector<MergeFile>& files = problem.files;
+  for (std::size_t i = 0;
+       i < files.size() && i < kMaxConflictFiles && problem.text.size() < kMaxConflictBytes; ++i) {
+    GitCall show;
+    show.arguments = {"cat-file", "blob", tree + ":" + files[i].path};
+    show.max_output_bytes = kMaxSettledBytes;
+    auto blob = git.run(show);
+    if (blob.ok() && blob->exit_code == 0) append_hunks(problem.text, files[i].path, blob->out);
+  }
+}
+
 // "100644 <blob> 2\t<path>": one side of a path that conflicts.
 bool take_side(const std::string& part, std::vector<MergeFile>& files) {
   const std::size_t tab = part.find('\t');
@@ -89,7 +101,7 @@ bool is_known_kind(const std::string& kind) {
 // `git merge-tree -z --messages` with conflicts: tree, NUL, each side of each file, NUL, one more NUL, then
 // for each message: the number of paths, the paths, a short type, the text, each ended by NUL
 // (git-merge-tree(1), "OUTPUT").
-MergeProblem problem_of(const Git& git, const std::string& output) {
+MergeProblem problem_of(const std::string& output) {
   const std::vector<std::string> parts = split_zero(output);
   MergeProblem problem;
   problem.tree = parts[0];
@@ -115,14 +127,6 @@ MergeProblem problem_of(const Git& git, const std::string& output) {
     at += paths + 3;
   }
   const std::vector<MergeFile>& files = problem.files;
-  for (std::size_t i = 0;
-       i < files.size() && i < kMaxConflictFiles && problem.text.size() < kMaxConflictBytes; ++i) {
-    GitCall show;
-    show.arguments = {"cat-file", "blob", parts[0] + ":" + files[i].path};
-    show.max_output_bytes = kMaxSettledBytes;
-    auto blob = git.run(show);
-    if (blob.ok() && blob->exit_code == 0) append_hunks(problem.text, files[i].path, blob->out);
-  }
   if (problem.text.empty()) problem.text = "conflict";
   problem.why_not = why_not_settled(files);
   if (!problem.may_settle && problem.why_not.empty()) problem.why_not = "it is a conflict of an unusual kind";
@@ -209,7 +213,14 @@ Result<MergeProblem> WorkspaceManager::merge_trees(const Git& git, const MergeRe
                    "git merge-tree " + request.into + " " + request.commit + ": " + merged.err);
     }
     MergeProblem problem;
-    if (merged.exit_code == 1) problem = problem_of(git, merged.out);
+    if (merged.exit_code == 1) {
+      problem = problem_of(merged.out);
+      // People also read what both sides began with; the files that a resolver edits keep two sides.
+      view.arguments.insert(view.arguments.begin(), {"-c", "merge.conflictStyle=diff3"});
+      EZ_ASSIGN(const ProcessOutcome with_base, git.run(view));
+      add_hunks(git, with_base.exit_code == 1 ? with_base.out.substr(0, with_base.out.find('\0')) : tree,
+                problem);
+    }
     problem.tree = tree;
     problem.ours = base;
     problem.theirs = request.commit;
@@ -248,6 +259,9 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
   changed.arguments = {"diff-tree", "-r", "--no-renames", "--name-only", "-z", result.base, tree};
   EZ_ASSIGN(const ProcessOutcome names, git.run(changed));
   result.changed_files = std::count(names.out.begin(), names.out.end(), '\0');
+  result.merged = true;
+  result.head = head;
+  if (git.is_cache()) return std::optional(result);  // the branch is the server's to move
   auto lock = FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait);
   if (!lock.ok()) return lock.error();
   // Once more: a person may have checked it out while the check ran, and moving it would make their tree look
@@ -260,8 +274,6 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
   EZ_ASSIGN(const bool moved,
             git.move_branch(into, head, branch.head, "ez: merge of " + request.task, *lock));
   if (!moved) return std::optional<MergeResult>();
-  result.merged = true;
-  result.head = head;
   if (!request.branch.empty()) {
     // Already safe in the run's branch; a failure to tidy up is no failure of the merge. A person who settled
     // a conflict may still stand on it.
@@ -361,7 +373,7 @@ Result<MergeResult> WorkspaceManager::merge(const MergeRequest& request, const V
   for (int round = 0; round < kMaxRounds; ++round) {
     EZ_ASSIGN(std::optional<MergeResult> result, try_merge(git, exact, verify, resolver));
     if (!result) continue;
-    tidy_branches(git, request.repository);
+    if (!git.is_cache()) tidy_branches(git, request.repository);
     return std::move(*result);
   }
   return Error(Code::RepositoryBusy, "the branch " + request.into + " was moved by others during each of " +

@@ -267,19 +267,7 @@ Result<Workspace> WorkspaceManager::describe(const WorkspaceRequest& request) co
   }
   if (request.mode != WorkspaceMode::kWrite) return workspace;
   EZ_ASSIGN(const RunBranch run, find_run_branch(*workspace.git_, request.origin()));
-  workspace.branch_ = request.branch;
-  // refs/heads/x is a file, so refs/heads/x/y cannot be one below it.
-  const std::string below = request.run_branch + "/";
-  const std::string own = "ez/" + request.run + "/";
-  if (request.branch.starts_with(below)) {
-    workspace.branch_ = run.name + ".tasks/" + request.branch.substr(below.size());
-  } else if (request.branch.starts_with(own)) {
-    const std::string rest = request.branch.substr(own.size());
-    const bool is_own = run_of_branch(run.name) == request.run;
-    if (is_own) workspace.branch_ = run.name + ".tasks/" + rest;
-    if (!is_own && run.taken) workspace.branch_ = "ez/" + request.run + ".tasks/" + rest;
-    if (!is_own && run.barred) workspace.branch_[2] = '-';
-  }
+  workspace.branch_ = attempt_branch_name(request.origin(), run, request.branch);
   EZ_TRY(workspace.git_->check_branch_name(workspace.branch_));
   if (run.head.empty()) return workspace;
   EZ_ASSIGN(const std::string where, workspace.git_->checked_out_at(run.name, options_.lock_wait));

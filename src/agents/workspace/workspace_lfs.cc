@@ -17,14 +17,16 @@
 
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git_diff.h"
+#include "agents/workspace/linked_content.h"
+#include "agents/workspace/spool.h"
 #include "agents/workspace/workspace.h"
 #include "agents/workspace/workspace_parts.h"
+#include "base/random.h"
 #include "base/sha256.h"
 
 namespace ez::agents {
 namespace {
 
-constexpr std::size_t kMaxPointer = 1024;
 constexpr std::size_t kMaxNamed = 5;
 
 struct Pointer {
@@ -50,13 +52,6 @@ std::optional<Pointer> read_pointer(const std::string& text) {
 std::string pointer_text(const Pointer& pointer) {
   return "version https://git-lfs.github.com/spec/v1\noid sha256:" + pointer.sha256 + "\nsize " +
          std::to_string(pointer.size) + "\n";
-}
-
-std::string object_path(const Git& git, const std::string& sha256) {
-  std::string storage = git.setting("lfs.storage");
-  if (storage.empty()) storage = "lfs";
-  if (!storage.starts_with('/')) storage = git.common_dir() + "/" + storage;
-  return storage + "/objects/" + sha256.substr(0, 2) + "/" + sha256.substr(2, 2) + "/" + sha256;
 }
 
 // A copy that shares its blocks where the file system can.
@@ -129,6 +124,53 @@ GitCall tree_call(const Workspace& workspace, const std::string& git_dir, std::v
 
 }  // namespace
 
+std::string large_file_id(const std::string& pointer) {
+  const auto read = read_pointer(pointer);
+  return read ? read->sha256 : "";
+}
+
+std::string large_files_folder(const Git& git) {
+  const std::string storage = git.setting("lfs.storage");
+  return storage.starts_with('/') ? storage : git.common_dir() + "/" + (storage.empty() ? "lfs" : storage);
+}
+
+std::string large_file_path(const Git& git, const std::string& sha256) {
+  return large_files_folder(git) + "/objects/" + sha256.substr(0, 2) + "/" + sha256.substr(2, 2) + "/" +
+         sha256;
+}
+
+bool has_large_file(const Git& git, const std::string& sha256) {
+  return ::access(large_file_path(git, sha256).c_str(), F_OK) == 0;
+}
+
+Status keep_large_file(const Git& git, const std::string& sha256, int fd) {
+  const std::string path = large_file_path(git, sha256);
+  const std::string aside = path + "." + std::to_string(system_random().next());
+  EZ_TRY(make_folders(path.substr(0, path.rfind('/'))));
+  const auto copy = [&]() -> Status {
+    const auto broken = [&] {
+      return system_error(Code::IoFailed, Code::DiskFull, "copy to " + path, errno);
+    };
+    const UniqueFd target(::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    if (!target.valid()) return broken();
+    Sha256 hash;
+    std::vector<char> buffer(1 << 20);
+    for (off_t at = 0; const ssize_t got = ::pread(fd, buffer.data(), buffer.size(), at); at += got) {
+      if (got < 0) return broken();
+      const std::string_view piece(buffer.data(), static_cast<std::size_t>(got));
+      hash.update(piece);
+      EZ_TRY(append_bytes(target.get(), piece));
+    }
+    if (hash.finish_hex() != sha256)
+      return Error(Code::BlobMismatch, "the large file " + sha256 + " has another hash");
+    if (::fsync(target.get()) != 0 || ::rename(aside.c_str(), path.c_str()) != 0) return broken();
+    return {};
+  };
+  Status kept = copy();
+  if (!kept.ok()) ::unlink(aside.c_str());
+  return kept;
+}
+
 Status WorkspaceManager::fill_large(Workspace& workspace) const {
   const Git& git = *workspace.git_;
   workspace.large_.clear();
@@ -140,12 +182,13 @@ Status WorkspaceManager::fill_large(Workspace& workspace) const {
   for (const std::string& path : split_zero(names)) {
     const std::string place = workspace.tree() + "/" + path;
     struct stat info {};
-    if (::lstat(place.c_str(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_size > off_t{kMaxPointer})
+    if (::lstat(place.c_str(), &info) != 0 || !S_ISREG(info.st_mode) ||
+        info.st_size > off_t{kMaxPointerBytes})
       continue;
-    const auto text = read_file(place, kMaxPointer);
+    const auto text = read_file(place, kMaxPointerBytes);
     const auto pointer = text.ok() ? read_pointer(*text) : std::nullopt;
     if (!pointer) continue;
-    const std::string object = object_path(git, pointer->sha256);
+    const std::string object = large_file_path(git, pointer->sha256);
     struct stat kept {};
     if (::stat(object.c_str(), &kept) != 0 || static_cast<std::uint64_t>(kept.st_size) != pointer->size) {
       missing.push_back(path);
@@ -202,12 +245,12 @@ Status take_large(const Git& git, const Workspace& workspace, const std::string&
     struct stat info {};
     if (::lstat(place.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) continue;
     EZ_ASSIGN(const std::string sha256, sha256_of_file(place));
-    const auto own = info.st_size <= off_t{kMaxPointer} ? read_file(place, kMaxPointer)
-                                                        : Result<std::string>(std::string());
+    const auto own = info.st_size <= off_t{kMaxPointerBytes} ? read_file(place, kMaxPointerBytes)
+                                                             : Result<std::string>(std::string());
     const Pointer pointer{sha256, static_cast<std::uint64_t>(info.st_size)};
     const bool is_pointer = own.ok() && read_pointer(*own).has_value();
     if (!is_pointer) {
-      const std::string object = object_path(git, sha256);
+      const std::string object = large_file_path(git, sha256);
       EZ_TRY(make_folders(object.substr(0, object.rfind('/'))));
       if (::access(object.c_str(), F_OK) != 0) EZ_TRY(copy_file(place, object, 0644));
     }

@@ -10,15 +10,13 @@
 
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git_diff.h"
+#include "agents/workspace/linked_content.h"
 #include "agents/workspace/workspace.h"
 #include "agents/workspace/workspace_parts.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
 namespace {
-
-constexpr int kMaxDepth = 8;  // of submodules in submodules
-constexpr std::size_t kMaxModules = 1000;
 
 // The commits that a tree names as submodules: path → commit. Folders are listed, files are not.
 Result<std::map<std::string, std::string>> links_of(const Git& git, const std::string& commit) {
@@ -72,7 +70,9 @@ std::optional<Git> repository_of(const Git& git, const std::string& path, const 
     const auto there = opened->commit_of(commit);
     if (there.ok() && *there == commit) return std::move(*opened);
   }
-  return std::nullopt;
+  if (!git.top().empty()) return std::nullopt;
+  const auto own = git.commit_of(commit);  // mirrors and caches have them among their own objects
+  return own.ok() && *own == commit ? std::optional(git) : std::nullopt;
 }
 
 void find_modules(const Git& git, const std::string& commit, const std::string& prefix, int depth,
@@ -86,7 +86,7 @@ void find_modules(const Git& git, const std::string& commit, const std::string& 
     out.push_back({prefix + path, at,
                    repository_of(git, path, name == names.end() ? std::string() : name->second, at),
                    depth > 0});
-    if (out.back().git && depth < kMaxDepth) {
+    if (out.back().git && depth < kMaxModuleDepth) {
       const Git inner = *out.back().git;
       find_modules(inner, at, prefix + path + "/", depth + 1, out);
     }
@@ -94,6 +94,17 @@ void find_modules(const Git& git, const std::string& commit, const std::string& 
 }
 
 }  // namespace
+
+std::set<std::string> module_stores(const Git& git, const std::string& commit) {
+  std::vector<WorkspaceModule> modules;
+  find_modules(git, commit, "", 0, modules);
+  std::set<std::string> stores;
+  for (const WorkspaceModule& one : modules) {
+    if (one.git && one.git->common_dir() != git.common_dir())
+      stores.insert(one.git->common_dir() + "/objects");
+  }
+  return stores;
+}
 
 GitCall module_call(const Workspace& workspace, std::size_t number) {
   GitCall call = workspace.git_call();
@@ -127,8 +138,8 @@ Status WorkspaceManager::fill_modules(Workspace& workspace) const {
       EZ_TRY(make_folders(folder));
     }
     const std::string& top = workspace.git_->top();
-    workspace.notes_.push_back("the submodule " + module.path + " is empty: " + why + " (git -C " +
-                               (top.empty() ? workspace.request_.repository : top) +
+    workspace.notes_.push_back("the submodule " + module.path + " is empty: " + why + " (git" +
+                               (top.empty() ? "" : " -C " + top) +
                                " submodule update --init --recursive fetches it)");
   }
   return {};

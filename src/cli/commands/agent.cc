@@ -11,6 +11,8 @@
 #include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
+#include "orchestration/file/definition.h"
+#include "orchestration/file/text.h"
 
 namespace ez::cli {
 namespace {
@@ -43,6 +45,19 @@ Result<int> list_types(Session& session, const std::string& file) {
   return kExitOk;
 }
 
+Status add_a2a_types(const Arguments& arguments, AgentOptions& options) {
+  options.a2a = arguments.all("a2a");
+  if (!options.a2a.empty() && !arguments.has("type")) options.types.clear();
+  for (const std::string& one : options.a2a) {
+    const std::string name = one.substr(0, one.find('='));
+    if (!orchestration::is_name(name) || !orchestration::is_agent_choice(name) ||
+        !(one.starts_with(name + "=http://") || one.starts_with(name + "=https://")))
+      return Error(Code::InvalidArgument, "--a2a takes NAME=URL, such as acme=https://agent.example.com");
+    options.types.push_back(name);
+  }
+  return {};
+}
+
 Result<int> run_agent(Session& session, const Arguments& arguments) {
   AgentOptions options;
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
@@ -56,6 +71,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   options.join_token = trimmed(arguments.text("join", invitation != nullptr ? invitation : ""));
   options.security_file = arguments.text("security");
   if (arguments.has("type")) options.types = arguments.list("type");
+  EZ_TRY(add_a2a_types(arguments, options));
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     if (std::count(options.types.begin(), options.types.end(), options.types[i]) > 1)
       return Error(Code::InvalidArgument, "--type names " + options.types[i] + " twice");
@@ -78,6 +94,12 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   options.opened_payloads = data + "/sealed-inputs";
   options.shown = arguments.list("show");
   EZ_TRY(check_shown(options.shown));
+  options.probes = arguments.text("probes");
+  if (arguments.has("drain")) {
+    options.drain_ms = orchestration::parse_duration_ms(arguments.text("drain")).value_or(-1);
+    if (options.drain_ms < 0)
+      return Error(Code::InvalidArgument, "--drain: must be a duration, for example 2h");
+  }
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
   EZ_TRY(session.ports.work(options));
@@ -96,6 +118,7 @@ Command agent_command() {
            {"--join", "TOKEN", "of `ez tls invite`: use a certificate from now on (EZ_JOIN_TOKEN)"},
            {"--security", "FILE", "hosts and repositories that tasks may name (<data>/security.yaml)"},
            {"--type", "A,B", "agent types of the tasks that it takes (exec)", true},
+           {"--a2a", "NAME=URL", "bid and work for an A2A agent, as the type NAME", true},
            {"--list-types", "", "show the agent types that it knows, and end"},
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
            {"--capacity", "N", "tasks at once of each type (one a core)"},
@@ -104,6 +127,8 @@ Command agent_command() {
            {"--trust", "FILE", "the public key of somebody who may seal them", true},
            {"--show", "A,B", "more folders that tasks see, read-only: tool chains", true},
            {"--workspaces", "DIR", "where tasks work (<data>/agents/<name>)"},
+           {"--drain", "DURATION", "after SIGTERM, take no more tasks and let attempts go on that long"},
+           {"--probes", "ADDRESS:PORT", "answer /healthz and /readyz there"},
            {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"}},
           {},
           true,

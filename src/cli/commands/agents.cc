@@ -9,11 +9,16 @@ namespace {
 constexpr std::size_t kMaxListedAgents = 10'000;
 
 Result<int> run_agents(Session& session, const Arguments& arguments) {
-  if (arguments.has("scores")) session.when_idle = WhenIdle::kRead;
+  if (arguments.has("scores") || arguments.has("voters")) session.when_idle = WhenIdle::kRead;
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (arguments.has("scores")) {
     EZ_ASSIGN(const Value scores, api->get("/v1/scores"));
     session.out << (arguments.has("json") ? to_json(scores) + "\n" : scores_text(scores));
+    return kExitOk;
+  }
+  if (arguments.has("voters")) {
+    EZ_ASSIGN(const Value voters, api->get("/v1/voters"));
+    session.out << (arguments.has("json") ? to_json(voters) + "\n" : voters_text(voters));
     return kExitOk;
   }
   EZ_ASSIGN(const Value::List agents, list_all(*api, "/v1/agents", kMaxListedAgents));
@@ -53,7 +58,9 @@ Command agents_command() {
   return {"agents",
           "List the agents of a server",
           "  ez agents\n  ez agents --scores\n",
-          {{"--scores", "", "what has been learned about each type and model"}, {"--json", "", "as JSON"}},
+          {{"--scores", "", "what has been learned about each type and model"},
+           {"--voters", "", "the weight of each in votes"},
+           {"--json", "", "as JSON"}},
           {},
           true,
           run_agents};

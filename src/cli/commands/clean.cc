@@ -4,6 +4,7 @@
 #include "agents/workspace/git_clean.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
 
@@ -34,6 +35,12 @@ Result<int> clean(Session& session, const Arguments& arguments) {
   agents::CleanRequest request;
   std::error_code failed;
   request.repository = fs::absolute(arguments.text("REPOSITORY", "."), failed).lexically_normal().string();
+  if (const std::string given = arguments.text("REPOSITORY"); orchestration::is_repository_address(given)) {
+    const std::string name_space = Session::name_space(arguments);
+    const Value named =
+        Value::Map{{"repository", given}, {"namespace", name_space.empty() ? "default" : name_space}};
+    EZ_ASSIGN(request.repository, mirror_folder(arguments, named));
+  }
   request.unmerged = arguments.has("unmerged");
   request.dry_run = arguments.has("dry-run");
   EZ_ASSIGN(const std::int64_t days, arguments.number("days", 0, 0, 100'000));
@@ -81,7 +88,7 @@ Command clean_command() {
            {"--days", "N", "only those whose last commit is older"},
            {"--dry-run", "", "say what would be done, remove nothing"},
            {"--json", "", "as JSON"}},
-          {{"REPOSITORY", "a path in it; the current folder when left out", false}},
+          {{"REPOSITORY", "a path in it, or its address; the current folder when left out", false}},
           true,
           clean};
 }

@@ -23,6 +23,10 @@ namespace ez::cli {
 [[nodiscard]] Command alerts_command();
 [[nodiscard]] Command graph_command();
 [[nodiscard]] Command approvals_command();
+[[nodiscard]] Command questions_command();
+[[nodiscard]] Command answer_command();
+[[nodiscard]] Command tell_command();
+[[nodiscard]] Command attach_command();
 [[nodiscard]] Command approve_command();
 [[nodiscard]] Command reject_command();
 [[nodiscard]] Command auth_whoami_command();
@@ -60,6 +64,7 @@ namespace ez::cli {
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command rollback_command();
 [[nodiscard]] Command clean_command();
+[[nodiscard]] Command fetch_command();
 [[nodiscard]] Command env_list_command();
 [[nodiscard]] Command env_show_command();
 [[nodiscard]] Command env_rm_command();
@@ -93,6 +98,8 @@ namespace ez::cli {
 [[nodiscard]] Command queue_backends_command();
 [[nodiscard]] Command queue_migrate_command();
 [[nodiscard]] Command queue_bench_command();
+[[nodiscard]] Command pr_command();
+[[nodiscard]] Command import_actions_command();
 [[nodiscard]] Command trigger_list_command();
 [[nodiscard]] Command trigger_show_command();
 [[nodiscard]] Command trigger_set_command();
@@ -102,6 +109,9 @@ namespace ez::cli {
 [[nodiscard]] Command tls_status_command();
 [[nodiscard]] Command tls_invite_command();
 [[nodiscard]] Command tls_revoke_command();
+[[nodiscard]] Command cluster_status_command();
+[[nodiscard]] Command cluster_step_down_command();
+[[nodiscard]] Command cluster_remove_command();
 [[nodiscard]] Command encryption_status_command();
 [[nodiscard]] Command encryption_rotate_command();
 [[nodiscard]] Command dlq_list_command();
@@ -110,7 +120,12 @@ namespace ez::cli {
 [[nodiscard]] Command dlq_discard_command();
 [[nodiscard]] Command agent_command();
 [[nodiscard]] Command agents_command();
+[[nodiscard]] Command health_command();
+[[nodiscard]] Command operator_command();
+[[nodiscard]] Command bench_scaling_command();
 [[nodiscard]] Command doctor_command();
+[[nodiscard]] Command upgrade_command();
+[[nodiscard]] Command downgrade_command();
 [[nodiscard]] Command bench_api_command();
 [[nodiscard]] Command bench_flow_command();
 [[nodiscard]] Command bench_gateway_command();

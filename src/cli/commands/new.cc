@@ -160,32 +160,6 @@ void print_plan(Session& session, const planning::Plan& plan, const planning::Es
   print_estimate(session.out, estimate, plan);
 }
 
-Value new_value(const std::string& path, const planning::Plan& plan, const planning::Estimate& estimate,
-                const planning::PlannerChoice& choice, std::int64_t spent_microusd) {
-  Value::List tasks;
-  for (const planning::TaskEstimate& task : estimate.tasks) {
-    tasks.push_back(Value(Value::Map{{"task", Value(task.task)},
-                                     {"agent", Value(task.agent)},
-                                     {"size", task.size.empty() ? Value() : Value(task.size)},
-                                     {"tokens", Value(task.tokens)},
-                                     {"cost_microusd", task.priced ? Value(task.cost_microusd) : Value()},
-                                     {"minutes", Value(task.minutes)}}));
-  }
-  return Value(
-      Value::Map{{"file", Value(path)},
-                 {"name", Value(plan.workflow->name)},
-                 {"summary", Value(plan.summary)},
-                 {"planner", Value(choice.model)},
-                 {"answers", Value(static_cast<std::int64_t>(plan.answers))},
-                 {"planning_cost_microusd", Value(spent_microusd)},
-                 {"estimate", Value(Value::Map{{"cost_microusd", Value(estimate.cost_microusd)},
-                                               {"cost_low_microusd", Value(estimate.cost_low_microusd)},
-                                               {"cost_high_microusd", Value(estimate.cost_high_microusd)},
-                                               {"minutes", Value(estimate.minutes)},
-                                               {"minutes_alone", Value(estimate.minutes_alone)},
-                                               {"tasks", Value(std::move(tasks))}})}});
-}
-
 bool ask_to_run(Session& session, const std::string& path) {
   session.out << "\nRun " << path << " now? [y/N] " << std::flush;
   std::string line;
@@ -234,7 +208,9 @@ Result<int> new_workflow(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string path, write_plan(arguments, plan));
   const std::int64_t spent = model->spent_microusd();
   if (json) {
-    session.out << to_json(new_value(path, plan, estimate, {choice.type, request.model, {}}, spent)) << "\n";
+    Value view = planning::plan_view(plan, estimate, request.model, spent);
+    view.set("file", path);
+    session.out << to_json(view) << "\n";
     return kExitOk;
   }
   print_plan(session, plan, estimate);

@@ -14,6 +14,9 @@ Status check(const Arguments& arguments) {
   if (arguments.has("keep") && arguments.has("redo")) {
     return Error(Code::InvalidArgument, "--keep and --redo exclude each other");
   }
+  if (arguments.has("agent") && (again || !arguments.has("TASK")))
+    return Error(Code::InvalidArgument,
+                 "--agent needs a TASK that waits for a person, without --keep or --redo");
   if (again && !arguments.has("TASK"))
     return Error(Code::InvalidArgument, "--keep and --redo need the TASK that is to be done again");
   return {};
@@ -40,6 +43,7 @@ Result<int> run_retry(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   Value body(Value::Map{});
   if (arguments.has("comment")) body.set("comment", Value(arguments.text("comment")));
+  if (arguments.has("agent")) body.set("agent", Value(arguments.text("agent")));
   if (arguments.has("from")) body.set("checkpoint", Value(arguments.text("from")));
   EZ_ASSIGN(const std::string where, target(*api, arguments, body));
   EZ_ASSIGN(const Value view, api->post(where, body));
@@ -70,6 +74,7 @@ Command retry_command() {
       "  ez retry r12 --from inventory\n",
       {{"--redo", "", "do TASK and everything after it again (a finished run: in a new run)"},
        {"--keep", "", "do TASK again, what follows keeps its results (a finished run: in a new run)"},
+       {"--agent", "TYPE[/MODEL]", "another agent does TASK from now on"},
        {"--from", "CHECKPOINT", "start a new run from that checkpoint task"},
        {"-m,--comment", "TEXT", "why, for the record"},
        {"--json", "", "the answer as JSON"}},

@@ -6,6 +6,7 @@
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
 
@@ -25,7 +26,13 @@ Result<agents::UndoRequest> undo_request(Api& api, const Arguments& arguments) {
                  request.run + " is not over: it is " + std::string(view.string_or("state", "")),
                  "Cancel it first (`ez cancel " + request.run + "`), or wait for its end.");
   }
-  request.repository = view.string_or("repository", "");
+  EZ_ASSIGN(request.repository, mirror_folder(arguments, view));
+  const auto sources = orchestration::parse_repository_sources(view.string_or("repository", ""));
+  if (sources.ok() && orchestration::is_joint(*sources)) {
+    return Error(Code::RollbackRefused,
+                 request.run + " worked on several repositories, or on a folder of one",
+                 "Use `git revert` in each: a task's work is one commit there.");
+  }
   if (arguments.has("repository")) {
     std::error_code failed;
     request.repository = fs::absolute(arguments.text("repository"), failed).lexically_normal().string();

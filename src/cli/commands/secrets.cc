@@ -3,11 +3,11 @@
 
 #include <unistd.h>
 
-#include <filesystem>
 #include <iostream>
 
 #include "base/base64.h"
 #include "base/json.h"
+#include "cli/first_use.h"
 #include "cli/prompt.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
@@ -75,18 +75,6 @@ int print_secret_answer(Session& session, const Arguments& arguments, const Valu
                         const std::string& text) {
   session.out << (arguments.has("json") ? to_json(answer) + "\n" : text);
   return kExitOk;
-}
-
-// A secret may be the first thing that somebody gives to ez. A server makes the directory what it has to be.
-Status create_data_directory(Session& session, const Arguments& arguments) {
-  if (Session::endpoint(arguments).ok()) return {};
-  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  std::error_code failed;
-  if (std::filesystem::exists(data + "/log", failed)) return {};
-  EZ_ASSIGN(const StartedServer server, start_server(data, {}));
-  EZ_ASSIGN(const auto api, session.connect(arguments));
-  if (server.ours) end_own_server(server, api.get(), {data, "", false, [](const std::string&) {}});
-  return {};
 }
 
 template <bool rotates>

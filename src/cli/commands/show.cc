@@ -6,6 +6,7 @@
 #include "cli/frame.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -34,6 +35,20 @@ void print_owners(Session& session, const Value& view) {
     const std::string owner = printable(task.string_or("owner", ""));
     if (!owner.empty() && task.find("message") != nullptr)
       session.out << "asked  " << owner << ", about " << printable(task.string_or("id", "")) << "\n";
+  }
+}
+
+// What the knowledge graph gave to attempts.
+void print_given(Session& session, const Value& view) {
+  for (const Value& task : view_items(view, "tasks")) {
+    for (const Value& attempt : view_items(task, "knowledge")) {
+      std::string names;
+      for (const Value& name : view_items(attempt, "given")) {
+        if (name.is_string()) names += (names.empty() ? "" : ", ") + name.as_string();
+      }
+      session.out << "given  " << printable(task.string_or("id", "")) << ", attempt "
+                  << attempt.int_or("attempt", 0) << ": " << printable(names) << "\n";
+    }
   }
 }
 
@@ -75,6 +90,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
       session.out << "input  " << printable(name) << " = " << clipped(printable(to_json(value)), 200) << "\n";
     }
   }
+  print_given(session, view);
   print_family(session, view);
   print_conflicts(session, view);
   print_owners(session, view);

@@ -27,7 +27,8 @@ Result<int> list_triggers(Session& session, const Arguments& arguments) {
     }
     row.emplace_back(trigger.bool_or("paused", false) ? "paused" : "");
     // Its code or place; `ez trigger show` has all of it.
-    const std::string_view error = trigger.string_or("last_error", "");
+    std::string_view error = trigger.string_or("last_error", "");
+    if (const Value* watch = trigger.find("watch")) error = watch->string_or("problem", error);
     row.push_back(printable(error.substr(0, error.find(':'))));
     rows.push_back(std::move(row));
   }
@@ -44,6 +45,14 @@ void print(Session& session, const Arguments& arguments, const Value& trigger) {
               << " starts " << printable(trigger.string_or("workflow", ""));
   if (trigger.int_or("version", 0) != 0) session.out << " version " << trigger.int_or("version", 0);
   session.out << (trigger.bool_or("paused", false) ? " (paused)" : "") << "\n";
+  for (const Value* part : {trigger.find("forge"), trigger.find("watch")}) {
+    if (part == nullptr) continue;
+    for (const auto& [key, value] : part->as_map()) {
+      if (!value.is_null())
+        session.out << "  " << key << ": "
+                    << printable(value.is_string() ? value.as_string() : to_json(value)) << "\n";
+    }
+  }
   if (const auto when = trigger.string_or("when", ""); !when.empty()) {
     session.out << "  when " << printable(when) << "\n";
   }
@@ -62,10 +71,29 @@ Result<int> show(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<int> set(Session& session, const Arguments& arguments) {
-  if (!arguments.has("topic") || !arguments.has("workflow")) {
-    return Error(Code::InvalidArgument, "--topic and --workflow are needed");
+// Null when no option speaks of a forge.
+Value forge_source(const Arguments& arguments) {
+  Value forge;
+  for (const std::string_view key : {"repository", "label", "assignee", "branch", "cron"}) {
+    if (arguments.has(key)) forge.set(key, arguments.text(key));
   }
+  if (arguments.has("label")) forge.set("on", "label");
+  if (arguments.has("assignee")) forge.set("on", "assignment");
+  if (arguments.has("cron")) forge.set("on", "schedule");
+  if (arguments.has("push")) forge.set("on", "push");
+  if (const auto logins = arguments.list("allow"); !logins.empty())
+    forge.set("allow", Value::List(logins.begin(), logins.end()));
+  return forge;
+}
+
+Result<int> set(Session& session, const Arguments& arguments) {
+  const Value forge = forge_source(arguments);
+  if ((!arguments.has("topic") && forge.is_null()) || !arguments.has("workflow")) {
+    return Error(Code::InvalidArgument, "--topic and --workflow are needed",
+                 "Or --repository and --workflow.");
+  }
+  if (!forge.is_null() && forge.find("on") == nullptr)
+    return Error(Code::InvalidArgument, "one of --label, --assignee, --push and --cron is needed");
   Value::Map inputs;
   for (const std::string& input : arguments.all("input")) {
     const auto at = input.find('=');
@@ -80,6 +108,7 @@ Result<int> set(Session& session, const Arguments& arguments) {
                         {"version", Value(version)},
                         {"inputs", Value(std::move(inputs))},
                         {"paused", Value(arguments.has("paused"))}});
+  if (!forge.is_null()) body.set("forge", forge);
   if (arguments.has("when")) body.set("when", Value(arguments.text("when")));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value trigger, api->post(target(arguments), body));
@@ -93,6 +122,7 @@ Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
   Value body(Value::Map{{"paused", Value(on)}});
   for (const char* key : {"topic", "workflow", "version", "inputs", "when"})
     body.set(key, *trigger.find(key));
+  if (const Value* forge = trigger.find("forge")) body.set("forge", *forge);
   EZ_ASSIGN(const Value changed, api->post(target(arguments), body));
   print(session, arguments, changed);
   return kExitOk;
@@ -129,10 +159,18 @@ Command trigger_show_command() {
 Command trigger_set_command() {
   return {
       "trigger set",
-      "Make or replace a trigger: messages on a topic start runs of a workflow",
+      "Make or replace a trigger: messages, issues or pushes start runs of a workflow",
       "  ez trigger set orders --topic orders.new --workflow ship --input 'order=${{ message.payload.id }}'\n"
-      "  ez trigger set large --topic 'orders.#' --workflow check --when 'message.payload.total > 1000'\n",
+      "  ez trigger set large --topic 'orders.#' --workflow check --when 'message.payload.total > 1000'\n"
+      "  ez trigger set bugs --repository https://github.com/org/app --label ez --workflow fix\n",
       {{"--topic", "PATTERN", "the topic or pattern"},
+       {"--repository", "ADDRESS", "instead: a repository on a forge, with one of the next four"},
+       {"--label", "NAME", "an issue gets this label"},
+       {"--assignee", "LOGIN", "an issue is assigned to this account"},
+       {"--push", "", "the branch has moved"},
+       {"--cron", "CRON", "at these times (UTC), with the commit of the branch"},
+       {"--branch", "NAME", "of --push and --cron (the default branch)"},
+       {"--allow", "LOGIN", "who may start runs by issues (all who may write); several times", true},
        {"--workflow", "NAME", "the workflow whose runs are started"},
        {"--version", "N", "of the workflow (0: the newest)"},
        {"--input", "NAME=TEXT", "an input of the run, with ${{ message… }}; several times", true},

@@ -1,3 +1,4 @@
+#include <cstdlib>
 #include <filesystem>
 
 #include "cli/agent_types_file.h"
@@ -48,6 +49,24 @@ Status read_tls(const Arguments& arguments, ServeOptions& options) {
   return {};
 }
 
+Status read_cluster(const Arguments& arguments, ServeOptions& options) {
+  // A server that a command starts for itself joins nothing.
+  const auto variable = [&arguments](const char* name) {
+    const char* value = std::getenv(name);
+    return value == nullptr || arguments.has("report-fd") ? "" : value;
+  };
+  options.cluster_url = arguments.text("cluster", variable("EZ_CLUSTER"));
+  options.blobs_url = arguments.text("blobs", variable("EZ_BLOBS"));
+  options.cluster_key_file = absolute(arguments.text("cluster-key"));
+  options.node_name = arguments.text("node");
+  options.advertise = arguments.text("advertise");
+  for (const std::string name : {"cluster", "blobs", "cluster-key", "node", "advertise"}) {
+    if (arguments.has(name) && options.cluster_url.empty())
+      return Error(Code::InvalidArgument, "--" + name + " needs the address of a store: --cluster URL");
+  }
+  return {};
+}
+
 Result<int> run_up(Session& session, const Arguments& arguments) {
   ServeOptions options;
   EZ_ASSIGN(options.data, Session::data_dir(arguments));
@@ -71,6 +90,7 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.hosts = arguments.list("host");
   options.origins = arguments.list("origin");
   EZ_TRY(read_tls(arguments, options));
+  EZ_TRY(read_cluster(arguments, options));
   options.capabilities = arguments.list("capabilities");
   if (arguments.has("agent-types")) options.agent_types = arguments.list("agent-types");
   options.shown = arguments.list("show");
@@ -78,6 +98,8 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.io_threads = static_cast<int>(threads);
   options.report_fd = static_cast<int>(report_fd);
   options.log_file = arguments.text("log-file");
+  options.forges_file = absolute(arguments.text("forges"));
+  options.notices_file = absolute(arguments.text("notices"));
   options.telemetry_file = absolute(arguments.text("telemetry"));
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
@@ -97,6 +119,7 @@ Command up_command() {
       "  ez up --data /var/lib/ez --agents 8 --capabilities cpp,rust\n"
       "  ez up --agent-types exec,claude,gpt --agents 2\n"
       "  ez up --queue 'redis://ez@127.0.0.1:6379?password_file=/etc/ez/redis.password'\n"
+      "  ez up --cluster etcd://a,b,c --blobs s3://bucket --listen :7878 --tls auto\n"
       "  ez up --retain-days 90 --retain-runs 100000\n",
       {{"--data", "DIR", "data directory (EZ_DATA; else ~/.local/state/ez)"},
        {"--listen", "ADDRESS:PORT", "where to listen; port 0 takes a free one (127.0.0.1:7878)"},
@@ -110,6 +133,11 @@ Command up_command() {
        {"--tls-key", "FILE", "the private key of that certificate"},
        {"--host", "NAME", "a further name that clients use for this server", true},
        {"--origin", "URL", "a further site whose pages may call", true},
+       {"--cluster", "URL", "be a member of the cluster on etcd://A,B,C or postgres://… (EZ_CLUSTER)"},
+       {"--blobs", "URL", "the cluster's bucket: s3://BUCKET (EZ_BLOBS; else PostgreSQL's tables)"},
+       {"--cluster-key", "FILE", "a secret of all members, which seals their keys in the store (none)"},
+       {"--node", "NAME", "the name of this member (HOST-PORT)"},
+       {"--advertise", "HOST[:PORT]", "where other members reach this one (where it listens)"},
        {"--io-threads", "N", "threads that serve connections (1)"},
        {"--retain-days", "N", "finished runs leave history so many days after their end (no limit)"},
        {"--retain-runs", "N", "only the newest so many finished runs stay (no limit)"},
@@ -120,6 +148,8 @@ Command up_command() {
        {"--cassette", "FILE", "record calls of models there, or answer them from it"},
        {"--cassette-mode", "MODE", "record, replay or strict (replay)"},
        {"--gateway-url", "URL", "where agents call models (where they reach this server)"},
+       {"--forges", "FILE", "GitHub, GitLab, Gitea (DIR/forges.yaml when it is there)"},
+       {"--notices", "FILE", "where people are told what waits (DIR/notices.yaml when it is there)"},
        {"--telemetry", "FILE", "exporters and alerts (DIR/telemetry.yaml when it is there)"},
        {"--log-file", "FILE", "write the log there instead of standard error"},
        {"--log-level", "LEVEL", "debug, info, warning, error or off (info)"},

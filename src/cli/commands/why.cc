@@ -1,6 +1,7 @@
 // ez why: why a task waits, who has it, or why it ended as it did.
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/health.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
 
@@ -8,6 +9,8 @@ namespace ez::cli {
 namespace {
 
 Result<int> run_why(Session& session, const Arguments& arguments) {
+  if (arguments.text("RUN") == "scale") return explain_scale(session, arguments, arguments.text("TASK"));
+  if (!arguments.has("TASK")) return Error(Code::InvalidArgument, "TASK is required", "See `ez why --help`.");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(task_target(arguments.text("RUN"), arguments.text("TASK"), "/why")));
   if (arguments.has("json")) {
@@ -31,9 +34,10 @@ Result<int> run_why(Session& session, const Arguments& arguments) {
 Command why_command() {
   return {"why",
           "Say why a task waits, who has it, or why it ended as it did",
-          "  ez why r12 build\n  ez why r12 convert.3 --json\n",
+          "  ez why r12 build\n  ez why r12 convert.3 --json\n  ez why scale\n",
           {{"--json", "", "the reasons as data"}},
-          {{"RUN", "the run, for example r12"}, {"TASK", "the task, for example build or convert.3"}},
+          {{"RUN", "the run, for example r12; or scale: why pools have their size"},
+           {"TASK", "the task, for example build or convert.3; or a pool", false}},
           true,
           run_why,
           WhenIdle::kRead};

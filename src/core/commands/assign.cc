@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/selection.h"
@@ -69,7 +70,7 @@ void apply_assign(Context& context, const pb::Assign& command) {
     task.agent = agent.id;
     if (!merge) task.started_ms = context.now_ms;
     std::int64_t due = 0;
-    if (const std::int64_t limit = definition.lease_ms(merge); limit != 0) due = context.now_ms + limit;
+    if (const std::int64_t limit = lease_limit_ms(run, task, merge); limit != 0) due = context.now_ms + limit;
     if (definition.timeout.schedule_to_close_ms != 0) {
       const std::int64_t close = task.scheduled_ms + definition.timeout.schedule_to_close_ms;
       due = due == 0 ? close : std::min(due, close);
@@ -87,6 +88,8 @@ void apply_assign(Context& context, const pb::Assign& command) {
                 run.key_of(task),
                 merge ? std::int64_t{0} : move_reserve(run, task)};
     if (merge && run.budget_microusd == 0) lease.reserve_microusd = resolver_budget(definition);
+    if (!merge && contract_of(task) != nullptr)
+      lease.metered = true;  // neither a claim nor a loss costs anything
     task.held &= static_cast<std::uint8_t>(~kBudgetBit);
     reply.granted.push_back(lease);
     state.add_lease(std::move(lease));

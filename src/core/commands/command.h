@@ -22,6 +22,7 @@ void apply_adjust_budget(Context& context, const pb::AdjustBudget& command);
 void apply_set_namespace(Context& context, const pb::SetNamespace& command);
 void apply_set_pause(Context& context, const pb::SetPause& command);
 void apply_send_signal(Context& context, const pb::SendSignal& command);
+void apply_tell_task(Context& context, const pb::TellTask& command);
 void apply_set_schedule(Context& context, const pb::SetSchedule& command);
 void apply_control_schedule(Context& context, const pb::ControlSchedule& command);
 void apply_backfill_schedule(Context& context, const pb::BackfillSchedule& command);
@@ -31,6 +32,7 @@ void apply_plan_schedules(Context& context, const pb::PlanSchedules& command);
 void apply_draw_allowance(Context& context, const pb::DrawAllowance& command);
 void apply_meter_usage(Context& context, const pb::MeterUsage& command);
 void apply_select_agents(Context& context, const pb::SelectAgents& command);
+void apply_place_bid(Context& context, const pb::PlaceBid& command);
 void apply_note_sleep(Context& context, const pb::NoteSleep& command);
 
 }  // namespace ez::core

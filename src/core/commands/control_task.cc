@@ -2,6 +2,7 @@
 #include "core/commands/command.h"
 #include "core/held_work.h"
 #include "core/ready.h"
+#include "core/selection.h"
 
 namespace ez::core {
 namespace {
@@ -74,6 +75,29 @@ std::optional<Error> reject(Context& context, Run& run, std::uint32_t index, con
   return std::nullopt;
 }
 
+std::optional<Error> give_to_agent(Context& context, Run& run, std::uint32_t index,
+                                   const std::string& agent) {
+  if (!run.definition_of(run.tasks[index]).prompt) {
+    return Error(Code::InvalidArgument,
+                 "task " + run.key_of(run.tasks[index]) + " has no prompt for another agent",
+                 "Retry it without naming one.");
+  }
+  const std::string type = type_part(agent);
+  const auto& agents = context.state.agents;
+  if (std::none_of(agents.begin(), agents.end(), [&](const auto& one) { return one.second.type == type; }))
+    return Error(Code::AgentTypeUnknown, "no agent of the type " + type + " is registered",
+                 "`ez agents` lists them.");
+  Task& task = run.tasks.write(index);
+  release_places(context.state, run, task, index, context.freed_keys);  // as its last agent held them
+  auto detail = task.edit();
+  detail->named_agent = agent;
+  detail->selection.reset();
+  task.detail = std::move(detail);
+  context.state.experience.types.insert(type);  // snapshots know it, also when no workflow names it
+  (void)context.state.agent_type_of(type);
+  return std::nullopt;
+}
+
 }  // namespace
 
 void apply_control_task(Context& context, const pb::ControlTask& command) {
@@ -104,7 +128,8 @@ void apply_control_task(Context& context, const pb::ControlTask& command) {
                                                   std::string(to_text(state)));
         break;
       }
-      retry_task(context, *run, index);
+      if (!command.agent().empty()) reply.error = give_to_agent(context, *run, index, command.agent());
+      if (!reply.error) retry_task(context, *run, index);
       break;
     }
     case pb::ControlTask::CANCEL: {

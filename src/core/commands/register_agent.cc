@@ -29,12 +29,34 @@ std::optional<Error> check_register_agent(const Context& context, const pb::Regi
   return std::nullopt;
 }
 
-void end_leases_of(Context& context, AgentId agent, const std::string& reason) {
+void end_leases_of(Context& context, AgentId agent, const std::string& reason,
+                   const std::set<Fence>& kept = {}) {
   std::vector<Fence> fences;
   for (const auto& [fence, lease] : context.state.leases) {
-    if (lease.agent == agent) fences.push_back(fence);
+    if (lease.agent == agent && !kept.contains(fence)) fences.push_back(fence);
   }
   for (const Fence fence : fences) lose_lease(context, fence, reason);
+}
+
+std::set<Fence> leases_to_keep(const State& state, AgentId earlier, const pb::RegisterAgent& command) {
+  std::set<Fence> kept;
+  if (state.agents.at(earlier).type != command.type()) return kept;
+  for (const std::uint64_t fence : command.keep_fences()) {
+    const auto lease = state.leases.find(Fence{fence});
+    if (lease != state.leases.end() && lease->second.agent == earlier && !lease->second.cancelled &&
+        kept.size() < command.capacity())
+      kept.insert(lease->first);
+  }
+  return kept;
+}
+
+void hand_lease_to(State& state, Fence fence, AgentId agent) {
+  Lease lease = state.leases.at(fence);
+  state.remove_lease(fence);
+  lease.agent = agent;
+  // The loss of another lease may have ended its run.
+  if (!lease.cancelled) state.write_run(lease.run)->tasks.write(lease.task).agent = agent;
+  state.add_lease(std::move(lease));
 }
 
 }  // namespace
@@ -45,10 +67,12 @@ void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
     reply.error = std::move(error);
     return;
   }
+  std::set<Fence> kept;
   if (const auto earlier = context.state.agent_names.find(command.name());
       earlier != context.state.agent_names.end()) {
     const AgentId old = earlier->second;
-    end_leases_of(context, old, "agent " + command.name() + " was started again");
+    kept = leases_to_keep(context.state, old, command);
+    end_leases_of(context, old, "agent " + command.name() + " was started again", kept);
     context.state.remove_agent(old);
     context.effects.removed_agents.push_back(old);
   }
@@ -68,6 +92,7 @@ void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
   reply.agent = agent.id;
   reply.created = true;
   context.state.add_agent(std::move(agent));
+  for (const Fence fence : kept) hand_lease_to(context.state, fence, reply.agent);
 }
 
 void apply_remove_agent(Context& context, const pb::RemoveAgent& command) {

@@ -1,4 +1,5 @@
 #include "core/attempt_end.h"
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 
@@ -42,7 +43,9 @@ void apply_report_result(Context& context, const pb::ReportResult& command) {
   run.tasks.write(lease.task).last_fence = fence;
   end_lease(context, run, lease.task, false);
   reply.result = Reply::Result::kAccepted;
-  if (settle_reserve(context, run, lease, command.cost_microusd()) > 0) {
+  if (!lease.merge && contract_of(run.tasks[lease.task]) != nullptr) {
+    end_attempt(context, run, lease, settle_contract(context, run, lease, command));
+  } else if (settle_reserve(context, run, lease, command.cost_microusd()) > 0) {
     pb::ReportResult refused = command;
     refused.set_outcome(pb::ReportResult::FAILED);
     refused.set_error_code("BUDGET_EXCEEDED");

@@ -66,6 +66,7 @@ void reset(Context& context, Run& run, std::uint32_t index) {
   task.done_index = 0;
   auto detail = std::make_shared<TaskDetail>();
   detail->attempts = task.get().attempts;
+  detail->conversation = task.get().conversation;
   task.detail = std::move(detail);
 }
 

@@ -1,3 +1,4 @@
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/ready.h"
@@ -45,7 +46,12 @@ void redirect_task(Context& context, Run& run, std::uint32_t index, const AgentD
     selection.set_stage(pb::Selection::BASELINE);
     selection.set_baseline_key(decision.baseline_key());
     selection.set_baseline_commit(decision.baseline_commit());
+  } else if (decision.action() == AgentDecision::CALL_FOR_BIDS) {
+    pb::Selection& selection = edit_selection(task);
+    selection.set_check(decision.check());
+    selection.set_closes_ms(context.now_ms + run.definition_of(task).auction_ms);
   } else {
+    if (decision.action() == AgentDecision::LAPSE) lapse_contract(context, run, task);
     drop_reserve(run, task);
     task.held &= static_cast<std::uint8_t>(~kBudgetBit);
     context.freed_keys.push_back(budget_key(run.id));
@@ -88,7 +94,8 @@ void carry_out_decision(Context& context, const AgentDecision& decision) {
   if (index == UINT32_MAX) return;
   const Task& task = run->tasks[index];
   if (task.state != TaskState::kReady || !task.get().selection || task.attempt != decision.attempt() ||
-      is_unchosen(task) == (decision.action() == AgentDecision::REOPEN))
+      is_unchosen(task) ==
+          (decision.action() == AgentDecision::REOPEN || decision.action() == AgentDecision::LAPSE))
     return;
   if (decision.action() == AgentDecision::GIVE_UP) {
     give_task_up(context, *run, index, decision);

@@ -3,6 +3,7 @@
 #include "base/sha256.h"
 #include "core/commands/command.h"
 #include "core/waits.h"
+#include "orchestration/publishing.h"
 
 namespace ez::core {
 namespace {
@@ -12,6 +13,12 @@ std::optional<Error> check_send_signal(const Run& run, const pb::SendSignal& com
     return Error(Code::PayloadTooLarge, "payload: it has " + std::to_string(command.payload().size()) +
                                             " bytes; at most " + std::to_string(kMaxInlineBytes) +
                                             " are allowed");
+  }
+  const bool has_payload = !command.payload().empty() && command.payload() != "null";
+  if (has_payload && command.principal() != orchestration::kPublisher &&
+      orchestration::is_publishing_task(run.definition(), command.name())) {
+    return Error(Code::RequestInvalid, "payload: that of " + command.name() + " is the server's to give",
+                 "Without a payload the signal ends the wait.");
   }
   if (run.definition().knows_signal(command.name())) return std::nullopt;
   return Error(Code::SignalNotFound, "no task of " + run.definition().name + " version " +
@@ -27,6 +34,18 @@ std::optional<Error> check_room(const Mail& mail, const pb::SendSignal& command)
                                       " signals are kept for the run already; at most " +
                                       std::to_string(kMaxKeptSignals) + " are, with " +
                                       std::to_string(kMaxKeptSignalBytes) + " bytes");
+}
+
+// As when its time is over.
+void fail_signal_wait(Context& context, Run& run, const pb::SendSignal& command) {
+  const std::uint32_t index = run.find(command.name());
+  if (index == UINT32_MAX || run.tasks[index].state != TaskState::kSignal ||
+      run.state != RunState::kRunning) {
+    context.effects.reply.error = Error(Code::WrongState, "task " + command.name() + " does not wait");
+    return;
+  }
+  attempt_failed(context, run, index, {command.error_code(), command.error_message()}, 0, true, false);
+  settle(context, run);
 }
 
 std::string hash_of(const pb::SendSignal& command) {
@@ -45,6 +64,7 @@ void apply_send_signal(Context& context, const pb::SendSignal& command) {
   reply.run = run->id;
   reply.error = check_send_signal(*run, command);
   if (reply.error) return;
+  if (!command.error_code().empty()) return fail_signal_wait(context, *run, command);
   if (!command.id().empty() && run->mail) {
     const auto& seen = run->mail->seen;
     const auto known =

@@ -1,9 +1,12 @@
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/compensation.h"
+#include "core/conversation.h"
 #include "core/pause.h"
 #include "core/schedule.h"
 #include "core/selection.h"
+#include "core/step_back.h"
 #include "core/waits.h"
 
 namespace ez::core {
@@ -49,7 +52,7 @@ void time_out(Context& context, Run& run, std::uint32_t index, const TaskError& 
 void fire(Context& context, Run& run, std::uint32_t index) {
   const orchestration::Timeouts& timeout = run.definition_of(run.tasks[index]).timeout;
   const Task& task = run.tasks[index];
-  const std::int64_t limit = run.definition_of(task).lease_ms(task.state == TaskState::kMerging);
+  const std::int64_t limit = lease_limit_ms(run, task, task.state == TaskState::kMerging);
   const bool closed = timeout.schedule_to_close_ms != 0 &&
                       context.now_ms >= task.scheduled_ms + timeout.schedule_to_close_ms +
                                             context.state.slept_since(task.scheduled_ms);
@@ -58,10 +61,13 @@ void fire(Context& context, Run& run, std::uint32_t index) {
   switch (task.state) {
     case TaskState::kThrottled:  // its rate lets it start
     case TaskState::kBackoff:
+      if (task.state == TaskState::kBackoff && !closed && stays_back(context, run, index)) return;
       return enqueue(context, run, index);
     case TaskState::kTimer:
     case TaskState::kSignal:
       return fire_wait(context, run, index);
+    case TaskState::kQuestion:
+      return expire_question(context, run, index);
     case TaskState::kChild:
       if (wait_out_sleep(context, run, index, task.started_ms, timeout.start_to_close_ms)) return;
       return fire_child(context, run, index);

@@ -2,13 +2,28 @@
 
 #include <algorithm>
 
+#include "core/auction.h"
 #include "core/selection.pb.h"
+#include "orchestration/collaboration/auction.h"
 
 namespace ez::engine {
 namespace {
 
 // Nobody knows when an outage or a pause ends.
 constexpr std::int64_t kOutageGuessMs = 3'600'000;
+
+selection::Candidate candidate_for(const core::pb::AgentScore& record, const core::pb::Bid* bid) {
+  if (bid == nullptr) return {score_of(record)};
+  return orchestration::auction::candidate_of(
+      {to_usd(bid->price_microusd()), to_hours(bid->time_ms()), bid->chance_percent() / 100.0},
+      score_of(record), {record.mean_claim(), record.credence()});
+}
+
+bool has_bid(const core::pb::Selection& past, const std::string& agent) {
+  return std::any_of(past.bids().begin(), past.bids().end(), [&](const core::pb::Bid& bid) {
+    return core::bidder_name(bid.type(), bid.worker()) == agent;
+  });
+}
 
 void add_time(const Survey& survey, const core::Task& task, const Remaining& remaining, Contest& contest) {
   const auto ranked = selection::rank_agents(contest.candidates, contest.difficulty, contest.terms);
@@ -36,7 +51,8 @@ void add_race(const core::Run& run, const orchestration::Task& definition, const
               Contest& contest) {
   constexpr std::size_t kRacersInHurry = 3;
   if (!definition.verify || definition.workspace != orchestration::WorkspaceMode::kWrite ||
-      definition.checks.find("candidates") != nullptr)
+      definition.checks.find("candidates") != nullptr || definition.auction_ms > 0 ||
+      (!definition.quorum.is_null() && definition.race < 2))
     return;
   contest.race_usd = contest.terms.room_usd;
   contest.racers = std::max(definition.race, 1U);
@@ -64,6 +80,7 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
   const auto& past = task.get().selection ? *task.get().selection : core::pb::Selection::default_instance();
   Contest contest;
   for (const std::string& agent : past.refused()) {
+    if (has_bid(past, agent)) continue;  // whoever fails on purpose must not spoil the task for the others
     if (const auto record = survey.scores.find(name_space, agent))
       contest.difficulty.refused(record->rating(), check);
   }
@@ -71,10 +88,17 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
     return std::count(past.refused().begin(), past.refused().end(), option.agent) > 0 ||
            std::count(past.unusable().begin(), past.unusable().end(), option.agent) > 0;
   });
+  // An answer goes to the agent that has asked.
+  if (task.get().conversation && task.get().error.code == "AGENT_ASKED" && !past.choices().empty()) {
+    const auto is_other = [&asker = past.choices().rbegin()->agents(0).agent()](const AgentOption& option) {
+      return option.agent != asker;
+    };
+    if (!std::all_of(options.begin(), options.end(), is_other)) std::erase_if(options, is_other);
+  }
   contest.options = std::move(options);
   for (const AgentOption& option : contest.options) {
     contest.records.push_back(survey.scores.current(name_space, option.agent, *option.offer));
-    contest.candidates.push_back({score_of(*contest.records.back())});
+    contest.candidates.push_back(candidate_for(*contest.records.back(), option.bid));
   }
   selection::Terms& terms = contest.terms;
   terms.check = check;

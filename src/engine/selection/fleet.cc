@@ -2,6 +2,7 @@
 
 #include <fnmatch.h>
 
+#include "core/auction.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
@@ -50,7 +51,11 @@ Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capab
   if (!added || workers == workers_.end()) return found;
   const auto id = state_.agent_type_ids.find(type);
   found.paused = id != state_.agent_type_ids.end() && state_.agent_types[id->second].paused;
+  const bool of_bidder = std::any_of(capabilities.begin(), capabilities.end(), [](const std::string& one) {
+    return one.starts_with(core::kBidderPrefix);
+  });
   for (const core::Agent* worker : workers->second) {
+    if (core::is_bidder(*worker) != of_bidder) continue;
     if (!std::includes(worker->capabilities.begin(), worker->capabilities.end(), capabilities.begin(),
                        capabilities.end()))
       continue;
@@ -76,6 +81,26 @@ void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
       out.push_back({type + "/" + offer->model(), offer, &workers});
   }
   if (out.size() == before) out.push_back({name, unknown_offer(), &workers});
+}
+
+std::vector<const core::Agent*> Fleet::bidders(const core::Run& run,
+                                               const orchestration::Task& definition) const {
+  std::vector<const core::Agent*> out;
+  if (!core::is_auctioned(run, definition)) return out;
+  for (const auto& [id, agent] : state_.agents) {
+    if (core::may_bid(agent, definition)) out.push_back(&agent);
+  }
+  return out;
+}
+
+void Fleet::add_bids(std::vector<AgentOption>& out, const core::Run& run, const core::Task& task) {
+  for (const core::pb::Bid& bid : task.get().selection->bids()) {
+    if (bid.declined()) continue;
+    Crew& worker =
+        crew(bid.type(), core::with_bidder(run.definition_of(task).agent.capabilities, bid.worker()));
+    if (worker.places > 0)
+      out.push_back({core::bidder_name(bid.type(), bid.worker()), unknown_offer(), &worker, &bid});
+  }
 }
 
 std::vector<AgentOption> Fleet::all_options(const std::vector<std::string>& capabilities) {

@@ -8,6 +8,10 @@
 
 #include "core/state.h"
 
+namespace ez::core::pb {
+class Bid;
+}
+
 namespace ez::engine {
 
 // The workers of one type that have certain capabilities.
@@ -25,6 +29,7 @@ struct AgentOption {
   std::string agent;  // "type/model"
   const core::pb::ModelOffer* offer;
   Crew* crew;
+  const core::pb::Bid* bid = nullptr;  // null: its record speaks for it
 };
 
 class Fleet {
@@ -36,6 +41,10 @@ class Fleet {
   [[nodiscard]] std::vector<AgentOption> all_options(const std::vector<std::string>& capabilities);
   // Of a task whose agent is not chosen: the one that it names.
   [[nodiscard]] std::vector<AgentOption> options(const core::Run& run, const orchestration::Task& definition);
+  // The workers to which the task is offered, and the bids of those that are still there.
+  [[nodiscard]] std::vector<const core::Agent*> bidders(const core::Run& run,
+                                                        const orchestration::Task& definition) const;
+  void add_bids(std::vector<AgentOption>& out, const core::Run& run, const core::Task& task);
   // Workers come one after the other when a server starts: a task that is ready since then waits for the
   // rest.
   [[nodiscard]] bool is_gathering(std::int64_t ready_ms) const;

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "core/auction.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
@@ -16,18 +17,24 @@ constexpr std::uint32_t kMaxSeenInstances = 1'000;
 
 Value score_view(const core::pb::AgentScore& record, bool offered) {
   const double solves = selection::Difficulty().chance_of(record.rating());
-  return Value::Map{{"agent", record.agent()},
-                    {"version", record.version()},
-                    {"state", !offered             ? "absent"
-                              : record.suspended() ? "suspended"
-                                                   : "ready"},
-                    {"rating", std::round(record.rating() * 1000) / 1000},
-                    {"solves_percent", static_cast<std::int64_t>(std::round(100 * solves))},
-                    {"attempts", static_cast<std::int64_t>(record.verdicts())},
-                    {"attempts_of_version", static_cast<std::int64_t>(record.attempts())},
-                    {"accepted", static_cast<std::int64_t>(record.accepted())},
-                    {"cost_microusd", record.cost_microusd()},
-                    {"time_ms", record.time_ms()}};
+  Value view = Value::Map{{"agent", record.agent()},
+                          {"version", record.version()},
+                          {"state", !offered             ? "absent"
+                                    : record.suspended() ? "suspended"
+                                                         : "ready"},
+                          {"rating", std::round(record.rating() * 1000) / 1000},
+                          {"solves_percent", static_cast<std::int64_t>(std::round(100 * solves))},
+                          {"attempts", static_cast<std::int64_t>(record.verdicts())},
+                          {"attempts_of_version", static_cast<std::int64_t>(record.attempts())},
+                          {"accepted", static_cast<std::int64_t>(record.accepted())},
+                          {"cost_microusd", record.cost_microusd()},
+                          {"time_ms", record.time_ms()}};
+  if (core::type_part(record.agent()).find('@') != std::string::npos) {
+    view.set("contracts", Value::Map{{"breaches", static_cast<std::int64_t>(record.breaches())},
+                                     {"earned_microusd", record.earned_microusd()},
+                                     {"penalties_microusd", record.penalties_microusd()}});
+  }
+  return view;
 }
 
 class OpenWorkReader {
@@ -145,13 +152,19 @@ Value::List scores_view(const core::State& state, const std::string& name_space)
   }
   for (const AgentOption& option : survey.fleet.all_options({}))
     views[option.agent] = score_view(*survey.scores.current(name_space, option.agent, *option.offer), true);
+  for (const auto& [id, worker] : state.agents) {
+    if (const auto record = survey.scores.find(name_space, core::bidder_name(worker.type, worker.name)))
+      views[record->agent()] = score_view(*record, true);
+  }
   Value::List items;
   for (auto& [agent, view] : views) items.push_back(std::move(view));
   return items;
 }
 
 bool has_options(const core::State& state, const core::Run& run, std::uint32_t task) {
-  return !Fleet(state, state.now_ms).options(run, run.definition_of(run.tasks[task])).empty();
+  Fleet fleet(state, state.now_ms);
+  const orchestration::Task& definition = run.definition_of(run.tasks[task]);
+  return !fleet.options(run, definition).empty() || !fleet.bidders(run, definition).empty();
 }
 
 RunForecast::RunForecast(const core::State& state, const core::Run& run, std::int64_t now_ms) {

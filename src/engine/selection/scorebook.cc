@@ -4,6 +4,7 @@
 
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "orchestration/collaboration/auction.h"
 
 namespace ez::engine {
 namespace {
@@ -20,6 +21,19 @@ std::shared_ptr<core::pb::AgentScore> with_score(const core::pb::AgentScore& rec
   out->set_suspended(score.suspended);
   out->set_last_clock(score.last_clock);
   return out;
+}
+
+void book_contract(core::pb::AgentScore& record, const core::pb::AgentVerdict& verdict,
+                   const selection::Verdict& seen) {
+  const auto sum = [](std::int64_t a, std::int64_t b) { return std::min(a + b, INT64_MAX / 2); };
+  orchestration::auction::Credit credit{record.mean_claim(), record.credence()};
+  orchestration::auction::learn_claim(credit, verdict.chance_percent() / 100.0, seen, record.verdicts());
+  record.set_mean_claim(credit.mean_claim);
+  record.set_credence(credit.credence);
+  if (verdict.accepted()) record.set_earned_microusd(sum(record.earned_microusd(), verdict.cost_microusd()));
+  if (!verdict.breached()) return;
+  record.set_breaches(record.breaches() + 1);
+  record.set_penalties_microusd(sum(record.penalties_microusd(), verdict.penalty_microusd()));
 }
 
 std::string agent_family(const std::string& agent) {
@@ -105,10 +119,15 @@ void Scorebook::learn(const core::pb::AgentVerdict& verdict) {
   // Only the quick attempts of a race come to their end, and reviewers take time of their own.
   const double hours = verdict.cost_microusd() < 0 ? score.hours : to_hours(verdict.time_ms());
   if (before->verdicts() == 0) score.hours = hours;  // what it started with rests on nothing
-  selection::learn(score,
-                   {verdict.accepted(), verdict.expected(), trust_in(verdict.check()), cost_usd, hours},
-                   ++page.clock);
+  selection::Verdict seen{verdict.accepted(), verdict.expected(), trust_in(verdict.check()), cost_usd, hours};
+  const bool of_contract = verdict.chance_percent() != 0;
+  if (of_contract && (verdict.breached() || verdict.check() == core::pb::CHECK_NONE)) {
+    seen.check = selection::kPerfectCheck;  // it takes no check to see whether a bidder delivers
+    seen.expected = verdict.solves();
+  }
+  selection::learn(score, seen, ++page.clock);
   const auto after = with_score(*before, score);
+  if (of_contract) book_contract(*after, verdict, seen);
   after->set_verdicts(before->verdicts() + 1);
   after->set_accepted(before->accepted() + (verdict.accepted() ? 1 : 0));
   page.records[verdict.agent()] = after;

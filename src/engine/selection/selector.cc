@@ -1,6 +1,8 @@
 #include "engine/selection/selector.h"
 
+#include "base/json.h"
 #include "base/sha256.h"
+#include "core/auction.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/variables.h"
@@ -15,6 +17,10 @@ constexpr std::size_t kVerdictsOfLook = 1'000;
 constexpr std::int64_t kLookAgainUs =
     250'000;  // although nothing happened: limits end, deadlines come nearer
 constexpr std::int64_t kRestPerTaskUs = 100;
+constexpr std::int64_t kRestPerBidderUs = 10;
+constexpr std::int64_t kCollectMs = 10'000;  // for a winner with a free place to come for its task
+
+using UncollectedContracts = std::map<std::pair<RunId, std::uint32_t>, std::int64_t>;
 
 const std::string& untouched_commit(const core::Run& run) {
   return run.head.empty() ? run.start_commit : run.head;
@@ -29,6 +35,10 @@ std::string baseline_key(const core::Run& run, const core::Task& task) {
   };
   std::string text = rendered(*definition.verify);
   for (const auto& [name, value] : definition.env) text += name + "=" + rendered(value);
+  if (definition.environment) text += to_json(*definition.environment);
+  if (definition.sandbox.network) text += "network";
+  for (const std::string& host : definition.sandbox.hosts) text += host + '\0';
+  for (const orchestration::SecretNeed& secret : definition.secrets) text += secret.name + '\0';
   const bool of_task = text.find("EZ_") != std::string::npos || text.find("/ez/") != std::string::npos;
   if (of_task) text += run.key_of(task) + '\0';
   if (of_task || untouched_commit(run).empty()) text += to_text(run.id) + '\0';
@@ -40,8 +50,13 @@ class SelectorLook {
  public:
   using Decision = core::pb::SelectAgents::Decision;
 
-  SelectorLook(const core::State& state, std::int64_t now_ms, core::pb::SelectAgents& command)
-      : state_(state), survey_(state, now_ms), command_(command) {
+  SelectorLook(const core::State& state, std::int64_t now_ms, core::pb::SelectAgents& command,
+               UncollectedContracts& uncollected)
+      : state_(state),
+        survey_(state, now_ms),
+        command_(command),
+        uncollected_before_(std::exchange(uncollected, {})),
+        uncollected_(uncollected) {
     const auto& verdicts = state.experience.verdicts;
     command.set_revision(state.experience.revision);
     command.set_learned(static_cast<std::uint32_t>(std::min(verdicts.size(), kVerdictsOfLook)));
@@ -60,7 +75,9 @@ class SelectorLook {
     if (survey_.fleet.is_gathering(task.ready_ms) || core::holding_pause(state_, run, task) != nullptr)
       return;
     std::vector<AgentOption> options = survey_.fleet.options(run, run.definition_of(task));
-    if (options.empty()) return;
+    const auto bidders = survey_.fleet.bidders(run, run.definition_of(task));
+    rest_us_ += kRestPerBidderUs * std::ssize(bidders);
+    if ((options.empty() && bidders.empty()) || awaits_bids(task, bidders)) return;
     Decision decision = decision_about(run, task);
     decision.set_check(known_check(run, task, decision));
     const bool decided = decision.check() == core::pb::CHECK_OPEN
@@ -88,6 +105,24 @@ class SelectorLook {
     if (core::runs_baseline(task)) baselines_under_way_.insert(task.get().selection->baseline_key());
   }
 
+  [[nodiscard]] bool awaits_bids(const core::Task& task,
+                                 const std::vector<const core::Agent*>& bidders) const {
+    return survey_.now_ms < task.get().selection->closes_ms() &&
+           !std::all_of(bidders.begin(), bidders.end(),
+                        [&](const core::Agent* one) { return core::has_answered(*one, task); });
+  }
+
+  bool has_lapsed(const core::Run& run, std::uint32_t index, const Crew& crew) {
+    if (core::contract_of(run.tasks[index]) == nullptr || crew.free <= 0 ||
+        state_.namespaces[run.workflow->name_space].is_full())
+      return false;
+    const auto before = uncollected_before_.find({run.id, index});
+    const std::int64_t since_ms = before == uncollected_before_.end() ? survey_.now_ms : before->second;
+    if (survey_.now_ms - since_ms - state_.slept_since(since_ms) >= kCollectMs) return true;
+    uncollected_[{run.id, index}] = since_ms;
+    return false;
+  }
+
   // A task that was chosen and has not begun.
   void review(const core::Run& run, std::uint32_t index) {
     const core::Task& task = run.tasks[index];
@@ -97,6 +132,10 @@ class SelectorLook {
         survey_.away_until_ms(task.get().selection->agent(), crew) > survey_.now_ms) {
       Decision& decision = *command_.add_decisions() = decision_about(run, task);
       return decision.set_action(Decision::REOPEN);
+    }
+    if (has_lapsed(run, index, crew)) {
+      Decision& decision = *command_.add_decisions() = decision_about(run, task);
+      return decision.set_action(Decision::LAPSE);
     }
     note_baseline(task);
     --crew.free;
@@ -127,6 +166,14 @@ class SelectorLook {
 
   bool choose(const core::Run& run, const core::Task& task, std::vector<AgentOption> options,
               Decision& decision) {
+    if (core::is_auctioned(run, run.definition_of(task))) {
+      if (!core::is_on_offer(task)) {
+        decision.set_action(Decision::CALL_FOR_BIDS);
+        return true;
+      }
+      survey_.fleet.add_bids(options, run, task);
+      if (options.empty()) return false;
+    }
     const auto [remaining, added] = remaining_.try_emplace(run.id, state_, run, survey_.now_ms);
     if (added) rest_us_ += static_cast<std::int64_t>(run.definition().tasks.size());
     const Contest contest =
@@ -138,6 +185,8 @@ class SelectorLook {
   const core::State& state_;
   Survey survey_;
   core::pb::SelectAgents& command_;
+  const UncollectedContracts uncollected_before_;
+  UncollectedContracts& uncollected_;
   std::set<std::string> baselines_under_way_;
   std::map<RunId, Remaining> remaining_;
   std::map<RunId, std::int64_t> reserved_microusd_;
@@ -153,7 +202,7 @@ std::int64_t Selector::due_us(const core::State& state) const {
 
 bool Selector::look(const core::State& state, std::int64_t now_ms, std::int64_t now_us,
                     core::pb::SelectAgents& command) {
-  SelectorLook one(state, now_ms, command);
+  SelectorLook one(state, now_ms, command, uncollected_ms_);
   const auto end = state.unchosen.end();
   auto at = state.unchosen.begin();
   for (int i = 0; i < kTasksOfWindow && at != end; ++i) one.consider(*at++);

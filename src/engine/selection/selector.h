@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "core/state.h"
@@ -28,6 +29,8 @@ class Selector {
   LogIndex seen_;
   std::int64_t rested_us_ = 0;
   std::optional<core::ReadyKey> window_;  // where it goes on
+  // Contracts that their bidder could have taken, by run and task: since when.
+  std::map<std::pair<RunId, std::uint32_t>, std::int64_t> uncollected_ms_;
 };
 
 }  // namespace ez::engine

@@ -2,7 +2,10 @@
 
 #include "core/budget.h"
 #include "core/selection.pb.h"
+#include "orchestration/collaboration/auction.h"
+#include "orchestration/collaboration/vote.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/text.h"
 
 namespace ez::engine {
 namespace {
@@ -16,8 +19,10 @@ constexpr const char* kStandingWords[] = {"fit", "too slow", "suspended", "too d
 std::int64_t colleagues_of(const orchestration::Task& definition) {
   const orchestration::CheckRules rules = orchestration::check_rules_of(definition.checks);
   const std::size_t reviewers = rules.review ? std::max<std::size_t>(rules.review->agents.size(), 1) : 0;
-  const std::size_t authors = std::max<std::size_t>(rules.candidates.size(), 1);
-  return static_cast<std::int64_t>(authors * (1 + reviewers) - 1) + (rules.write ? 1 : 0);
+  const orchestration::vote::Quorum quorum = orchestration::vote::quorum_of(definition.quorum);
+  const std::size_t judges = quorum.by == orchestration::vote::By::kJudge ? quorum.agents.size() : 0;
+  const auto authors = std::max<std::size_t>({rules.candidates.size(), quorum.agents.size() - judges, 1});
+  return static_cast<std::int64_t>(authors * (1 + reviewers) - 1 + judges) + (rules.write ? 1 : 0);
 }
 
 class TaskChoice {
@@ -68,7 +73,10 @@ class TaskChoice {
   [[nodiscard]] const Scorebook::Record& record(std::size_t place) const {
     return contest_.records[ranked_[place].candidate];
   }
-  [[nodiscard]] std::int64_t cost(std::size_t place) const { return record(place)->cost_microusd(); }
+  [[nodiscard]] std::int64_t cost(std::size_t place) const {
+    return option(place).bid != nullptr ? option(place).bid->price_microusd()
+                                        : record(place)->cost_microusd();
+  }
   [[nodiscard]] std::int64_t left_microusd() const { return run_.budget_microusd - run_.cost_microusd; }
   [[nodiscard]] bool is_away(std::size_t place) const {
     return survey_.away_until_ms(option(place).agent, *option(place).crew) > survey_.now_ms;
@@ -121,7 +129,26 @@ class TaskChoice {
     return run_.budget_microusd != 0 ? reserve : std::max(reserve, to_microusd(contest_.terms.worth_usd));
   }
 
+  bool award(const core::pb::Bid& bid, const std::string& because) {
+    std::int64_t payment =
+        to_microusd(orchestration::auction::payment_usd(to_usd(cost(0)), ranked_, contest_.terms.room_usd));
+    if (run_.budget_microusd != 0) payment = std::min(payment, left_microusd() - reserved_microusd_);
+    if (payment < cost(0) || is_away(0) || !take_turn(*option(0).crew, run_.workflow->name_space))
+      return false;
+    if (run_.budget_microusd != 0) reserved_microusd_ += payment;
+    if (ranked_[0].standing != Standing::kSuspended) survey_.scores.note_chosen(record(0));
+    core::pb::Choice& choice = *decision_.mutable_choice();
+    choice.set_starters(1);
+    choice.set_reserve_microusd(payment);
+    choice.set_penalty_microusd(payment * definition_.penalty_permille / 1'000);
+    *choice.mutable_contract() = bid;
+    return conclude(Decision::CHOOSE, option(0).agent + " for " + core::dollars(payment) + " within " +
+                                          orchestration::format_duration_ms(bid.time_ms()) + ", because " +
+                                          because);
+  }
+
   bool choose(const std::string& because) {
+    if (option(0).bid != nullptr) return award(*option(0).bid, because);
     const std::size_t starters = gather_starters();
     std::int64_t reserve = wanted_reserve(starters);
     if (run_.budget_microusd != 0) {
@@ -157,7 +184,7 @@ class TaskChoice {
       one.set_confidence(ranked_[i].confidence);
       one.set_index_microusd(to_microusd(ranked_[i].index));
       one.set_cost_microusd(cost(i));
-      one.set_time_ms(record(i)->time_ms());
+      one.set_time_ms(option(i).bid != nullptr ? option(i).bid->time_ms() : record(i)->time_ms());
       one.set_standing(is_away(i) ? "away" : kStandingWords[static_cast<int>(ranked_[i].standing)]);
     }
     return true;

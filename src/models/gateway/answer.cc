@@ -288,7 +288,7 @@ void Call::ended(http::CallEnd end, const std::string& detail) {
   http_ = 0;
   legs_.clear();
   KeyPool& pool = core_.pool(*target().provider);
-  pool.release(attempt_.key);
+  pool.release(attempt_.key, request_.account->info.name_space);
   const StreamSummary* seen = summary();
   // A client may leave with the last event, before the provider ends its answer: nothing is missing then.
   const bool whole = is_stream_ && forwarding_ && seen->finished && !seen->failed;

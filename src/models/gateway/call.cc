@@ -94,7 +94,8 @@ void Call::next() {
   for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
     KeyPool& pool = core_.pool(*plan_.targets[i].provider);
     if (std::find(skip_[i].begin(), skip_[i].end(), false) == skip_[i].end()) continue;
-    const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip_[i]);
+    const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip_[i],
+                                             request_.account->info.name_space);
     if (choice.key) return send(i, *choice.key);
     if (!last_error_) last_error_ = choice.because;
     if (!why.empty()) why += "; ";
@@ -126,7 +127,7 @@ void Call::send(std::size_t target_index, std::size_t key) {
   if (!body.ok()) {
     // This target cannot express the request; another may.
     pool.forgotten(key);
-    pool.release(key);
+    pool.release(key, request_.account->info.name_space);
     skip_[target_index].assign(skip_[target_index].size(), true);
     last_error_ = Gateway::error_of(body.error());
     return next();

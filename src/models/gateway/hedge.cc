@@ -137,13 +137,14 @@ void Call::hedge(std::uint32_t attempt) {
     if (std::find(skip[i].begin(), skip[i].end(), false) == skip[i].end()) continue;
     const PlannedTarget& to = plan_.targets[i];
     KeyPool& pool = core_.pool(*to.provider);
-    const KeyPool::Choice choice = pool.take(now_ms(), to.model, plan_.input_likely, skip[i]);
+    const KeyPool::Choice choice =
+        pool.take(now_ms(), to.model, plan_.input_likely, skip[i], request_.account->info.name_space);
     if (!choice.key) continue;
     Result<Rendered> rendered = body_for(plan_, to, request_.body);
     const bool paid = rendered.ok() && core_.ledger.reserve_now(request_.account, plan_.upper_microusd);
     if (!paid) {
       pool.forgotten(*choice.key);
-      pool.release(*choice.key);
+      pool.release(*choice.key, request_.account->info.name_space);
       if (!rendered.ok()) continue;
       return not_sent("no_money");
     }
@@ -198,7 +199,7 @@ void Call::settle_leg(const Leg& leg, http::CallEnd end) {
   const PlannedTarget& to = plan_.targets[leg.attempt_.target];
   KeyPool& pool = core_.pool(*to.provider);
   if (end == http::CallEnd::kCancelled || end == http::CallEnd::kRefused) pool.forgotten(leg.attempt_.key);
-  pool.release(leg.attempt_.key);
+  pool.release(leg.attempt_.key, request_.account->info.name_space);
   UsageSum sum;
   const bool sent = end != http::CallEnd::kNoConnect && end != http::CallEnd::kRefused;
   if (sent && leg.status_ == 0) sum = most_of(to, std::nullopt);

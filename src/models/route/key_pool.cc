@@ -87,8 +87,17 @@ KeyPool::Model& KeyPool::model_of(Key& key, std::string_view model, std::int64_t
   return made;
 }
 
+std::size_t KeyPool::places_owed(const std::string& tenant, std::int64_t now_ms) {
+  constexpr std::int64_t kStillWaitsMs = 500;  // who waits asks every 100 ms
+  std::erase_if(refused_, [&](const auto& entry) { return now_ms - entry.second > kStillWaitsMs; });
+  const auto held_by = [this](const std::string& name) { return held_.contains(name) ? held_.at(name) : 0; };
+  std::size_t owed = 0;
+  for (const auto& [other, at_ms] : refused_) owed += held_by(other) < held_by(tenant) ? 1 : 0;
+  return owed;
+}
+
 KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::int64_t tokens,
-                              const std::vector<bool>& skip) {
+                              const std::vector<bool>& skip, const std::string& tenant) {
   std::lock_guard lock(mutex_);
   Choice choice;
   if (!provider_.allows(now_ms)) {
@@ -96,7 +105,7 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
     choice.why = config_.name + " keeps failing and is given a pause";
     return choice;
   }
-  std::size_t waiting = 0, full = 0;
+  std::size_t waiting = 0, full = 0, places = 0;
   std::int64_t soonest = INT64_MAX;
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     if (skip[i]) continue;
@@ -116,9 +125,16 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
       ++full;
       continue;
     }
+    places += config_.max_calls - key.calls;
     if (!choice.key || key.calls < keys_[*choice.key].calls) choice.key = i;
   }
+  if (choice.key && places <= places_owed(tenant, now_ms)) {
+    choice.key.reset();
+    ++full;
+  }
   if (choice.key) {
+    ++held_[tenant];
+    refused_.erase(tenant);
     Key& key = keys_[*choice.key];
     ++key.calls;
     key.breaker.began(now_ms);
@@ -129,6 +145,7 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
     spend(limits.input_tokens, tokens);
     return choice;
   }
+  if (full > 0) refused_[tenant] = now_ms;
   if (soonest != INT64_MAX) choice.wait_ms = soonest - now_ms;
   if (full > 0) choice.wait_ms = choice.wait_ms == 0 ? 100 : std::min<std::int64_t>(choice.wait_ms, 100);
   choice.why = "of the keys of " + config_.name + " " + std::to_string(waiting) + " have to wait and " +
@@ -136,9 +153,10 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
   return choice;
 }
 
-void KeyPool::release(std::size_t key) {
+void KeyPool::release(std::size_t key, const std::string& tenant) {
   std::lock_guard lock(mutex_);
   --keys_[key].calls;
+  if (--held_[tenant] == 0) held_.erase(tenant);
 }
 
 void KeyPool::succeeded(std::size_t index, std::string_view model, const RateLimits& limits,

@@ -8,6 +8,9 @@
 // The provider has a breaker over all its keys: failures that no other key mends (5xx, no connection, no
 // answer) open it. Each key has one of its own too.
 //
+// A tenant may use all places while nobody else wants one. Once they run out, those that come free are kept
+// for waiting tenants who hold fewer.
+//
 // Threads. Everything is thread-safe. Times: `now_ms` is wall time, as in the headers.
 #pragma once
 
@@ -19,9 +22,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/breaker.h"
 #include "models/config/config.h"
 #include "models/dialect/provider_error.h"
-#include "models/route/breaker.h"
 
 namespace ez::models {
 
@@ -43,8 +46,8 @@ class KeyPool {
   // For a call of that model with about so many tokens of input. `skip` has a place for each key: those not
   // to take.
   [[nodiscard]] Choice take(std::int64_t now_ms, std::string_view model, std::int64_t tokens,
-                            const std::vector<bool>& skip);
-  void release(std::size_t key);
+                            const std::vector<bool>& skip, const std::string& tenant = {});
+  void release(std::size_t key, const std::string& tenant = {});
 
   void succeeded(std::size_t key, std::string_view model, const RateLimits& limits, std::int64_t now_ms);
   void failed(std::size_t key, std::string_view model, const ProviderError& error, std::int64_t now_ms);
@@ -95,11 +98,14 @@ class KeyPool {
   [[nodiscard]] static std::int64_t free_at_ms(const Key& key, const Model* model, std::int64_t now_ms,
                                                std::int64_t tokens);
   [[nodiscard]] static Model& model_of(Key& key, std::string_view model, std::int64_t now_ms);
+  [[nodiscard]] std::size_t places_owed(const std::string& tenant, std::int64_t now_ms);
 
   const Provider& config_;
   mutable std::mutex mutex_;
   std::vector<Key> keys_;
   Breaker provider_;
+  std::map<std::string, std::uint32_t> held_;    // by tenant: calls under way
+  std::map<std::string, std::int64_t> refused_;  // and when it last found no place
 };
 
 }  // namespace ez::models

@@ -40,6 +40,20 @@ TEST_F(KeyPoolTest, CallsSpreadOverKeysUpToTheirBound) {
   EXPECT_EQ(take().key, 1U);
 }
 
+TEST_F(KeyPoolTest, AFloodLeavesFreedPlacesToTenantsWhoWait) {
+  const auto gets = [&](const char* tenant, std::int64_t now = kNow) {
+    return pool->take(now, "m", 10, std::vector<bool>(2, false), tenant).key.has_value();
+  };
+  for (int i = 0; i < 4; ++i) ASSERT_TRUE(gets("flood"));
+  EXPECT_FALSE(gets("quiet"));
+  pool->release(0, "flood");
+  EXPECT_FALSE(gets("flood"));
+  EXPECT_TRUE(gets("quiet"));
+  EXPECT_FALSE(gets("gone"));
+  pool->release(1, "flood");
+  EXPECT_TRUE(gets("flood", kNow + 1'000));
+}
+
 TEST_F(KeyPoolTest, AKeyRestsAsLongAsItIsTold) {
   EXPECT_EQ(take().key, 0U);
   pool->failed(0, "m", error(ErrorKind::kRateLimit, 5'000), kNow);
@@ -114,16 +128,16 @@ TEST_F(KeyPoolTest, AProviderThatKeepsFailingGetsAPauseAndOneProbe) {
   for (int i = 0; i < 5; ++i) pool->failed(0, "m", error(ErrorKind::kServer), kNow);
   EXPECT_TRUE(pool->provider_open(kNow));
   EXPECT_FALSE(take().key);
-  const std::int64_t later = kNow + Breaker::kFirstOpenMs;
+  const std::int64_t later = kNow + BreakerRules().first_open_ms;
   const KeyPool::Choice probe = take(later);
   ASSERT_TRUE(probe.key);
   EXPECT_FALSE(take(later).key) << "one call tries whether it is back";
   pool->failed(*probe.key, "m", error(ErrorKind::kServer), later);
-  EXPECT_TRUE(pool->provider_open(later + Breaker::kFirstOpenMs)) << "twice as long";
-  const KeyPool::Choice again = take(later + 2 * Breaker::kFirstOpenMs);
+  EXPECT_TRUE(pool->provider_open(later + BreakerRules().first_open_ms)) << "twice as long";
+  const KeyPool::Choice again = take(later + 2 * BreakerRules().first_open_ms);
   ASSERT_TRUE(again.key);
   pool->succeeded(*again.key, "m", {}, later);
-  EXPECT_TRUE(take(later + 2 * Breaker::kFirstOpenMs).key);
+  EXPECT_TRUE(take(later + 2 * BreakerRules().first_open_ms).key);
 }
 
 TEST_F(KeyPoolTest, ABadRequestSaysNothingAboutTheProvider) {

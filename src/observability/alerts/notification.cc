@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "base/clock.h"
 #include "base/json.h"
+#include "http/markup.h"
 #include "observability/export/mail.h"
 
 namespace ez::observability {
@@ -20,14 +21,6 @@ std::string alert_lines(const std::vector<Alert>& alerts) {
   }
   if (alerts.size() > kMaxAlertLines)
     out += "and " + std::to_string(alerts.size() - kMaxAlertLines) + " more\n";
-  return out;
-}
-
-// So that a label cannot mention a channel or be a link.
-std::string slack_text(std::string_view text) {
-  std::string out;
-  for (const char c : text)
-    out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
   return out;
 }
 
@@ -54,9 +47,9 @@ Parcel notification(const Backend& to, const Labels& group, const std::vector<Al
   for (const auto& [name, value] : group) title.append(" ").append(value);
   Parcel parcel{"alerts", "", "", alerts.size()};
   if (to.type == "email") {
-    parcel.body = mail_message(to, title, alert_lines(alerts), now_ms);
+    parcel.body = http::mail_message(mail_route(to), title, alert_lines(alerts), now_ms);
   } else if (to.type == "slack") {
-    parcel.body = to_json(Value(Value::Map{{"text", slack_text(title + "\n" + alert_lines(alerts))}}));
+    parcel.body = http::slack_message(title + "\n" + alert_lines(alerts));
   } else if (to.type == "alertmanager") {
     parcel.path = "/api/v2/alerts";
     parcel.body = to_json(alert_list(alerts, false));

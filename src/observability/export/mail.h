@@ -1,14 +1,13 @@
-// E-mail by SMTP, over libcurl. STARTTLS is used where it is offered, and demanded when there is a password.
+// How a receiver of the type email is reached.
 #pragma once
 
-#include "base/cancellation.h"
+#include "http/mail.h"
 #include "observability/config.h"
 
 namespace ez::observability {
 
-[[nodiscard]] std::string mail_message(const Backend& backend, std::string_view subject,
-                                       std::string_view text, std::int64_t now_ms);
-// Blocks. Errors: SERVER_UNREACHABLE (worth another try), REQUEST_INVALID (refused for good).
-[[nodiscard]] Status send_mail(const Backend& backend, std::string_view message, const Cancellation& cancel);
+[[nodiscard]] inline http::MailRoute mail_route(const Backend& backend) {
+  return {backend.url, backend.from, backend.to, backend.user, backend.password, backend.timeout_ms};
+}
 
 }  // namespace ez::observability

@@ -141,7 +141,7 @@ void Outbox::settle(Parcel parcel, const Outcome& outcome) {
 
 Outbox::Outcome Outbox::send(const Parcel& parcel) {
   if (backend_.type == "email") {
-    const Status sent = send_mail(backend_, parcel.body, stop_);
+    const Status sent = http::send_mail(mail_route(backend_), parcel.body, stop_);
     if (sent.ok()) return {};
     return {sent.error().message(), sent.error().code() == Code::ServerUnreachable, parcel.items};
   }

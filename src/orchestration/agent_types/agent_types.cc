@@ -11,7 +11,9 @@
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 4> kFileKeys{"version", "system_prompt", "cli_prompt", "types"};
+// The last two are the server's (healing/config.h).
+constexpr std::array<std::string_view, 6> kFileKeys{"version", "system_prompt", "cli_prompt",
+                                                    "types",   "autoscaling",   "health"};
 constexpr std::array<std::string_view, 7> kTypeKeys{"runner",       "models", "speciality", "system_prompt",
                                                     "capabilities", "limits", "cli"};
 constexpr std::array<std::string_view, 6> kLimitKeys{"max_turns",         "max_tokens",      "context_tokens",

@@ -35,6 +35,9 @@ struct AgentTypeLimits {
 struct CliAgent {
   using Texts = std::vector<std::pair<std::string, std::string>>;  // by name, in the order of the file
   std::vector<std::string> command;   // the first is a program that the sandbox sees
+  std::vector<std::string> resume;    // what the word {resume} of the command is when a session goes on
+  std::vector<std::string> session;   // folders below its home that hold the session
+  std::vector<std::string> reads;     // globs of the standing instructions that it finds by itself
   Texts env;                          // over the task's own variables
   Texts files;                        // path below its home → contents
   std::vector<std::string> leaves;    // globs of names at the top of the working tree that are its own

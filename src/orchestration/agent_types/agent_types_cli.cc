@@ -7,8 +7,9 @@
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 11> kCliKeys{
-    "command", "env", "files", "leaves", "events", "silence", "linger", "mcp", "sign_in", "hosts", "otel"};
+constexpr std::array<std::string_view, 14> kCliKeys{"command", "env",    "files",   "leaves",  "events",
+                                                    "silence", "linger", "mcp",     "sign_in", "hosts",
+                                                    "otel",    "resume", "session", "reads"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
 constexpr std::array<std::string_view, 9> kPlaceholders{"prompt",    "prompt_file", "model", "gateway", "key",
@@ -82,6 +83,10 @@ class CliReader {
     read_names(fields, "sign_in", out_.sign_in, "a path below the home or a variable like `$NAME`",
                is_sign_in);
     read_names(fields, "hosts", out_.hosts, "a host like `api.example.com`", is_host);
+    const auto is_word = [](std::string_view text) { return !text.empty(); };
+    read_names(fields, "resume", out_.resume, "a word of the command", is_word);
+    read_names(fields, "session", out_.session, "a folder below the home", is_path_below);
+    read_names(fields, "reads", out_.reads, "a pattern of paths", is_word);
     if (const auto events = fields.read_word("events", kCliEvents)) out_.events = kCliEvents[*events];
     fields.read_duration("silence", out_.silence_ms, 1'000, false);
     fields.read_duration("linger", out_.linger_ms, 100, false);
@@ -98,7 +103,7 @@ class CliReader {
          fields.read_list("command", kMaxCliWords, "command: [claude, -p, \"{prompt}\"]")) {
       const auto word = text_of(node, "a word of the command");
       if (!word) continue;
-      check_placeholders(node, *word, true);
+      if (*word != "{resume}") check_placeholders(node, *word, true);
       words.push_back(*word);
     }
     if (words.empty() || words[0].empty() || words[0][0] == '-' || words[0][0] == '{') {

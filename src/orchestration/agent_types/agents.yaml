@@ -79,7 +79,10 @@ types:
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
-                --, "{prompt}"]
+                "{resume}", --, "{prompt}"]
+      resume: [--continue]
+      session: [.claude/projects]
+      reads: [CLAUDE.md, /.claude/rules/, /.claude/skills/]
       env:
         ANTHROPIC_BASE_URL: "{gateway}"
         ANTHROPIC_AUTH_TOKEN: "{key}"
@@ -102,8 +105,11 @@ types:
     models: [gpt-6.2-sol, gpt-6.1-sol]
     speciality: Codex, OpenAI's command-line agent
     cli:
-      command: [codex, exec, --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
+      command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
                 --model, "{model}", --, "{prompt}"]
+      resume: [resume, --last]
+      session: [.codex/sessions]
+      reads: [/AGENTS.md, /.agents/skills/]
       env:
         EZ_MODEL_KEY: "{key}"
       files:
@@ -142,7 +148,11 @@ types:
     models: [gemini-3.8-flash, gemini-3.1-pro-preview]
     speciality: Gemini CLI, Google's command-line agent
     cli:
-      command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}"]
+      command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",
+                "{resume}"]
+      resume: [--resume, latest]
+      session: [.gemini/tmp]
+      reads: [/GEMINI.md, /.gemini/skills/, /.agents/skills/]
       env:
         GOOGLE_GEMINI_BASE_URL: "{gateway}"
         GEMINI_API_KEY: "{key}"
@@ -316,7 +326,10 @@ types:
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
-                --, "{prompt}"]
+                "{resume}", --, "{prompt}"]
+      resume: [--continue]
+      session: [.claude/projects]
+      reads: [CLAUDE.md, /.claude/rules/, /.claude/skills/]
       env:
         HTTPS_PROXY: "{proxy}"
         CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1"
@@ -334,8 +347,11 @@ types:
     models: [gpt-6.2-sol, gpt-6.1-sol]
     speciality: Codex on the subscription of whoever started the worker
     cli:
-      command: [codex, exec, --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
+      command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
                 --model, "{model}", --, "{prompt}"]
+      resume: [resume, --last]
+      session: [.codex/sessions]
+      reads: [/AGENTS.md, /.agents/skills/]
       env:
         HTTPS_PROXY: "{proxy}"
       files:

@@ -176,11 +176,17 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.flag_if_set("automatic", task.automatic);
   io.number_if_set("worth_microusd", task.worth_microusd, kMaxMoneyMicrousd);
   io.number_if_set("race", task.race, kMaxRacers);
+  io.number_if_set("auction_ms", task.auction_ms, kMaxDurationMs);
+  io.number_if_set("penalty_permille", task.penalty_permille, 1'000);
+  io.value_if_set("quorum", task.quorum);
+  io.text_if_set("overlap", task.overlap);
   io.source("run", task.run);
   io.source("prompt", task.prompt);
   io.named("env", task.env);
   io.source("verify", task.verify);
+  io.source("merges", task.merges);
   io.word("workspace", task.workspace, WorkspaceMode::kWrite);
+  io.texts_if_set("repositories", task.repositories);
   io.texts("artifacts", task.artifacts);
   io.object_if_set("concurrency", task.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
@@ -189,6 +195,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
   setting(io, "timeout", task.timeout, tables.timeouts);
   io.word("on_failure", task.on_failure, OnFailure::kRollback);
   io.flag("checkpoint", task.checkpoint);
+  io.text_if_set("knowledge", task.knowledge);
   io.word_if_set("priority", task.priority, Priority::kDeferred);
   setting(io, "sandbox", task.sandbox, tables.sandboxes);
   bool has_environment = task.environment != nullptr;
@@ -205,6 +212,8 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.value_if_set("output_schema", task.output_schema);
   io.value_if_set("checks", task.checks);
   io.value_if_set("mcp", task.mcp);
+  io.value_if_set("conversation", task.conversation);
+  io.value_if_set("instructions", task.instructions);
   io.number_if_set("compensate", task.compensate, static_cast<std::int64_t>(kMaxTasks));
   bool has_secrets = !task.secrets.empty();
   if constexpr (Io::kReads) has_secrets = io.find("secrets") != nullptr;
@@ -235,6 +244,7 @@ void describe_head(Io& io, T& workflow) {
     inner.value_if_set("default", input.fallback);
   });
   io.source("repository", workflow.repository);
+  io.texts_if_set("repositories", workflow.repositories);
   io.source("branch", workflow.branch);
   io.source("base", workflow.base);
   io.text("files", workflow.files);
@@ -250,6 +260,7 @@ void describe_head(Io& io, T& workflow) {
   });
   io.object_if_set("concurrency", workflow.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
+  io.value_if_set("publish", workflow.publish);
   io.named_if_set("outputs", workflow.outputs);
   io.named_if_set("queries", workflow.queries);
 }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "orchestration/compensation.h"
+#include "orchestration/file/decode_collaboration.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/other_tools.h"
@@ -118,6 +119,7 @@ void read_settings(Decoder& decoder, const Fields& fields, Settings& out) {
   read_sandbox(decoder, fields, out.values.sandbox);
   read_agent(decoder, fields, out.values.agent);
   read_selection(decoder, fields, out.values);
+  read_overlap(fields, out.values);
   read_policy(fields, out.values.on_failure);
 }
 
@@ -157,6 +159,8 @@ class TaskReader {
     fields_.read_script("run", task.run, scope("`run`", has_item));
     fields_.read_template("prompt", task.prompt, scope("`prompt`", has_item));
     fields_.read_bool("checkpoint", task.checkpoint);
+    static constexpr std::string_view kSwitch[] = {"on", "off"};
+    if (const auto word = fields_.read_word("knowledge", kSwitch)) task.knowledge = kSwitch[*word];
     read_approval(has_item);
     if (const auto key = fields_.key("environment");
         key && (fields_.get("wait") || fields_.get("workflow") || is_waiting()))
@@ -173,8 +177,8 @@ class TaskReader {
       read_waiting();
       return std::move(task);
     }
-    const std::string default_type =
-        workflow_.optimizer && task.agent.type == "exec" ? std::string(kAutoType) : task.agent.type;
+    const bool chosen = fields_.get("assign") || (workflow_.optimizer && task.agent.type == "exec");
+    const std::string default_type = chosen ? std::string(kAutoType) : task.agent.type;
     task.agent.type.clear();
     read_settings(decoder_, fields_, settings_);
     if (task.agent.type.empty()) task.agent.type = fields_.get("run") ? "exec" : default_type;
@@ -408,6 +412,7 @@ class TaskReader {
                        "Set the top-level key `repository`, for example `${{ inputs.repo }}`.");
       }
     }
+    read_task_repositories(decoder_, fields_, workflow_, task);
     fields_.read_script("verify", task.verify, scope("`verify`", has_item));
     if (fields_.get("verify") && task.workspace != WorkspaceMode::kWrite) {
       decoder_.error(*fields_.key("verify"),
@@ -528,6 +533,7 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
   if (defaults) {
     if (tree.kind(*defaults) == SourceTree::Kind::kMap) {
       read_checks(decoder, Fields(decoder, *defaults), judged);
+      read_conversation(decoder, Fields(decoder, *defaults), judged);
       read_settings(decoder, Fields(decoder, *defaults, "`defaults`", schema_keys("workflow.defaults")),
                     settings);
     } else {
@@ -544,8 +550,12 @@ bool decode_tasks(Decoder& decoder, NodeId list, std::optional<NodeId> defaults,
       continue;
     }
     workflow.tasks.push_back(TaskReader(decoder, workflow, nodes[i], i, settings).read());
+    workflow.tasks.back().conversation = judged.conversation;
+    workflow.tasks.back().instructions = judged.instructions;
+    read_conversation(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     workflow.tasks.back().checks = judged.checks;
     settle_checks(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
+    settle_collaboration(decoder, Fields(decoder, nodes[i]), workflow.tasks.back());
     settle_selection(decoder, Fields(decoder, nodes[i]), workflow, workflow.tasks.back());
     workflow.by_id.push_back(i);
   }

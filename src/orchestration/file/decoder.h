@@ -130,6 +130,13 @@ void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Wo
 // decode_environment.cc: `network` of a `sandbox`.
 void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out);
 
+// decode_repositories.cc: `repositories` of the top level, and of a task whose workspace has been read.
+void read_repositories(Decoder& decoder, const Fields& fields, Workflow& workflow);
+void read_task_repositories(Decoder& decoder, const Fields& fields, const Workflow& workflow, Task& task);
+
+// decode_publish.cc: last, since it adds tasks behind those of the file.
+void read_publish(Decoder& decoder, const Fields& fields, Workflow& workflow);
+
 // decode_flow.cc.
 [[nodiscard]] std::optional<Concurrency> read_concurrency(Decoder& decoder, const Fields& fields,
                                                           const Scope& scope);
@@ -158,6 +165,8 @@ void read_secrets(Decoder& decoder, const Fields& fields, Task& task);
 // decode_llm.cc: what only tasks for a model have.
 void read_output_schema(Decoder& decoder, const Fields& fields, Task& task);
 void read_mcp(Decoder& decoder, const Fields& fields, Task& task);
+// conversation_rules.cc: `conversation` and `instructions`, laid over those that the task has.
+void read_conversation(Decoder& decoder, const Fields& fields, Task& task);
 // decode_checks.cc: the keys that say how work is judged, laid over `task.checks`; settle_checks() once the
 // rest of a task is read.
 void read_checks(Decoder& decoder, const Fields& fields, Task& task);

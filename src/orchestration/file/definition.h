@@ -166,6 +166,12 @@ struct Task {
   bool automatic = false;           // its agent is chosen
   std::int64_t worth_microusd = 0;  // of a right result; 0: the usual
   std::uint32_t race = 0;           // agents at once; 0: one
+
+  std::int64_t auction_ms = 0;         // how long bids are waited for; 0: no auction
+  std::uint32_t penalty_permille = 0;  // of the price, for a contract that is broken
+  Value quorum;                        // as collaboration/vote.h writes it; null: no vote
+  std::string overlap;                 // off, tell or order; empty: the file says nothing
+
   std::optional<Template> run;
   std::optional<Template> prompt;
   std::vector<std::pair<std::string, Template>> env;
@@ -173,7 +179,8 @@ struct Task {
   std::optional<Template> verify;
   Value checks;  // how its work is judged, as check_rules.h writes it; null: the file says nothing
   WorkspaceMode workspace = WorkspaceMode::kNone;
-  std::vector<std::string> artifacts;  // globs
+  std::vector<std::string> repositories;  // that it may change; empty: all of the workflow
+  std::vector<std::string> artifacts;     // globs
   std::optional<Concurrency> concurrency;
   std::optional<Rate> rate;
   Retry retry;
@@ -191,11 +198,17 @@ struct Task {
   // Only with a workspace to write; shared by all tasks that have the workflow's. Null: a person at once.
   std::shared_ptr<const Resolver> resolver;
   Value mcp;            // MCP servers by name, as decode_llm.cc makes them; null: none
+  Value conversation;   // as conversation_rules.h reads it; null: the file says nothing
+  Value instructions;   // likewise
   Value output_schema;  // JSON Schema of what a model has to give; null: none
+  // "on" or "off"; empty: on for a task with a prompt.
+  std::string knowledge;
   // What undoes it, an index into Workflow::tasks. That task has `compensates` and depends on this one; it is
   // nobody's dependent and runs in a rollback only.
   std::optional<std::uint32_t> compensate;
   std::optional<std::uint32_t> compensates;
+  // Of a task that `publish` adds: {branch, commit} of the repository, merged in the place of its own work.
+  std::optional<Expression> merges;
   std::string owner;  // who is asked when the task needs a decision; empty: nobody in particular
 
   // Only waits for a person: no agent is needed.
@@ -239,6 +252,7 @@ struct Workflow {
   std::vector<Input> inputs;
   std::vector<std::pair<std::string, Template>> labels;  // of each run; sorted by name
   std::optional<Template> repository;
+  std::vector<std::string> repositories;  // names, where `repository` lists several (repository_source.h)
   std::optional<Template> branch;
   std::optional<Template> base;
   std::shared_ptr<const Value> environment;  // of the top level, for its tasks; not in the canonical form
@@ -253,6 +267,7 @@ struct Workflow {
   std::optional<Concurrency> concurrency;  // of whole runs
   NamedExpressions outputs;                // evaluated when a run has succeeded
   NamedExpressions queries;                // evaluated when somebody asks
+  Value publish;                           // as decode_publish.cc writes it; null: nothing is published
   std::vector<Task> tasks;
   bool rolls_back = false;   // computed: a task says on_failure: rollback
   bool starts_runs = false;  // computed: a task starts another workflow

@@ -54,6 +54,7 @@ class WorkflowReader {
     workflow_.queries = read_named_expressions(decoder_, fields_, "queries");
     workflow_.outputs = read_named_expressions(decoder_, fields_, "outputs");
     read_tasks();
+    read_publish(decoder_, fields_, workflow_);
     workflow_.inputs = std::move(decoder_.inputs);
     return std::move(workflow_);
   }
@@ -172,13 +173,18 @@ class WorkflowReader {
                                "Write \"" + changed->written + "\" in quotes to keep the text."});
   }
 
+  [[nodiscard]] bool names_repository() const {
+    return fields_.get("repository") || fields_.get("repositories");
+  }
+
   void read_repository() {
     const auto scope = [](std::string_view place) { return Scope{Scope::kNoTask, false, place}; };
     fields_.read_template("repository", workflow_.repository, scope("`repository`"));
+    read_repositories(decoder_, fields_, workflow_);
     fields_.read_template("branch", workflow_.branch, scope("`branch`"));
     fields_.read_template("base", workflow_.base, scope("`base`"));
     workflow_.environment = read_prepared_environment(decoder_, fields_);
-    if (fields_.get("repository")) return;
+    if (names_repository()) return;
     for (const std::string_view key : {"branch", "base", "environment"}) {
       if (key == "environment" && workflow_.environment == nullptr) continue;  // it has been reported
       if (const auto node = fields_.key(key)) {
@@ -192,7 +198,7 @@ class WorkflowReader {
     workflow_.resolver =
         orchestration::read_resolver(decoder_, fields_, Scope{Scope::kNoTask, false, "`resolver`"})
             .value_or(nullptr);
-    if (const auto key = fields_.key("resolver"); key && !fields_.get("repository")) {
+    if (const auto key = fields_.key("resolver"); key && !names_repository()) {
       decoder_.error(*key, "`resolver` has no meaning without `repository`",
                      "Set `repository`, for example `${{ inputs.repo }}`.");
     }

@@ -10,6 +10,7 @@ constexpr double kHourUsd = 2;  // the price of waiting
 constexpr double kShares = 3;
 constexpr double kMaxRating = 12;
 constexpr double kAlarmDoubt = 8;
+constexpr double kUsuallyFinishes = 0.8;
 constexpr std::uint64_t kTrialEvery = 15;  // verdicts
 
 struct Levels {
@@ -49,7 +50,11 @@ void suspend(Score& score) {
 
 // A cumulative sum test of "it solves next to nothing" against its rating: a rating alone moves too slowly to
 // leave a cheap agent that broke.
-void weigh_doubt(Score& score, const Verdict& verdict) {
+void weigh_doubt(Score& score, Verdict verdict) {
+  if (verdict.check.accepts_wrong >= 1) {  // no check: it still shows whether it comes to a result at all
+    verdict.check = kPerfectCheck;
+    verdict.expected = kUsuallyFinishes;
+  }
   const double if_broken = std::max(verdict.check.accepts_wrong, 0.02);
   if (verdict.expected <= if_broken || verdict.expected >= 1) return;
   const double ratio =
@@ -96,7 +101,7 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
                                    const Terms& terms) {
   std::vector<Appraisal> ranked(candidates.size());
   for (std::size_t i = 0; i < candidates.size(); ++i) {
-    const auto& [score, wait_hours] = candidates[i];
+    const auto& [score, wait_hours, fixed_price] = candidates[i];
     Appraisal& one = ranked[i];
     one.candidate = i;
     one.solves = task.chance_of(score.rating);
@@ -104,8 +109,9 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
     one.accepted = right + (1 - one.solves) * terms.check.accepts_wrong;
     one.confidence = right / one.accepted;
     // A wrong result that is merged does as much damage as a right one is worth.
-    const double value =
-        terms.worth_usd * (2 * one.confidence - 1) - (score.cost_usd + kHourUsd * score.hours) / one.accepted;
+    const double gain = terms.worth_usd * (2 * one.confidence - 1);
+    const double attempt_usd = fixed_price ? score.cost_usd * one.accepted : score.cost_usd;
+    const double value = gain - (attempt_usd + kHourUsd * score.hours) / one.accepted;
     one.index = value - kHourUsd * wait_hours;
     one.result_hours = wait_hours + score.hours / one.accepted;
     one.standing = standing_of(candidates[i], value, terms);
@@ -119,13 +125,17 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
   return ranked;
 }
 
+double rating_change(const Verdict& verdict, std::uint64_t attempts) {
+  const double step = std::max(1.0 / 6, 4 / (8 + static_cast<double>(attempts)));
+  const double telling = 1 - verdict.check.accepts_wrong - verdict.check.refuses_right;
+  return step * telling * ((verdict.accepted ? 1 : 0) - verdict.expected);
+}
+
 void learn(Score& score, const Verdict& verdict, std::uint64_t clock) {
+  const double change = rating_change(verdict, score.attempts);
   const auto attempts = static_cast<double>(score.attempts++);
   if (!score.suspended) {
-    const double step = std::max(1.0 / 6, 4 / (8 + attempts));
-    const double telling = 1 - verdict.check.accepts_wrong - verdict.check.refuses_right;
-    score.rating += step * telling * ((verdict.accepted ? 1 : 0) - verdict.expected);
-    score.rating = std::clamp(score.rating, -kMaxRating, kMaxRating);
+    score.rating = std::clamp(score.rating + change, -kMaxRating, kMaxRating);
   }
   const double weight = std::max(1.0 / 30, 1 / (attempts + 2));
   score.cost_usd += (verdict.cost_usd - score.cost_usd) * weight;

@@ -59,7 +59,8 @@ class Difficulty {
 
 struct Candidate {
   Score score;
-  double wait_hours = 0;  // until it has a place
+  double wait_hours = 0;     // until it has a place
+  bool fixed_price = false;  // its cost is due for accepted work only
 };
 
 struct Terms {
@@ -95,6 +96,8 @@ struct Verdict {
   double cost_usd = 0;
   double hours = 0;
 };
+// What the verdict adds to a rating that rests on so many attempts.
+[[nodiscard]] double rating_change(const Verdict& verdict, std::uint64_t attempts);
 void learn(Score& score, const Verdict& verdict, std::uint64_t clock);
 // For all agents after each verdict: one that was left in doubt is suspended, so that it gets trials.
 void review(Score& score, std::uint64_t clock);

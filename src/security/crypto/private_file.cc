@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/file_replica.h"
 #include "base/unique_fd.h"
 
 namespace ez::security {
@@ -51,6 +52,7 @@ Status fill_and_rename(int fd, std::string_view bytes, const std::string& aside,
 }  // namespace
 
 Status replace_private_file(const std::string& path, std::string_view bytes) {
+  if (const auto replica = file_replica_of(path)) EZ_TRY(replica->keep(path, bytes));
   EZ_TRY(make_folder_above(path));
   std::string aside = path + ".new-XXXXXX";
   const UniqueFd file(::mkostemp(aside.data(), O_CLOEXEC));

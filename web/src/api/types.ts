@@ -3,7 +3,7 @@
 export type RunState = "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
 export type TaskState =
   | "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff"
-  | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
+  | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child" | "question";
 
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 
@@ -258,4 +258,46 @@ export interface Namespace {
   ready: number;
   running: number;
   paused?: boolean;
+}
+export interface Plan {
+  name: string;
+  source: string;
+  summary: string;
+  planner: string;
+  planning_cost_microusd: number;
+  estimate: {
+    cost_low_microusd: number;
+    cost_high_microusd: number;
+    minutes: number;
+    tasks: { task: string; agent: string; cost_microusd: number | null; minutes: number }[];
+  };
+}
+export interface Alert {
+  name: string;
+  state: "pending" | "firing" | "silenced";
+  since: string;
+  labels: Record<string, string>;
+  summary: string;
+}
+export interface Alerts {
+  alerts: Alert[];
+  silences: { id: number; labels: Record<string, string>; until: string; by: string; comment: string }[];
+}
+export interface AgentQuestion {
+  run: string;
+  workflow: string;
+  task: string;
+  number: number;
+  text: string;
+  choices: string[];
+  default: string | null;
+  due_at: string | null;
+}
+export interface Finding {
+  kind: string;
+  name: string;
+  level: "down" | "alive" | "ready" | "useful";
+  problem: string | null;
+  remedy: string;
+  since: string;
 }

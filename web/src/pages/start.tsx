@@ -10,14 +10,14 @@ import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { say } from "../ui/dialog";
 
-const HINTS: Record<string, string> = { list: '["a", "b"]', map: '{"name": "value"}', git: "/srv/repository" };
+const HINTS: Record<string, string> = { list: '["a", "b"]', map: '{"name": "value"}', git: "/srv/repository or https://github.com/org/name" };
 
 export function Workflows() {
   useTitle("Start");
   const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal));
   return (
     <>
-      <header class="of-page"><h1>Start a run</h1><Command text="ez workflow list" /></header>
+      <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>
       <Trouble problem={found.problem} />
       {found.data?.items.length === 0 && <Empty>No workflow is registered. <code>ez run FILE</code> registers one and runs it; <code>ez new</code> writes one from a description.</Empty>}
       {found.data && found.data.items.length > 0 && (

@@ -1,11 +1,13 @@
 // What waits for a person, and the decision where it is read.
 import { get, path } from "../api/client";
-import type { Approval, Page } from "../api/types";
+import type { AgentQuestion, Approval, Page } from "../api/types";
 import { useLive } from "../lib/live";
 import { line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
-import { conflictKind, decisions, perform } from "../run/actions";
-import { Button, Command, Empty, Trouble } from "../ui/basics";
+import { Conflict } from "../review/conflict";
+import { conflictKind, decisions, perform, speak } from "../run/actions";
+import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
+import { ask } from "../ui/dialog";
 import { NotifyButton, notifies } from "../ui/notify";
 import { Mark } from "../ui/state";
 
@@ -13,27 +15,66 @@ export const EVERY_MS = 3000;
 const KINDS = { approval: "Approval", conflict: "Does not merge", review: "Work needs a review", test: "Test needs a review", failure: "Out of attempts" } as const;
 const DETAILS = { conflict: "What conflicts", review: "What is in doubt", test: "The test and how it fails" } as const;
 
-export function useWaiting() {
-  return useLive("waiting", (signal) => get<Page<Approval>>("/v1/approvals", { limit: 200 }, signal), EVERY_MS, notifies());
+type Asked = AgentQuestion & { kind: "question"; message: string };
+
+async function allWaiting(signal: AbortSignal): Promise<Page<Approval | Asked>> {
+  const [approvals, questions] = await Promise.all([
+    get<Page<Approval>>("/v1/approvals", { limit: 200 }, signal), get<Page<AgentQuestion>>("/v1/questions", { limit: 200 }, signal),
+  ]);
+  const asked = questions.items.map((one): Asked => ({ ...one, kind: "question", message: one.text }));
+  // A task that has paused on its question is in both lists.
+  const others = approvals.items.filter((item) => !asked.some((one) => one.run === item.run && one.task === item.task));
+  return { items: [...asked, ...others], next_cursor: approvals.next_cursor ?? questions.next_cursor };
 }
 
-export function Decision({ item, again }: { item: Approval; again: () => void }) {
+export function useWaiting() {
+  return useLive("waiting", allWaiting, EVERY_MS, notifies());
+}
+
+function Origin({ item, kind }: { item: Approval | Asked; kind: string }) {
+  return (
+    <>
+      <span class="kind">{kind}</span>
+      <a href={path`/runs/${item.run}/tasks/${item.task}`}>{line(item.workflow, 60)} / {plain(item.task)}</a>
+      <span class="id">{item.run}</span>
+    </>
+  );
+}
+
+function OpenQuestion({ item, again }: { item: Asked; again: () => void }) {
+  const answer = (given: string): void => ask({ ...speak(item.run, item.task, "answer", item.text, again, item.number), given });
+  return (
+    <article class="decision">
+      <Mark tone="ask" />
+      <div class="grow">
+        <p class="of"><Origin item={item} kind="Question" /></p>
+        <p class="message">{plain(item.text)}</p>
+        {item.default !== null && item.due_at !== null && <p class="soft">Without an answer it takes “{line(item.default, 200)}” <Time at={item.due_at} />.</p>}
+      </div>
+      <div class="buttons">
+        {item.choices.map((choice) => <Button key={choice} title={choice} onClick={() => answer(choice)}>{line(choice, 30)}</Button>)}
+        <Button kind="main" icon="comment" onClick={() => answer("")}>Answer</Button>
+      </div>
+    </article>
+  );
+}
+
+export function Decision({ item, again }: { item: Approval | Asked; again: () => void }) {
+  if (item.kind === "question") return <OpenQuestion item={item} again={again} />;
   const kind = item.kind === "conflict" ? conflictKind(item.error) : item.kind;
   return (
     <article class="decision">
       <Mark tone={item.kind === "failure" ? "bad" : "ask"} />
       <div class="grow">
         <p class="of">
-          <span class="kind">{KINDS[kind]}</span>
-          <a href={path`/runs/${item.run}/tasks/${item.task}`}>{line(item.workflow, 60)} / {plain(item.task)}</a>
-          <span class="id">{item.run}</span>
+          <Origin item={item} kind={KINDS[kind]} />
           {item.role !== "" && <span class="label">needs {plain(item.role)}</span>}
         </p>
         <p class="message">{plain(item.message)}</p>
         {item.conflict && (
           <details>
             <summary>{DETAILS[conflictKind(item.error)]}</summary>
-            <pre>{plain(item.conflict)}</pre>
+            <Conflict text={item.conflict} />
           </details>
         )}
         {item.resolver?.tries.map((tried) => (
@@ -58,7 +99,7 @@ export function Waiting() {
       <header class="of-page"><h1>Waits for a decision</h1><span class="grow" /><NotifyButton /><Command text="ez approvals" /></header>
       <Trouble problem={waiting.problem} />
       <div class="decisions">{waiting.data?.items.map((item) => <Decision key={`${item.run}/${item.task}`} item={item} again={waiting.again} />)}</div>
-      {waiting.data?.items.length === 0 && <Empty>Nothing waits for a decision. Approvals, work to review, merges that do not fit and tasks that used up their attempts come here.</Empty>}
+      {waiting.data?.items.length === 0 && <Empty>Nothing waits for a decision. Questions of agents, approvals, work to review, merges that do not fit and tasks that used up their attempts come here.</Empty>}
     </>
   );
 }

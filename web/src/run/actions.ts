@@ -1,6 +1,6 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
-import { path, post, Problem } from "../api/client";
-import type { Run, Task } from "../api/types";
+import { get, path, post, Problem } from "../api/client";
+import type { Agent, Page, Run, Task } from "../api/types";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import type { IconName } from "../ui/icons";
@@ -127,6 +127,34 @@ export function conflictKind(error: Task["error"]): "conflict" | "review" | "tes
   return error?.code === "TEST_REVIEW_NEEDED" ? "test" : "conflict";
 }
 
+const AS_BEFORE = "as before";
+const isOther = (agent: string): boolean => agent !== "" && agent !== AS_BEFORE;
+const takesPrompts = (type: string | null): boolean => type !== null && type !== "exec";
+
+async function agentsFor(run: string, id: string, signal: AbortSignal): Promise<string[]> {
+  const task = await get<Task>(path`/v1/runs/${run}/tasks/${id}`, {}, signal);
+  if (!takesPrompts(task.agent_type)) return [];
+  const types = (await get<Page<Agent>>("/v1/agents", { limit: 500 }, signal)).items.map((agent) => agent.type);
+  return [AS_BEFORE, ...new Set(types.filter((type) => takesPrompts(type) && type !== task.agent_type).sort())];
+}
+
+// Words for an agent. `number`: of the question that is answered, so that a later one does not get this answer.
+export function speak(run: string, task: string, verb: "answer" | "tell", about: string, after?: () => void, number?: number): Question {
+  const name = verb === "answer" ? "Answer" : "Tell";
+  return {
+    title: `${name} the agent of ${task}`, text: about, confirm: name, comment: "Your words", required: true,
+    command: (text) => `ez ${verb} ${run} ${task} ${shell(text)}`,
+    act: (text) => taskAction(run, task, verb, `The agent of ${task} is told`, { text, question: number })(""),
+    ...(after ? { after } : {}),
+  };
+}
+
+function talkActions(run: string, task: Task, after?: () => void): Action[] {
+  if (task.state === "question") return [{ name: "Answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "", after) }];
+  if (task.state !== "running" || !takesPrompts(task.agent_type)) return [];
+  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.", after) }];
+}
+
 export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure", after?: () => void): Action[] {
   const done = after ? { after } : {};
   const reject: Action = {
@@ -141,7 +169,9 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
     question: {
       title: `Try ${task} again?`, confirm: "Try again", comment: "What should be different",
       text: `${kind === "test" ? "Another test is written" : "It gets new attempts"}. The agent reads your comment.`,
-      command: withComment(`ez retry ${run} ${task}`), act: taskAction(run, task, "retry", `${task} is tried again`), ...done,
+      choice: { label: "Agent", options: (signal) => agentsFor(run, task, signal) },
+      command: (comment, agent) => withComment(`ez retry ${run} ${task}${isOther(agent) ? ` --agent ${shell(agent)}` : ""}`)(comment),
+      act: (comment, agent) => taskAction(run, task, "retry", `${task} is tried again`, isOther(agent) ? { agent } : {})(comment), ...done,
     },
   };
   if (kind === "failure") return [retry, reject];
@@ -157,7 +187,7 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
   return kind === "approval" ? [approve, reject] : [approve, retry, reject];
 }
 
-const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded"]);
+const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded", "question"]);
 
 export function taskActions(run: Run, task: Task, after?: () => void): Action[] {
   if (!isOver(run.state)) {
@@ -165,7 +195,7 @@ export function taskActions(run: Run, task: Task, after?: () => void): Action[] 
     if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error), after);
     if (task.state === "paused") return decisions(run.id, task.id, "failure", after);
     if (ACTIVE.has(task.state)) {
-      return [{
+      return [...talkActions(run.id, task, after), {
         name: "Cancel task", icon: "stop", kind: "danger",
         question: {
           title: `Cancel ${task.id}?`, text: "The rest of the run goes on where it can.", confirm: "Cancel the task", danger: true, comment: "Why",

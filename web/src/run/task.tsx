@@ -6,6 +6,7 @@ import { usePlace, withQuery } from "../lib/router";
 import { line, plain } from "../lib/text";
 import { duration } from "../lib/time";
 import { ChangesView } from "../review/changes";
+import { Conflict } from "../review/conflict";
 import { TaskChanges } from "../review/task-changes";
 import { Button, Command, Copy, Empty, Tabs, Time, type Tab } from "../ui/basics";
 import { Icon } from "../ui/icons";
@@ -94,6 +95,7 @@ export function TaskView({ run, task, again }: { run: FullRun; task: Task; again
         {task.child && <a href={path`/runs/${task.child}`}>{task.child}</a>}
         <Command text={`ez why ${run.id} ${task.id}`} />
       </p>
+      {task.state === "conflict" && task.conflict && <Conflict text={task.conflict} />}
       <Attempts items={items} shown={shown} newest={newest} />
       {tabs.length > 1 && <Tabs tabs={tabs} label="Of this task" />}
       {current === "log" && <Log key={`${task.id} ${shown}`} run={run.id} task={task.id} attempt={shown} newest={shown === newest} />}

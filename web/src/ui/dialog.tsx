@@ -1,6 +1,7 @@
 // Questions before something is done, and what became of it. One at a time, from anywhere.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { asProblem, type Problem } from "../api/client";
+import { useLive } from "../lib/live";
 import { plain } from "../lib/text";
 import { Command } from "./basics";
 
@@ -12,8 +13,9 @@ export interface Question {
   comment?: string; // the label of a text field; absent: none
   required?: boolean; // the text may not be empty
   given?: string; // what the field holds at first
-  command?: (comment: string) => string; // the same in a terminal
-  act: (comment: string) => Promise<string>; // gives what to say afterwards
+  choice?: { label: string; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
+  command?: (comment: string, chosen: string) => string; // the same in a terminal
+  act: (comment: string, chosen: string) => Promise<string>; // gives what to say afterwards
   after?: () => void;
 }
 
@@ -33,12 +35,15 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
   useEffect(() => dialog.current?.showModal(), []);
+  const options = useLive("options", (signal) => question.choice?.options(signal) ?? Promise.resolve([])).data ?? [];
+  const [picked, setPicked] = useState<string>();
+  const chosen = picked ?? options[0] ?? "";
   const missing = question.required === true && comment.trim() === "";
   const act = async (): Promise<void> => {
     if (busy || missing) return;
     setBusy(true);
     try {
-      const said = await question.act(comment.trim());
+      const said = await question.act(comment.trim(), chosen);
       close();
       say(said);
       question.after?.();
@@ -62,8 +67,16 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
             />
           </label>
         )}
+        {options.length > 1 && (
+          <label>
+            {question.choice?.label}
+            <select value={chosen} onInput={(event) => setPicked(event.currentTarget.value)}>
+              {options.map((option) => <option key={option} value={option}>{plain(option)}</option>)}
+            </select>
+          </label>
+        )}
         {problem && <p class="wrong" role="alert">{plain(problem.message)} {plain(problem.hint)}</p>}
-        {question.command && <Command text={question.command(comment.trim())} />}
+        {question.command && <Command text={question.command(comment.trim(), chosen)} />}
         <footer>
           <button type="button" class="plain" onClick={close}>Leave it</button>
           <button type="submit" class={question.danger ? "danger" : "main"} disabled={busy || missing}>{question.confirm}</button>

@@ -12,7 +12,7 @@ export function notifies(): boolean {
   return "Notification" in window && Notification.permission === "granted" && localStorage.getItem(KEY) === "on";
 }
 
-export function useNotices(items: Approval[] | undefined): void {
+export function useNotices(items: Pick<Approval, "run" | "task" | "workflow" | "message">[] | undefined): void {
   const known = useRef<Set<string> | null>(null);
   useEffect(() => {
     if (!items) return;

@@ -26,6 +26,7 @@ export const PLACES: Place[] = [
   { name: "Queues", href: "/queues", icon: "queues", key: "q", rare: true },
   { name: "Schedules", href: "/schedules", icon: "schedules", key: "c", rare: true },
   { name: "Costs", href: "/costs", icon: "costs", key: "m", rare: true },
+  { name: "Health", href: "/health", icon: "health", key: "l", rare: true },
   { name: "Security", href: "/security", icon: "security", key: "e", rare: true },
   { name: "Account", href: "/account", icon: "account", key: "u", rare: true },
 ];
@@ -60,6 +61,7 @@ function Opened({ close }: { close: () => void }) {
     ...offered().map(({ owner, action }) => ({ name: action.name, note: owner, icon: action.icon, act: () => perform(action) })),
     ...PLACES.map((place) => ({ name: place.name, note: `g ${place.key}`, icon: place.icon, act: () => go(place.href) })),
     ...(workflows.data?.items ?? []).map((workflow): Entry => ({ name: `Start ${workflow.name}`, note: "workflow", icon: "start", act: () => go(path`/start/${workflow.name}`) })),
+    { name: "Plan from a description", note: "workflow", icon: "start", act: () => go("/plan") },
     { name: "Dark or light", note: "theme", icon: "moon", act: switchTheme },
   ];
   const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${run.workflow} ${run.id}`, note: run.state, icon: "runs", act: () => go(path`/runs/${run.id}`) }));

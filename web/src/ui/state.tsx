@@ -23,6 +23,7 @@ const STATES: Record<RunState | TaskState, { tone: Tone; word: string }> = {
   skipped: { tone: "idle", word: "skipped" },
   timer: { tone: "hold", word: "waits for a time" },
   signal: { tone: "hold", word: "waits for a signal" },
+  question: { tone: "ask", word: "asks a question" },
   child: { tone: "run", word: "runs a workflow" },
 };
 

@@ -3,6 +3,7 @@
 //
 // Calls and results belong together by id, and where a client gives none, by name and order.
 #include <limits>
+#include <set>
 
 #include "base/json.h"
 #include "models/dialect/codec.h"
@@ -159,8 +160,11 @@ class GeminiParser {
       }
       return false;
     };
-    if (!take([&](const OpenCall& call) { return !id.empty() && call.id == id; }) &&
-        !take([&](const OpenCall& call) { return call.name == name; })) {
+    const bool by_id = take([&](const OpenCall& call) { return !id.empty() && call.id == id; });
+    if (by_id) answered_.insert(id);
+    // Gemini CLI gives each response twice once it has resumed a session.
+    if (!by_id && answered_.contains(id)) return false;
+    if (!by_id && !take([&](const OpenCall& call) { return call.name == name; })) {
       context_.fail(path.at("functionResponse"), "there is no call that it could be the response of");
       return false;
     }
@@ -318,6 +322,7 @@ class GeminiParser {
   ReadContext& context_;
   ChatRequest& out_;
   std::vector<OpenCall> open_;
+  std::set<std::string> answered_;  // ids of calls
   int made_ids_ = 0;
 };
 

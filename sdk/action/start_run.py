@@ -1,0 +1,61 @@
+"""The step of action.yml."""
+import json
+import os
+import signal
+import sys
+from pathlib import Path
+
+from ez_aigent import Client, EzError
+
+
+def set_output(name: str, line: str) -> None:
+    with open(os.environ["GITHUB_OUTPUT"], "a", encoding="utf-8") as outputs:
+        print(f"{name}={line}", file=outputs)
+
+
+def fail(message: str) -> int:
+    """On one line: a line of its own in a task's error could be a command to the runner."""
+    print("::error::" + message.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
+    return 1
+
+
+def follow(ez: Client, run: str) -> int:
+    try:
+        print(f"following {run}")
+        for event in ez.follow(run):
+            if event.name == "task":
+                print(f"{event.data['task']}: {event.data['state']}")
+    except KeyboardInterrupt:
+        ez.api.cancel_run(run, {"comment": "its job was cancelled"}, repeatable=True)
+        return fail(f"{run} was cancelled with this job")
+    view = ez.api.get_run(run)
+    set_output("state", view["state"])
+    set_output("branch", view.get("branch") or "")
+    set_output("outputs", json.dumps(view.get("outputs") or {}))
+    error = view.get("error")
+    return 0 if view["state"] == "succeeded" else fail(f"{run} {view['state']}" + (f": {error['message']}" if error else ""))
+
+
+def main() -> int:
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        inputs = json.loads(os.environ["INPUT_INPUTS"] or "{}")
+    except ValueError as error:
+        return fail(f"inputs: no JSON: {error}")
+    if not isinstance(inputs, dict):
+        return fail("inputs: must be a JSON object")
+    workflow, version = os.environ["INPUT_WORKFLOW"], 0
+    try:
+        ez = Client()
+        if workflow.endswith((".yaml", ".yml", ".json")):
+            registered = ez.register(Path(workflow).read_text(encoding="utf-8-sig"))
+            workflow, version, ez = registered["name"], registered["version"], Client(namespace=registered["namespace"])
+        run = ez.start(workflow, inputs, version=version)
+        set_output("run", run)
+        return 0 if os.environ["INPUT_WAIT"] == "false" else follow(ez, run)
+    except (EzError, OSError) as error:
+        return fail(str(error))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

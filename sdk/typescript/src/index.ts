@@ -1,0 +1,13 @@
+export { type Attempt, FinalError } from "./attempt.js";
+export { Client, paginate, type StartOptions } from "./client.js";
+export type { ConsumeOptions, MessageHandler } from "./consumer.js";
+export type { ConnectionOptions } from "./endpoint.js";
+export { EzError } from "./errors.js";
+export type * from "./generated/types.js";
+export { KnowledgeGraph, type KnowledgeGraphOptions } from "./knowledge-graph.js";
+export { type ExecuteOptions, OrchestrationEngine, type WorkflowDefinition } from "./orchestration.js";
+export { type Job, QueueManager, type QueueManagerOptions } from "./queue-manager.js";
+export type { CallOptions, ServerEvent } from "./transport.js";
+export { type DatabaseCredentials, VaultClient, type VaultOptions } from "./vault.js";
+export type { FinalState, RunChange } from "./watcher.js";
+export type { TaskHandler, WorkerOptions } from "./worker.js";

@@ -1,0 +1,59 @@
+// `ez-aigent/telemetry`: the one part that needs other packages, those of OpenTelemetry.
+import type { Meter, Span, SpanOptions } from "@opentelemetry/api";
+import { PrometheusExporter } from "@opentelemetry/exporter-prometheus";
+import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
+import { resourceFromAttributes } from "@opentelemetry/resources";
+import { MeterProvider } from "@opentelemetry/sdk-metrics";
+import {
+  BasicTracerProvider,
+  BatchSpanProcessor,
+  ParentBasedSampler,
+  TraceIdRatioBasedSampler,
+} from "@opentelemetry/sdk-trace-base";
+
+export interface TelemetryOptions {
+  serviceName: string;
+  /**
+   * `jaeger` and `otlp` send spans to OTEL_EXPORTER_OTLP_ENDPOINT. `prometheus` serves /metrics at
+   * OTEL_EXPORTER_PROMETHEUS_HOST and _PORT (127.0.0.1:9464).
+   */
+  exporters?: Array<"jaeger" | "otlp" | "prometheus">;
+  /** The share of traces that is kept. Default: 1. */
+  samplingRate?: number;
+}
+
+/** OpenTelemetry for the program that drives ez, so that its spans and those of its runs make one trace. */
+export class TelemetryService {
+  readonly meter: Meter;
+  private readonly traces: BasicTracerProvider;
+  private readonly metrics: MeterProvider;
+
+  constructor({ serviceName, exporters = [], samplingRate = 1 }: TelemetryOptions) {
+    const resource = resourceFromAttributes({ "service.name": serviceName });
+    const sendsSpans = exporters.includes("jaeger") || exporters.includes("otlp");
+    this.traces = new BasicTracerProvider({
+      resource,
+      sampler: new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(samplingRate) }),
+      spanProcessors: sendsSpans ? [new BatchSpanProcessor(new OTLPTraceExporter())] : [],
+    });
+    const host = process.env.OTEL_EXPORTER_PROMETHEUS_HOST || "127.0.0.1";
+    const readers = exporters.includes("prometheus") ? [new PrometheusExporter({ host })] : [];
+    this.metrics = new MeterProvider({ resource, readers });
+    this.meter = this.metrics.getMeter(serviceName);
+  }
+
+  startSpan(name: string, options?: SpanOptions): Span {
+    return this.traces.getTracer("ez-aigent").startSpan(name, options);
+  }
+
+  /** As the option `traceparent` of a start, it puts the run below this span. */
+  traceparent(span: Span): string {
+    const { traceId, spanId, traceFlags } = span.spanContext();
+    return `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
+  }
+
+  /** Sends what is left. */
+  async shutdown(): Promise<void> {
+    await Promise.all([this.traces.shutdown(), this.metrics.shutdown()]);
+  }
+}

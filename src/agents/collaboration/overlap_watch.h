@@ -1,0 +1,25 @@
+// While it lives, a thread tells the server which lines the attempt has changed, and notes in the log whom
+// that meets. The server warns and orders (api/collaboration.cc). Nothing that fails here fails the attempt.
+#pragma once
+
+#include <optional>
+#include <thread>
+
+#include "base/cancellation.h"
+
+namespace ez::agents {
+
+class Attempt;
+
+class OverlapWatch {
+ public:
+  // The attempt's workspace outlives it.
+  explicit OverlapWatch(Attempt& attempt);
+  ~OverlapWatch();
+
+ private:
+  std::optional<Cancellation> over_;  // none: the attempt is not watched
+  std::jthread thread_;
+};
+
+}  // namespace ez::agents

@@ -1,0 +1,93 @@
+// What is said to the agent of an attempt and what it asks. All of it is written to the transcript first, and
+// a Conversation that finds a transcript goes on where that ends (docs/formats/transcript.md).
+//
+// Threads: the attempt's; tell() and the tool from any.
+#pragma once
+
+#include <mutex>
+
+#include "agents/attempt/attempt.h"
+#include "agents/conversation/inbox.h"
+#include "agents/llm/tool_box.h"
+#include "agents/llm/transcript.h"
+#include "orchestration/file/conversation_rules.h"
+
+namespace ez::agents {
+
+class Conversation {
+ public:
+  // The attempt has its workspace. Without a port it has only what the work item says.
+  Conversation(Attempt& attempt, ConversationPort* port);
+  // The attempt's; or, for an agent that nobody can talk to, a new one in `own`.
+  [[nodiscard]] static Conversation& of(Attempt& attempt, std::unique_ptr<Conversation>& own);
+
+  [[nodiscard]] const orchestration::ConversationRules& rules() const { return rules_; }
+  [[nodiscard]] Transcript& transcript() { return transcript_; }
+  [[nodiscard]] const std::string& transcript_path() const { return path_; }
+  [[nodiscard]] Inbox& inbox() { return *inbox_; }
+
+  // Words of ez itself, for the agent's next turn.
+  void tell(const std::string& text);
+  // The same on the attempt's thread; it is in the transcript when this returns.
+  void brief(const std::string& text);
+  // Between two turns: what the agent has not had yet. Waits while the server is away and while a person has
+  // the workspace. TASK_CANCELLED, COMMAND_TIMEOUT, and AGENT_ASKED once it has asked.
+  [[nodiscard]] Result<std::string> listen();
+  // The agent has had that. `in_session`: and will know it when it is started again.
+  void confirm(bool in_session);
+  // All that listen() ever gave, for an agent that begins anew.
+  [[nodiscard]] std::string everything() const;
+  [[nodiscard]] bool has_session() const { return has_session_; }
+  [[nodiscard]] std::int64_t heard() const { return heard_; }
+  // TASK_CANCELLED, COMMAND_TIMEOUT.
+  [[nodiscard]] Status wait_for_server();
+
+  // Adds ask_person where the agent may ask.
+  [[nodiscard]] Status offer_tool(ToolBox& box);
+  // What the agent has to know of that tool; empty without it.
+  [[nodiscard]] std::string tool_prompt() const;
+  // For an agent that ended with a question in its text: whether a person gets it.
+  [[nodiscard]] bool ask_in_words(const std::string& text);
+  [[nodiscard]] protocol::Question question() const;
+  [[nodiscard]] bool has_asked() const { return !question().text.empty(); }
+
+  // Of this attempt before its worker died: checks that failed, and the last words of a program that was
+  // done.
+  [[nodiscard]] std::uint32_t failed_checks() const { return failed_checks_; }
+  [[nodiscard]] const std::optional<std::string>& last_words() const { return last_words_; }
+
+  // Credentials of the agent, which no kept session may hold.
+  void hide(std::vector<std::string> words) { hidden_ = std::move(words); }
+  [[nodiscard]] std::string without_secrets(std::string text) const;
+
+ private:
+  void record(std::string_view type, Value line);
+  void apply(std::string_view type, const Value& line);
+  void apply_said(const Value& said);
+  void add_words(const std::string& words);
+  [[nodiscard]] bool is_of_this_attempt(const Value& line) const;
+  [[nodiscard]] bool may_ask() const;
+  [[nodiscard]] Status receive(const Value& message);
+  [[nodiscard]] Status run_for_person(const Value& message);
+  [[nodiscard]] Status pause();
+
+  Attempt& attempt_;
+  const orchestration::ConversationRules rules_;
+  const std::string path_;
+  Transcript transcript_;
+  std::string unheard_;
+  std::string everything_;
+  std::int64_t received_ = 0;
+  std::int64_t heard_ = 0;
+  bool has_session_ = false;
+  bool has_tool_ = false;
+  std::string taken_by_;
+  std::uint32_t failed_checks_ = 0;
+  std::optional<std::string> last_words_;
+  std::vector<std::string> hidden_;
+  mutable std::mutex question_mutex_;
+  protocol::Question question_;
+  std::optional<Inbox> inbox_;
+};
+
+}  // namespace ez::agents

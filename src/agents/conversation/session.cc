@@ -1,0 +1,220 @@
+#include "agents/conversation/session.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "agents/conversation/conversation.h"
+#include "agents/conversation/earlier_work.h"
+#include "agents/conversation/session_files.h"
+#include "agents/conversation/session_store.h"
+#include "agents/sandbox/files.h"
+#include "agents/secrets/attempt_secrets.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "orchestration/file/check_rules.h"
+#include "protocol/session.h"
+
+namespace ez::agents {
+namespace {
+
+// What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
+// anew.
+std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
+  if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
+  const auto among = [&](std::initializer_list<std::string_view> codes) {
+    return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
+  };
+  if (!result.question.text.empty() ||
+      among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "BUDGET_EXCEEDED", "MODEL_UNAVAILABLE",
+             "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
+    return "interrupted";
+  return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
+                "AGENT_FAILED"})
+             ? "failed"
+             : "spoiled";
+}
+
+class SessionBody final : public Attempt::Body {
+ public:
+  SessionBody(Attempt& attempt, Attempt::Body& inner)
+      : attempt_(attempt), item_(attempt.item()), store_(attempt.ports().sessions), inner_(inner) {}
+  ~SessionBody() override { attempt_.set_conversation(nullptr); }
+
+  Status work(Attempt& attempt) override {
+    const std::optional<KeptSession> kept = find_kept();
+    const Value* accepted = item_.conversation.find("last_work");  // and not merged
+    const std::string words = kept && goes_on(kept->state) ? restore(*kept)
+                              : kept                       ? changes_of(kept->state)
+                                     : changes_of(accepted == nullptr ? Value() : *accepted);
+    talk_.emplace(attempt, attempt.ports().conversations);
+    attempt.set_conversation(&*talk_);
+    if (kept && talk_->has_session()) brief_session(kept->state);
+    if (!words.empty()) talk_->brief(words);
+    state_ = Value::Map{{"agent", agent()},
+                        {"attempt", static_cast<std::int64_t>(item_.attempt)},
+                        {"prompt", sha256_hex(item_.prompt)},
+                        {"base", attempt.workspace().start()},
+                        {"end", "interrupted"}};
+    save_in_workspace(nullptr);
+    EZ_TRY(talk_->wait_for_server());
+    return inner_.work(attempt);
+  }
+
+  [[nodiscard]] std::string_view step() const override { return inner_.step(); }
+
+  Result<bool> mend(Attempt& attempt, const Error& failure, const std::string& text) override {
+    return inner_.mend(attempt, failure, text);
+  }
+
+  void finish(Attempt& attempt) override {
+    inner_.finish(attempt);
+    if (!talk_) return;
+    files_ = pack_session_files(attempt.ez_dir(),
+                                [this](std::string text) { return talk_->without_secrets(std::move(text)); });
+    save_in_workspace(&files_);
+  }
+
+  void report(protocol::TaskResult& result) {
+    if (!talk_) return;
+    result.heard = talk_->heard();
+    if (result.error_code == "AGENT_ASKED") result.question = talk_->question();
+    state_.set("commit", result.commit);
+    state_.set("session", talk_->has_session());
+    state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
+    if (store_ != nullptr) note_failure(store_->save(item_.fence, state_));
+    if (result.outcome == protocol::Outcome::kFailed || result.outcome == protocol::Outcome::kCancelled)
+      note_failure(upload(result));
+  }
+
+ private:
+  [[nodiscard]] std::string agent() const { return item_.agent_type + "/" + item_.agent_model; }
+  [[nodiscard]] bool is_this_attempt(const Value& state) const {
+    return state.int_or("attempt", 0) == static_cast<std::int64_t>(item_.attempt);
+  }
+
+  void note_failure(const Status& status) {
+    if (!status.ok()) attempt_.log().note("the session could not be kept: " + status.error().to_string());
+  }
+
+  void save_in_workspace(const std::string* files) {
+    if (store_ == nullptr) return;
+    Value state = state_;
+    state.set("repository", item_.workspace.repository);
+    state.set("branch", attempt_.workspace().branch());
+    if (files == nullptr) state.set("root", attempt_.workspace().root());
+    note_failure(store_->save(item_.fence, state, files));
+  }
+
+  Status upload(protocol::TaskResult& result) {
+    const TemporaryFolder folder("session");
+    if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+    const std::string path = folder.path() + "/packed";
+    EZ_TRY(write_file(path, to_json(state_) + "\n" + files_, 0600));
+    EZ_ASSIGN(protocol::ArtifactRef stored, attempt_.ports().artifacts.store(path));
+    stored.name = protocol::kSessionArtifact;
+    std::erase_if(result.artifacts,
+                  [&](const protocol::ArtifactRef& other) { return other.name == stored.name; });
+    result.artifacts.push_back(std::move(stored));
+    return {};
+  }
+
+  Result<KeptSession> download(const std::string& sha256) {
+    const std::string path = attempt_.ez_dir() + "/" + std::string(protocol::kSessionArtifact);
+    EZ_TRY(attempt_.ports().artifacts.fetch(sha256, path));
+    EZ_ASSIGN(std::string text, read_file(path, kMaxSessionBytes));
+    ::unlink(path.c_str());
+    const std::size_t end = text.find('\n');
+    EZ_ASSIGN(Value state, parse_json(std::string_view(text).substr(0, end)));
+    text.erase(0, end + 1);
+    return KeptSession{std::move(state), std::move(text)};
+  }
+
+  // The newer of what this worker has and what the server has.
+  std::optional<KeptSession> find_kept() {
+    const std::string_view error = item_.conversation.string_or("last_error", "");
+    std::optional<KeptSession> here;
+    if (store_ != nullptr) here = store_->find(item_, error == "LEASE_EXPIRED" || error == "TASK_TIMEOUT");
+    const std::string sha256(item_.conversation.string_or("session", ""));
+    if (sha256.empty() || (here && is_this_attempt(here->state))) return here;
+    auto there = download(sha256);
+    if (!there.ok()) attempt_.log().note("the last session cannot be had: " + there.error().to_string());
+    if (!there.ok() || (here && here->state.int_or("attempt", 0) > there->state.int_or("attempt", 0)))
+      return here;
+    return std::move(*there);
+  }
+
+  [[nodiscard]] bool goes_on(const Value& state) const {
+    const std::string_view end = state.string_or("end", "");
+    if (is_this_attempt(state) || end == "interrupted") return true;
+    return end == "failed" && state.bool_or("session", false) && state.string_or("agent", "") == agent() &&
+           orchestration::conversation_rules_of(item_.conversation).resume;
+  }
+
+  [[nodiscard]] std::string changes_of(const Value& work) const {
+    return item_.conversation.bool_or("recorded", false) ? "" : diff_of_work(attempt_.workspace(), work);
+  }
+
+  // What the agent has to know of it; empty: all is as it was.
+  std::string restore(const KeptSession& kept) {
+    const Workspace& workspace = attempt_.workspace();
+    attempt_.log().note("goes on where attempt " + std::to_string(kept.state.int_or("attempt", 0)) + " was");
+    std::string words;
+    const auto missing =
+        unpack_session_files(kept.files, attempt_.ez_dir(), kept.state.string_or("agent", "") == agent());
+    if (!missing.ok()) attempt_.log().note("the session is damaged: " + missing.error().to_string());
+    if (missing.ok() && !missing->empty()) words = "These files are lost:" + *missing + ". ";
+    const Status laid = restore_work(workspace, kept.state);
+    if (!laid.ok()) attempt_.log().note("its changes do not fit any more: " + laid.error().message());
+    if (!laid.ok() || !kept.state.string_or("branch", "").empty())
+      return words + "The workspace was set back; make the changes again. " +
+             diff_of_work(workspace, kept.state);
+    if (kept.state.string_or("base", "") != workspace.start())
+      words += "Work of other tasks was merged meanwhile. ";
+    // Another word would make it another request, whose answer the gateway does not have.
+    if (is_this_attempt(kept.state)) return words;
+    if (workspace.request().mode != WorkspaceMode::kWrite)
+      return words + "What was written in /workspace is gone.";
+    return words +
+           "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+  }
+
+  // What a new agent would find in its prompt.
+  void brief_session(const Value& state) {
+    if (is_this_attempt(state)) return;
+    if (state.string_or("end", "") == "failed" && !item_.findings.empty())
+      talk_->brief(item_.findings + "\n\nThis is your next attempt: go on, and mend that.");
+    if (state.string_or("prompt", "") != sha256_hex(item_.prompt))
+      talk_->brief("The task now reads:\n\n" + item_.prompt);
+  }
+
+  Attempt& attempt_;
+  const protocol::WorkItem& item_;
+  SessionStore* const store_;
+  Attempt::Body& inner_;
+  std::optional<Conversation> talk_;
+  Value state_;
+  std::string files_;
+};
+
+}  // namespace
+
+// Secrets are cut out of work by the worker that knows them, so nothing is kept of one that dies.
+bool outlives_worker(const AttemptPorts& ports, const protocol::WorkItem& item) {
+  if (item.kind != protocol::WorkKind::kExecute || item.agent_type == "exec" || !item.secrets.empty())
+    return false;
+  const orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  return !rules.write && rules.race.empty() && rules.candidates.empty() &&
+         (ports.sealed_inputs == nullptr || !ports.sealed_inputs->are_in(item));
+}
+
+protocol::TaskResult execute_in_session(Attempt& attempt, Attempt::Body& body) {
+  if (attempt.ports().conversations == nullptr || attempt.item().agent_type == "exec")
+    return attempt.execute(body);
+  SessionBody session(attempt, body);
+  protocol::TaskResult result = attempt.execute(session);
+  session.report(result);
+  return result;
+}
+
+}  // namespace ez::agents

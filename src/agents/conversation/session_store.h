@@ -1,0 +1,60 @@
+// What a worker keeps on its disk so that agents go on after its death: a folder for each lease, from the
+// beginning of its work until the server has its result (docs/formats/session.md).
+//
+// Thread-safe; several processes may share the root. A folder is locked by whoever works on it. Those that
+// nobody comes back for go after a day.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+
+#include "base/unique_fd.h"
+#include "protocol/work_item.h"
+
+namespace ez::agents {
+
+struct KeptSession {
+  Value state;
+  std::string files;  // session_files.h
+};
+
+class SessionStore {
+ public:
+  // `worker`: its name; `server`: the address at which it reaches the server now.
+  SessionStore(std::string root, std::string worker, std::string server)
+      : root_(std::move(root)), worker_(std::move(worker)), server_(std::move(server)) {}
+
+  // Takes from the workspaces of dead workers what sessions need; `recover` commits and removes those.
+  void salvage(const std::function<void()>& recover);
+  // The items of that agent type which an earlier worker of this name has not finished.
+  [[nodiscard]] std::vector<protocol::WorkItem> interrupted(const std::string& agent_type) const;
+
+  // Around the work on an item, as the server gave it. IO_FAILED, DISK_FULL: nothing is kept then.
+  [[nodiscard]] Status open(const protocol::WorkItem& item);
+  void close(Fence fence, bool delivered);
+
+  // Of this lease; with `of_lost_leases` otherwise that of an earlier one of its task.
+  [[nodiscard]] std::optional<KeptSession> find(const protocol::WorkItem& item, bool of_lost_leases);
+  // With `root` in the state the files are those of that workspace; with `branch` the work is what stands
+  // there.
+  [[nodiscard]] Status save(Fence fence, const Value& state, const std::string* files = nullptr);
+
+ private:
+  struct Held {
+    std::string folder;
+    UniqueFd lock;
+  };
+  [[nodiscard]] std::vector<Held> lock_unused(const std::string& prefix) const;
+  [[nodiscard]] std::string folder_of(Fence fence);
+
+  const std::string root_;
+  const std::string worker_;
+  const std::string server_;
+  std::mutex salvage_mutex_;
+  std::mutex mutex_;
+  std::map<Fence, Held> held_;
+};
+
+}  // namespace ez::agents

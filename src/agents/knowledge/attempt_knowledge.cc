@@ -1,0 +1,153 @@
+#include "agents/knowledge/attempt_knowledge.h"
+
+#include <algorithm>
+
+#include "agents/knowledge/outline.h"
+#include "agents/secrets/attempt_secrets.h"
+#include "base/ascii.h"
+#include "base/json.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxKnowledgeSearches = 30;
+constexpr std::size_t kMaxLessonsOfAttempt = 3;
+constexpr std::size_t kMaxNotedBytes = 1'000;
+constexpr std::size_t kMaxGivenItems = 40;
+constexpr std::size_t kReportedFindingsBytes = 400;
+
+// Null for reviewers and other colleagues, who judge by themselves.
+AttemptKnowledge* knowledge_of(const Attempt& attempt) {
+  return attempt.item().knowledge == "ask" ? attempt.ports().knowledge : nullptr;
+}
+
+// The end of what the check printed, which follows the first empty line of the findings.
+std::string_view printed_by_check(std::string_view findings) {
+  findings.remove_prefix(std::min(findings.find("\n\n"), findings.size()));
+  return strip(findings.substr(findings.size() - std::min(findings.size(), kReportedFindingsBytes)));
+}
+
+class KnowledgeTools final : public AgentTools {
+ public:
+  Status add_to(ToolBox& box, Attempt& attempt) const override {
+    AttemptKnowledge* const knowledge = knowledge_of(attempt);
+    if (knowledge == nullptr) return {};
+    const Value query = object_schema({{"query", "string", "Words, paths or names in the code."}});
+    const auto searching = [knowledge](const char* what) {
+      return [knowledge, what](const Value& input) {
+        return knowledge->search(what, input.string_or("query", ""));
+      };
+    };
+    EZ_TRY(box.add("search_solutions",
+                   "Finds earlier tasks of this repository: what solved them, why attempts were refused.",
+                   query, searching("solutions")));
+    EZ_TRY(box.add("search_lessons", "Finds what agents and people have noted about this repository.", query,
+                   searching("lessons")));
+    return box.add(
+        "note_lesson",
+        "Notes a lasting fact about this repository that would have saved you time, for later agents.",
+        object_schema({{"text", "string", "One or two sentences that are clear without this task."}}),
+        [knowledge](const Value& input) { return knowledge->note(input.string_or("text", "")); });
+  }
+};
+
+}  // namespace
+
+AttemptKnowledge::AttemptKnowledge(const AttemptPorts& ports, const protocol::WorkItem& item, LogSpool& log,
+                                   const Cancellation& cancel)
+    : ports_(ports), item_(item), log_(log), cancel_(cancel) {
+  if (item.knowledge != "ask" || ports.knowledge_source == nullptr) return;
+  ports_.knowledge = this;
+  const Result<std::string> told = ask("", "");
+  if (told.ok()) {
+    briefing_ = *told;
+  } else {
+    log.note("it works without knowledge: " + told.error().message());
+  }
+}
+
+std::string AttemptKnowledge::masked(std::string_view text) const {
+  return ports_.secrets != nullptr ? ports_.secrets->mask().text(text) : std::string(text);
+}
+
+Result<std::string> AttemptKnowledge::ask(const std::string& what, std::string_view text) {
+  const Value question =
+      Value::Map{{"key", item_.model_gateway.key}, {"search", what}, {"text", masked(text)}};
+  EZ_ASSIGN(const Value answer, ports_.knowledge_source->ask(question, cancel_));
+  const Value* given = answer.find("given");
+  if (given == nullptr || !given->is_list())
+    return Error(Code::ServerUnreachable, "the answer names nothing");
+  std::string names;
+  for (const Value& name : given->as_list()) {
+    if (!name.is_string() || std::count(given_.begin(), given_.end(), name) > 0) continue;
+    names += (names.empty() ? "" : ", ") + name.as_string();
+    if (given_.size() < kMaxGivenItems) given_.push_back(name);
+  }
+  if (!names.empty()) log_.note("given: " + names);
+  return masked(answer.string_or("text", ""));
+}
+
+ToolAnswer AttemptKnowledge::search(const std::string& what, std::string_view text) {
+  const std::lock_guard lock(mutex_);
+  if (++searches_ > kMaxKnowledgeSearches) return tool_error("This attempt has used up its searches.");
+  const Result<std::string> found = ask(what, text);
+  if (!found.ok()) return tool_error(found.error().message());
+  return {found->empty() ? "Nothing was found." : *found, false, std::nullopt};
+}
+
+ToolAnswer AttemptKnowledge::note(std::string_view text) {
+  const Value lesson = masked(strip(text));
+  if (lesson.as_string().empty() || to_json(lesson).size() > kMaxNotedBytes)
+    return tool_error("A lesson has 1 to 1000 bytes.");
+  const std::lock_guard lock(mutex_);
+  if (lessons_.size() == kMaxLessonsOfAttempt) return tool_error("An attempt notes at most 3 lessons.");
+  lessons_.push_back(lesson);
+  return {"Noted. It is kept with the result of this attempt.", false, std::nullopt};
+}
+
+protocol::TaskResult AttemptKnowledge::reported(protocol::TaskResult result) {
+  if (item_.knowledge.empty()) return result;
+  const std::lock_guard lock(mutex_);
+  std::string agent(result.evidence.string_or("author", item_.agent_type));
+  if (agent == item_.agent_type && !item_.agent_model.empty()) agent += "/" + item_.agent_model;
+  const bool has_work =
+      result.outcome == protocol::Outcome::kSucceeded || result.outcome == protocol::Outcome::kConflict;
+  Value::List files;
+  if (has_work && !result.commit.empty() && !result.base.empty()) {
+    const auto outline = outline_work(item_.workspace.repository, result.base, result.commit,
+                                      [this](std::string_view text) { return masked(text); });
+    if (outline.ok()) files = *outline;
+    if (!outline.ok()) log_.note("the graph does not learn its files: " + outline.error().message());
+  }
+  const std::string findings = masked(result.findings);
+  while (true) {
+    result.knowledge = Value::Map{{"agent", agent},
+                                  {"given", given_},
+                                  {"lessons", lessons_},
+                                  {"files", files},
+                                  {"findings", printed_by_check(findings)}};
+    Value::List& spare = files.empty() ? given_ : files;
+    if (to_json(result.knowledge).size() <= protocol::kMaxKnowledgeBytes || spare.empty()) return result;
+    spare.pop_back();
+  }
+}
+
+std::string briefing_section(const Attempt& attempt) {
+  const AttemptKnowledge* knowledge = knowledge_of(attempt);
+  if (knowledge == nullptr || knowledge->briefing().empty()) return {};
+  return "\n\n## From earlier work\n\n" + knowledge->briefing();
+}
+
+void show_briefing(const Attempt& attempt, SandboxSpec& spec) {
+  if (attempt.item().knowledge.empty() || !attempt.item().prompt.empty()) return;
+  const AttemptKnowledge* knowledge = knowledge_of(attempt);
+  spec.files.emplace_back("/ez/knowledge.txt", (knowledge == nullptr ? "" : knowledge->briefing()) + "\n");
+  spec.environment.emplace_back("EZ_KNOWLEDGE", "/ez/knowledge.txt");
+}
+
+const AgentTools& knowledge_tools() {
+  static const KnowledgeTools tools;
+  return tools;
+}
+
+}  // namespace ez::agents

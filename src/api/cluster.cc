@@ -1,0 +1,58 @@
+// The members of a cluster: who leads, a change of leader, and the end of a member.
+#include "api/context.h"
+#include "cluster/member/member.h"
+
+namespace ez::api {
+namespace {
+
+Status show_cluster(Context& context, Request&, const DeferredPtr& answer) {
+  transfer(context, answer, [answer, member = context.services.member] {
+    const Result<Value> view = member != nullptr
+                                   ? member->status()
+                                   : Value(Value::Map{{"enabled", false}, {"members", Value::List{}}});
+    view.ok() ? answer->json(200, *view) : answer->problem(view.error());
+  });
+  return {};
+}
+
+// Answers with the status before the change.
+Status change_cluster(Context& context, const DeferredPtr& answer, const std::string& action,
+                      const std::string& resource, const std::function<Status(cluster::Member&)>& change) {
+  cluster::Member* const member = context.services.member;
+  if (member == nullptr)
+    return Error(Code::WrongState, "this server is no member of a cluster",
+                 "docs/operate/cluster.md starts one.");
+  EZ_TRY(answer->record(action, resource));
+  transfer(context, answer, [answer, member, change] {
+    const Result<Value> before = member->status();
+    const Status changed = before.ok() ? change(*member) : before.error();
+    changed.ok() ? answer->json(200, *before) : answer->problem(changed.error());
+  });
+  return {};
+}
+
+Status step_down_leader(Context& context, Request&, const DeferredPtr& answer) {
+  return change_cluster(context, answer, "cluster.step_down", "cluster", &cluster::Member::step_down);
+}
+
+Status remove_member(Context& context, Request& request, const DeferredPtr& answer) {
+  const std::string name = request.parameter("name");
+  return change_cluster(context, answer, "cluster.remove", "member/" + name,
+                        [name](cluster::Member& member) { return member.remove(name); });
+}
+
+}  // namespace
+
+void add_cluster_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kGet, "/v1/cluster", security::Permission::kAdminRead, "The members of the cluster",
+             show_cluster});
+  add_route(router, context,
+            {Method::kPost, "/v1/cluster/step-down", security::Permission::kAdminWrite,
+             "Let another member lead", step_down_leader});
+  add_route(router, context,
+            {Method::kDelete, "/v1/cluster/members/{name}", security::Permission::kAdminWrite,
+             "Forget a member that has stopped", remove_member});
+}
+
+}  // namespace ez::api

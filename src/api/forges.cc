@@ -1,0 +1,98 @@
+// The pull requests of a run, and the webhooks of forges.
+#include "api/context.h"
+#include "api/fields.h"
+#include "teamwork/teamwork.h"
+
+namespace ez::api {
+namespace {
+
+using security::Permission;
+
+Result<teamwork::Teamwork*> teamwork_of(const Context& context) {
+  if (context.services.teamwork != nullptr) return context.services.teamwork;
+  return Error(Code::NotLeader, "this server talks to no forge");
+}
+
+Status show_pull_requests(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const RunId run, run_of(request));
+  with_run(context, answer, run, Permission::kRunRead, [&context, answer](const Cow<core::Run>& found) {
+    if (const auto team = teamwork_of(context); team.ok()) {
+      answer->json(200, (*team)->publisher().view(*found));
+    } else {
+      answer->problem(team.error());
+    }
+  });
+  return {};
+}
+
+// Those that are given, as Workflow::publish has them.
+Result<Value::Map> read_publish_rules(const Value& body) {
+  Fields fields(body);
+  Value::Map rules;
+  for (const std::string_view key : {"title", "base", "remote"}) {
+    if (const std::string text = fields.line(key, 200); !text.empty()) rules.emplace_back(key, text);
+  }
+  for (const std::string_view key : {"labels", "reviewers"}) {
+    if (const auto texts = fields.lines(key, 20, 200); !texts.empty())
+      rules.emplace_back(key, Value::List(texts.begin(), texts.end()));
+  }
+  for (const std::string_view key : {"draft", "stacked"}) {
+    if (fields.flag(key, false)) rules.emplace_back(key, true);
+  }
+  EZ_TRY(fields.done());
+  return rules;
+}
+
+Status publish_ended_run(Context& context, const DeferredPtr& answer, const Cow<core::Run>& run,
+                         const Value::Map& given) {
+  EZ_ASSIGN(teamwork::Teamwork* const team, teamwork_of(context));
+  Value rules = run->definition().publish;
+  for (const auto& [key, value] : given) rules.set(key, value);
+  if (run->state != core::RunState::kSucceeded) rules.set("draft", true);
+  return team->publisher().publish_ended(run, rules, [answer](const Result<Value>& view) {
+    view.ok() ? answer->json(200, *view) : answer->problem(view.error());
+  });
+}
+
+Status open_pull_requests(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const RunId run, run_of(request));
+  EZ_ASSIGN(const Value body, request.json_object());
+  EZ_ASSIGN(const Value::Map given, read_publish_rules(body));
+  with_run(context, answer, run, Permission::kWorkflowWrite,
+           [&context, answer, given](const Cow<core::Run>& found) {
+             if (const Status begun = publish_ended_run(context, answer, found, given); !begun.ok())
+               answer->problem(begun.error());
+           });
+  return {};
+}
+
+Status take_forge_webhook(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(teamwork::Teamwork* const team, teamwork_of(context));
+  const auto token = request.headers.find("X-Gitlab-Token");
+  const auto signature = request.headers.find("X-Hub-Signature-256");
+  EZ_TRY(
+      team->take_webhook(request.parameter("forge"), signature.value_or(token.value_or("")), request.body));
+  answer->responder().empty(204);
+  return {};
+}
+
+}  // namespace
+
+// Publishing uses the server's token, so it takes what writing `publish` into a workflow takes.
+void add_forge_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kGet, "/v1/runs/{run}/pull-requests", Permission::kRunRead, "The pull requests of a run",
+             show_pull_requests});
+  add_route(router, context,
+            {Method::kPost, "/v1/runs/{run}/pull-requests", Permission::kWorkflowWrite,
+             "Open the pull requests of a finished run", open_pull_requests});
+  Route webhook;
+  webhook.method = Method::kPost;
+  webhook.pattern = "/v1/forges/{forge}/webhook";
+  webhook.summary = "Take a webhook of a forge";
+  webhook.handler = handler(context, std::bind_front(take_forge_webhook, std::ref(context)));
+  router.add(std::move(webhook));
+}
+
+}  // namespace ez::api

@@ -1,0 +1,45 @@
+// Answers of models that their agent did not get. Its call goes on when it is gone, and the same request of
+// the same lease is given that answer instead of a second call.
+//
+// In memory. Thread-safe. Bounds: a few calls of a lease, for an hour; the size of one and of all.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "models/gateway/gateway.h"
+
+namespace ez::api {
+
+class KeptAnswers {
+ public:
+  using Client = std::shared_ptr<models::CallClient>;
+
+  explicit KeptAnswers(Clock& clock) : clock_(clock) {}
+
+  // The client to make the call with. Null: no call is needed, `client` gets the answer to an earlier one.
+  [[nodiscard]] Client begin(const models::CallRequest& request, Client client,
+                             std::function<bool()> is_gone);
+  // Its worker has died: what was sent last may not have been written down.
+  void orphan(Fence fence);
+  void forget(Fence fence);
+
+ private:
+  class Recording;
+  struct Calls {
+    std::vector<std::shared_ptr<Recording>> recordings;
+    std::int64_t last_ms = 0;
+  };
+
+  Clock& clock_;
+  const std::shared_ptr<std::atomic<std::size_t>> bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
+  std::mutex mutex_;
+  std::map<Fence, Calls> leases_;
+  std::int64_t swept_ms_ = 0;
+};
+
+}  // namespace ez::api

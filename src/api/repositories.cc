@@ -1,0 +1,295 @@
+// /v1/work/repository takes both an agent's credential and the key of a lease: neither another agent nor the
+// task, which holds that key for its models, may ask.
+#include "api/repositories.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "agents/mirror/bundle.h"
+#include "agents/mirror/own_folders.h"
+#include "agents/remote/served_repository.h"
+#include "agents/workspace/linked_content.h"
+#include "agents/workspace/spool.h"
+#include "base/future.h"
+#include "base/sha256.h"
+#include "security/confinement.h"
+#include "security/lease_keys.h"
+
+namespace ez::api {
+namespace {
+
+using security::Permission;
+
+constexpr std::uint64_t kMaxFetchRequestBytes = 8 << 20;
+constexpr std::uint64_t kMaxPushedBytes = 4ULL << 30;
+
+struct RepositoryLease {
+  Fence fence;
+  agents::RunRepository run;
+  agents::LeasedWork work;
+  bool began = false;  // its first commit is known
+};
+using LeaseStep = std::function<Status(const RepositoryLease&)>;
+using RepositoryPool = Background RepositoryServices::*;
+
+agents::RunRepository repository_of_run(const core::Run& run) {
+  return {run.workflow->namespace_name,
+          run.repository,
+          {to_text(run.id), run.branch, run.head, run.start_commit.empty() ? run.base : run.start_commit,
+           run.created_ms}};
+}
+
+// An attempt that is cancelled may still leave its work on its branch; a merge may not go on.
+Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fence) {
+  const auto found = state.leases.find(fence);
+  const core::Run* run = found == state.leases.end() ? nullptr : state.find_run(found->second.run);
+  if (run == nullptr || (found->second.merge && found->second.cancelled))
+    return Error(Code::LeaseStale, "the lease of this key has ended");
+  const core::Lease& lease = found->second;
+  const core::Task& task = run->tasks[lease.task];
+  const orchestration::WorkspaceMode mode = run->definition_of(task).workspace;
+  if (run->repository.empty() || mode == orchestration::WorkspaceMode::kNone)
+    return Error(Code::PermissionDenied, "the task of this lease has no workspace");
+  RepositoryLease out{fence, repository_of_run(*run), {}, !run->start_commit.empty()};
+  out.work.origin = out.run.origin;
+  out.work.branch = "ez/" + to_text(run->id) + "/" + lease.task_key + "." + std::to_string(lease.attempt);
+  out.work.writes = mode == orchestration::WorkspaceMode::kWrite;
+  if (lease.merge) {
+    const core::TaskDetail& detail = task.get();
+    out.work.merge_branch = detail.branch;
+    out.work.merge_commit = detail.commit.empty() ? "refs/heads/" + detail.branch : detail.commit;
+  }
+  return out;
+}
+
+// `step` answers, unless it fails.
+void post_repository_step(Context& context, RepositoryPool pool, const DeferredPtr& answer,
+                          std::function<Status()> step) {
+  RepositoryServices* services = context.services.repositories;
+  if (services == nullptr) {
+    answer->problem(Error(Code::WrongState, "that needs a server that runs", "Run `ez up`."));
+    return;
+  }
+  const bool taken = (services->*pool).post([services, answer, task = std::move(step)] {
+    const Status done =
+        services->stopping.cancelled() ? Error(Code::ShuttingDown, "the server stops") : task();
+    if (!done.ok()) answer->problem(done.error());
+  });
+  if (!taken) answer->problem(overloaded("too many requests wait for repositories"));
+}
+
+Status with_repository_lease(Context& context, const Request& request, const DeferredPtr& answer,
+                             RepositoryPool pool, const LeaseStep& step) {
+  const auto& keys = context.services.lease_keys;
+  const auto key =
+      keys ? keys->read(request.headers.find(protocol::kLeaseKeyHeader).value_or("")) : std::nullopt;
+  if (!key) return Error(Code::LeaseStale, "the header Ez-Lease-Key does not have the key of a lease");
+  context.services.engine.read([&context, answer, pool, step, fence = key->fence](const core::State& state) {
+    const auto lease = find_repository_lease(state, fence);
+    if (!lease.ok()) {
+      answer->problem(lease.error());
+      return;
+    }
+    const bool may_fetch = !lease->began && orchestration::is_mirrored(lease->run.repository);
+    post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
+                         [step, lease] { return step(*lease); });
+  });
+  return {};
+}
+
+Result<protocol::RepositoryState> locate_leased(Context& context, const RepositoryLease& lease) {
+  const agents::RunRepository& run = lease.run;
+  protocol::RepositoryState state;
+  EZ_ASSIGN(state.path,
+            orchestration::repository_folder(context.services.data_dir, run.name_space, run.repository));
+  if (orchestration::is_mirrored(run.repository)) {
+    EZ_ASSIGN(state.base, context.services.repositories->mirrors.start_of(run));
+  } else {
+    EZ_TRY(agents::refuse_own_folders(context.services.data_dir, state.path));
+  }
+  state.place = agents::place_of_path(state.path);
+  return state;
+}
+
+Result<agents::ServedRepository> open_leased(Context& context, RepositoryLease lease) {
+  EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
+  const bool mirrored = orchestration::is_mirrored(lease.run.repository);
+  if (mirrored) lease.work.origin.base = there.base;
+  if (!mirrored) EZ_TRY(security::confine_repository(there.path, context.services.repository_roots));
+  EZ_ASSIGN(agents::Git git, mirrored ? agents::Git::open_dir(there.path) : agents::Git::open(there.path));
+  return agents::ServedRepository(std::move(git), lease.work, context.services.repositories->stopping);
+}
+
+Status record_transfer(Context& context, const DeferredPtr& answer, const RepositoryLease& lease,
+                       std::string action) {
+  security::AuditEvent event = answer->audit_event();
+  event.action = std::move(action);
+  event.name_space = lease.run.name_space;
+  event.resource = "run/" + lease.run.origin.run;
+  event.details = Value::Map{{"fence", static_cast<std::int64_t>(lease.fence.value)}};
+  return context.services.authorizer->audit().record(event);
+}
+
+void answer_with_file(const DeferredPtr& answer, std::string_view type, UniqueFd file) {
+  const auto size = static_cast<std::uint64_t>(::lseek(file.get(), 0, SEEK_END));
+  answer->responder().source(200, type, size, http::file_source(file.release(), 0, size));
+}
+
+// It stays readable when the request has removed it.
+Result<std::shared_ptr<UniqueFd>> open_request_body(const Request& request) {
+  if (!request.file) return Error(Code::RequestInvalid, "the request has no body");
+  auto body = std::make_shared<UniqueFd>(::open(request.file.path().c_str(), O_RDONLY | O_CLOEXEC));
+  if (!body->valid()) return system_error(Code::IoFailed, Code::DiskFull, "open of the body", errno);
+  return body;
+}
+
+Status locate_repository(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  const auto step = [&context, answer](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto state, locate_leased(context, lease));
+    answer->json(200, protocol::to_json(state));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
+Status show_repository_refs(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "tags"}));
+  EZ_ASSIGN(const std::int64_t tags, request.query.number("tags", 0, 0, 1));
+  const auto step = [&context, answer, tags](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    EZ_ASSIGN(const auto state, served.state(tags == 1));
+    answer->json(200, protocol::to_json(state));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
+Status upload_pack(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "modules"}));
+  EZ_ASSIGN(const std::int64_t modules, request.query.number("modules", 0, 0, 1));
+  const auto body = std::make_shared<std::string>(std::move(request.body));
+  const auto step = [&context, answer, modules, body](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    EZ_TRY(record_transfer(context, answer, lease, "repository.fetch"));
+    EZ_ASSIGN(UniqueFd file, agents::open_spool(context.services.data_dir));
+    EZ_TRY(served.upload_pack(std::move(*body), modules == 1, file.get()));
+    answer_with_file(answer, "application/x-git-upload-pack-result", std::move(file));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::packs, step);
+}
+
+Status confirm_repository_lease(engine::Engine& engine, Fence fence) {
+  const auto ask = [&engine, fence](auto done) {
+    engine.read([fence, done](const core::State& state) { done(find_repository_lease(state, fence)); });
+  };
+  EZ_TRY(future_of<RepositoryLease>(ask).get());
+  return {};
+}
+
+Status receive_pack(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const auto body, open_request_body(request));
+  const auto step = [&context, answer, body](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    EZ_TRY(record_transfer(context, answer, lease, "repository.push"));
+    const auto still_leased = [&] { return confirm_repository_lease(context.services.engine, lease.fence); };
+    EZ_ASSIGN(std::string report, served.receive_pack(body->get(), still_leased));
+    answer->responder().bytes(200, "application/x-git-receive-pack-result", std::move(report));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::packs, step);
+}
+
+Result<std::string> large_file_of(const Request& request) {
+  EZ_TRY(request.query.only({"namespace"}));
+  if (is_sha256_hex(request.parameter("sha256"))) return request.parameter("sha256");
+  return Error(Code::RequestInvalid, "sha256: must be 64 hexadecimal digits");
+}
+
+Status get_large_file(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::string id, large_file_of(request));
+  const auto step = [&context, answer, id](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    UniqueFd file(
+        ::open(agents::large_file_path(served.git(), id).c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    if (!file.valid()) return Error(Code::BlobNotFound, "the repository has no large file " + id);
+    answer_with_file(answer, "application/octet-stream", std::move(file));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
+Status put_large_file(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::string id, large_file_of(request));
+  EZ_ASSIGN(const auto body, open_request_body(request));
+  const auto step = [&context, answer, id, body](const RepositoryLease& lease) -> Status {
+    if (!lease.work.writes) return Error(Code::PermissionDenied, "the task of this lease only reads");
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    EZ_TRY(agents::keep_large_file(served.git(), id, body->get()));
+    answer->responder().empty(204);
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::packs, step);
+}
+
+Status show_repository_parts(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  const auto step = [&context, answer](const RepositoryLease& lease) -> Status {
+    if (lease.work.merge_commit.empty())
+      return Error(Code::PermissionDenied, "this is not the lease of a merge");
+    EZ_TRY(context.services.repositories->mirrors.show_parts(lease.run));
+    answer->responder().empty(204);
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
+Status download_bundle(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "repository"}));
+  EZ_ASSIGN(const RunId id, run_of(request));
+  const std::string* given = request.query.find("repository");
+  const std::string name = given == nullptr ? "" : *given;
+  with_run(context, answer, id, Permission::kRunRead, [&context, answer, name](const Cow<core::Run>& found) {
+    const auto step = [&context, answer, name, run = repository_of_run(*found)]() -> Status {
+      EZ_ASSIGN(UniqueFd file, agents::open_spool(context.services.data_dir));
+      EZ_TRY(agents::write_bundle(context.services.repositories->mirrors, run, name, file.get()));
+      answer_with_file(answer, "application/octet-stream", std::move(file));
+      return {};
+    };
+    post_repository_step(context, &RepositoryServices::packs, answer, step);
+  });
+  return {};
+}
+
+}  // namespace
+
+void RepositoryServices::stop() {
+  stopping.cancel();
+  mirrors.stop();
+  for (Background* pool : {&fetches, &packs, &looks}) pool->stop();
+}
+
+void add_repository_routes(Router& router, Context& context) {
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/work/repository", Permission::kAgentWork, "Find the repository of a lease",
+       locate_repository},
+      {Method::kGet, "/v1/work/repository/refs", Permission::kAgentWork,
+       "List the commits that a lease needs", show_repository_refs},
+      {Method::kPost, "/v1/work/repository/git-upload-pack", Permission::kAgentWork,
+       "Fetch by git's protocol", upload_pack, kMaxFetchRequestBytes},
+      {Method::kPost, "/v1/work/repository/git-receive-pack", Permission::kAgentWork,
+       "Push by git's protocol", receive_pack, kMaxPushedBytes, BodyMode::kFile},
+      {Method::kGet, "/v1/work/repository/lfs/{sha256}", Permission::kAgentWork, "Get a large file",
+       get_large_file},
+      {Method::kPut, "/v1/work/repository/lfs/{sha256}", Permission::kAgentWork, "Store a large file",
+       put_large_file, kMaxPushedBytes, BodyMode::kFile},
+      {Method::kPost, "/v1/work/repository/parts", Permission::kAgentWork,
+       "Bring a merge into each repository of its run", show_repository_parts},
+      {Method::kGet, "/v1/runs/{run}/bundle", Permission::kRunRead,
+       "Get the commits of a run as a git bundle", download_bundle}};
+  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
+}
+
+}  // namespace ez::api

@@ -1,0 +1,22 @@
+// What starting one run and starting many have in common.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "api/context.h"
+
+namespace ez::api {
+
+// Called at most once, on any thread; not at all when the engine stops.
+using StartOutcome = std::function<void(const Result<core::Reply>&)>;
+
+// Starts the run that `body` describes. `answer` is only asked for permissions. With an error, `started` is
+// not called.
+[[nodiscard]] Status begin_start(Context& context, const Request& request, const Value& body,
+                                 const DeferredPtr& answer, const StartOutcome& started);
+
+// {"created":true,"run":"r12"}
+[[nodiscard]] std::string started_json(const core::Reply& reply);
+
+}  // namespace ez::api

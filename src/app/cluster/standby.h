@@ -1,0 +1,32 @@
+// Standby: what a member runs while another one leads. It applies the log, keeps history, and has the API
+// behind a port of the loopback, where the relay asks for reads that may be a little old.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "app/cluster/role.h"
+#include "cli/ports.h"
+#include "cluster/member/member.h"
+#include "cluster/member/shared_files.h"
+#include "http/client.h"
+#include "http/parser.h"
+
+namespace ez::app {
+
+class Standby : public Role {
+ public:
+  // Returns when it has caught up. The references outlive it.
+  [[nodiscard]] static Result<std::unique_ptr<Standby>> start(const cli::ServeOptions& options,
+                                                              cluster::Backing& backing,
+                                                              cluster::Member& member,
+                                                              cluster::SharedFiles& files);
+
+  // Takes over the leader's changes of accounts and keys.
+  [[nodiscard]] virtual Status refresh() = 0;
+  // As RelaySettings::answer_here. Any thread.
+  [[nodiscard]] virtual std::optional<http::ClientAnswer> answer(const http::Head& head,
+                                                                 const std::string& caller) = 0;
+};
+
+}  // namespace ez::app

@@ -1,0 +1,41 @@
+#include "app/managed_worker.h"
+
+#include <algorithm>
+#include <csignal>
+
+#include "agents/sandbox/usage_meter.h"
+#include "kube/probe_server.h"
+#include "telemetry/log.h"
+
+namespace ez::app {
+
+agents::Worker::Runner with_usage(agents::Worker::Runner inner) {
+  return [run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
+                                  const Cancellation& cancel) {
+    agents::UsageMeter meter;
+    protocol::TaskResult result = run(item, log, cancel);
+    result.used_memory_mb = meter.memory_mb();
+    result.used_millicores = meter.millicores();
+    return result;
+  };
+}
+
+Result<std::unique_ptr<http::Server>> start_probes(const std::string& listen, const Workers& workers) {
+  if (listen.empty()) return std::unique_ptr<http::Server>();
+  return kube::start_probe_server(listen, [&workers] {
+    return std::none_of(workers.begin(), workers.end(), [](const auto& one) { return one->agent().empty(); });
+  });
+}
+
+void drain_workers(const Workers& workers, std::int64_t patience_ms, cli::StopSignals& signals) {
+  for (const auto& worker : workers) worker->drain();
+  EZ_LOG(kInfo, "agent", "draining", {"patience_ms", patience_ms});
+  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+  while (std::chrono::steady_clock::now() < until &&
+         std::any_of(workers.begin(), workers.end(), [](const auto& one) { return one->running() > 0; })) {
+    if (const int signal = signals.wait_for(std::chrono::milliseconds(100)); signal != 0 && signal != SIGTERM)
+      return;
+  }
+}
+
+}  // namespace ez::app

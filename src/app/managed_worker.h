@@ -1,0 +1,23 @@
+// What a worker does for whoever starts and stops it: it measures, answers probes, and drains.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "agents/attempt/worker.h"
+#include "cli/signals.h"
+#include "http/server.h"
+
+namespace ez::app {
+
+using Workers = std::vector<std::unique_ptr<agents::Worker>>;
+
+// Adds to each result what its commands used.
+[[nodiscard]] agents::Worker::Runner with_usage(agents::Worker::Runner inner);
+// Ready once all are registered. Null without an address. The workers outlive it.
+[[nodiscard]] Result<std::unique_ptr<http::Server>> start_probes(const std::string& listen,
+                                                                 const Workers& workers);
+// Takes no more work and waits for what runs, until the time is over or a signal other than SIGTERM comes.
+void drain_workers(const Workers& workers, std::int64_t patience_ms, cli::StopSignals& signals);
+
+}  // namespace ez::app

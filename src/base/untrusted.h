@@ -1,0 +1,16 @@
+// Texts of strangers: framed so that an agent can tell them from its instructions, and so that they are
+// recognised wherever a workflow puts them. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace ez {
+
+// The text cannot close its frame. `source`: "an issue by mallory".
+[[nodiscard]] std::string mark_untrusted(std::string_view text, std::string_view source);
+[[nodiscard]] bool holds_untrusted(std::string_view text);
+// For people: the text without the frames in it.
+[[nodiscard]] std::string unmark_untrusted(std::string text);
+
+}  // namespace ez

@@ -1,0 +1,89 @@
+#include "cli/agents_md.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "cli/saved_text.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::string_view kLessonsBegin = "<!-- ez knowledge: begin -->";
+constexpr std::string_view kLessonsEnd = "<!-- ez knowledge: end -->";
+
+// Of "- ", "* ", "+ " or "12. "; 0: it is no item of a list.
+std::size_t bullet_size(std::string_view line) {
+  const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
+  if (digits > 0) return line.substr(digits).starts_with(". ") ? digits + 2 : 0;
+  return line.starts_with("- ") || line.starts_with("* ") || line.starts_with("+ ") ? 2 : 0;
+}
+
+// Only at the beginning of a line, where no lesson can stand.
+std::size_t find_marker(std::string_view text, std::string_view marker) {
+  return ("\n" + std::string(text)).find("\n" + std::string(marker));
+}
+
+}  // namespace
+
+std::vector<std::string> lessons_in_markdown(std::string_view markdown) {
+  std::vector<std::string> lessons;
+  bool open = false, in_code = false, in_comment = false;
+  std::string_view heading;  // that nothing has followed yet
+  while (!markdown.empty()) {
+    const std::size_t end = std::min(markdown.find('\n'), markdown.size() - 1);
+    const std::string_view line = strip(markdown.substr(0, end + 1));
+    markdown.remove_prefix(end + 1);
+    if (!in_code && (in_comment || line.starts_with("<!--"))) {
+      in_comment = line.find("-->") == std::string_view::npos;
+    } else if (line.starts_with("```") || line.starts_with("~~~")) {
+      in_code = !in_code;
+      if (lessons.empty() || !heading.empty()) lessons.emplace_back(heading);
+      heading = {};
+      open = false;
+    } else if (in_code) {
+      if (!line.empty()) lessons.back() += " `" + std::string(line) + "`";
+    } else if (line.starts_with('#') || line.find_first_not_of("-=*_|: ") == std::string_view::npos) {
+      if (line.starts_with('#')) heading = strip(line, "# ");
+      open = false;
+    } else {
+      if (!open || bullet_size(line) > 0 || line.starts_with('|')) lessons.emplace_back();
+      lessons.back() += " " + std::string(line.substr(bullet_size(line)));
+      heading = {};
+      open = true;
+    }
+  }
+  for (std::string& lesson : lessons) {
+    lesson = trimmed(printable(lesson));
+    lesson.erase(
+        std::unique(lesson.begin(), lesson.end(), [](char a, char b) { return a == ' ' && b == ' '; }),
+        lesson.end());
+  }
+  std::erase(lessons, "");
+  return lessons;
+}
+
+Result<std::string> with_lessons(std::string_view markdown, const std::vector<std::string>& lessons) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (markdown.find('\0') != std::string_view::npos) return Error(Code::InvalidArgument, "it is not UTF-8");
+  const std::string mark(markdown.starts_with(kByteOrderMark) ? kByteOrderMark : "");
+  markdown.remove_prefix(mark.size());
+  const std::string newline = markdown.find("\r\n") == std::string_view::npos ? "\n" : "\r\n";
+  const std::size_t begin = find_marker(markdown, kLessonsBegin);
+  const std::size_t end = find_marker(markdown, kLessonsEnd);
+  const bool has_section = begin != std::string_view::npos;
+  if (end < begin || (has_section && end == std::string_view::npos))
+    return Error(Code::InvalidArgument, "the two comments around its lessons do not match",
+                 "Mend or remove them.");
+  std::string out(markdown.substr(0, begin));
+  if (!has_section && !out.empty()) out += out.ends_with('\n') ? newline : newline + newline;
+  const std::string rest = has_section ? std::string(markdown.substr(end + kLessonsEnd.size())) : newline;
+  const std::vector<std::string> own = lessons_in_markdown(out + rest);
+  out += std::string(kLessonsBegin) + newline + "## Lessons" + newline + newline;
+  for (const std::string& lesson : lessons) {
+    if (std::count(own.begin(), own.end(), lesson) == 0) out += "- " + printable(lesson) + newline;
+  }
+  return mark + out + std::string(kLessonsEnd) + rest;
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,34 @@
+#include "cli/question_text.h"
+
+#include <algorithm>
+
+#include "cli/text.h"
+#include "cli/view_items.h"
+
+namespace ez::cli {
+
+std::string question_text(const Value& question) {
+  std::string out = "  " + printable(question.string_or("text", "")) + "\n";
+  int number = 0;
+  for (const Value& choice : view_items(question, "choices"))
+    out += "    " + std::to_string(++number) + ") " +
+           printable(choice.is_string() ? choice.as_string() : "") + "\n";
+  const std::string due = printable(question.string_or("due_at", ""));
+  const std::string fallback = printable(question.string_or("default", ""));
+  if (due.empty()) return out;
+  return out + "  Without an answer by " + due + (fallback.empty() ? " the task pauses." : ": " + fallback) +
+         "\n";
+}
+
+Value answer_body(const Value& question, const std::string& typed) {
+  Value body(Value::Map{{"text", typed}});
+  if (const Value* number = question.find("number")) body.set("question", *number);
+  const auto choices = view_items(question, "choices");
+  if (std::find(choices.begin(), choices.end(), Value(typed)) != choices.end()) return body;
+  for (std::size_t i = 0; i < choices.size(); ++i) {
+    if (typed == std::to_string(i + 1)) body.set("text", choices[i]);
+  }
+  return body;
+}
+
+}  // namespace ez::cli

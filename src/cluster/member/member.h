@@ -1,0 +1,91 @@
+// Member: one server's place in a cluster. It is on the list of members, shows that it is alive, knows who
+// leads, and campaigns when it is told to. Threads of its own keep that up.
+//
+// Thread-safe, but campaign() and resign() come from one thread. What returns a Result asks the store.
+#pragma once
+
+#include <mutex>
+#include <optional>
+#include <thread>
+
+#include "base/value.h"
+#include "cluster/log/replicated_log.h"
+#include "cluster/member/backing.h"
+
+namespace ez::cluster {
+
+struct MemberOptions {
+  std::string name, url, version;
+  std::function<void()> wake;  // the leader has changed, or this one should stop leading. Any thread.
+};
+
+// Who leads, as far as one member knows.
+struct LeaderView {
+  std::string url;  // empty: nobody
+  bool self = false;
+  bool vacant = false;    // a campaign may win
+  bool in_touch = false;  // the store has said so within the last two leases
+};
+
+class Member {
+ public:
+  // Errors besides the store's: VERSION_BARRIER, CLUSTER_MISMATCH (a server that runs has the name).
+  [[nodiscard]] static Result<std::unique_ptr<Member>> join(Backing& backing, MemberOptions options);
+  ~Member();
+
+  [[nodiscard]] LeaderView leader() const;
+  // Why it cannot stay a member.
+  [[nodiscard]] std::optional<Error> failure() const;
+  // The log that this server applies now; null before that one ends.
+  void observe(ReplicatedLog* log);
+  // Why it should not lead; empty: it may.
+  void set_trouble(std::string trouble);
+
+  // Null: another one leads. The term is renewed until resign().
+  [[nodiscard]] Result<std::shared_ptr<Term>> campaign();
+  void resign();
+  // What the term writes: the newest semantics that all members know, and never older ones than before.
+  [[nodiscard]] Result<std::uint32_t> settle_semantics(Term& term);
+  // It was asked to, or has trouble that another has not, or a new term would write newer semantics.
+  [[nodiscard]] bool should_resign() const { return should_resign_; }
+
+  [[nodiscard]] Result<Value> status() const;
+  // WRONG_STATE: nobody else could lead.
+  [[nodiscard]] Status step_down();
+  // MEMBER_NOT_FOUND; WRONG_STATE: it runs.
+  [[nodiscard]] Status remove(const std::string& name);
+
+ private:
+  Member(Backing& backing, MemberOptions options);
+  [[nodiscard]] Status enrol();
+  [[nodiscard]] Status show_life();
+  void read_leader();
+  void look_after_term();
+  void keep_up();
+  void keep_watching(const char* key, const std::function<void()>& changed);
+  [[nodiscard]] Result<Value::List> members() const;
+  [[nodiscard]] std::chrono::milliseconds beat() const;
+
+  Backing& backing_;
+  Store& store_;
+  const MemberOptions options_;
+  const Entry listed_;
+  LeaseId lease_ = 0;  // like the next: keep_up()'s
+  std::string shown_;
+  std::atomic<std::uint32_t> semantics_{0};  // of the term; 0: it has none
+  std::atomic<bool> should_resign_{false};
+
+  mutable std::mutex mutex_;
+  Value leader_;
+  std::int64_t leader_read_us_ = 0;
+  std::shared_ptr<Term> term_;
+  ReplicatedLog* log_ = nullptr;
+  std::string trouble_;
+  std::optional<Error> failure_;
+
+  Cancellation stop_;
+  std::vector<std::jthread> threads_;
+  std::jthread renewer_;
+};
+
+}  // namespace ez::cluster

@@ -1,0 +1,62 @@
+// forges.yaml (docs/forges/setup.md): the forges that a server may call, and as whom. An address that a user
+// gives only chooses among them, so a token goes to no other host.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "security/crypto/key.h"
+#include "security/security_file.h"
+
+namespace ez::forge {
+
+// What `KEY_file` or `KEY_env` names. It is read at each use, so a file can be replaced.
+struct SecretSource {
+  std::string file;
+  std::string variable;
+
+  [[nodiscard]] bool given() const { return !file.empty() || !variable.empty(); }
+  // One line, which the server's log then hides. Errors: INVALID_ARGUMENT.
+  [[nodiscard]] Result<std::string> read() const;
+};
+[[nodiscard]] SecretSource read_secret_source(security::Section& section, const std::string& key);
+// Without a slash at its end; empty when absent.
+[[nodiscard]] std::string read_web_address(security::Section& section, std::string_view key);
+[[nodiscard]] bool is_address_of(std::string_view scheme, std::string_view url);
+// An empty path reads as an empty file.
+[[nodiscard]] Result<security::Section> open_settings(const std::string& path);
+
+enum class ForgeType { kGitHub, kGitLab, kGitea };
+
+struct CommitSettings {
+  std::string name;
+  std::string email;
+  std::string signing_key;  // the file of an SSH key
+  std::vector<std::string> co_authors;
+};
+
+struct ForgeSettings {
+  std::string name;
+  ForgeType type = ForgeType::kGitHub;
+  std::string url;
+  std::string api;
+  std::string ssh_host;  // besides the host of `url`
+  SecretSource token;
+  std::string app_id;
+  std::optional<security::Key> app_key;
+  SecretSource webhook_secret;
+  std::int64_t poll_ms = 30'000;
+  std::int64_t timeout_ms = 30'000;
+  std::vector<std::string> namespaces{"default"};  // patterns, as are the next
+  std::vector<std::string> repositories{"*"};
+  CommitSettings commits;
+};
+
+// Those of the file, then the public ones whose usual variable is set.
+[[nodiscard]] Result<std::vector<ForgeSettings>> load_forges(const std::string& path, bool with_public);
+[[nodiscard]] bool matches_any(const std::vector<std::string>& patterns, const std::string& text);
+// "org/name" when the address (http, ssh or scp's form) is that of a repository of this forge; else empty.
+[[nodiscard]] std::string repository_on(const ForgeSettings& forge, std::string_view address);
+
+}  // namespace ez::forge

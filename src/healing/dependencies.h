@@ -1,0 +1,25 @@
+// The health of what a server depends on. Nothing is called for it: each part already knows how it fares.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "healing/sight.h"
+
+namespace ez::models {
+class Gateway;
+}
+namespace ez::queue {
+class Manager;
+}
+
+namespace ez::healing {
+
+// Findings of providers and keys, and the tokens that each agent type has used and may use.
+void look_at_models(const models::Gateway& gateway, std::int64_t wall_ms, StateSight& seen);
+void look_at_brokers(queue::Manager& brokers, std::vector<fleet::Finding>& findings);
+void look_at_guards(std::vector<fleet::Finding>& findings);
+[[nodiscard]] fleet::Finding look_at_disk(const std::string& folder, fleet::Depletion& trend,
+                                          std::int64_t now_ms);
+
+}  // namespace ez::healing

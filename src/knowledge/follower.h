@@ -1,0 +1,55 @@
+// Follower: brings what the engine tells into the graph. It never holds the engine up: whatever it missed,
+// through a crash, a store that was away or a full queue, it reads again from the live runs and from history.
+#pragma once
+
+#include "engine/change_listener.h"
+#include "knowledge/graph.h"
+
+namespace ez::engine {
+class Engine;
+}
+
+namespace ez::knowledge {
+
+class Follower final : public engine::ChangeListener {
+ public:
+  // `wake` is called on the engine's loop when there is something for advance().
+  Follower(engine::Engine& engine, Graph& graph, std::function<void()> wake)
+      : engine_(engine), graph_(graph), wake_(std::move(wake)) {}
+
+  // Off while the engine replays its log, and from when the server stops.
+  void listen(bool on) { listening_ = on; }
+  // Learns and links all that has happened. One thread.
+  [[nodiscard]] Status advance();
+  [[nodiscard]] bool behind() const { return behind_; }
+
+  void finished(const Cow<core::Run>& run) override;
+  void changed(const core::State& state, std::span<const core::RunEvent> events,
+               std::uint64_t first_id) override;
+  [[nodiscard]] bool full() const override { return false; }
+  [[nodiscard]] Status flush() override { return {}; }
+
+ private:
+  struct News {
+    Cow<core::Run> run;
+    std::set<std::uint32_t> tasks{};  // none: all
+  };
+
+  [[nodiscard]] Status catch_up();
+  [[nodiscard]] Status read_history(const std::string& name_space, const std::string& workflow);
+  [[nodiscard]] Status learn(const std::vector<News>& all);
+
+  engine::Engine& engine_;
+  Graph& graph_;
+  const std::function<void()> wake_;
+  std::atomic<bool> listening_{false};
+  std::atomic<bool> behind_{true};
+  std::vector<Cow<core::Run>> ended_;  // the loop's: their changes are yet to be told
+  std::int64_t marked_ms_ = 0;         // advance()'s: runs that ended before it are in the store
+  std::mutex mutex_;
+  std::map<RunId, News> queue_;
+  bool overflowed_ = false;
+  std::int64_t told_ms_ = 0;
+};
+
+}  // namespace ez::knowledge

@@ -1,0 +1,23 @@
+// Texts as the graph keeps and shows them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/value.h"
+
+namespace ez::knowledge {
+
+// At most so many bytes of valid UTF-8, without control characters other than the line break.
+[[nodiscard]] std::string clean_text(std::string_view text, std::size_t max_bytes);
+// The same on one line, with single spaces.
+[[nodiscard]] std::string single_line(std::string_view text, std::size_t max_bytes);
+// Its first 16 KiB without the secrets that this process knows, and without what has the shape of one.
+[[nodiscard]] std::string without_secrets(std::string_view text);
+
+// The list of that name in a map, and the first texts of it; empty when there is none.
+[[nodiscard]] const Value::List& list_at(const Value& map, std::string_view name);
+[[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view name,
+                                                std::size_t most = SIZE_MAX);
+
+}  // namespace ez::knowledge

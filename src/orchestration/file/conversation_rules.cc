@@ -1,0 +1,83 @@
+#include "orchestration/file/conversation_rules.h"
+
+#include "orchestration/file/decoder.h"
+#include "orchestration/file/schema.h"
+
+namespace ez::orchestration {
+namespace {
+
+constexpr std::uint32_t kMostQuestionsOrRestarts = 100;
+constexpr std::size_t kMaxInstructionPaths = 50;
+constexpr std::size_t kMaxInstructionPathBytes = 500;
+constexpr std::size_t kMaxInstructionText = 16 * 1024;
+
+std::optional<Fields> fields_below(Decoder& decoder, const Fields& fields, std::string_view key,
+                                   const std::string& example) {
+  const auto node = fields.get(key);
+  if (!node) return std::nullopt;
+  if (decoder.tree.kind(*node) == SourceTree::Kind::kMap)
+    return Fields(decoder, *node, in_quotes(key), schema_keys(key));
+  decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + example + "`.");
+  return std::nullopt;
+}
+
+void read_conversation_rules(const Fields& fields, Value& out) {
+  for (const std::string_view key : {"questions", "restarts"}) {
+    std::uint32_t count = 0;
+    fields.read_uint(key, count, 0, kMostQuestionsOrRestarts);
+    if (fields.get(key)) out.set(key, std::int64_t{count});
+  }
+  for (const std::string_view key : {"wait", "stuck_after"}) {
+    std::int64_t ms = 0;
+    fields.read_duration(key, ms, 1'000, key == "wait");
+    if (fields.get(key)) out.set(std::string(key) + "_ms", ms);
+  }
+  bool resume = true;
+  fields.read_bool("resume", resume);
+  if (fields.get("resume")) out.set("resume", resume);
+}
+
+void read_instructions(Decoder& decoder, const Fields& fields, Value& out) {
+  for (const std::string_view key : {"add", "omit"}) {
+    Value::List paths;
+    for (const NodeId node : fields.read_list(key, kMaxInstructionPaths, std::string(key) + ": [STYLE.md]")) {
+      const std::string path(decoder.tree.is_scalar(node) ? decoder.tree.text(node) : "");
+      if (path.empty() || path.size() > kMaxInstructionPathBytes || (key == "add" && path[0] == '/') ||
+          ("/" + path + "/").find("/../") != std::string::npos)
+        decoder.error(node, "this must be a path within the repository", "For example `docs/STYLE.md`.");
+      paths.emplace_back(path);
+    }
+    if (fields.get(key)) out.set(key, std::move(paths));
+  }
+  std::string words;
+  fields.read_text("text", words, kMaxInstructionText);
+  if (fields.get("text")) out.set("text", std::move(words));
+}
+
+}  // namespace
+
+ConversationRules conversation_rules_of(const Value& given) {
+  ConversationRules rules;
+  rules.questions = given.int_or("questions", rules.questions);
+  rules.wait_ms = given.int_or("wait_ms", rules.wait_ms);
+  rules.attended = given.find("wait_ms") != nullptr;
+  rules.stuck_after_ms = given.int_or("stuck_after_ms", rules.stuck_after_ms);
+  rules.restarts = given.int_or("restarts", rules.restarts);
+  rules.resume = given.bool_or("resume", rules.resume);
+  return rules;
+}
+
+void read_conversation(Decoder& decoder, const Fields& fields, Task& task) {
+  if (const auto rules = fields_below(decoder, fields, "conversation", "conversation: {wait: 8h}"))
+    read_conversation_rules(*rules, task.conversation);
+  if (const auto named = fields_below(decoder, fields, "instructions", "instructions: {add: [STYLE.md]}"))
+    read_instructions(decoder, *named, task.instructions);
+  if (task.id.empty() || fields.get("prompt")) return;  // `defaults` have no id
+  task.conversation = task.instructions = {};
+  for (const std::string_view key : {"conversation", "instructions"}) {
+    if (const auto node = fields.key(key))
+      decoder.error(*node, in_quotes(key) + " is for tasks with a `prompt`", "Remove it.");
+  }
+}
+
+}  // namespace ez::orchestration

@@ -1,0 +1,43 @@
+// `publish` of a workflow as ordinary tasks behind those of the file (docs/adr/0123-publishing-is-tasks.md):
+//
+//   pr-check-N    a `verify` once more, on the final tree
+//   pr-open       waits until the server has pushed and opened the request
+//   pr-review-K   waits for what comes back; its output says what round K has to do
+//   pr-update-K   merges what others have committed
+//   pr-revise-K   an agent that did the work answers; pr-revise-K-2 and so on for further agents
+//
+// Pure.
+#pragma once
+
+#include "orchestration/file/definition.h"
+
+namespace ez::orchestration {
+
+inline constexpr std::string_view kPublishingPrefix = "pr-";
+inline constexpr std::string_view kOpenTask = "pr-open";
+inline constexpr std::string_view kCheckTaskPrefix = "pr-check-";
+inline constexpr std::string_view kPublisher = "ez";         // the principal that ends those waits
+inline constexpr std::string_view kIssueLabel = "ez/issue";  // of a run that an issue started: "URL#NUMBER"
+inline constexpr std::uint32_t kMaxFollowUps = 20;
+
+[[nodiscard]] std::string review_task(std::uint32_t round);
+[[nodiscard]] std::string update_task(std::uint32_t round);
+// `author` counts from 0.
+[[nodiscard]] std::string revise_task(std::uint32_t round, std::size_t author);
+[[nodiscard]] bool is_publishing_task(const Workflow& workflow, std::string_view id);
+[[nodiscard]] bool is_same_agent(const AgentNeed& one, const AgentNeed& other);
+// Whether a pass of `task`'s check is one of the check of `other`, too.
+[[nodiscard]] bool covers_check(const Task& task, const Task& other);
+// "Ada <ada@example.org>".
+[[nodiscard]] bool is_git_person(std::string_view text);
+
+struct FollowUp {
+  std::uint32_t tries = 3;
+  std::optional<AgentNeed> agent;  // none: those that did the work
+  std::optional<Template> verify;  // none: their checks
+};
+
+// Of a workflow whose graph is sound. Without an agent that could answer there are no rounds.
+void add_publishing_tasks(Workflow& workflow, const FollowUp& follow_up);
+
+}  // namespace ez::orchestration

@@ -1,0 +1,42 @@
+#include "storage/shared_logs.h"
+
+#include <cstdlib>
+
+namespace ez::storage {
+namespace {
+
+std::string shared_log_folder(const AttemptId& id) {
+  return kSharedLogs + to_text(id.run) + "/" + id.task + "." + std::to_string(id.attempt) + "/";
+}
+
+}  // namespace
+
+Status share_log(ObjectStore& objects, const AttemptId& id, std::uint64_t offset, std::string_view bytes) {
+  const std::string from = std::to_string(offset), to = std::to_string(offset + bytes.size());
+  return objects.put(shared_log_folder(id) + std::string(20 - from.size(), '0') + from + "-" + to, bytes);
+}
+
+Status fetch_shared_log(ObjectStore& objects, const AttemptId& id, std::uint64_t offset,
+                        const std::function<Status(std::string_view)>& take) {
+  const std::string folder = shared_log_folder(id);
+  for (std::string after;;) {
+    EZ_ASSIGN(const auto pieces, objects.list(folder, after));
+    if (pieces.empty()) return {};
+    after = pieces.back().name;
+    for (const ObjectInfo& piece : pieces) {
+      const std::uint64_t from = std::strtoull(piece.name.c_str() + folder.size(), nullptr, 10);
+      if (from > offset) return {};  // a rule of the bucket has removed what came before
+      if (from + piece.bytes <= offset) continue;
+      EZ_ASSIGN(std::string bytes, objects.get(piece.name));
+      EZ_TRY(take(bytes.erase(0, offset - from)));
+      offset += bytes.size();
+    }
+  }
+}
+
+std::optional<RunId> run_of_shared_log(std::string_view name) {
+  name.remove_prefix(name.find('/') + 1);
+  return parse_run_id(name.substr(0, name.find('/')));
+}
+
+}  // namespace ez::storage

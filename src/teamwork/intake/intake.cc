@@ -1,0 +1,252 @@
+#include "teamwork/intake/intake.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/fields.h"
+#include "base/json.h"
+#include "base/untrusted.h"
+#include "orchestration/time/cadence.h"
+#include "queue/embedded/embedded_bus.h"
+#include "queue/wait_for.h"
+#include "teamwork/markdown.h"
+
+namespace ez::teamwork {
+namespace {
+
+constexpr std::size_t kRememberedEvents = 1'000;
+constexpr std::int64_t kSettleMs = 5'000;  // forges tell times to the second, and their lists lag
+constexpr std::int64_t kCatchUpMs = 24 * 3'600'000;
+
+std::string cursor_key(const std::string& name_space, const std::string& name) {
+  return "forge/" + name_space + "/" + name + "/cursor";
+}
+
+}  // namespace
+
+class Intake::Watch {
+ public:
+  Watch(Intake& owner, std::string key) : owner_(owner), key_(std::move(key)) {}
+
+  Jobs::Pause turn() {
+    {
+      const std::lock_guard lock(owner_.mutex_);
+      const auto entry = owner_.entries_.find(key_);
+      trigger_ = entry == owner_.entries_.end() ? ForgeTrigger() : entry->second.trigger;
+    }
+    if (trigger_.source.is_null()) return keep({}).ok() ? Jobs::Pause() : backoff_.failed();
+    const Result<std::int64_t> pause_ms = look();
+    if (pause_ms.ok()) backoff_ = {};
+    view_.set("problem", pause_ms.ok() ? Value() : Value(pause_ms.error().to_string()));
+    if (pause_ms.ok()) view_.set("looked_at", format_time(system_clock().now_ms()));
+    const std::lock_guard lock(owner_.mutex_);
+    if (const auto entry = owner_.entries_.find(key_); entry != owner_.entries_.end())
+      entry->second.view = view_;
+    return pause_ms.ok() ? Jobs::Pause(*pause_ms) : backoff_.failed();
+  }
+
+ private:
+  struct Seen {
+    std::int64_t updated_ms = 0;
+    std::int64_t first_ms = 0;  // when it was first seen so
+    bool settled = false;
+  };
+
+  [[nodiscard]] std::string setting(std::string_view key) const { return text_at(trigger_.source, key); }
+
+  Result<std::int64_t> look() {
+    EZ_ASSIGN(project_, owner_.ports_.forges.project(trigger_.name_space, setting("repository")));
+    cursor_ = Value::Map{{"since", setting("since")}};
+    for (const auto& [key, text] : owner_.bus_.settings(key_)) {
+      if (const auto kept = parse_json(text); kept.ok() && text_at(*kept, "since") == setting("since"))
+        cursor_ = *kept;
+    }
+    if (setting("on") == "schedule") return look_at_clock();
+    EZ_TRY(setting("on") == "push" ? look_at_branch() : look_at_issues());
+    return project_->settings().poll_ms;
+  }
+
+  Status keep(const Value& cursor) {
+    const std::string text = cursor.is_null() ? "" : to_json(cursor);
+    EZ_TRY(queue::wait_for<bool>([&](auto done) { owner_.bus_.set(key_, text, done); }));
+    return {};
+  }
+
+  Status emit(const std::string& id, Value event) {
+    event.set("on", setting("on"));
+    event.set("repository", project_->url());
+    queue::Message message;
+    message.id = setting("since") + "/" + id;
+    message.topic = (trigger_.name_space == "default" ? "" : trigger_.name_space + "/") + trigger_.topic;
+    message.payload = to_json(event);
+    EZ_TRY(queue::publish_and_wait(owner_.bus_, std::move(message)));
+    return {};
+  }
+
+  Result<Value> branch_event() {
+    EZ_ASSIGN(const std::string branch,
+              setting("branch").empty() ? project_->default_branch() : setting("branch"));
+    EZ_ASSIGN(const std::string commit, project_->branch_head(branch));
+    return Value(Value::Map{{"branch", branch}, {"commit", commit}});
+  }
+
+  Status look_at_branch() {
+    EZ_ASSIGN(Value event, branch_event());
+    const std::string before = text_at(cursor_, "commit");
+    const std::string commit = text_at(event, "commit");
+    if (commit == before) return {};
+    event.set("before", before);
+    if (!before.empty()) EZ_TRY(emit(text_at(cursor_, "pushes") + "/" + commit, event));
+    cursor_.set("commit", commit);
+    cursor_.set("pushes", cursor_.int_or("pushes", 0) + 1);
+    return keep(cursor_);
+  }
+
+  // Of ticks that were missed, the last one counts.
+  Result<std::int64_t> look_at_clock() {
+    EZ_ASSIGN(const auto cadence, orchestration::Cadence::parse(setting("cron")));
+    const std::int64_t now = system_clock().now_ms();
+    const std::int64_t done =
+        std::max(cursor_.int_or("tick", forge::time_at(cursor_, "since")), now - kCatchUpMs);
+    std::int64_t tick = done;
+    while (const auto next = cadence.next_ms(tick, now, {})) tick = *next;
+    if (tick != done) {
+      EZ_ASSIGN(Value event, branch_event());
+      event.set("at", format_time(tick));
+      EZ_TRY(emit(std::to_string(tick), event));
+      cursor_.set("tick", tick);
+      EZ_TRY(keep(cursor_));
+    }
+    return cadence.next_ms(now, now + 60'000, {}).value_or(now + 60'000) - now;
+  }
+
+  Status look_at_issues() {
+    const forge::IssueFilter filter{setting("label"), setting("assignee")};
+    EZ_ASSIGN(const auto issues, project_->issues(filter));
+    const std::int64_t since = forge::time_at(cursor_, "since") / 1000 * 1000;
+    const std::int64_t now = system_clock().now_ms();
+    std::erase_if(seen_, [&](const auto& entry) {
+      return std::ranges::count(issues, entry.first, &forge::Issue::number) == 0;
+    });
+    for (auto issue = issues.rbegin(); issue != issues.rend(); ++issue) {
+      if (issue->updated_ms < since) continue;
+      Seen& seen = seen_[issue->number];
+      if (seen.updated_ms != issue->updated_ms) seen = {issue->updated_ms, now, false};
+      if (seen.settled) continue;
+      EZ_ASSIGN(const forge::IssueEvent event, project_->issue_event(issue->number, filter));
+      if (event.at_ms >= since) EZ_TRY(take(*issue, event));
+      seen.settled = event.id != 0 && now - seen.first_ms > kSettleMs;
+    }
+    return {};
+  }
+
+  Status take(const forge::Issue& issue, const forge::IssueEvent& event) {
+    Value::List handled = list_at(cursor_, "events");
+    if (event.id <= cursor_.int_or("forgotten", 0) || std::ranges::count(handled, Value(event.id)) > 0)
+      return {};
+    const std::vector<std::string> allowed = texts_at(trigger_.source, "allow");
+    EZ_ASSIGN(const bool may, forge::is_trusted(*project_, event.actor, allowed));
+    EZ_TRY(owner_.ports_.authorizer.audit().record(
+        {.principal = project_->settings().name + ":" + event.actor.login,
+         .action = "trigger.fire",
+         .resource = "trigger/" + trigger_.name,
+         .name_space = trigger_.name_space,
+         .allowed = may,
+         .details = Value::Map{{"issue", issue.url}}}));
+    if (may) {
+      EZ_ASSIGN(const bool trusted, forge::is_trusted(*project_, issue.author, allowed));
+      EZ_TRY(emit(std::to_string(event.id),
+                  Value::Map{{"actor", event.actor.login}, {"issue", issue_value(issue, trusted)}}));
+    } else {
+      view_.set("refused", view_.int_or("refused", 0) + 1);
+      view_.set("last_refused", event.actor.login + " at " + issue.url);
+    }
+    handled.emplace_back(event.id);
+    std::ranges::sort(handled, {}, &Value::as_int);
+    if (handled.size() > kRememberedEvents) {
+      cursor_.set("forgotten", handled.front());
+      handled.erase(handled.begin());
+    }
+    cursor_.set("events", handled);
+    return keep(cursor_);
+  }
+
+  static Value issue_value(const forge::Issue& issue, bool trusted) {
+    const auto framed = [&](const std::string& given) {
+      const std::string text = text_start(given, 64 * 1024);
+      return trusted ? text : mark_untrusted(text, "an issue by " + issue.author.login);
+    };
+    return Value::Map{{"number", issue.number},    {"url", issue.url},       {"author", issue.author.login},
+                      {"trusted", trusted},        {"labels", issue.labels}, {"title", framed(issue.title)},
+                      {"body", framed(issue.body)}};
+  }
+
+  Intake& owner_;
+  const std::string key_;
+  ForgeTrigger trigger_;
+  std::unique_ptr<forge::Project> project_;
+  Value cursor_;
+  Value view_;
+  std::map<std::int64_t, Seen> seen_;  // by number of the issue
+  Backoff backoff_;
+};
+
+Result<Value> Intake::read_source(const std::string& name_space, const Value& given,
+                                  const Value& before) const {
+  Fields fields(given, "forge");
+  const std::string address = fields.need_line("repository", 500);
+  const std::string on = fields.need_line("on", 20);
+  const bool of_issues = on == "label" || on == "assignment";
+  if (!of_issues && on != "push" && on != "schedule")
+    fields.fail("on", "must be label, assignment, push or schedule");
+  Value source(Value::Map{{"on", on}});
+  const auto read = [&](std::string_view key, bool needed, bool possible) {
+    const std::string text = needed ? fields.need_line(key, 200) : fields.line(key, 200);
+    if (text.empty()) return;
+    if (!needed && !possible) fields.fail(key, "has no meaning on " + on);
+    source.set(key, text);
+  };
+  read("label", on == "label", false);
+  read("assignee", on == "assignment", false);
+  read("cron", on == "schedule", false);
+  read("branch", false, !of_issues);
+  const std::vector<std::string> allow = fields.lines("allow", 200, 100);
+  if (!allow.empty() && !of_issues) fields.fail("allow", "has no meaning on " + on);
+  if (text_at(source, "label").find(',') != std::string::npos)
+    fields.fail("label", "is one label, without a comma");
+  (void)fields.any("since");  // of a trigger that is sent back as it was shown
+  EZ_TRY(fields.done());
+  if (on == "schedule") EZ_TRY(orchestration::Cadence::parse(text_at(source, "cron")));
+  EZ_ASSIGN(const auto project, ports_.forges.project(name_space, address));
+  source.set("repository", project->url());
+  const auto same = [&](std::string_view key) { return text_at(source, key) == text_at(before, key); };
+  const bool goes_on =
+      same("repository") && same("on") && same("label") && same("assignee") && same("branch") && same("cron");
+  source.set("since", goes_on ? text_at(before, "since") : format_time(system_clock().now_ms()));
+  source.set("allow", Value::List(allow.begin(), allow.end()));
+  return source;
+}
+
+void Intake::watch(const ForgeTrigger& trigger) {
+  const std::string key = cursor_key(trigger.name_space, trigger.name);
+  const std::lock_guard lock(mutex_);
+  if (trigger.source.is_null() && entries_.erase(key) == 0) return;
+  if (!trigger.source.is_null()) entries_[key].trigger = trigger;
+  if (!jobs_.wake(key)) jobs_.add(key, [one = std::make_shared<Watch>(*this, key)] { return one->turn(); });
+}
+
+void Intake::repository_changed(const std::string& url) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [key, entry] : entries_) {
+    const bool backs_off = !text_at(entry.view, "problem").empty();
+    if (!backs_off && lower(text_at(entry.trigger.source, "repository")) == lower(url)) jobs_.wake(key);
+  }
+}
+
+Value Intake::view(const std::string& name_space, const std::string& name) const {
+  const std::lock_guard lock(mutex_);
+  const auto entry = entries_.find(cursor_key(name_space, name));
+  return entry == entries_.end() ? Value(Value::Map{}) : entry->second.view;
+}
+
+}  // namespace ez::teamwork

@@ -1,0 +1,53 @@
+// Intake: watches forges for triggers, and puts what may start a run on the trigger's topic.
+//
+// A webhook only brings the next look forward. An event is published under an id of its own and then noted in
+// the queue's log, so it starts one run whatever crashes. Thread-safe.
+#pragma once
+
+#include "teamwork/jobs.h"
+#include "teamwork/ports.h"
+
+namespace ez::queue {
+class EmbeddedBus;
+}
+
+namespace ez::teamwork {
+
+struct ForgeTrigger {
+  std::string name_space;
+  std::string name;
+  std::string topic;
+  Value source;  // as Intake::read_source() gives it
+};
+
+class Intake {
+ public:
+  Intake(const Ports& ports, queue::EmbeddedBus& bus) : ports_(ports), bus_(bus) {}
+  void start() { jobs_.start(); }
+  void stop() { jobs_.stop(); }
+
+  // `forge` of a trigger as it is kept; `before`: that of the trigger which it replaces.
+  // Errors: REQUEST_INVALID, FORGE_UNKNOWN.
+  [[nodiscard]] Result<Value> read_source(const std::string& name_space, const Value& given,
+                                          const Value& before) const;
+  // A trigger whose source is null is forgotten.
+  void watch(const ForgeTrigger& trigger);
+  void repository_changed(const std::string& url);
+  // {looked_at, problem, refused, last_refused}, since this server leads.
+  [[nodiscard]] Value view(const std::string& name_space, const std::string& name) const;
+
+ private:
+  class Watch;
+  struct Entry {
+    ForgeTrigger trigger;
+    Value view = Value::Map{};
+  };
+
+  const Ports& ports_;
+  queue::EmbeddedBus& bus_;
+  mutable std::mutex mutex_;
+  std::map<std::string, Entry> entries_;
+  Jobs jobs_{2};
+};
+
+}  // namespace ez::teamwork

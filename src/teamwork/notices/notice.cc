@@ -1,0 +1,109 @@
+#include "teamwork/notices/notice.h"
+
+#include "agents/workspace/changes.h"
+#include "base/sha256.h"
+#include "base/untrusted.h"
+#include "core/budget.h"
+#include "core/command.pb.h"
+#include "core/view.h"
+#include "teamwork/markdown.h"
+#include "teamwork/publishing/publication.h"
+
+namespace ez::teamwork {
+namespace {
+
+constexpr std::size_t kNoticeDiffBytes = 2'000;
+constexpr std::size_t kNoticeFiles = 15;
+
+// The work of the task where it is not merged, else that of the run.
+Result<agents::Changes> changes_to_decide(const Ports& ports, const core::Run& run, const Notice& notice) {
+  std::string from = run.start_commit;
+  std::string to = run.head;
+  if (notice.kind == "conflict") {
+    from = run.tasks[run.find(notice.task)].get().base;
+    to = run.tasks[run.find(notice.task)].get().commit;
+  }
+  if (from.empty() || to.empty()) return agents::Changes();
+  EZ_ASSIGN(const std::string folder,
+            orchestration::repository_folder(ports.data, run.workflow->namespace_name, run.repository));
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
+  EZ_ASSIGN(from, git.commit_of(from));
+  EZ_ASSIGN(to, git.commit_of(to));
+  return agents::read_changes(git, from, to);
+}
+
+std::string question_message(const core::pb::Question& question) {
+  std::string text = question.text();
+  for (const std::string& choice : question.choices()) text += "\n- " + choice;
+  return question.default_answer().empty() ? text
+                                           : text + "\nWithout an answer: " + question.default_answer();
+}
+
+}  // namespace
+
+std::vector<Notice> notices_of(const core::Run& run) {
+  std::vector<Notice> out;
+  const auto add = [&](const std::string& kind, const std::string& message, const core::Task* task,
+                       std::int64_t which) {
+    Notice& notice = out.emplace_back();
+    notice.kind = kind;
+    notice.message = text_start(unmark_untrusted(message), 2'000);
+    std::string identity =
+        kind + " " + to_text(run.id) + " " + std::to_string(run.created_ms) + " " + std::to_string(which);
+    if (task != nullptr) {
+      notice.task = run.key_of(*task);
+      notice.owner = run.definition_of(*task).owner;
+      identity += " " + notice.task + " " + std::to_string(task->attempt);
+    }
+    notice.key = sha256_hex(identity).substr(0, 32);
+  };
+  if (last_record(run).find("requests") != nullptr) add("published", "", nullptr, 0);
+  if (run.budget_paused && !core::is_terminal(run.state))
+    add("budget", run.error.message, nullptr, run.budget_microusd);
+  if (run.state == core::RunState::kFailed) add("failed", run.error.message, nullptr, 0);
+  if (run.state == core::RunState::kSucceeded) add("succeeded", "", nullptr, 0);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].state != core::TaskState::kQuestion) continue;
+    const core::pb::Question& question = run.tasks[i].get().conversation->question();
+    add("question", question_message(question), &run.tasks[i], question.number());
+  }
+  for (const Value& waiting : core::approvals_view(run)) {
+    const core::Task& task = run.tasks[run.find(text_at(waiting, "task"))];
+    add(text_at(waiting, "kind"), text_at(waiting, "message"), &task,
+        std::max(task.scheduled_ms, task.ready_ms));
+  }
+  return out;
+}
+
+Value notice_facts(const Ports& ports, const core::Run& run, const Notice& notice) {
+  std::string files, diff, requests;
+  if (const auto changes = changes_to_decide(ports, run, notice); !changes.ok()) {
+    files = "The changes cannot be read (" + std::string(changes.error().name()) + ").";
+  } else {
+    const std::size_t all = changes->files.size() + changes->more;
+    for (std::size_t i = 0; i < std::min(changes->files.size(), kNoticeFiles); ++i) {
+      const agents::FileChange& file = changes->files[i];
+      files += single_line(file.path, 120) + " +" + std::to_string(file.added) + " -" +
+               std::to_string(file.removed) + "\n";
+      if (diff.size() <= kNoticeDiffBytes)
+        diff += "--- " + file.path + "\n" + file.patch.value_or("(too large)\n");
+    }
+    if (all > kNoticeFiles) files += "and " + std::to_string(all - kNoticeFiles) + " more files";
+  }
+  const Value record = last_record(run);
+  for (const Value& request : list_at(record, "requests"))
+    requests += single_line(text_at(request, "url"), 500) + "\n";
+  const std::string budget = run.budget_microusd == 0 ? "" : " of " + core::dollars(run.budget_microusd);
+  return Value::Map{{"kind", notice.kind},
+                    {"run", to_text(run.id)},
+                    {"workflow", run.definition().name},
+                    {"task", notice.task},
+                    {"owner", notice.owner},
+                    {"message", notice.message},
+                    {"changes", files},
+                    {"diff", text_start(diff, kNoticeDiffBytes)},
+                    {"cost", core::dollars(run.cost_microusd) + budget},
+                    {"requests", requests}};
+}
+
+}  // namespace ez::teamwork

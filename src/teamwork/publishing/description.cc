@@ -1,0 +1,240 @@
+#include "teamwork/publishing/description.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/json.h"
+#include "base/untrusted.h"
+#include "core/budget.h"
+#include "core/selection.h"
+#include "core/variables.h"
+#include "orchestration/publishing.h"
+#include "storage/attempt_logs.h"
+#include "teamwork/markdown.h"
+
+namespace ez::teamwork {
+namespace {
+
+using core::TaskState;
+
+constexpr std::size_t kMaxLayers = 10;
+constexpr std::size_t kMaxCheckResults = 50;
+constexpr std::size_t kSectionBytes = 12'000;
+constexpr std::size_t kExcerptBytes = 1'500;
+constexpr std::string_view kFrameStart = "<!-- ez:begin ";
+constexpr std::string_view kFrameEnd = "<!-- ez:end -->";
+
+bool is_added_task(const core::Run& run, std::uint32_t index) {
+  return orchestration::is_publishing_task(run.definition(), run.definition_of(run.tasks[index]).id);
+}
+
+// Every run of a check on the run's branch up to that commit, in order.
+std::vector<CheckResult> check_runs(const core::Run& run, const std::string& last) {
+  std::vector<std::uint32_t> order = merges_of(run);
+  for (std::uint32_t i = 0; i < run.definition().tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const bool ran =
+        !task.seeded && (task.state == TaskState::kSucceeded || task.state == TaskState::kFailed);
+    if (ran && is_added_task(run, i) && run.key_of(task).starts_with(orchestration::kCheckTaskPrefix))
+      order.push_back(i);
+  }
+  std::ranges::sort(order, {}, [&](std::uint32_t i) { return run.tasks[i].done_index; });
+  std::vector<CheckResult> out;
+  std::string commit = repository_of(run).origin.base;
+  for (const std::uint32_t i : order) {
+    const core::TaskDetail& detail = run.tasks[i].get();
+    if (detail.head.empty()) {
+      out.push_back({i, i, commit, run.tasks[i].state == TaskState::kSucceeded});
+      continue;
+    }
+    if (commit == last) break;
+    commit = detail.head;
+    const auto evidence = parse_json(detail.merge_evidence);
+    if (evidence.ok() && evidence->bool_or("passed", false)) out.push_back({i, i, commit, true});
+  }
+  return out;
+}
+
+std::string shown_template(const core::Run& run, const core::Task& task,
+                           const std::optional<Template>& text) {
+  if (!text) return "";
+  const auto rendered = core::render(run, &task, *text, Template::Quoting::kPlain);
+  return text_start(rendered.ok() ? unmark_untrusted(*rendered) : text->source(), kExcerptBytes);
+}
+
+Result<std::string> rendered_rule(const core::Run& run, const Value& rules, std::string_view key) {
+  EZ_ASSIGN(const Template text, Template::parse(text_at(rules, key)));
+  const auto rendered = core::render(run, nullptr, text, Template::Quoting::kPlain);
+  return rendered.ok() ? Result<std::string>(unmark_untrusted(*rendered)) : rendered.error().in(key);
+}
+
+std::string task_row(const core::Run& run, std::uint32_t index) {
+  const core::Task& task = run.tasks[index];
+  std::int64_t cost = 0;
+  std::set<std::string> models;
+  if (run.costs) {
+    for (const auto& [key, sum] : *run.costs) {
+      if (key.task != index) continue;
+      cost += sum.microusd;
+      if (key.source == core::CostSource::kGateway) models.insert(key.model);
+    }
+  }
+  std::string agent = run.definition_of(task).needs_agent() ? core::agent_need(run, task).type : "";
+  for (const std::string& model : models) agent += ", " + code_span(model);
+  return "| " + code_span(run.key_of(task)) + " | " + std::string(core::to_text(task.state)) + " | " + agent +
+         " | " + std::to_string(task.get().changed_files) + " | " + core::dollars(cost) + " |\n";
+}
+
+std::string task_story(const core::Run& run, std::uint32_t index) {
+  const core::Task& task = run.tasks[index];
+  const orchestration::Task& definition = run.definition_of(task);
+  std::string out;
+  const auto add = [&](const std::string& label, const std::string& text) {
+    if (!text.empty()) out += label + ":\n\n" + code_block(text_start(text, kExcerptBytes));
+  };
+  if (!is_added_task(run, index)) {
+    add("Asked", shown_template(run, task, definition.prompt));
+    add("Ran", definition.run ? definition.run->source() : "");
+  }
+  add("The agent says", text_at(task_output(run, run.key_of(task)), "summary"));
+  if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
+  for (const core::Remark& remark : task.get().remarks) add("Worth a look", remark.text);
+  return out.empty() ? ""
+                     : "<details><summary>" + run.key_of(task) + "</summary>\n\n" + out + "</details>\n\n";
+}
+
+template <typename Items, typename Write>
+std::string bounded_section(const Items& items, const Write& write) {
+  std::string out;
+  for (const auto& item : items) {
+    const std::string more = write(item);
+    if (out.size() + more.size() > kSectionBytes) return out + "\nThe run has more.\n\n";
+    out += more;
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> merges_of(const core::Run& run) {
+  std::vector<std::uint32_t> out;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (!run.tasks[i].get().head.empty()) out.push_back(i);
+  }
+  std::ranges::sort(out, {}, [&](std::uint32_t i) { return run.tasks[i].done_index; });
+  const auto repeated =
+      std::ranges::unique(out, {}, [&](std::uint32_t i) { return run.tasks[i].get().head; });
+  out.erase(repeated.begin(), repeated.end());
+  return out;
+}
+
+std::vector<Layer> layers_of(const core::Run& run, bool stacked) {
+  std::vector<Layer> out;
+  if (stacked && !run.head.empty()) {
+    for (const std::uint32_t i : merges_of(run)) {
+      // Answers to reviews go on top of the stack.
+      if (out.empty() || (out.size() < kMaxLayers && !is_added_task(run, i)))
+        out.emplace_back().name = run.key_of(run.tasks[i]);
+      out.back().commit = run.tasks[i].get().head;
+      out.back().tasks.push_back(i);
+    }
+    return out;
+  }
+  const std::string commit = run.head.empty() && run.resumed_from.valid() ? run.base : run.head;
+  if (commit.empty()) return out;
+  Layer& all = out.emplace_back();
+  all.commit = commit;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const bool writes = run.definition_of(task).workspace == orchestration::WorkspaceMode::kWrite;
+    if (core::is_terminal(task.state) && task.state != TaskState::kSkipped && task.child_count == 0 &&
+        (writes || !is_added_task(run, i)))
+      all.tasks.push_back(i);
+  }
+  return out;
+}
+
+std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer) {
+  const std::vector<CheckResult> runs = check_runs(run, layer.commit);
+  std::vector<CheckResult> out;
+  for (const std::uint32_t i : layer.tasks) {
+    const orchestration::Task& definition = run.definition_of(run.tasks[i]);
+    if (!definition.verify || is_added_task(run, i) || out.size() == kMaxCheckResults) continue;
+    const auto last = std::find_if(runs.rbegin(), runs.rend(), [&](const CheckResult& each) {
+      return each.ran_in == i ||
+             orchestration::covers_check(run.definition_of(run.tasks[each.ran_in]), definition);
+    });
+    if (last != runs.rend()) out.emplace_back(*last).task = i;
+  }
+  if (!runs.empty() && runs.back().commit == layer.commit &&
+      std::ranges::count(out, layer.commit, &CheckResult::commit) == 0)
+    out.push_back(runs.back());
+  return out;
+}
+
+std::string check_output(const Ports& ports, const core::Run& run, const CheckResult& check) {
+  constexpr std::uint64_t kReadBytes = 8 * 1024;
+  const core::Task& task = run.tasks[check.ran_in];
+  const storage::AttemptId id{run.id, run.key_of(task), task.attempt};
+  const auto state = ports.logs.state(id);
+  const auto end =
+      ports.logs.read(id, state.ok() ? state->size - std::min(state->size, kReadBytes) : 0, kReadBytes);
+  if (!end.ok()) return "";
+  std::string_view text = end->bytes;
+  if (const auto start = text.rfind("[ez] verify on the merged tree"); start != text.npos)
+    text.remove_prefix(text.find('\n', start) + 1);
+  return text_end(text.substr(0, text.rfind("[ez] merged ")), kExcerptBytes);
+}
+
+std::string status_name(const core::Run& run, const CheckResult& check) {
+  return "ez/" + run.key_of(run.tasks[check.task]);
+}
+
+Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer) {
+  EZ_ASSIGN(std::string title, rendered_rule(run, rules, "title"));
+  const std::string& description = run.definition().description;
+  if (single_line(title, 1).empty()) title = description.substr(0, description.find('\n'));
+  if (single_line(title, 1).empty()) title = run.definition().name;
+  return single_line(title, 160) + (layer.name.empty() ? "" : ": " + layer.name);
+}
+
+Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
+                                 const Layer& layer) {
+  EZ_ASSIGN(const std::string asked, rendered_rule(run, rules, "body"));
+  std::string out = code_block(text_start(asked.empty() ? run.definition().description : asked, 4'000));
+  const auto check_text = [&](const CheckResult& check) {
+    const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
+    const std::string script = (definition.verify ? definition.verify : definition.run)->source();
+    return code_span(status_name(run, check)) + (check.passed ? " passed" : " **failed**") +
+           (check.commit == layer.commit ? " on the final tree" : " on an earlier tree") + ":\n\n" +
+           code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
+  };
+  const std::string checks = bounded_section(check_results(run, layer), check_text);
+  out += "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);
+  out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
+  out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
+  out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });
+  out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
+         " cost " + core::dollars(run.cost_microusd);
+  if (run.budget_microusd != 0) out += " of " + core::dollars(run.budget_microusd);
+  if (!core::is_terminal(run.state) && run.find(orchestration::review_task(1)) != UINT32_MAX)
+    out += ". To ask for a change, comment at a line or write `/ez fix …`";
+  return out + ".\n\n";
+}
+
+std::string framed_text(const std::string& text, const std::string& run_mark) {
+  return std::string(kFrameStart) + run_mark + " -->\n\n" + text + std::string(kFrameEnd);
+}
+
+bool has_frame(const std::string& body, const std::string& run_mark) {
+  return body.find(std::string(kFrameStart) + run_mark) != body.npos;
+}
+
+std::string replace_frame(std::string body, const std::string& framed) {
+  const auto start = body.find(kFrameStart);
+  const auto end = body.find(kFrameEnd, start);
+  if (end != body.npos) body.replace(start, end + kFrameEnd.size() - start, framed);
+  return body;
+}
+
+}  // namespace ez::teamwork

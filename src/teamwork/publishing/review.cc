@@ -1,0 +1,261 @@
+#include "teamwork/publishing/review.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/json.h"
+#include "base/untrusted.h"
+#include "orchestration/publishing.h"
+#include "teamwork/markdown.h"
+
+namespace ez::teamwork {
+namespace {
+
+constexpr std::size_t kFeedbackBytes = 4'000;  // of one comment or log
+constexpr std::size_t kRoundBytes = core::kMaxInlineBytes - 512;
+
+bool has_line_with(const std::string& text, std::string_view start) {
+  return ("\n" + text).find("\n" + std::string(start)) != text.npos;
+}
+
+bool is_fix_command(const std::string& text) {
+  return std::ranges::any_of(std::string_view(" :\t\r\n"), [&](char after) {
+    return has_line_with(text + "\n", std::string("/ez fix") + after);
+  });
+}
+
+// What does not fit into this round is found again by the next.
+void add_feedback(Value& output, const std::string& task, const std::string& text,
+                  const Value& comment = {}) {
+  Value more = output;
+  Value work = member_at(output, "work");
+  work.set(task, text_at(work, task) + text + "\n\n");
+  more.set("work", work);
+  if (!comment.is_null()) {
+    Value comments = member_at(output, "comments");
+    comments.push(comment);
+    more.set("comments", comments);
+  }
+  if (to_json(more).size() <= kRoundBytes || output.find("work") == nullptr) output = more;
+}
+
+// A path of the repository as tasks see it.
+std::string workspace_path(const orchestration::RepositorySource& source, std::string path) {
+  if (path.starts_with(source.folder + "/")) path.erase(0, source.folder.size() + 1);
+  return source.name.empty() ? path : source.name + "/" + path;
+}
+
+}  // namespace
+
+Review::Review(const Ports& ports, const Publication& publication, std::uint32_t round)
+    : ports_(ports),
+      publication_(publication),
+      run_(publication.run()),
+      round_(round),
+      answered_(last_record(run_).int_or("answered", 0)) {
+  for (std::uint32_t earlier = 1; earlier < round; ++earlier) {
+    const Value output = task_output(run_, orchestration::review_task(earlier));
+    for (const Value& taken : list_at(output, "comments"))
+      passed_.insert(text_at(taken, "repository") + "/" + text_at(taken, "id"));
+  }
+}
+
+const Proposal& Review::top_of(const Proposal& proposal) const {
+  const auto& all = publication_.proposals();
+  return *std::find_if(all.rbegin(), all.rend(),
+                       [&](const Proposal& each) { return each.target == proposal.target; });
+}
+
+std::string Review::answer_text(const Value& taken, const Proposal& proposal) const {
+  const std::string key = text_at(taken, "task");
+  const core::Task& task = run_.tasks[run_.find(key)];
+  const Proposal& top = top_of(proposal);
+  const std::string to = "@" + text_at(taken, "by") + " " + code_span(text_at(taken, "excerpt")) + ": ";
+  if (task.state != core::TaskState::kSucceeded)
+    return to + "this could not be done.\n\n" + code_block(text_start(task.get().error.message, 1'000));
+  const std::string said = code_block(text_start(text_at(task_output(run_, key), "summary"), 3'000));
+  if (task.get().head.empty() && !task.seeded) return to + "nothing was changed.\n\n" + said;
+  if (!top.is_open()) return to + "the request ended before the change was ready.\n\n" + said;
+  return to + "changed in " + top.head + (&top == &proposal ? "" : " of " + top.request.url) + ".\n\n" + said;
+}
+
+Status Review::answer() {
+  for (; publication_.is_pushed() && answered_ + 1 < round_; ++answered_) {
+    const Value output =
+        task_output(run_, orchestration::review_task(static_cast<std::uint32_t>(answered_ + 1)));
+    for (const Value& taken : list_at(output, "comments")) {
+      for (const Proposal& proposal : publication_.proposals()) {
+        if (text_at(taken, "repository") != std::to_string(proposal.target->index) ||
+            taken.int_or("request", 0) != proposal.request.number ||
+            run_.find(text_at(taken, "task")) == UINT32_MAX)
+          continue;
+        const Status said =
+            say_once(*proposal.target->project, proposal.request.number, text_at(taken, "thread"),
+                     answer_text(taken, proposal), "answer " + text_at(taken, "id"));
+        if (!said.ok() && (said.error().retry() || proposal.is_open())) return said;
+      }
+    }
+  }
+  return {};
+}
+
+Result<Value> Review::gather() {
+  Value output = publication_.record();
+  output.set("answered", answered_);
+  for (const Proposal& proposal : publication_.proposals()) {
+    if (!proposal.is_open() || !top_of(proposal).is_open()) continue;
+    EZ_TRY(gather_comments(proposal, output));
+    if (&proposal == &top_of(proposal) && publication_.is_pushed()) EZ_TRY(gather_checks(proposal, output));
+  }
+  const bool has_work = output.find("work") != nullptr;
+  EZ_ASSIGN(const std::string commit, commit_to_merge(has_work));
+  if (!has_work && commit.empty()) return Value();
+  if (run_.find(orchestration::update_task(round_)) == UINT32_MAX) {
+    const std::string left = output.find("comments") != nullptr ? "a comment"
+                             : has_work                         ? "a red check"
+                                                                : "a merge";
+    return Error(Code::PullRequestStuck,
+                 left + " is left, and the tries (" + std::to_string(round_ - 1) + ") are used up");
+  }
+  if (!has_work) output.set("work", Value::Map{});
+  if (commit.empty()) return output;
+  EZ_ASSIGN(const Value merge, offer_for_merge(commit));
+  output.set("merge", merge);
+  return output;
+}
+
+Status Review::gather_comments(const Proposal& proposal, Value& output) {
+  forge::Project& project = *proposal.target->project;
+  EZ_ASSIGN(const std::string account, project.connection().account());
+  EZ_ASSIGN(const auto comments, project.request_comments(proposal.request.number));
+  const std::string repository = std::to_string(proposal.target->index);
+  for (const forge::Comment& comment : comments) {
+    // Not by its author: ez may write with the token of the person who reviews.
+    const bool is_ours = has_line_with(comment.text, kMarkStart);
+    const bool asks =
+        is_fix_command(comment.text) || (comment.asks_for_change && !strip(comment.text).empty());
+    const std::string key = repository + "/" + comment.id;
+    if (is_ours || !asks || passed_.contains(key) || has_mark(comments, account, "answer " + comment.id))
+      continue;
+    EZ_ASSIGN(const bool trusted,
+              forge::is_trusted(project, comment.author, texts_at(run_.definition().publish, "allow")));
+    if (!trusted) {
+      passed_.insert(key);
+      continue;
+    }
+    const std::string path =
+        comment.path.empty() ? "" : workspace_path(proposal.target->part.source, comment.path);
+    const std::string task = reviser_of(proposal, path);
+    std::string place = path.empty() ? "" : " at " + single_line(path, 300);
+    if (!comment.line.empty()) place += ", line " + comment.line;
+    add_feedback(output, task,
+                 comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
+                 Value::Map{{"id", comment.id},
+                            {"repository", repository},
+                            {"request", proposal.request.number},
+                            {"thread", comment.thread},
+                            {"by", comment.author.login},
+                            {"excerpt", single_line(comment.text, 60)},
+                            {"task", task}});
+  }
+  return {};
+}
+
+Status Review::gather_checks(const Proposal& proposal, Value& output) const {
+  constexpr int kMaxRedChecks = 3;
+  forge::Project& project = *proposal.target->project;
+  EZ_ASSIGN(const auto statuses, project.statuses(proposal.tip));
+  const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  int red = 0;
+  for (const forge::CommitStatus& status : statuses) {
+    if (!status.failed || forge::matches_any(ignored, status.name) || ++red > kMaxRedChecks) continue;
+    std::string log;
+    for (const CheckResult& check : check_results(run_, proposal.layer)) {
+      if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
+    }
+    if (log.empty() && !status.job.empty()) {
+      const auto read = project.job_log(status.job);
+      if (!read.ok() && read.error().retry()) return read.error();
+      log = read.ok() ? *read : "Its log cannot be read: " + read.error().message();
+    }
+    const std::string said = text_start(status.name + " " + status.url + "\n" + status.description, 1'000);
+    add_feedback(output, reviser_of(proposal, ""),
+                 "A check is red:\n" + mark_untrusted(said + "\n" + text_end(log, kFeedbackBytes), "CI"));
+  }
+  return {};
+}
+
+Result<std::string> Review::commit_to_merge(bool has_work) {
+  std::string base;
+  for (const Proposal& proposal : publication_.proposals()) {
+    if (!base.empty() || !proposal.is_open() || &proposal != &top_of(proposal)) continue;
+    EZ_ASSIGN(base, conflicting_base(proposal));
+  }
+  // Commits of people on the branch cost a try only when ez has something to put on top of them.
+  if (!has_work && base.empty() && publication_.is_pushed()) return base;
+  for (const Proposal& proposal : publication_.proposals()) {
+    if (!proposal.is_open() || proposal.tip == proposal.head) continue;
+    EZ_ASSIGN(const bool merged, proposal.target->part.git.is_ancestor(proposal.tip, top_of(proposal).head));
+    if (!merged) return proposal.tip;
+  }
+  return base;
+}
+
+// Git is asked too: a forge's word may be old, and Gitea calls no draft mergeable.
+Result<std::string> Review::conflicting_base(const Proposal& top) {
+  if (!top.request.may_conflict) return std::string();
+  const auto seen = top.target->project->branch_head(top.request.base);
+  if (!seen.ok() && seen.error().retry()) return seen.error();
+  if (!seen.ok() || clean_bases_[top.target] == *seen + top.tip) return std::string();
+  EZ_ASSIGN(const agents::RemoteHead base, publication_.fetch(*top.target, top.request.base));
+  if (base.commit.empty()) return std::string();
+  agents::GitCall merge;
+  merge.arguments = {"merge-tree", "--write-tree", "--name-only", top.tip, base.commit};
+  EZ_ASSIGN(const agents::ProcessOutcome merged, top.target->part.git.run(merge, &ports_.stop));
+  if (merged.exit_code == 1) return base.commit;
+  clean_bases_[top.target] = base.commit + top.tip;
+  return std::string();
+}
+
+Result<Value> Review::offer_for_merge(const std::string& commit) const {
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run_.repository));
+  if (orchestration::is_joint(sources)) {
+    return Error(Code::PullRequestStuck,
+                 "the commit " + commit +
+                     " has to be merged, which a run on several repositories or on a folder cannot");
+  }
+  const agents::Git& git = publication_.proposals().front().target->part.git;
+  const std::string branch = run_.branch + ".tasks/" + orchestration::update_task(round_) + ".0";
+  EZ_ASSIGN(const auto lock,
+            agents::FileLock::acquire(git.common_dir() + "/ez.lock", std::chrono::seconds(10)));
+  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
+  EZ_TRY(git.move_branch(branch, commit, before, "ez: to be merged", lock));
+  return Value(Value::Map{{"branch", branch}, {"commit", commit}});
+}
+
+// The task of the agent that changed the file last, or else of the one that worked last.
+std::string Review::reviser_of(const Proposal& proposal, const std::string& path) const {
+  std::string merge;
+  const auto folder =
+      orchestration::repository_folder(ports_.data, run_.workflow->namespace_name, run_.repository);
+  if (const auto git = agents::Git::open(folder.ok() ? *folder : ""); git.ok() && !path.empty()) {
+    const auto found =
+        git->text({"rev-list", "-1", "--first-parent", proposal.layer.commit, "--", ":(literal)" + path});
+    if (found.ok()) merge = *found;
+  }
+  const orchestration::AgentNeed* agent = nullptr;
+  for (const std::uint32_t index : merges_of(run_)) {
+    const core::Task& task = run_.tasks[index];
+    if (run_.definition_of(task).prompt) agent = &run_.definition_of(task).agent;
+    if (task.get().head == merge || task.get().head == proposal.layer.commit) break;
+  }
+  for (std::size_t author = 0; agent != nullptr; ++author) {
+    const auto index = run_.definition().find_task(orchestration::revise_task(round_, author));
+    if (!index) break;
+    const orchestration::Task& task = run_.definition().tasks[*index];
+    if (orchestration::is_same_agent(task.agent, *agent)) return task.id;
+  }
+  return orchestration::revise_task(round_, 0);
+}
+
+}  // namespace ez::teamwork

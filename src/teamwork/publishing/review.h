@@ -1,0 +1,44 @@
+// Review: one wait of a run for what comes back to its requests.
+//
+// Comments, checks and conflicts are read from the forge as they stand, never taken from a webhook; those
+// that became work are listed in the log. So none is lost and none counts twice. One thread at a time.
+#pragma once
+
+#include <set>
+
+#include "teamwork/publishing/publication.h"
+
+namespace ez::teamwork {
+
+class Review {
+ public:
+  // The publication has been published, and outlives it.
+  Review(const Ports& ports, const Publication& publication, std::uint32_t round);
+
+  // Tells the authors of comments what earlier rounds made of them.
+  [[nodiscard]] Status answer();
+  // The output that begins this round; null when there is nothing to do. PULL_REQUEST_STUCK: there is, but no
+  // try is left.
+  [[nodiscard]] Result<Value> gather();
+
+ private:
+  [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
+  [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
+  [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output) const;
+  // What has to be merged into the run's branch first; empty: nothing.
+  [[nodiscard]] Result<std::string> commit_to_merge(bool has_work);
+  [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
+  [[nodiscard]] Result<Value> offer_for_merge(const std::string& commit) const;
+  [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& path) const;
+  [[nodiscard]] const Proposal& top_of(const Proposal& proposal) const;
+
+  const Ports& ports_;
+  const Publication& publication_;
+  const core::Run& run_;
+  const std::uint32_t round_;
+  std::int64_t answered_;         // rounds
+  std::set<std::string> passed_;  // comments that were taken, or whose authors have no say
+  std::map<const Target*, std::string> clean_bases_;
+};
+
+}  // namespace ez::teamwork

@@ -1,0 +1,65 @@
+#include "teamwork/teamwork.h"
+
+#include "engine/engine.h"
+
+namespace ez::teamwork {
+
+Teamwork::Teamwork(Ports ports, queue::EmbeddedBus& bus, NoticeSettings notices)
+    : ports_(std::move(ports)),
+      notices_(std::move(notices)),
+      links_(ports_, notices_),
+      notifier_(ports_, notices_, links_),
+      publisher_(ports_),
+      intake_(ports_, bus) {}
+
+Status Teamwork::open() {
+  ports_.engine.tell(this);
+  return links_.open();
+}
+
+void Teamwork::start(const std::string& own_url) {
+  ports_.url = notices_.url.empty() ? own_url : notices_.url;
+  ports_.engine.read([this](const core::State& state) {
+    live_ = true;
+    state.each_run([this](const Cow<core::Run>& run) {
+      look_at(*run);
+      return true;
+    });
+  });
+  notifier_.start();
+  publisher_.start();
+  intake_.start();
+}
+
+void Teamwork::stop() {
+  intake_.stop();
+  publisher_.stop();
+  notifier_.stop();
+}
+
+Status Teamwork::take_webhook(std::string_view forge, std::string_view signature, std::string_view body) {
+  EZ_ASSIGN(const std::string repository, ports_.forges.read_webhook(forge, signature, body));
+  publisher_.repository_changed(repository);
+  intake_.repository_changed(repository);
+  return {};
+}
+
+void Teamwork::changed(const core::State& state, std::span<const core::RunEvent> events, std::uint64_t) {
+  if (!live_) return;
+  RunId last;
+  for (const core::RunEvent& event : events) {
+    if (event.run == std::exchange(last, event.run)) continue;
+    if (const core::Run* run = state.find_run(event.run)) look_at(*run);
+  }
+}
+
+void Teamwork::look_at(const core::Run& run) {
+  using enum core::TaskState;
+  const auto has = [&](core::TaskState state) { return run.counts[static_cast<std::size_t>(state)] != 0; };
+  const bool publishes = (has(kSignal) || has(kPaused)) && !run.definition().publish.is_null();
+  if (publishes) publisher_.look_at(run.id);
+  if (publishes || run.budget_paused || has(kApproval) || has(kConflict) || has(kPaused) || has(kQuestion))
+    notifier_.look_at(run);
+}
+
+}  // namespace ez::teamwork

@@ -1,0 +1,45 @@
+// Teamwork: the parts of this module on the leader, and what tells them of runs and webhooks.
+//
+// Make it and open() it before the engine starts; start() once the server listens; stop() after Ports::stop
+// is cancelled and before the engine stops. It has no thread and no file until a run or a trigger needs one.
+#pragma once
+
+#include "engine/change_listener.h"
+#include "teamwork/intake/intake.h"
+#include "teamwork/notices/notifier.h"
+#include "teamwork/publishing/publisher.h"
+
+namespace ez::teamwork {
+
+class Teamwork final : private engine::ChangeListener {
+ public:
+  Teamwork(Ports ports, queue::EmbeddedBus& bus, NoticeSettings notices);
+
+  [[nodiscard]] Status open();
+  void start(const std::string& own_url);
+  void stop();
+
+  [[nodiscard]] Publisher& publisher() { return publisher_; }
+  [[nodiscard]] Intake& intake() { return intake_; }
+  [[nodiscard]] AnswerLinks& links() { return links_; }
+  // As Forges::read_webhook().
+  [[nodiscard]] Status take_webhook(std::string_view forge, std::string_view signature,
+                                    std::string_view body);
+
+ private:
+  void finished(const Cow<core::Run>& run) override { notifier_.look_at(*run); }
+  void changed(const core::State& state, std::span<const core::RunEvent> events, std::uint64_t) override;
+  [[nodiscard]] bool full() const override { return false; }
+  [[nodiscard]] Status flush() override { return {}; }
+  void look_at(const core::Run& run);
+
+  Ports ports_;
+  const NoticeSettings notices_;
+  bool live_ = false;  // on the engine's loop only
+  AnswerLinks links_;
+  Notifier notifier_;
+  Publisher publisher_;
+  Intake intake_;
+};
+
+}  // namespace ez::teamwork

@@ -1,0 +1,63 @@
+// The figures of docs/PERFORMANCE.md for the console, over the world of speed.py.
+import { api, firstViews, open, settled, signedIn, world } from "./browser.mjs";
+
+const LIVE_MS = Number(process.argv[2]) * 1000;
+const PARTS = 5;
+const UPDATES = 5000; // tasks that are done meanwhile, evenly
+const AT_ONCE = 20;
+const { browser, context, page } = await open();
+
+function report(what, times) {
+  times.sort((a, b) => a - b);
+  const at = (share) => times[Math.floor(share * (times.length - 1))].toFixed(0);
+  console.log(`${what}: p50 ${at(0.5)} ms, p95 ${at(0.95)} ms (${times.length})`);
+}
+
+async function frames(what, act) {
+  await page.evaluate(() => {
+    window.frame_times = [];
+    const note = (time) => { window.frame_times?.push(time) && requestAnimationFrame(note); };
+    requestAnimationFrame(note);
+  });
+  await act();
+  const times = await page.evaluate(() => { const all = window.frame_times; window.frame_times = null; return all; });
+  report(`a frame, ${what}`, times.slice(1).map((time, index) => time - times[index]));
+}
+
+report("first view", await firstViews(browser, 7));
+
+await page.goto(signedIn(`/runs/${world.runs.loud}/tasks/print`));
+await page.getByRole("log").getByText("line").first().waitFor();
+await frames("log scrolled", () => page.getByRole("log").evaluate(async (log) => {
+  for (let step = 0; step < 200; step++) {
+    log.scrollTop -= 2000;
+    await new Promise(requestAnimationFrame);
+  }
+}));
+
+await page.goto(`${world.url}/runs/${world.runs.wide}`);
+const box = await page.getByRole("group", { name: /Graph/ }).boundingBox();
+await settled(page);
+await page.mouse.move(box.x + 300, box.y + 100);
+await page.mouse.down();
+await frames("graph dragged", () => page.mouse.move(box.x + 500, box.y + 150, { steps: 60 }));
+await page.mouse.up();
+await page.keyboard.down("Control");
+await frames("graph zoomed", async () => { for (let step = 0; step < 30; step++) await page.mouse.wheel(0, -10); });
+await page.keyboard.up("Control");
+
+const { agent } = await api("POST", "/v1/agents", { name: "robot", type: "robot", capacity: AT_ONCE });
+const tools = await context.newCDPSession(page);
+for (let part = 0; part < PARTS; part++) {
+  await frames("graph updated", async () => {
+    for (let done = 0; done < UPDATES / PARTS; done += AT_ONCE) {
+      const { tasks } = await api("POST", "/v1/work", { agent, want: AT_ONCE, wait_ms: 5000 });
+      const results = tasks.map(({ run, task, attempt, fence, kind }) => ({ run, task, attempt, fence, kind, outcome: "succeeded" }));
+      await api("POST", "/v1/work", { agent, want: 0, results });
+      await page.waitForTimeout(LIVE_MS / (UPDATES / AT_ONCE));
+    }
+  });
+  await tools.send("HeapProfiler.collectGarbage");
+  console.log(`heap: ${((await tools.send("Runtime.getHeapUsage")).usedSize / 1e6).toFixed(1)} MB`);
+}
+await browser.close();

@@ -1,0 +1,38 @@
+#!/usr/bin/env python3
+"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES]]."""
+import subprocess
+import sys
+from pathlib import Path
+
+from test_console import environment
+from world import World
+
+from harness import EZ  # isort: skip  (world puts its folder on the path)
+
+TASKS = 10_000
+WIDTH = 100
+LOUD = "name: loud\ntasks:\n  - {id: print, run: \"seq -f 'line %094.0f' 1000000\"}\n"  # 100 MB
+
+
+def wide() -> str:
+    """Columns of tasks that the benchmark does itself."""
+    return "name: wide\ntasks:\n" + "".join(
+        f"  - {{id: t{n}, agent: {{type: robot}}, prompt: x, dependencies: [{f't{n - WIDTH}' if n >= WIDTH else ''}]}}\n"
+        for n in range(TASKS))
+
+
+def main(history: str = "100000", seconds: str = "3600") -> int:
+    with World(agents=0) as world:
+        subprocess.run([EZ, "bench", "flow", "--data", str(world.server.data), "--workflows", history], check=True,
+                       stdout=subprocess.DEVNULL, timeout=1800)
+        world.server.stop()
+        world.server.agents = 1
+        world.server.start()
+        runs = {"loud": world.run(LOUD), "wide": world.run(wide())}
+        world.server.wait_for_run(runs["loud"])
+        return subprocess.run(["node", str(Path(__file__).with_name("speed.mjs")), seconds], env=environment(world, runs),
+                              timeout=int(seconds) + 600).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:3]))

@@ -1,0 +1,77 @@
+"""A real Gitea with the private repository ada/app, which the account `bot` administers and `mallory` may read."""
+import base64
+import getpass
+import json
+import subprocess
+import sys
+import urllib.error
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+from conda import conda_prefix
+from harness import ROOT
+
+sys.path.append(str(ROOT / "tests/servers"))
+from processes import Process, answers, free_port, wait_until  # noqa: E402
+
+PASSWORD = "password-of-tests"
+SETTINGS = """RUN_USER = {user}
+I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
+[server]
+HTTP_ADDR = 127.0.0.1
+HTTP_PORT = {port}
+ROOT_URL = http://127.0.0.1:{port}/
+DISABLE_SSH = true
+OFFLINE_MODE = true
+[database]
+DB_TYPE = sqlite3
+SQLITE_TIMEOUT = 30000
+SQLITE_JOURNAL_MODE = WAL
+[security]
+INSTALL_LOCK = true
+PASSWORD_HASH_ALGO = pbkdf2_v1
+[indexer]
+ISSUE_INDEXER_TYPE = db
+[webhook]
+ALLOWED_HOST_LIST = loopback
+DELIVER_TIMEOUT = 60
+[cron.update_checker]
+ENABLED = false
+[log]
+LEVEL = Warn
+"""
+
+
+class Gitea:
+    kind = "gitea"
+
+    def __init__(self, folder: Path) -> None:
+        self.command = [str(conda_prefix("gitea=1.25.5") / "bin/gitea"), "-w", str(folder), "-c", str(folder / "app.ini")]
+        folder.mkdir()
+        self.port = free_port()
+        self.url = f"http://127.0.0.1:{self.port}"
+        self.address = self.clone = self.url + "/ada/app"
+        (folder / "app.ini").write_text(SETTINGS.format(user=getpass.getuser(), port=self.port))
+        self.process = Process([*self.command, "web"], folder / "gitea.log", {"HOME": str(folder), "USER": getpass.getuser()})
+
+    def start(self) -> None:
+        self.process.start()
+        wait_until(lambda: self.process.check() or answers(self.port), "Gitea")
+        subprocess.run([*self.command, "admin", "user", "create", "--admin", "--username", "ada", "--password", PASSWORD,
+                        "--email", "ada@example.test"], check=True, capture_output=True, env=self.process.env)
+        self.call("POST", "/user/repos", {"name": "app", "auto_init": True, "private": True, "default_branch": "main"})
+        for name, right in (("bot", "admin"), ("mallory", "read")):
+            self.call("POST", "/admin/users", {"username": name, "email": f"{name}@example.test", "password": PASSWORD, "must_change_password": False})
+            self.call("PUT", f"~/collaborators/{name}", {"permission": right})
+        self.token = self.call("POST", "/users/bot/tokens", {"name": "ez", "scopes": ["write:repository", "write:issue", "read:user"]}, "bot")["sha1"]
+
+    def call(self, method: str, path: str, body: Any = None, user: str = "ada") -> Any:
+        request = urllib.request.Request(
+            self.url + "/api/v1" + path.replace("~", "/repos/ada/app"), body and json.dumps(body).encode(), method=method,
+            headers={"Content-Type": "application/json", "Authorization": "Basic " + base64.b64encode(f"{user}:{PASSWORD}".encode()).decode()})
+        try:
+            with urllib.request.urlopen(request, timeout=90) as answer:
+                return json.loads(answer.read() or "null")
+        except urllib.error.HTTPError as error:
+            raise AssertionError(f"{method} {path}: {error.code} {error.read()!r}") from None

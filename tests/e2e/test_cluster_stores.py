@@ -1,0 +1,158 @@
+"""The conformance suites of tests/cluster on real etcd, PostgreSQL and S3; wrong configurations; stores in trouble."""
+import base64
+import hashlib
+import os
+import subprocess
+import unittest
+from pathlib import Path
+
+from clusters import Cluster, Etcd, Member, Postgres, started
+from harness import EZ, Problem, Server, ez, wait_until
+from seaweed import SECRET, Seaweed
+
+PROOFS = Path(EZ).parents[1] / "tests/cluster/cluster_proofs"
+ASKS = "name: asks\ntasks: [{id: ask, approval: {}}]\n"
+
+
+def encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
+class Stores(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.s3 = started(Seaweed, cls.addClassCleanup)
+        cls.etcd = started(Etcd, cls.addClassCleanup)
+        cls.postgres = started(lambda: Postgres(durable=True), cls.addClassCleanup)
+
+    def setUp(self) -> None:
+        self.cluster = Cluster()
+        self.addCleanup(self.cluster.close)
+
+    def member(self, store: str, blobs: str = "", *more: str) -> Member:
+        return self.cluster.add("--cluster", store, *(["--blobs", blobs] if blobs else []), *more)
+
+    def conforms(self, store: str, blobs: str = "", tests: str = "Stores*") -> None:
+        done = subprocess.run([PROOFS, f"--gtest_filter={tests}", "--gtest_brief=1"], capture_output=True, text=True,
+                              env={"EZ_TEST_STORE": store, "EZ_TEST_BLOBS": blobs})
+        self.assertEqual(done.returncode, 0, done.stdout[-5000:] + done.stderr[-2000:])
+        self.assertRegex(done.stdout, r"PASSED  \] [1-9]")
+
+    def test_etcd_and_s3_conform(self) -> None:
+        self.conforms(self.etcd.address, self.s3.address("any"))
+
+    def test_postgres_conforms(self) -> None:
+        self.conforms(self.postgres.address)
+
+    def test_etcd_with_tls_and_a_user_whose_tokens_end(self) -> None:
+        etcd = started(lambda: Etcd(tls=True, extra=["--bcrypt-cost=4"]), self.addCleanup)
+        for name in ("root", "ez"):
+            etcd.call("/v3/auth/user/add", {"name": name, "password": "word-of-the-test"})
+            etcd.call("/v3/auth/role/add", {"name": name})
+            etcd.call("/v3/auth/user/grant", {"user": name, "role": name})
+        etcd.call("/v3/auth/role/grant", {"name": "ez", "perm": {"permType": 2, "key": encoded("/ez/t"), "range_end": encoded("/ez/u")}})
+        etcd.call("/v3/auth/enable", {})
+        (etcd.folder / "password").write_text("\ufeffword-of-the-test\r\n")
+        host, trust, password = etcd.members[0], f"ca_file={etcd.folder}/ca.pem", f"password_file={etcd.folder}/password"
+        good = f"etcds://ez@{host}/team?{trust}&{password}"
+        for wrong in (f"etcds://ez:guess@{host}/team?{trust}", f"etcds://{host}/team?{trust}", good.replace("/team", "/others"),
+                      good.replace("/ca.pem", "/other-ca.pem")):
+            self.assertIn("CLUSTER_REFUSED", self.member(wrong, self.s3.address("team")).refused(), wrong)
+        self.conforms(good, tests="Stores.AKey*:Stores.ATransaction*")
+        member = self.member(good, self.s3.address("team")).start().wait()
+        self.assertEqual(member.start_run(ASKS), "r1")
+        etcd.kill()
+        etcd.restart()
+        self.assertEqual(member.start_run(ASKS), "r2")
+
+    def test_a_wrong_configuration_is_refused_before_anything_is_written(self) -> None:
+        ours, empty, bucket, free = self.etcd.address + "/ours", self.etcd.address + "/empty", self.s3.address("ours"), self.s3.address("free")
+        other = started(Etcd, self.addCleanup)
+        self.etcd.call("/v3/kv/put", {"key": encoded("/ez/taken/by"), "value": encoded("somebody")})
+        self.assertTrue(self.s3.put("taken/logs/today", "of somebody"))
+        founder = self.member(ours, bucket).start().wait()
+        founder.stop()
+        key = self.cluster.root / "key"
+        key.write_text("k" * 32)
+
+        def written() -> tuple:
+            revisions = [etcd.call("/v3/maintenance/status", {})["header"]["revision"] for etcd in (self.etcd, other)]
+            return revisions, self.s3.curl("").stdout.count("<Key>"), self.postgres.query("select count(*) from pg_namespace")
+        before = written()
+        for expected, *options in [
+                ("belongs to another etcd cluster", f"{self.etcd.address},{other.members[0]}/ours", bucket),
+                ("belongs to the cluster", other.address + "/ours", bucket),
+                ("belongs to the cluster", self.postgres.address, bucket),
+                ("objects are not in", ours, free),
+                ("keys of something else", self.etcd.address + "/taken", free),
+                ("logs/ of something else", empty, self.s3.address("taken")),
+                ("--cluster-key is not", ours, bucket, "--cluster-key", str(key)),
+                ("AccessDenied", empty, self.s3.address("free", key="reader")),
+                ("SignatureDoesNotMatch", empty, self.s3.address("free", secret="guess")),
+                ("NoSuchBucket", empty, self.s3.address("free", bucket="absent")),
+                ("CLUSTER_REFUSED", self.postgres.address.replace("-of-the-test", "")),
+                ("Add --blobs", empty),
+                ("no option 'leese'", empty + "?leese=2", free),
+                ("takes a number", empty + "?lease_s=0", free),
+                ("not of the form", self.etcd.members[0], free)]:
+            with self.subTest(expected):
+                member = self.member(*options)
+                said = member.refused()
+                self.assertIn(expected, said)
+                self.assertNotIn(SECRET, said)
+                self.assertFalse((member.data / "cluster.json").exists())
+        self.assertIn("data directory belongs to", Member(self.cluster.root, founder.name, ["--cluster", empty, "--blobs", free]).refused())
+        self.assertIn("CLUSTER_MISMATCH", ez("up", "--listen", "127.0.0.1:0", data=founder.data).stderr)
+        single = self.member(ours, bucket)
+        Server(single.data).start().stop()
+        self.assertIn("of a single server", single.refused())
+        self.assertEqual(written(), before)
+
+    def test_postgres_says_what_it_could_lose(self) -> None:
+        address = self.postgres.address + "?schema=losses&lease_s=4"
+        member = self.member(address).start().wait()
+        self.assertIn("waits for no standby", member.ez("cluster", "status"))
+        run = member.start_run(ASKS)
+        self.postgres.query("create table backup as select * from losses.entries where lease is null")
+        member.ez("approve", run, "ask")
+        member.stop()
+        self.postgres.query("truncate losses.entries; insert into losses.entries table backup")
+        self.assertIn("the store has lost what it had confirmed", member.refused())
+        for fsync in ("off", "on"):
+            self.postgres.query(f"alter system set fsync = {fsync}")
+            self.postgres.query("select pg_reload_conf()")
+            wait_until(lambda: self.postgres.query("show fsync") == fsync, "the setting")
+            self.assertEqual("runs without fsync" in member.refused(), fsync == "off")
+
+    def test_a_full_etcd_refuses_writes_until_there_is_room(self) -> None:
+        etcd = started(Etcd, self.addCleanup)
+        member = self.member(etcd.address + "?lease_s=20", self.s3.address("full")).start().wait()
+        run = member.start_run(ASKS)
+        alarm = {"memberID": etcd.call("/v3/maintenance/status", {})["header"]["member_id"], "alarm": "NOSPACE"}
+        etcd.call("/v3/maintenance/alarm", {**alarm, "action": "ACTIVATE"})
+        for _ in range(2):
+            with self.assertRaises(Problem) as refused:
+                member.exchange("POST", "/v1/runs", {"workflow": "asks"})
+        self.assertEqual(refused.exception.code, "LOG_DISK_FULL")
+        self.assertEqual([view["id"] for view in member.all_runs()], [run])
+        etcd.call("/v3/maintenance/alarm", {**alarm, "action": "DEACTIVATE"})
+        self.assertEqual(member.start_run(ASKS), "r2")
+
+    def test_without_the_bucket_no_artifact_is_acknowledged_and_a_changed_one_is_not_served(self) -> None:
+        s3 = started(Seaweed, self.addCleanup)
+        member = self.member(self.postgres.address + "?schema=bucket&lease_s=20", s3.address("away")).start().wait()
+        content = os.urandom(100)
+        name = hashlib.sha256(content).hexdigest()
+        member.call("PUT", f"/v1/artifacts/{name}", content)
+        (member.data / "blobs" / name[:2] / name[2:]).unlink()
+        self.assertTrue(s3.put(f"away/blobs/{name}", "something else"))
+        with self.assertRaisesRegex(Problem, "BLOB_DAMAGED"):
+            member.exchange("GET", f"/v1/artifacts/{name}")
+        s3.kill()
+        with self.assertRaisesRegex(Problem, "CLUSTER_UNREACHABLE"):
+            member.exchange("PUT", f"/v1/artifacts/{name}", content)
+        self.assertEqual(member.start_run(ASKS), "r1")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,72 @@
+"""From an issue to a merged request on a real Gitea. Nothing is polled: its webhooks move everything."""
+import base64
+import subprocess
+import unittest
+
+from forge_case import ForgeCase, work
+from gitea import Gitea
+from harness import git
+
+
+class GiteaTest(ForgeCase):
+    def test_from_an_issue_to_a_merged_request(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        key = self.box.data / "signing"
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+        (self.box.data / "hook").write_text("secret-of-hooks")
+        self.up(forge, poll="1h", webhook_secret_file="hook", commits={"author": "Bot <bot@example.test>", "signing_key": "signing"})
+        forge.call("POST", "~/hooks", {"type": "gitea", "active": True, "events": ["push", "issues", "pull_request", "status"], "config": {
+            "url": self.server.url + "/v1/forges/main/webhook", "content_type": "json", "secret": "secret-of-hooks"}})
+        forge.call("POST", "~/labels", {"name": "ez", "color": "#00aabb"})
+        forge.call("POST", "~/branch_protections", {"rule_name": "ez/*"})
+        self.register([work("one", prompt="${{ inputs.body }}")], inputs={"title": {"type": "string"}, "body": {"type": "string"}}, publish={
+            "pull_request": {"title": "${{ inputs.title }}", "labels": ["ez"], "reviewers": ["ada"]}, "co_authors": ["Ada <ada@example.test>"]})
+        self.ez("trigger", "set", "bugs", "--repository", forge.address, "--label", "ez", "--workflow", "change",
+                "--input", "title=${{ event.issue.title }}", "--input", "body=${{ event.issue.body }}")
+        self.ez("trigger", "set", "mine", "--repository", forge.address, "--assignee", "bot", "--workflow", "change", "--when", "event.actor != 'ada'")
+
+        def said(number: int, words: str) -> list[str]:
+            return [one["body"] for one in forge.call("GET", f"~/issues/{number}/comments") if one["user"]["login"] == "bot" and words in one["body"]]
+
+        forge.call("POST", "~/issues", {"title": "One is missing", "body": "DO[echo one > one.txt]"}, "mallory")
+        forge.call("POST", "~/issues/1/labels", {"labels": ["ez"]})
+        forge.call("PATCH", "~/issues/1", {"assignees": ["bot"]})
+        self.until(lambda: self.trigger("bugs")["started"] and self.trigger("mine")["skipped"])
+        self.run_id = "r1"
+        self.assertEqual(self.reaches("pr-open", "paused")["error"]["code"], "REMOTE_REFUSED")
+        self.until(lambda: said(1, "protected"))
+        forge.call("DELETE", "~/branch_protections/ez%2F*")
+        self.ez("retry", "r1")
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.call("GET", "~/pulls")
+        self.assertEqual((request["title"], request["labels"][0]["name"], request["requested_reviewers"][0]["login"]), ("One is missing", "ez", "ada"))
+        self.assertIn("one is 42", request["body"])
+        self.assertEqual(forge.call("GET", f"~/commits/{request['head']['sha']}/status")["state"], "success")
+        self.until(lambda: said(1, request["html_url"]))
+
+        forge.call("POST", f"~/statuses/{request['head']['sha']}", {"context": "ci", "state": "failure", "description": "DO[echo green >> one.txt]"})
+        self.reaches("pr-review-2", "signal")
+        forge.call("POST", "~/issues/2/comments", {"body": "/ez fix DO[echo no >> one.txt]"}, "mallory")
+        forge.call("POST", "~/pulls/2/reviews", {"event": "COMMENT", "comments": [{"path": "one.txt", "new_position": 1, "body": "DO[echo reviewed >> one.txt]"}]})
+        self.reaches("pr-review-3", "signal")
+        self.until(lambda: said(2, "changed in"))
+        forge.call("POST", "~/contents/one.txt", {"content": base64.b64encode(b"by hand\n").decode()})
+        self.reaches("pr-review-4", "signal")
+        self.until(lambda: (now := forge.call("GET", "~/pulls/2"))["mergeable"] and "pr-update-3" in now["body"])
+        forge.call("POST", "~/pulls/2/merge", {"Do": "merge", "delete_branch_after_merge": True})
+        self.succeeds()
+
+        bare = self.box.root / "gitea/data/gitea-repositories/ada/app.git"
+        self.assertEqual(git(bare, "show", "main:one.txt"), "one\ngreen\nreviewed\nby hand\n")
+        (self.box.root / "signers").write_text("bot@example.test " + key.with_suffix(".pub").read_text())
+        commits = git(bare, "-c", f"gpg.ssh.allowedSignersFile={self.box.root}/signers", "log", "--grep=Ez-Run", "main",
+                      "--format=%G? %ce %(trailers:key=Co-authored-by,valueonly,separator=)")
+        self.assertEqual(set(commits.splitlines()), {"G bot@example.test Ada <ada@example.test>"})
+        self.until(lambda: forge.call("GET", "~/issues/1")["state"] == "closed")
+        self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (1, 1))
+
+
+if __name__ == "__main__":
+    unittest.main()

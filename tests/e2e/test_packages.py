@@ -1,0 +1,147 @@
+"""Packages do the main job outside of the checkout. EZ_SYSTEMS="bookworm trixie" adds what takes minutes and root."""
+import gzip
+import json
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import unittest
+
+from conda import conda_prefix
+from harness import EZ, ROOT, Sandbox
+from root_file_systems import MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside
+from sdks import output_of
+
+SYSTEMS = os.environ.get("EZ_SYSTEMS", "").split()
+USERS = (None, NOBODY) if os.geteuid() == 0 else (None,)
+UNPACK = "mkdir '/opt/e z' && tar -xzf /mnt/*.tar.gz -C '/opt/e z' --strip-components=1 && ln -s '/opt/e z/bin/ez' /usr/bin"
+APT = "apt-get -y -qq --no-install-recommends"
+# The commands of the units, without systemd.
+SERVICES = """
+export EZ_DATA=/var/lib/ez
+trap 'kill $(jobs -p); wait' EXIT
+start() { eval "$(sed -n 's/^ExecStart=/exec /p' /lib/systemd/system/ez-$1.service)"; }
+mkfifo /tmp/ready
+EZ_OPTIONS='--listen 127.0.0.1:0' start server > /tmp/ready &
+read < /tmp/ready
+start worker >&2 &
+"""
+
+
+class PackageCase(unittest.TestCase):
+    kinds: tuple[str, ...] = ()
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        box = Sandbox()
+        cls.addClassCleanup(box.close)
+        cls.folder, cls.packages = box.root, box.root / "packages"
+        cls.folder.chmod(0o755)
+        output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "key"], cls.folder)
+        output_of([ROOT / "scripts/package", "--ez", EZ, "--out", "packages", "--level=1", *(f"--only={kind}" for kind in cls.kinds)],
+                  cls.folder, EZ_SIGNING_KEY="key")
+        cls.deb = next(cls.packages.glob("ez-aigent_*.deb"))
+
+
+class Packages(PackageCase):
+    kinds = ("deb", "tarball")
+
+    def test_the_tarball_works_in_a_bare_root(self) -> None:
+        root = bare_root(self.folder / "bare")
+        inside(root, self.packages, UNPACK)
+        for user in USERS:
+            self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+
+    def test_the_deb_has_what_belongs_to_it(self) -> None:
+        root = self.folder / "unpacked"
+        output_of(["dpkg-deb", "--raw-extract", self.deb, root], self.folder)
+        self.assertRegex((root / "DEBIAN/control").read_text(), r"Depends: .*libsqlite3-0 \(>=.*bubblewrap")
+        self.assertIn(rb"\-\-nack", gzip.decompress((root / "usr/share/man/man1/ez-queue-take.1.gz").read_bytes()))
+        output_of(["bash", "-ec", "source usr/share/bash-completion/completions/ez; complete -p ez"], root)
+        output_of(["usr/bin/ez", "workflow", "validate", "usr/share/ez/examples/hello/workflow.yaml"], root)
+
+    def test_the_signature_covers_all_and_the_sbom_names_what_is_bundled(self) -> None:
+        verify = "ssh-keygen -Y verify -f allowed_signers -I ez-aigent -n file -s SHA256SUMS.sig"
+        self.assertEqual(output_of(["sh", "-ec", f"{verify} < SHA256SUMS; sha256sum -c SHA256SUMS"], self.packages).count(": OK"), 3)
+        self.assertRaises(AssertionError, output_of, ["sh", "-c", f"sed 1d SHA256SUMS | {verify}"], self.packages)
+        with tarfile.open(next(self.packages.glob("*.tar.gz"))) as tarball:
+            bundled = set(re.findall(r"libraries/(\S+)\.copyright", " ".join(tarball.getnames())))
+        listed = {one["name"] for one in json.loads(next(self.packages.glob("*.cdx.json")).read_text())["components"]}
+        self.assertIn("libc6", bundled)
+        self.assertEqual(bundled - listed, set())
+
+
+class Declarations(unittest.TestCase):
+    @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd is not installed")
+    def test_systemd_finds_the_units_right_and_hardened(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        for name, exposure in (("ez-server.service", 25), ("ez-worker.service", 50)):
+            unit = box.root / name
+            unit.write_text((ROOT / "deploy/systemd" / name).read_text().replace("ExecStart=ez", f"ExecStart={EZ}"))
+            said = subprocess.run(["systemd-analyze", "verify", "--man=no", unit], capture_output=True, text=True, check=True)
+            self.assertNotIn(name, said.stderr)
+            output_of(["systemd-analyze", "security", "--offline=yes", f"--threshold={exposure}", unit], box.root)
+
+    def test_compose_takes_its_file(self) -> None:
+        compose = next(path for path in conda_prefix("docker-compose").rglob("docker-compose") if path.is_file())
+        services = json.loads(output_of([compose, "config", "--no-interpolate", "--format", "json"], ROOT / "deploy/container"))["services"]
+        self.assertEqual(set(services), {"server", "worker"})
+        for service in services.values():
+            self.assertTrue(os.path.exists(os.path.normpath(os.path.join(service["build"]["context"], service["build"]["dockerfile"]))))
+            options = output_of([EZ, service["command"][0], "--help"], ROOT).split()
+            self.assertEqual([word for word in service["command"] if word.startswith("--") and word not in options], [])
+
+
+@unittest.skipUnless(SYSTEMS and os.geteuid() == 0, "EZ_SYSTEMS=bookworm runs it, as root")
+class Systems(PackageCase):
+    own = re.search(r"CODENAME=(\w+)|$", output_of(["cat", "/etc/os-release"], ROOT))[1]
+
+    def test_lintian_has_no_complaint(self) -> None:
+        self.assertEqual(output_of(["lintian", "--allow-root", "--fail-on", "error,warning", self.deb], self.folder), "")
+
+    def test_each_system(self) -> None:
+        for suite in SYSTEMS:
+            with self.subTest(suite):
+                root, name = self.folder / suite, "ez-aigent" if suite == self.own else "ez-aigent-bundled"
+                output_of(["cp", "-a", bootstrapped(suite), root], self.folder)
+                inside(root, self.packages, f"{APT} update && {APT} install /mnt/{name}_*.deb")
+                service = int(inside(root, self.packages, "id -u ez"))
+                self.assertEqual(inside(root, self.packages, MAIN_JOB), MAIN_JOB_OUTPUT)
+                self.assertEqual(inside(root, self.packages, SERVICES + MAIN_JOB, service), MAIN_JOB_OUTPUT)
+                inside(root, self.packages, f"dpkg --purge {name} && test -d /var/lib/ez/log && {UNPACK}")
+                for user in USERS:
+                    self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+
+    def test_the_image(self) -> None:
+        def buildah(*words: object) -> str:
+            store = ["--storage-driver=vfs", f"--root={self.folder}/images", f"--runroot={self.folder}/run"]
+            return output_of(["buildah", *store, *words], self.folder).strip()
+
+        base = buildah("from", "scratch")
+        output_of(["cp", "-aT", bootstrapped(self.own), buildah("mount", base)], self.folder)
+        buildah("commit", "--rm", base, "localhost/base")
+        buildah("build", "--isolation=chroot", "--pull=never", "--build-arg=BASE=localhost/base", "-t", "localhost/ez",
+                "-f", ROOT / "deploy/container/Containerfile", self.packages)
+        config = json.loads(buildah("inspect", "localhost/ez"))["OCIv1"]["config"]
+        root = self.folder / "image"
+        os.rename(buildah("mount", buildah("from", "--pull=never", "localhost/ez")), root)
+        job = f"export {' '.join(config['Env'])}\n{MAIN_JOB}"
+        self.assertEqual(inside(root, self.packages, job, int(config["User"].split(":")[0])), MAIN_JOB_OUTPUT)
+
+
+@unittest.skipUnless(SYSTEMS, "EZ_SYSTEMS=bookworm runs it: it compiles ez")
+class FromAClone(unittest.TestCase):
+    def test_make_install(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        output_of(["git", "clone", "--depth=1", ROOT.as_uri(), "clone"], box.root)
+        subprocess.run(["make", "-s", "install", f"PREFIX={box.root}/prefix"], cwd=box.root / "clone", check=True)
+        shutil.rmtree(box.root / "clone")
+        done = output_of(["bash", "-ec", MAIN_JOB], box.root, PATH=f"{box.root}/prefix/bin:{os.defpath}", TMPDIR=box.root)
+        self.assertEqual(done, MAIN_JOB_OUTPUT)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,139 @@
+"""Pull requests and what comes back to them, on stand-ins for GitHub and GitLab."""
+import json
+import os
+import sys
+import unittest
+from unittest import mock
+
+from forge_case import ForgeCase, script, work
+from github_stand_in import GitHub
+from gitlab_stand_in import GitLab
+from harness import ROOT, Problem, git
+
+sys.path.append(str(ROOT / "tests/servers"))
+from certificates import Certificates  # noqa: E402
+
+
+class PullRequestTest(ForgeCase):
+    def review_and_ci(self) -> None:
+        forge = self.forge
+        self.start([work("one"), work("two", agent="other", dependencies=["one"])], budget={"cost_usd": 5}, publish={
+            "pull_request": {"title": "Work of ${{ run.id }}", "labels": ["ez"], "reviewers": ["nobody", "ada"], "draft": True}})
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        self.assertEqual((request.title, request.labels, request.reviewers, request.draft), ("Work of r1", ["ez"], ["ada"], True))
+        self.assertEqual(forge.statuses, [(forge.tip(request.branch), name, True) for name in ("ez/one", "ez/two")])
+        self.until(lambda: any(status == 304 and call.endswith(("/comments", "/discussions")) for call, status in forge.calls))
+        for part in ("DO[echo one", "Done by other", "one is 42", "of $5.00", "https://ez.example.test/runs/r1"):
+            self.assertIn(part, request.body)
+        self.assertIn("`nobody`", request.notes.pop().text)
+        request.body = "Written by a person.\n" + request.body
+        for author, text in (("mallory", "/ez fix DO[echo no >> one.txt]"), ("ada", "Nice. DO[echo no >> one.txt]"), ("ada", "> /ez fix it")):
+            forge.say(request, author, text)
+        asked = forge.say(request, "ada", "DO[echo reviewed >> one.txt]", path="one.txt")
+        [answer] = self.until(lambda: self.answers(request))
+        self.assertRegex(answer, f"(?s)changed in {forge.tip(request.branch)}.*Done by author")
+        self.assertEqual(request.notes[-1].parent, asked.id)
+        forge.jobs["7"] = (forge.tip(request.branch), "noise\n" * 100_000 + "DO[echo green >> one.txt]")
+        self.until(lambda: len(forge.statuses) == 6)
+        self.assertIn("<untrusted-text", self.task("pr-review-2")["output"]["work"]["pr-revise-2"])
+        self.assertEqual(self.published(request, "one.txt"), ["one", "reviewed", "green"])
+        self.assertRegex(request.body, "(?s)^Written by a person.*pr-revise-2")
+        self.assertIn("following", self.ez("pr", "r1"))
+        request.state = "merged"
+        self.succeeds()
+        self.assertIn(forge.address, self.ez("show", "r1"))
+        self.assertNotIn(forge.token, self.server.log.read_text() + self.ez("show", "r1", "--json"))
+
+    def test_github_as_an_app_over_tls(self) -> None:
+        folder = Certificates(self.box.root / "tls").folder
+        self.enterContext(mock.patch.dict(os.environ, SSL_CERT_FILE=str(folder / "ca.pem"), GIT_SSL_CAINFO=str(folder / "ca.pem")))
+        forge = self.stand_in(GitHub, certificates=folder)
+        self.up(forge, token_file=None, app={"id": 77, "key_file": str(forge.install_app())})
+        self.review_and_ci()
+
+    def test_gitlab(self) -> None:
+        self.up(self.stand_in(GitLab))
+        self.review_and_ci()
+
+    def test_commits_of_others_are_merged_until_the_tries_are_used_up(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([work("one")], repository=forge.address + ".git", publish={"pull_request": {}, "follow_up": {"tries": 2}})
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        with self.assertRaisesRegex(Problem, "server's to give"):
+            self.server.call("POST", "/v1/runs/r1/signals/pr-review-1", {"payload": {"work": {}}})
+        base = self.commit_by_hand("main", "one.txt")
+        self.until(lambda: len(forge.statuses) == 2)
+        self.assertEqual(self.published(request, "one.txt"), ["one", "by hand"])
+        theirs = self.commit_by_hand(request.branch, "theirs.txt")
+        forge.say(request, "ada", "/ez fix DO[cat theirs.txt > copy.txt]")
+        self.until(lambda: self.answers(request))
+        self.assertEqual(self.published(request, "copy.txt"), ["by hand"])
+        self.assertLessEqual({base, theirs}, set(git(forge.bare, "rev-list", request.branch).split()))
+        forge.say(request, "ada", "/ez fix once more")
+        self.until(lambda: "needs a person" in self.answers(request)[-1])
+        self.assertIn("used up", self.ez("pr", "r1", status=1))
+        request.state = "closed"
+        self.succeeds()
+        self.assertEqual(forge.tip("main"), base)
+
+    def test_a_change_that_fails_its_check_is_not_pushed(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([work("one", retry={"max_attempts": 1})])
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        forge.say(request, "ada", "/ez fix DO[: > one.txt]")
+        self.assertIn("could not be done", self.until(lambda: self.answers(request))[0])
+        self.assertEqual(self.published(request, "one.txt"), ["one"])
+        self.ez("signal", "r1", "pr-review-2")
+        self.succeeds()
+        self.start([work("two")], publish={"pull_request": {}, "follow_up": {"for": "1s"}})
+        self.succeeds()
+
+    def test_a_status_is_green_only_where_its_check_passed(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([script("one", verify="test ! -e two.txt"), script("two", dependencies=["one"])])
+        self.succeeds()
+        self.assertEqual(forge.statuses, [(forge.tip(forge.requests[0].branch), "ez/one", False)])
+        self.assertIn("**failed** on the final tree", forge.requests[0].body)
+        self.start([{"id": "nothing", "run": "true"}])
+        self.succeeds()
+        self.assertIn("no work", self.ez("pr", "r2", status=3))
+        self.assertEqual(len(forge.requests), 1)
+
+    def test_a_stack_for_a_finished_run(self) -> None:
+        self.up(forge := self.stand_in(GitLab))
+        self.start([script("one", verify="true"), script("two", dependencies=["one"], verify="true")], publish=None)
+        self.succeeds()
+        self.server.stop()
+        first, again = (json.loads(self.ez("pr", "r1", "--stacked", "--title", "Steps", "--json")) for _ in range(2))
+        self.assertEqual(first, again)
+        lower, upper = forge.requests
+        self.assertEqual((lower.base, upper.base, upper.title), ("main", lower.branch, "Steps: two"))
+        self.assertEqual(git(forge.bare, "diff", "--name-only", lower.branch, upper.branch), "two.txt\n")
+        self.assertEqual(forge.statuses, [(forge.tip(lower.branch), "ez/one", True), (forge.tip(upper.branch), "ez/two", True)])
+
+    def test_each_repository_gets_its_request(self) -> None:
+        app, api = self.stand_in(GitHub), self.stand_in(GitLab, "second")
+        self.up(app, {"second": self.settings(api)})
+        self.start([work("both", "echo a > app/a.txt; echo b > api/b.txt", verify="test -e app/a.txt -a -e api/b.txt")],
+                   repository=None, repositories={"app": app.address + ".git", "api": api.address + ".git"})
+        self.reaches("pr-review-1", "signal")
+        api.say(api.requests[0], "ada", "DO[echo c >> api/b.txt]", path="b.txt")
+        self.until(lambda: self.answers(api.requests[0]))
+        self.assertEqual(self.published(app.requests[0], "a.txt"), ["a"])
+        self.assertEqual(git(api.bare, "show", api.requests[0].branch + ":b.txt"), "b\nc\n")
+
+    def test_a_named_branch_keeps_its_one_request(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        for _ in range(2):
+            self.start([script("one")], branch="nightly")
+            self.succeeds()
+        [request] = forge.requests
+        self.assertEqual((request.branch, self.published(request, "one.txt")), ("nightly", ["one", "one"]))
+        self.assertIn("/runs/r2", request.body)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,45 @@
+// What is unwell, and what is done about it.
+import { get } from "../api/client";
+import type { Finding } from "../api/types";
+import { AlertsView } from "../health/alerts";
+import { useLive } from "../lib/live";
+import { line, plain } from "../lib/text";
+import { useTitle } from "../lib/title";
+import { Command, Section, Time, Trouble } from "../ui/basics";
+import { Mark, type Tone } from "../ui/state";
+import { Table } from "../ui/table";
+import { EVERY_MS } from "./waiting";
+
+const MOST_SHOWN = 200;
+
+function toneOf(finding: Finding): Tone {
+  if (finding.problem === null) return "good";
+  return finding.level === "down" ? "bad" : "hold";
+}
+
+export function HealthPage() {
+  useTitle("Health");
+  const { data, problem } = useLive("health", (signal) => get<{ findings: Finding[] }>("/v1/health", {}, signal), EVERY_MS);
+  const findings = [...(data?.findings ?? [])].sort((one, other) => Number(one.problem === null) - Number(other.problem === null));
+  return (
+    <>
+      <header class="of-page"><h1>Health</h1></header>
+      <AlertsView every={EVERY_MS} />
+      <Section title="Checks" count={findings.length} aside={<Command text="ez health" />}>
+        <Trouble problem={problem} />
+        {findings.length > 0 && (
+          <Table label="Checks" columns={["Of", "Finding", "Remedy", "Since"]}>
+            {findings.slice(0, MOST_SHOWN).map((one) => (
+              <tr key={`${one.kind} ${one.name}`}>
+                <td><span class="state"><Mark tone={toneOf(one)} /> <span class="soft">{plain(one.kind)}</span> <b>{line(one.name, 60)}</b></span></td>
+                <td>{plain(one.problem ?? "well")}</td>
+                <td class="soft">{one.remedy === "none" ? "" : plain(one.remedy.replace("_", " "))}</td>
+                <td class="soft"><Time at={one.since} /></td>
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Section>
+    </>
+  );
+}
