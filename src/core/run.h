@@ -193,6 +193,7 @@ struct Seed {
   std::string output_blob;
   std::string output_whole;  // JSON text
   std::vector<Artifact> artifacts;
+  std::string comment;  // not empty: no outcome; the task is done again, and a person says this about it
 };
 
 // Where a run comes from that a task of another one started.

@@ -27,10 +27,10 @@ void note_conduct(Experience& experience, const Experience::ScoreKey& key, vote:
 
 }  // namespace
 
-void note_vote(State& state, const std::string& name_space, const std::string& evidence) {
+bool note_vote(State& state, const std::string& name_space, const std::string& evidence) {
   const auto parsed = parse_json(evidence);
   const Value* ballots = parsed.ok() ? parsed->find("ballots") : nullptr;
-  if (ballots == nullptr || !ballots->is_list() || ballots->as_list().size() > vote::kMaxVoters) return;
+  if (ballots == nullptr || !ballots->is_list() || ballots->as_list().size() > vote::kMaxVoters) return false;
   const auto& words = vote::kConductWords;
   for (const Value& ballot : ballots->as_list()) {
     const std::string agent(ballot.string_or("agent", ""));
@@ -38,6 +38,7 @@ void note_vote(State& state, const std::string& name_space, const std::string& e
     if (word != words.end() && !agent.empty() && agent.size() <= kMaxVoterName)
       note_conduct(state.experience, {name_space, agent}, static_cast<vote::Conduct>(word - words.begin()));
   }
+  return !ballots->as_list().empty();
 }
 
 Value::List voters_view(const State& state, const std::string& name_space) {

@@ -6,7 +6,8 @@
 
 namespace ez::core {
 
-void note_vote(State& state, const std::string& name_space, const std::string& evidence);
+// False when the evidence holds no ballots.
+bool note_vote(State& state, const std::string& name_space, const std::string& evidence);
 [[nodiscard]] Value::List voters_view(const State& state, const std::string& name_space);
 
 }  // namespace ez::core

@@ -136,6 +136,7 @@ void take_seeds(const pb::StartRun& command, Run& run) {
     slot.output = seed.output();
     slot.output_blob = seed.output_blob();
     slot.output_whole = seed.output_whole();
+    slot.comment = seed.comment();
     for (const pb::Artifact& artifact : seed.artifacts()) {
       slot.artifacts.push_back({artifact.name(), artifact.sha256(), artifact.size()});
     }
