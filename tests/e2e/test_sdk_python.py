@@ -85,6 +85,10 @@ class Calls(SdkCase):
         self.serve(lambda *_: None, {"repository": str(make_repository(self.box.root / "repo"))}, workspace="write", verify="false")
         self.assertIn("needs `ez agent`", self.task()["error"]["message"])
 
+    def test_one_answer_does_not_pass_for_a_vote(self) -> None:
+        self.serve(lambda *_: "alone", quorum={"agents": 3})
+        self.assertRegex(self.task()["error"]["message"], "a quorum.*needs `ez agent`")
+
     def test_worker_and_follower_outlast_a_crash_and_hear_of_a_cancel(self) -> None:
         begun, told = threading.Event(), threading.Event()
         self.serve(lambda _, attempt: begun.set() or attempt.cancelled.wait(PATIENCE) and told.set())

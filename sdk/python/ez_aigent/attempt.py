@@ -58,9 +58,9 @@ class Attempt:
         result: T.Result = {"run": item["run"], "task": item["task"], "attempt": item["attempt"], "fence": item["fence"],
                             "outcome": "succeeded", "artifacts": self._artifacts}
         try:
-            # Success would claim a check that nobody made.
-            if any(map(item.get, ("verify", "checks", "output_schema"))) or item.get("workspace", {}).get("mode") == "write":
-                raise FinalError("a task with verify, an output schema or a workspace to write needs `ez agent`")
+            # Success would claim a check or a vote that nobody made.
+            if any(map(item.get, ("verify", "checks", "quorum", "output_schema"))) or item.get("workspace", {}).get("mode") == "write":
+                raise FinalError("a task with verify, a quorum, an output schema or a workspace to write needs `ez agent`")
             output = self._redact(handler(item, self))
             content = json.dumps(output, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
             if len(content) <= MAX_INLINE_OUTPUT:

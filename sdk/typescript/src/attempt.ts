@@ -64,12 +64,12 @@ export class Attempt {
 
   /** Runs the handler, and says what the server is to be told. */
   async perform(handler: (item: WorkItem, attempt: Attempt) => unknown): Promise<Result> {
-    const { run, task, attempt, fence, kind, verify, checks, workspace, output_schema } = this.item;
+    const { run, task, attempt, fence, kind, verify, checks, quorum, workspace, output_schema } = this.item;
     const result: Result = { run, task, attempt, fence, kind, outcome: "succeeded", artifacts: this.artifacts };
     try {
-      // Success would claim a check that nobody made.
-      if (verify || checks || output_schema || workspace?.mode === "write") {
-        throw new FinalError("a task with verify, an output schema or a workspace to write needs `ez agent`");
+      // Success would claim a check or a vote that nobody made.
+      if (verify || checks || quorum || output_schema || workspace?.mode === "write") {
+        throw new FinalError("a task with verify, a quorum, an output schema or a workspace to write needs `ez agent`");
       }
       const output = await handler(this.item, this);
       if (output !== undefined) {

@@ -17,6 +17,8 @@ export interface ExecuteOptions extends Omit<StartOptions, "cost_budget" | "vers
 }
 
 const ACTIONS = ["run", "prompt", "approval", "wait", "workflow"];
+// Without a workspace a task would keep out of the knowledge graph.
+const ID_ONLY = { agent: { type: "auto" }, knowledge: "on" };
 
 /** Workflows as objects: define one, execute it, get the finished run. */
 export class OrchestrationEngine {
@@ -27,7 +29,7 @@ export class OrchestrationEngine {
     const tasks = definition.tasks.map((task) =>
       ACTIONS.some((key) => key in task)
         ? task
-        : { agent: { type: "auto" }, ...task, prompt: `Implement the part "${task.id}" of ${definition.name}.` },
+        : { ...ID_ONLY, ...task, prompt: `Implement the part "${task.id}" of ${definition.name}.` },
     );
     return { ...definition, tasks };
   }

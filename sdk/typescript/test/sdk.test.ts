@@ -107,6 +107,11 @@ test("a task with a check is not passed unchecked", slow, async (t) => {
   assert.match((await taskOf("checked")).error!.message!, /needs `ez agent`/);
 });
 
+test("one answer does not pass for a vote", slow, async (t) => {
+  await serve(t, "voted", () => "alone", { quorum: { agents: 3 } });
+  assert.match((await taskOf("voted")).error!.message!, /a quorum.*needs `ez agent`/);
+});
+
 test("a cancel reaches the handler, and waiting can be given up", slow, async (t) => {
   const seen = new EventEmitter();
   await serve(t, "endless", async (_, { signal }) => (seen.emit("begun"), await once(signal, "abort"), seen.emit("told")));
