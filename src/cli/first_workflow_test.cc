@@ -57,6 +57,11 @@ TEST_F(FirstWorkflowTest, KnowsHowProjectsAreTested) {
   const Project plain = look({{"test_a.py", "import unittest\n"}});
   EXPECT_EQ(plain.test, (std::vector<std::string>{"python3 -m unittest discover"}));
   EXPECT_FALSE(plain.network);
+  // unittest passes when it finds nothing.
+  EXPECT_EQ(look({{"tests/test_a.py", ""}}).test_name, "python3 -m unittest discover -s tests");
+  EXPECT_EQ(look({{"tests/test_a.py", ""}, {"tests/__init__.py", ""}}).test_name, plain.test_name);
+  EXPECT_EQ(look({{"test_a.py", "def test_a(): pass\n"}}).test_name, "python3 -m pytest");
+  EXPECT_EQ(look({{"tests/unit/test_a.py", ""}}).test_name, "python3 -m pytest");
   EXPECT_EQ(look({{"Cargo.toml", ""}}).test_name, "cargo test");
   EXPECT_EQ(look({{"go.mod", ""}}).language, "Go");
   EXPECT_EQ(look({{"go.mod", ""}, {"Makefile", "all:\n\ntest: all\n\tgo test\n"}}).test_name, "make test");

@@ -1,5 +1,6 @@
 #include "cli/project.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <initializer_list>
@@ -60,8 +61,12 @@ class Look {
     const std::size_t at = all.find("\n" + target + ":");
     return at != std::string::npos && all.compare(at + target.size() + 2, 1, "=") != 0;
   }
-  // Whether there is a file with such an ending, or beginning, not deep below.
   [[nodiscard]] bool any_file(std::string_view begin, std::string_view end) const {
+    return !files(begin, end).empty();
+  }
+  // The files with such an ending, or beginning, not deep below.
+  [[nodiscard]] std::vector<fs::path> files(std::string_view begin, std::string_view end) const {
+    std::vector<fs::path> found;
     std::error_code failed;
     int looked = 0;
     fs::recursive_directory_iterator at(folder_, fs::directory_options::skip_permission_denied, failed), last;
@@ -72,10 +77,10 @@ class Look {
         if (name.starts_with('.') || name == "node_modules" || name == "target" || at.depth() > 3)
           at.disable_recursion_pending();
       } else if (name.starts_with(begin) && name.ends_with(end)) {
-        return true;
+        found.push_back(at->path().lexically_relative(folder_));
       }
     }
-    return false;
+    return found;
   }
 
   Project by_language() {
@@ -167,13 +172,33 @@ class Look {
     return out;
   }
 
+  // Whether `unittest discover`, begun in `top`, runs this file's tests. What it does not find, it passes.
+  [[nodiscard]] bool discovered(const fs::path& file, const fs::path& top) const {
+    for (fs::path at = file.parent_path(); at != top; at = at.parent_path()) {
+      if (at.empty() || !has(at / "__init__.py")) return false;
+    }
+    return ("\n" + text(file)).find("\ndef test") == std::string::npos;
+  }
+
+  // How unittest finds all the tests; empty: it does not.
+  [[nodiscard]] std::string unittest_command() const {
+    const std::vector<fs::path> tests = files("test_", ".py");
+    if (tests.empty()) return {};
+    for (const std::string top : {"", "tests", "test"}) {
+      if (std::ranges::all_of(tests, [&](const fs::path& file) { return discovered(file, top); }))
+        return "-m unittest discover" + (top.empty() ? "" : " -s " + top);
+    }
+    return {};
+  }
+
   [[nodiscard]] Project of_python(const std::string& known_by) const {
     Project out;
     out.language = "Python";
     out.known_by = known_by.empty() ? "test_*.py" : known_by;
     out.program = "python3";
     if (!any_file("test_", ".py") && !any_file("", "_test.py")) return out;
-    bool pytest = has("conftest.py") || has("pytest.ini") || has("tests/conftest.py");
+    const std::string unittest = unittest_command();
+    bool pytest = unittest.empty() || has("conftest.py") || has("pytest.ini") || has("tests/conftest.py");
     for (const char* name : {"pyproject.toml", "setup.cfg", "tox.ini", "requirements.txt",
                              "requirements-dev.txt", "requirements/test.txt"}) {
       pytest = pytest || says(name, "pytest");
@@ -182,12 +207,12 @@ class Look {
       out.manager = out.program = has("uv.lock") ? "uv" : "poetry";
       out.network = true;
       if (out.manager == "poetry") out.test.emplace_back("poetry install --quiet");
-      out.test_name = out.manager + (pytest ? " run pytest" : " run python -m unittest discover");
+      out.test_name = out.manager + (pytest ? " run pytest" : " run python " + unittest);
       out.test.push_back(out.test_name);
       return out;
     }
     out.manager = "pip";
-    out.test_name = pytest ? "python3 -m pytest" : "python3 -m unittest discover";
+    out.test_name = pytest ? "python3 -m pytest" : "python3 " + unittest;
     std::string packages;
     if (pytest) packages += " pytest";
     if (has("requirements.txt")) packages += " -r requirements.txt";
