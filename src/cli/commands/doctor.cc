@@ -246,9 +246,12 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   const std::vector<Finding> findings = Doctor(session, data, arguments.has("data")).examine();
   bool bad = false;
+  bool lacking = false;  // what runs need of the machine
   Value::List items;
   for (const Finding& finding : findings) {
     bad = bad || finding.verdict == Verdict::kBad;
+    lacking = lacking || (finding.verdict != Verdict::kGood &&
+                          (finding.subject == "git" || finding.subject == "sandbox"));
     const char* word = finding.verdict == Verdict::kGood     ? "ok"
                        : finding.verdict == Verdict::kNotice ? "notice"
                                                              : "bad";
@@ -268,10 +271,13 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
                 << "\n";
   } else {
     const auto server = find_server(data);
-    session.out << (bad ? "The data directory has to be looked after: see the lines that begin with bad.\n"
-                    : server.ok() && *server ? "All fine.\n"
-                                             : "All fine, no server runs. `ez run FILE --follow` needs none; "
-                                               "`ez up` starts one that stays.\n");
+    session.out
+        << (bad ? "The data directory has to be looked after: see the lines that begin with bad.\n"
+            : lacking
+                ? "This machine lacks something that tasks need: see the lines that begin with notice.\n"
+            : server.ok() && *server ? "All fine.\n"
+                                     : "All fine, no server runs. `ez run FILE --follow` needs none; "
+                                       "`ez up` starts one that stays.\n");
   }
   return bad ? info(Code::DataDirUnusable).exit_status : kExitOk;
 }
