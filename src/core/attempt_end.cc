@@ -141,11 +141,17 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     take_artifacts(*detail, command);
     task.detail = std::move(detail);
   }
-  if (!run.definition_of(run.tasks[index]).quorum.is_null())
-    note_vote(context.state, run.workflow->namespace_name, command.evidence());
+  const bool unvoted = !run.definition_of(run.tasks[index]).quorum.is_null() &&
+                       !note_vote(context.state, run.workflow->namespace_name, command.evidence());
   if (take_question(context, run, lease, command)) return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
+  if (unvoted && command.outcome() == pb::ReportResult::SUCCEEDED) {
+    return attempt_failed(context, run, index,
+                          {"QUORUM_NOT_REACHED",
+                           "the worker held no vote: a task with `quorum` needs `ez agent` of this version"},
+                          0, false, false);
+  }
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
     if (put_off(context, run, index, lease, command, error_of(command))) return;
     if (!command.findings().empty() || !run.tasks[index].get().findings.empty()) {

@@ -278,6 +278,8 @@ void Stage::take_work(std::size_t actor, const core::Lease& lease) {
   ReportResult& result = work.result;
   const std::string name = run->key_of(task) + "#" + std::to_string(lease.attempt);
   result.set_outcome(ReportResult::SUCCEEDED);
+  if (!lease.merge && !run->definition_of(task).quorum.is_null())
+    result.set_evidence(R"({"ballots": [{"agent": "script"}]})");
   if (lease.merge) {
     if (!script->conflict.empty() && conflicted_.emplace(lease.task, lease.attempt).second) {
       result.set_outcome(ReportResult::CONFLICT);

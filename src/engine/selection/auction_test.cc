@@ -157,5 +157,13 @@ TEST_F(CollaborationTest, WeightsAreKeptByNamespace) {
   EXPECT_TRUE(core::voters_view(state, "another").empty());
 }
 
+TEST_F(CollaborationTest, ASuccessWithoutAVoteDoesNotCount) {
+  workflow("name: w\ntasks: [{id: a, run: x, quorum: {}}]\n");
+  const RunId id = start("w");
+  end(assign(agent("exec"), id, {"a"}).at(0), "", 0, "{}");
+  EXPECT_NE(state_of(id, "a"), core::TaskState::kSucceeded);
+  EXPECT_EQ(run(id).tasks[0].get().error.code, "QUORUM_NOT_REACHED");
+}
+
 }  // namespace
 }  // namespace ez::engine
