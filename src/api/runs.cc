@@ -265,6 +265,7 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
           answer->problem(status.error());
           return;
         }
+        engine::add_comment(*start, *found, tasks, comment);
         start->set_idempotency_key(key);
         start->set_principal(answer->principal());
         propose_start(context, answer_start(answer), std::move(start).value());

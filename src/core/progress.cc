@@ -85,6 +85,12 @@ bool take_seed(Context& context, Run& run, std::uint32_t index) {
   if (found == run.seeds->end()) return false;
   Task& writable = run.tasks.write(index);
   auto detail = writable.edit();
+  if (!found->second.comment.empty()) {
+    detail->comment = found->second.comment;
+    detail->decided_by = run.principal;
+    writable.detail = std::move(detail);
+    return false;
+  }
   detail->output = found->second.output;
   detail->output_blob = found->second.output_blob;
   set_whole_output(*detail, found->second.output_whole);
@@ -114,10 +120,9 @@ bool was_refused(const Run& run, const Task& task) {
 
 // The dependencies of the task are complete: what becomes of it?
 void activate(Context& context, Run& run, std::uint32_t index) {
-  const Task& task = run.tasks[index];
-  if (task.state != TaskState::kWaiting) return;
-  const orchestration::Task& definition = run.definition_of(task);
-  if (task.instance == kNoInstance && !definition.compensates) {
+  if (run.tasks[index].state != TaskState::kWaiting) return;
+  const orchestration::Task& definition = run.definition_of(run.tasks[index]);
+  if (run.tasks[index].instance == kNoInstance && !definition.compensates) {
     for (const std::uint32_t dependency : definition.dependencies) {
       if (run.tasks[dependency].state == TaskState::kCancelled ||
           (context.semantics >= 4 && was_refused(run, run.tasks[dependency])))
@@ -125,6 +130,7 @@ void activate(Context& context, Run& run, std::uint32_t index) {
     }
   }
   if (take_seed(context, run, index)) return;
+  const Task& task = run.tasks[index];
   const bool group = is_group(definition, task);
   const bool when_is_per_item = definition.when && definition.for_each && names_item(*definition.when);
   const bool ask_when =

@@ -432,8 +432,9 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   if (!in.seeds().empty()) {
     auto seeds = std::make_shared<std::map<std::string, Seed>>();
     for (const pb::SeedTask& seed : in.seeds()) {
-      (*seeds)[seed.task()] = {static_cast<TaskState>(seed.state()), seed.output(), seed.output_blob(),
-                               seed.output_whole(), decode_artifacts(seed.artifacts()), seed.comment()};
+      (*seeds)[seed.task()] = {
+          static_cast<TaskState>(seed.state()), seed.output(), seed.output_blob(), seed.output_whole(),
+          decode_artifacts(seed.artifacts()),   seed.comment()};
     }
     run.seeds = std::move(seeds);
   }

@@ -134,4 +134,14 @@ Result<core::pb::StartRun> restart_command(const core::Run& run, const std::vect
   return new_run(run, keep);
 }
 
+void add_comment(core::pb::StartRun& command, const core::Run& run, const std::vector<std::string>& tasks,
+                 const std::string& comment) {
+  if (comment.empty()) return;
+  for (const std::string& key : tasks) {
+    core::pb::SeedTask* seed = command.add_seeds();
+    seed->set_task(run.key_of(run.tasks[run.find(key)]));
+    seed->set_comment(comment);
+  }
+}
+
 }  // namespace ez::engine

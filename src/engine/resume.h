@@ -23,6 +23,10 @@ namespace ez::engine {
 [[nodiscard]] Result<core::pb::StartRun> restart_command(const core::Run& run,
                                                          const std::vector<std::string>& tasks, bool redo);
 
+// Has the agents of the chosen `tasks` of a restart_command told what a person says about them.
+void add_comment(core::pb::StartRun& command, const core::Run& run, const std::vector<std::string>& tasks,
+                 const std::string& comment);
+
 // The StartRun command for a run that takes over whatever is complete of `run`, live or not: what an import
 // of a live run does.
 [[nodiscard]] core::pb::StartRun continue_command(const core::Run& run);

@@ -44,6 +44,17 @@ class RetryAgent(unittest.TestCase):
         task = self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/think")
         self.assertEqual((task["state"], task["agent_type"]), ("succeeded", "strong"))
 
+    def test_a_comment_on_a_task_of_a_finished_run_reaches_its_agent(self) -> None:
+        self.server.call("POST", f"/v1/runs/{self.run_id}/cancel", {})
+        self.server.wait_for_run(self.run_id)
+        done = ez("retry", self.run_id, "think", "--redo", "-m", "Use the existing client.", data=self.server.data)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.server.kill()
+        self.server.start()
+        item = self.work("weak", "succeeded")
+        self.assertNotEqual(item["run"], self.run_id)
+        self.assertIn("Use the existing client.", item["prompt"])
+
     def test_what_cannot_work_is_refused_and_the_task_stays_paused(self) -> None:
         for task, agent, said in (("think", "absent", "no agent of the type absent"), ("think", "exec", "takes prompts"),
                                   ("script", "weak", "has no prompt")):

@@ -76,7 +76,7 @@ Command retry_command() {
        {"--keep", "", "do TASK again, what follows keeps its results (a finished run: in a new run)"},
        {"--agent", "TYPE[/MODEL]", "another agent does TASK from now on"},
        {"--from", "CHECKPOINT", "start a new run from that checkpoint task"},
-       {"-m,--comment", "TEXT", "why, for the record"},
+       {"-m,--comment", "TEXT", "why, for the record; the agent of a named task is told"},
        {"--json", "", "the answer as JSON"}},
       {{"RUN", "the run, for example r12"}, {"TASK", "a task of it", false}},
       true,
