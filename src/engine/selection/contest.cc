@@ -104,16 +104,18 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
   terms.check = check;
   terms.clock = survey.scores.clock(name_space);
   if (definition.worth_microusd != 0) terms.worth_usd = to_usd(definition.worth_microusd);
-  terms.room_usd = remaining.room_usd(past.spent_microusd());
+  terms.room_usd = contest.task_room_usd = remaining.room_usd(past.spent_microusd());
   if (run.budget_microusd != 0 && definition.on_failure != orchestration::OnFailure::kContinue) {
     // The run needs every task: first attempts leave money for later ones, and none is given up for its
     // share.
     const double left_usd = to_usd(run.budget_microusd - run.cost_microusd);
     const auto open = static_cast<double>(remaining.paid_tasks());
     terms.room_usd = past.refused().empty() ? left_usd / (open + (open - 1) / 2) : left_usd;
+    contest.task_room_usd = left_usd;
   }
   if (definition.budget_microusd)
-    terms.room_usd = std::min(terms.room_usd, to_usd(*definition.budget_microusd));
+    contest.task_room_usd = std::min(contest.task_room_usd, to_usd(*definition.budget_microusd));
+  terms.room_usd = std::min(terms.room_usd, contest.task_room_usd);
   if (!contest.options.empty()) add_time(survey, task, remaining, contest);
   add_race(run, definition, remaining, contest);
   return contest;

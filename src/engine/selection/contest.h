@@ -28,7 +28,8 @@ struct Contest {
   std::vector<selection::Candidate> candidates;
   selection::Difficulty difficulty;
   selection::Terms terms;
-  bool hurried = false;  // even the quickest agent is slower than the deadline would like
+  double task_room_usd = 0;  // for this attempt and those that follow it
+  bool hurried = false;      // even the quickest agent is slower than the deadline would like
   // At most so many agents work side by side, for so much together.
   std::size_t racers = 1;
   double race_usd = 0;

@@ -114,7 +114,7 @@ class OpenWorkReader {
     const std::size_t most = definition.retry.max_attempts;
     std::size_t first = 0;
     work.ladder = selection::ladder_of(contest.candidates, contest.difficulty, contest.terms,
-                                       most * contest.racers, first);
+                                       contest.task_room_usd, most * contest.racers, first);
     if (core::selects_agent(run_, definition)) {
       work.ladder = selection::in_races(work.ladder, contest.racers);
     } else {

@@ -79,8 +79,8 @@ Prospect prospect_of(std::vector<double> plays) {
 
 }  // namespace
 
-std::vector<Rung> ladder_of(std::vector<Candidate> candidates, Difficulty task, Terms terms, std::size_t most,
-                            std::size_t& first) {
+std::vector<Rung> ladder_of(std::vector<Candidate> candidates, Difficulty task, Terms terms,
+                            double task_room_usd, std::size_t most, std::size_t& first) {
   std::vector<Rung> ladder;
   while (!candidates.empty() && ladder.size() < most) {
     const Appraisal best = rank_agents(candidates, task, terms).front();
@@ -92,7 +92,8 @@ std::vector<Rung> ladder_of(std::vector<Candidate> candidates, Difficulty task, 
     const Score score = candidates[best.candidate].score;
     ladder.push_back({best.accepted, score.cost_usd, score.hours, score.attempts});
     task.refused(score.rating, terms.check);
-    terms.room_usd -= score.cost_usd;
+    task_room_usd -= score.cost_usd;
+    terms.room_usd = task_room_usd;
     candidates.erase(candidates.begin() + static_cast<std::ptrdiff_t>(best.candidate));
   }
   return ladder;

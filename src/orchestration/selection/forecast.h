@@ -17,8 +17,9 @@ struct Rung {
 };
 
 // The attempts that the policy would make if each were refused; `first` gets the candidate of the first.
+// The first has the room of the terms, all together `task_room_usd`.
 [[nodiscard]] std::vector<Rung> ladder_of(std::vector<Candidate> candidates, Difficulty task, Terms terms,
-                                          std::size_t most, std::size_t& first);
+                                          double task_room_usd, std::size_t most, std::size_t& first);
 
 // The same when so many work side by side until one is accepted; all are taken to cost their full price.
 [[nodiscard]] std::vector<Rung> in_races(const std::vector<Rung>& ladder, std::size_t racers);
