@@ -13,6 +13,8 @@ from chaos import Chaos
 from harness import EZ, Problem, Sandbox, git, make_repository, wait_until
 from random_workflows import RandomWorkflow
 
+LOST = ("LEASE_EXPIRED", "SHUTTING_DOWN")
+
 
 class CrashRandom(unittest.TestCase):
     def test_every_run_ends_as_its_workflow_says(self):
@@ -43,12 +45,15 @@ class CrashRandom(unittest.TestCase):
                 failures.append(str(error))
 
         def approver():
-            """Says yes to whatever asks, until the test is over."""
+            """Says yes to whatever asks, and has a task tried again that paused since it was lost ten times in a row."""
             while not chaos.stopped.is_set():
                 try:
                     waiting = server.call("GET", "/v1/approvals?limit=100")["items"]
                     for item in waiting:
-                        server.call("POST", f"/v1/runs/{item['run']}/tasks/{item['task']}/approve", {})
+                        task = f"/v1/runs/{item['run']}/tasks/{item['task']}"
+                        view = server.call("GET", task)
+                        lost = view["state"] == "paused" and view["error"]["code"] in LOST
+                        server.call("POST", task + ("/retry" if lost else "/approve"), {})
                 except Exception:  # noqa: BLE001  the server is away, or somebody else's yes was first
                     pass
                 chaos.stopped.wait(0.2)
