@@ -44,6 +44,10 @@ add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)
 # Clang reports what the standard library of GCC 12 uses itself, in std::stable_sort.
 add_compile_options($<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Sanitize>>:-Wno-deprecated-declarations>)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  # Bytes and sums as on x86-64: a log is replayed on either.
+  add_compile_options(-fsigned-char -ffp-contract=off)
+endif()
 if(EZ_UNITY)
   include_directories(${CMAKE_SOURCE_DIR})  # for the units only; the tidy test refuses includes that begin with src/
   # A source that is included looks like a header to GCC, where anonymous types of members would be a mistake.

@@ -11,8 +11,17 @@ dev:           ## Fast incremental build: build/release/bin/ez
 build: setup dev
 install: build ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
 	@scripts/package --install "$(DESTDIR)$(PREFIX)"
-package: build ## Debian packages and a tarball, with checksums, SBOM and signature, in build/packages
+package: setup ## Debian packages and a tarball, with checksums, SBOM and signature, in build/packages; ARCH=arm64 cross-builds
+ifeq ($(filter-out $(shell uname -m; dpkg --print-architecture 2> /dev/null),$(ARCH)),)
+	@scripts/build release ez
 	@scripts/package
+else ifeq ($(ARCH),arm64)
+	@scripts/setup scripts/packages.arm64
+	@scripts/build arm64 ez
+	@scripts/package --ez build/arm64/bin/ez --sysroot build/sysroot-arm64 --out build/packages-arm64
+else
+	$(error ARCH is arm64, or that of this machine)
+endif
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
 demo: setup    ## Build, run the main job on this repository, print where to look

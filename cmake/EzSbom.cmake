@@ -18,7 +18,7 @@ function(ez_sbom module function)
   set(out ${CMAKE_BINARY_DIR}/sbom.cdx.json)
   add_custom_command(OUTPUT ${out}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/sbom.py ${out} ${CMAKE_SOURCE_DIR} ${CMAKE_C_COMPILER}
-            ${parts}
+            --sysroot=${CMAKE_SYSROOT} ${parts}
     DEPENDS ${CMAKE_SOURCE_DIR}/cmake/sbom.py ${CMAKE_SOURCE_DIR}/VERSION ${CMAKE_SOURCE_DIR}/web/package.json
     DEPFILE ${out}.d VERBATIM)
   ez_embed(${module} ${function} ${out})

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""sbom.py OUT.json SOURCE_DIR COMPILER PART...: what `ez` is made of, as CycloneDX 1.5.
+"""sbom.py OUT.json SOURCE_DIR COMPILER --sysroot=[FOLDER] PART...: what `ez` is made of, as CycloneDX 1.5.
 
 A PART is a library as the linker is told it, or a header. Each is traced to its file, the file to its Debian package, and
 so are the shared libraries that those load. Where there is no dpkg, the files themselves are listed. The same parts give
@@ -13,6 +13,8 @@ import sys
 from pathlib import Path
 from urllib.parse import quote
 
+from target_system import TargetSystem, target_system
+
 # The packages of web/ that end up in the console; the others only build and test it.
 CONSOLE = ("preact", "@fontsource-variable/geist", "@fontsource-variable/geist-mono")
 
@@ -24,26 +26,27 @@ def output_of(*command: str) -> str:
         return ""
 
 
-def file_of(part: str, compiler: str) -> str:
+def file_of(part: str, compiler: str, target: TargetSystem) -> str:
     if os.path.isabs(part):
         return os.path.realpath(part)
+    cross = [f"--target={target.machine}-linux-gnu", f"--sysroot={target.root}"] if target.run else []
     for name in [part[3:]] if part.startswith("-l:") else [f"lib{part}.so", f"lib{part}.a"]:
-        found = output_of(compiler, f"-print-file-name={name}").strip()
+        found = output_of(compiler, *cross, f"-print-file-name={name}").strip()
         if os.path.isabs(found):
             return os.path.realpath(found)
     print(f"sbom.py: the library {part} is listed by its name only", file=sys.stderr)
     return part
 
 
-def loaded_by(files: set[str]) -> set[str]:
+def loaded_by(files: set[str], target: TargetSystem) -> set[str]:
     shared = [file for file in files if ".so" in os.path.basename(file)]
-    return {os.path.realpath(path) for path in re.findall(r"=> (/\S+)", output_of("ldd", *shared))}
+    return {os.path.realpath(path) for file in shared for path in re.findall(r"=> (/.+) \(", output_of(*target.ldd, file))}
 
 
-def packages_of(files: set[str]) -> dict[str, str]:
+def packages_of(files: set[str], target: TargetSystem) -> dict[str, str]:
     """By file. dpkg knows some of them by the name that they had before /usr was merged."""
     names = {name: file for file in files if os.path.isabs(file) for name in (file, file.removeprefix("/usr"))}
-    owners = re.findall(r"^([^ ,]+)(?:, \S+)*: (/.*)$", output_of("dpkg-query", "-S", *names), re.MULTILINE)
+    owners = re.findall(r"^([^ ,]+)(?:, \S+)*: (/.*)$", output_of(*target.dpkg, "dpkg-query", "-S", *names), re.MULTILINE)
     return {names[name]: package for package, name in owners if name in names}
 
 
@@ -51,14 +54,14 @@ def component(name: str, version: str, purl: str) -> dict:
     return {"type": "library", "bom-ref": purl, "name": name, "version": version, "purl": purl}
 
 
-def debian_components(packages: set[str]) -> dict[str, dict]:
+def debian_components(packages: set[str], target: TargetSystem) -> dict[str, dict]:
     if not packages:
         return {}
     system = dict(re.findall(r'^(\w+)="?([^"\n]*)', Path("/etc/os-release").read_text(), re.MULTILINE))
     distro = system["ID"] + "-" + system.get("VERSION_ID", "unstable")
     columns = "${binary:Package} ${Package} ${Version} ${Architecture} ${source:Package}\n"
     components = {}
-    for line in output_of("dpkg-query", "-W", "-f", columns, *packages).splitlines():
+    for line in output_of(*target.dpkg, "dpkg-query", "-W", "-f", columns, *packages).splitlines():
         package, name, version, arch, source = line.split()
         qualifiers = f"arch={arch}&distro={distro}&upstream={quote(source)}"
         purl = f"pkg:deb/{system['ID']}/{quote(name)}@{quote(version, safe=':')}?{qualifiers}"
@@ -66,10 +69,10 @@ def debian_components(packages: set[str]) -> dict[str, dict]:
     return components
 
 
-def library_components(files: set[str]) -> dict[str, dict]:
+def library_components(files: set[str], target: TargetSystem) -> dict[str, dict]:
     """By file."""
-    owners = packages_of(files)
-    known = debian_components(set(owners.values()))
+    owners = packages_of(files, target)
+    known = debian_components(set(owners.values()), target)
     return {file: known.get(owners.get(file, ""))
             or {"type": "library", "bom-ref": os.path.basename(file), "name": os.path.basename(file)} for file in files}
 
@@ -79,9 +82,10 @@ def console_components(manifest: Path) -> list[dict]:
     return [component(name, versions[name], f"pkg:npm/{quote(name)}@{versions[name]}") for name in CONSOLE]
 
 
-def main(out: str, source: str, compiler: str, *parts: str) -> None:
-    direct = {file_of(part, compiler) for part in parts}
-    libraries = library_components(direct | loaded_by(direct))
+def main(out: str, source: str, compiler: str, sysroot: str, *parts: str) -> None:
+    target = target_system(sysroot.removeprefix("--sysroot="))
+    direct = {file_of(part, compiler, target) for part in parts}
+    libraries = library_components(direct | loaded_by(direct, target), target)
     console = console_components(Path(source, "web/package.json"))
     components = {one["bom-ref"]: one for one in [*libraries.values(), *console]}
     needed = {one["bom-ref"] for one in [*(libraries[file] for file in direct), *console]}
@@ -94,8 +98,8 @@ def main(out: str, source: str, compiler: str, *parts: str) -> None:
         "components": [components[ref] for ref in sorted(components)],
         "dependencies": [{"ref": "ez", "dependsOn": sorted(needed)}],
     }, indent=2) + "\n")
-    target, *inputs = (name.replace(" ", "\\ ") for name in [out, *sorted(filter(os.path.isabs, libraries))])
-    Path(out + ".d").write_text(f"{target}: {' '.join(inputs)}\n")
+    made, *inputs = (name.replace(" ", "\\ ") for name in [out, *sorted(filter(os.path.isabs, libraries))])
+    Path(out + ".d").write_text(f"{made}: {' '.join(inputs)}\n")
 
 
 if __name__ == "__main__":

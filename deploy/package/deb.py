@@ -7,14 +7,16 @@ from email.utils import formatdate
 from pathlib import Path
 
 from layout import COMPLETIONS, DOCUMENTS, HERE, output_of, write
+from target_system import TargetSystem
 
 NAMES = ("ez-aigent", "ez-aigent-bundled")
 MAINTAINER = os.environ.get("EZ_MAINTAINER", "Ez Aigent maintainers <maintainers@example.org>")
 
 
-def library_packages(program: Path, scratch: Path) -> str:
+def library_packages(program: Path, scratch: Path, system: TargetSystem) -> str:
     write(scratch / "debian/control", "Source: ez-aigent\n")  # it does not work without one
-    return output_of("dpkg-shlibdeps", "-O", program, cwd=scratch).strip().removeprefix("shlibs:Depends=") + ", "
+    said = output_of(*system.dpkg, "dpkg-shlibdeps", "-O", *(f"-l{folder}" for folder in system.libraries), program, cwd=scratch)
+    return said.strip().removeprefix("shlibs:Depends=") + ", "
 
 
 def arrange(root: Path, name: str, version: str) -> None:
@@ -32,10 +34,10 @@ def arrange(root: Path, name: str, version: str) -> None:
           f"{name} ({version}) unstable; urgency=medium\n\n  * See docs/operate/upgrade.md.\n\n -- {MAINTAINER}  {date}\n")
 
 
-def make_deb(tree: Path, version: str, out: Path, level: int) -> Path:
+def make_deb(tree: Path, version: str, out: Path, level: int, system: TargetSystem) -> Path:
     bundled = (tree / "lib/ez").exists()
     name, other = reversed(NAMES) if bundled else NAMES
-    architecture = output_of("dpkg", "--print-architecture").strip()
+    architecture = output_of(*system.dpkg, "dpkg-architecture", "--query", "DEB_HOST_ARCH").strip()
     target = out / f"{name}_{version}_{architecture}.deb"
     with tempfile.TemporaryDirectory(dir=tree.parent) as scratch:
         root = Path(scratch, "root")
@@ -45,7 +47,7 @@ def make_deb(tree: Path, version: str, out: Path, level: int) -> Path:
         write(root / "DEBIAN/control", (HERE / "debian/control").read_text().format(
             name=name, other=other, version=version, architecture=architecture, maintainer=MAINTAINER,
             size=sum(file.stat().st_size // 1024 + 1 for file in files.values()),
-            libraries="" if bundled else library_packages(tree / "bin/ez", Path(scratch))))
+            libraries="" if bundled else library_packages(tree / "bin/ez", Path(scratch), system)))
         write(root / "DEBIAN/conffiles", "".join(f"/{path}\n" for path in files if path.startswith("etc/")))
         write(root / "DEBIAN/md5sums", "".join(f"{hashlib.md5(file.read_bytes()).hexdigest()}  {path}\n"
                                                for path, file in files.items() if not path.startswith("etc/")))

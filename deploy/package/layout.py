@@ -4,10 +4,12 @@ import os
 import re
 import shutil
 import subprocess
+from functools import partial
 from pathlib import Path
 
 from man_pages import man_pages
 from sbom import packages_of
+from target_system import TargetSystem
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -34,17 +36,18 @@ def copy_folder(source: Path, target: Path) -> None:
             write(target / file.relative_to(source), content, 0o755 if content.startswith(b"#!") else 0o644)
 
 
-def install_files(ez: Path, prefix: Path) -> None:
+def install_files(ez: Path, prefix: Path, system: TargetSystem) -> None:
+    ask = partial(output_of, *system.run, ez)
     (prefix / "bin").mkdir(parents=True, exist_ok=True)
     beside = prefix / "bin/.ez.new"  # an ez that runs keeps its file
-    output_of("strip", "--remove-section=.comment", "-o", beside, ez)
+    output_of(system.strip, "--remove-section=.comment", "-o", beside, ez)
     beside.chmod(0o755)
     beside.replace(prefix / "bin/ez")
-    for name, page in man_pages(lambda *words: output_of(ez, *words)):
+    for name, page in man_pages(ask):
         write(prefix / f"share/man/man1/{name}.1.gz", page)
     for shell, path in COMPLETIONS.items():
-        write(prefix / path, output_of(ez, "completion", shell))
-    write(prefix / "share/ez/sbom.cdx.json", output_of(ez, "version", "--sbom"))
+        write(prefix / path, ask("completion", shell))
+    write(prefix / "share/ez/sbom.cdx.json", ask("version", "--sbom"))
     copy_folder(ROOT / "examples", prefix / "share/ez/examples")
     copy_folder(ROOT / "deploy/systemd", prefix / "share/ez/systemd")
     copy_folder(ROOT / "docs", prefix / DOCUMENTS / "docs")
@@ -52,21 +55,22 @@ def install_files(ez: Path, prefix: Path) -> None:
         write(prefix / DOCUMENTS / name, (ROOT / name).read_bytes())
 
 
-def bundle_libraries(prefix: Path) -> None:
+def bundle_libraries(prefix: Path, system: TargetSystem) -> None:
     """Makes an installation independent of the system's libraries: docs/adr/0150-bundles-carry-their-loader.md."""
-    listed = output_of("ldd", prefix / "bin/ez")
-    files = dict(re.findall(r"(?m)^\s*([^/\s]+) => (/\S+)", listed))
-    files["ez"] = re.search(r"(?m)^\s*(/\S+)", listed)[1]  # the loader; processes are named after it
+    listed = output_of(*system.ldd, prefix / "bin/ez")
+    files = dict(re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed))
+    files["ez"] = re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]  # the loader; processes are named after it
     for name, source in files.items():
         write(prefix / "lib/ez" / name, Path(source).read_bytes(), 0o755 if name == "ez" else 0o644)
     (prefix / "bin/ez").rename(prefix / "lib/ez/program")
     write(prefix / "bin/ez", (HERE / "launcher").read_bytes(), 0o755)
 
-    packages = sorted(set(packages_of({os.path.realpath(file) for file in files.values()}).values()))
+    packages = sorted(set(packages_of({os.path.realpath(file) for file in files.values()}, system).values()))
     licenses = prefix / DOCUMENTS / "libraries"
     shutil.copytree("/usr/share/common-licenses", licenses / "common-licenses")
     for package in packages:
         name = package.partition(":")[0]
-        write(licenses / f"{name}.copyright", Path("/usr/share/doc", name, "copyright").read_bytes())
+        write(licenses / f"{name}.copyright", Path(system.root, "usr/share/doc", name, "copyright").read_bytes())
     write(licenses / "SOURCES", "The files in lib/ez are unchanged copies from these packages, and may be replaced.\n"
-          + output_of("dpkg-query", "-W", "-f", "${Package}: apt-get source ${source:Package}=${source:Version}\n", *packages))
+          + output_of(*system.dpkg, "dpkg-query", "-W", "-f",
+                      "${Package}: apt-get source ${source:Package}=${source:Version}\n", *packages))

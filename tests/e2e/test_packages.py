@@ -7,13 +7,15 @@ import shutil
 import subprocess
 import tarfile
 import unittest
+from pathlib import Path
 
 from conda import conda_prefix
-from harness import EZ, ROOT, Sandbox
+from harness import EZ, ROOT, Sandbox, Server, Worker
 from root_file_systems import MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside
 from sdks import output_of
 
 SYSTEMS = os.environ.get("EZ_SYSTEMS", "").split()
+CROSS_PACKAGES = os.environ.get("EZ_CROSS_PACKAGES", "")
 USERS = (None, NOBODY) if os.geteuid() == 0 else (None,)
 UNPACK = "mkdir '/opt/e z' && tar -xzf /mnt/*.tar.gz -C '/opt/e z' --strip-components=1 && ln -s '/opt/e z/bin/ez' /usr/bin"
 APT = "apt-get -y -qq --no-install-recommends"
@@ -141,6 +143,30 @@ class FromAClone(unittest.TestCase):
         shutil.rmtree(box.root / "clone")
         done = output_of(["bash", "-ec", MAIN_JOB], box.root, PATH=f"{box.root}/prefix/bin:{os.defpath}", TMPDIR=box.root)
         self.assertEqual(done, MAIN_JOB_OUTPUT)
+
+
+@unittest.skipUnless(CROSS_PACKAGES, "after make package ARCH=arm64, EZ_CROSS_PACKAGES=build/packages-arm64 runs it")
+class Emulated(unittest.TestCase):
+    def test_server_and_client_of_the_tarball_do_the_main_job(self) -> None:
+        """The worker is this machine's: a sandbox filters the system calls of the real processor."""
+        box = Sandbox()
+        self.addCleanup(box.close)
+        tarball, = Path(ROOT, CROSS_PACKAGES).glob("*.tar.gz")
+        output_of(["tar", "-xzf", tarball, "--strip-components=1"], box.root)
+        launcher, machine = box.root / "bin/ez", re.search(r"linux-(\w+)", tarball.name)[1]
+        emulator = f"qemu-{machine}" + (" -cpu cortex-a72" if machine == "aarch64" else "")
+        launcher.write_text(launcher.read_text().replace("\nexec ", f"\nexec {emulator} "))
+        server = Server(box.data)
+        server.binary = str(launcher)
+        self.addCleanup(server.stop)
+        self.addCleanup(Worker(server.start(), "native", 2, box.root / "workspaces").start().stop)
+        # qemu tells a process a start time of its own making, so the server is not recognised by its data directory.
+        address = {"EZ_SERVER": server.url, "EZ_TOKEN": (box.data / "token").read_text().strip()}
+        done = output_of(["bash", "-ec", MAIN_JOB], box.root, PATH=f"{launcher.parent}:{os.defpath}", TMPDIR=box.root, **address)
+        self.assertEqual(done, MAIN_JOB_OUTPUT)
+        server.kill()
+        server.binary = EZ
+        self.assertEqual(server.start().run("r1")["state"], "succeeded")
 
 
 if __name__ == "__main__":
