@@ -186,9 +186,9 @@ TEST(SelectorLimits, NoRunOverspendsAndMostThatCanEndInTimeDo) {
               covered, forecasts);
   EXPECT_GT(feasible, 500);
   EXPECT_LT(feasible, 950);
-  // What is reached today; the aims are 95 and 90.
+  // What is reached today; the aim is 95.
   EXPECT_GE(100 * in_time, 94 * feasible);
-  EXPECT_GE(100 * covered, 75 * forecasts);
+  EXPECT_GE(100 * covered, 90 * forecasts);
 }
 
 }  // namespace
