@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import ROOT, Server, wait_until
+from harness import ROOT, Server, ez, wait_until
 
 ARCHIVES = sorted((ROOT / "tests" / "archives").glob("*.tar.zst"))
 
@@ -18,6 +18,9 @@ class Archives(unittest.TestCase):
                 server = Server(Path(folder) / "data", agents=1).start()
                 try:
                     self.opened(server)
+                    if archive.name != "semantics-4.tar.zst":
+                        self.assertIn("Keep them short.", str(server.call("GET", "/v1/runs/r5/tasks/notes/conversation")))
+                        self.assertIn("Run the generator first.", ez("knowledge", "list", data=server.data).stdout)
                 finally:
                     server.stop()
 
