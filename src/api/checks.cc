@@ -1,5 +1,6 @@
 // The checks of a run's merged tasks, as `ez validate` and `ez test` repeat them.
 #include "api/context.h"
+#include "api/task_control.h"
 #include "base/json.h"
 #include "engine/work_item.h"
 
@@ -19,15 +20,37 @@ Result<Value> check_view(const core::Run& run, std::uint32_t index, std::size_t&
   const std::string text = to_json(item);
   bytes += text.size();
   EZ_ASSIGN(Value work, parse_json(text));
+  const Result<Value> verdict = parse_json(detail.merge_evidence);
   return Value(Value::Map{{"task", Value(run.key_of(task))},
                           {"commit", detail.commit.empty() ? Value() : Value(detail.commit)},
                           {"merged_head", Value(detail.head)},
+                          {"merge_check", verdict.ok() ? *verdict : Value()},
                           {"work", std::move(work)}});
 }
 
+Status answer_check_of(const core::Run& run, const std::string& task, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::uint32_t index, task_index(run, task));
+  Value::List items;
+  if (run.tasks[index].attempt > 0 && run.definition_of(run.tasks[index]).needs_agent()) {
+    std::size_t bytes = 0;
+    EZ_ASSIGN(Value view, check_view(run, index, bytes));
+    items.push_back(std::move(view));
+  }
+  answer->list(items, "");
+  return {};
+}
+
 Status list_checks(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_TRY(request.query.only({"namespace", "limit", "cursor"}));
+  EZ_TRY(request.query.only({"namespace", "limit", "cursor", "task"}));
   EZ_ASSIGN(const RunId run, run_of(request));
+  if (const std::string* named = request.query.find("task")) {
+    with_run(context, answer, run, Permission::kRunRead,
+             [answer, task = *named](const Cow<core::Run>& found) {
+               if (const Status told = answer_check_of(*found, task, answer); !told.ok())
+                 answer->problem(told.error());
+             });
+    return {};
+  }
   EZ_ASSIGN(const std::size_t limit, list_limit(request));
   EZ_ASSIGN(const std::vector<std::uint64_t> cursor, read_cursor('k', request, 1));
   with_run(context, answer, run, Permission::kRunRead, [answer, limit, cursor](const Cow<core::Run>& found) {

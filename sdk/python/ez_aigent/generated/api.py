@@ -259,9 +259,9 @@ class Api:
         """List the artifacts of a run."""
         return cast("T.ListArtifactsAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/artifacts", query={"namespace": namespace, "limit": limit, "cursor": cursor}, repeatable=repeatable))
 
-    def list_checks(self, run: str, *, namespace: str | None = None, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListChecksAnswer:
+    def list_checks(self, run: str, *, task: str | None = None, namespace: str | None = None, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListChecksAnswer:
         """List the checks of a run's merged tasks."""
-        return cast("T.ListChecksAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/checks", query={"namespace": namespace, "limit": limit, "cursor": cursor}, repeatable=repeatable))
+        return cast("T.ListChecksAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/checks", query={"task": task, "namespace": namespace, "limit": limit, "cursor": cursor}, repeatable=repeatable))
 
     def show_changes(self, run: str, *, namespace: str | None = None, task: str | None = None, attempt: int | None = None, file: int | None = None, repeatable: bool = False) -> T.Changes:
         """What a run or a task changed in its repository."""

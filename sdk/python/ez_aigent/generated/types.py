@@ -1702,6 +1702,7 @@ RunCheck = TypedDict("RunCheck", {
     "task": "str",
     "commit": "str | None",
     "merged_head": "str",
+    "merge_check": NotRequired["dict[str, Any] | None"],
     "work": "WorkItem",
 })
 RunFull_Silent_Item = TypedDict("RunFull_Silent_Item", {

@@ -316,7 +316,7 @@ export class Api {
   }
 
   /** List the checks of a run's merged tasks. */
-  listChecks(run: string, query: { namespace?: string; limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListChecksAnswer> {
+  listChecks(run: string, query: { task?: string; namespace?: string; limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListChecksAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/checks`, { query, ...options });
   }
 

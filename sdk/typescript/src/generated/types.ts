@@ -2136,8 +2136,10 @@ export type RunCheck = {
   task: string;
   /** The work; the second parent of its merge. Null when a person settled a conflict on its branch. */
   commit: string | null;
-  /** The run's branch after the merge. */
+  /** The run's branch after the merge; empty before it. */
   merged_head: string;
+  /** Whether the check `passed` on the merged tree; null when none ran there. */
+  merge_check?: Record<string, unknown> | null;
   /** As its agent had it for the merge, with fence 0; `merge.verify` is the check, null without one. */
   work: WorkItem;
 };
