@@ -6,30 +6,46 @@ const require = createRequire(`${world.packages}/package.json`);
 const { chromium } = require("playwright-core");
 export const axe = require("axe-core").source;
 
+// Streams stay open, so the browser's own idea of an idle network never comes.
+function countRequests() {
+  const { fetch } = window;
+  window.requests = 0;
+  window.fetch = (address, options) => {
+    const answer = fetch(address, options);
+    if (new Headers(options?.headers).get("Accept") === "text/event-stream") return answer;
+    window.requests++;
+    answer.then((got) => got.clone().blob()).catch(() => undefined).then(() => window.requests--);
+    return answer;
+  };
+}
+
 export async function open(options = {}) {
   const browser = await chromium.launch({ executablePath: world.chromium, args: ["--no-sandbox", "--disable-gpu"] });
   const context = await browser.newContext({ viewport: { width: 1360, height: 860 }, reducedMotion: "reduce", ...options });
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await context.grantPermissions(["clipboard-read", "clipboard-write", "notifications"]);
+  await context.addInitScript(countRequests);
   const page = await context.newPage();
-  page.setDefaultTimeout(45_000); // only there to end a broken test
+  context.setDefaultTimeout(45_000); // only there to end a broken test
   return { browser, context, page };
 }
 
-// Until the page has stopped changing: it keeps streams open, so the network is never idle.
+// Until the page has drawn all that it asked for.
 export async function settled(page) {
   await page.locator("main").waitFor();
   await page.evaluate(async () => {
     await document.fonts.ready;
-    await new Promise((resolve) => {
-      let timer = setTimeout(resolve, 300);
-      const observer = new MutationObserver(() => {
-        clearTimeout(timer);
-        timer = setTimeout(resolve, 300);
-      });
-      observer.observe(document.body, { childList: true, subtree: true });
-      setTimeout(resolve, 5000);
-    });
+    for (let quiet = 0; quiet < 2; quiet = window.requests > 0 ? 0 : quiet + 1) await new Promise(requestAnimationFrame);
   });
+}
+
+// As back and forward do it: without loading the page anew.
+export async function visit(page, path) {
+  await page.locator("main").waitFor();
+  await page.evaluate((to) => {
+    history.pushState(null, "", to);
+    dispatchEvent(new PopStateEvent("popstate"));
+    scrollTo(0, 0);
+  }, path);
 }
 
 export const signedIn = (path) => `${world.url}${path}#token=${world.token}`;
@@ -37,8 +53,8 @@ export const signedIn = (path) => `${world.url}${path}#token=${world.token}`;
 export async function api(method, path, body) {
   const answer = await fetch(world.url + path, {
     method,
-    headers: { Authorization: `Bearer ${world.token}`, "Content-Type": "application/json" },
-    body: body === undefined ? undefined : JSON.stringify(body),
+    headers: { Authorization: `Bearer ${world.token}`, "Content-Type": Buffer.isBuffer(body) ? "application/octet-stream" : "application/json" },
+    body: Buffer.isBuffer(body) ? body : JSON.stringify(body),
   });
   const text = await answer.text();
   if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`);

@@ -1,34 +1,12 @@
-// A person at the console, in a real browser, over a real server with real runs.
+// The pages over the runs of world.py.
 import assert from "node:assert/strict";
-import { after, before, beforeEach, test } from "node:test";
-import { api, axe, firstViews, open, settled, signedIn, world } from "./browser.mjs";
+import { availableParallelism, loadavg } from "node:os";
+import { api, axe, firstViews, settled, signedIn, world } from "./browser.mjs";
+import { browser, confirm, context, go, page, runIs, see, test } from "./person.mjs";
 
-const BOUND_MS = Number(process.env.EZ_FIRST_VIEW_MS ?? 3000);
+const BOUND_MS = Number(process.env.EZ_FIRST_VIEW_MS ?? 3000 * Math.max(1, loadavg()[0] / availableParallelism()));
 
-let browser, context, page;
-const faults = []; // of scripts, of the policy, and requests that went elsewhere
 const { runs } = world;
-
-before(async () => {
-  ({ browser, context, page } = await open());
-  page.on("pageerror", (error) => faults.push(`script: ${error.message}`));
-  page.on("console", (message) => {
-    if (message.type() === "error" && !/status of (401|404|409|400|422)/.test(message.text())) faults.push(message.text());
-  });
-  page.on("request", (request) => {
-    if (!request.url().startsWith(world.url) && !/^(blob|data):/.test(request.url())) faults.push(`asked ${request.url()}`);
-  });
-  await page.goto(signedIn("/"));
-  await page.getByText("Under way").first().waitFor();
-});
-after(() => browser.close());
-beforeEach(() => { faults.length = 0; });
-const clean = () => assert.deepEqual(faults, []);
-
-async function go(path) {
-  await page.goto(world.url + path);
-  await page.locator("main").waitFor();
-}
 
 test("the token leaves the address, and a new tab is signed in by the open one", async () => {
   await page.goto(signedIn(`/runs/${runs.ship}`));
@@ -39,11 +17,11 @@ test("the token leaves the address, and a new tab is signed in by the open one",
   await tab.goto(`${world.url}/runs`);
   await tab.getByRole("table", { name: "Runs" }).waitFor();
   await tab.close();
-  clean();
 });
 
 test("without a token one signs in, and a wrong one is refused", async () => {
-  const { browser: other, page: stranger } = await open();
+  const other = await browser.newContext();
+  const stranger = await other.newPage();
   await stranger.goto(`${world.url}/runs`);
   await stranger.getByLabel("Or paste a token").fill("wrong");
   await stranger.getByRole("button", { name: "Sign in" }).click();
@@ -59,7 +37,6 @@ test("home tells what waits, runs and went wrong", async () => {
   await page.getByText("Release 2.4.0? The notes have 1 line.").waitFor();
   await page.getByRole("table", { name: "Runs under way" }).getByText("migrate-tenants").waitFor();
   await page.getByRole("table", { name: "Runs that failed today" }).getByText("import-orders").waitFor();
-  clean();
 });
 
 test("lists are filtered, and the address keeps the filter", async () => {
@@ -67,14 +44,12 @@ test("lists are filtered, and the address keeps the filter", async () => {
   await page.getByRole("link", { name: "failed", exact: true }).click();
   await page.waitForURL(/state=failed/);
   const rows = page.getByRole("table", { name: "Runs" }).locator("tbody tr");
-  await page.getByText("succeeded", { exact: true }).first().waitFor();
   await page.waitForFunction(() => document.querySelectorAll("table tbody tr").length === 1);
   assert.match(await rows.first().innerText(), /import-orders/);
   await go("/runs?state=failed&workflow=ship");
   await page.getByText("No run is like this").waitFor();
   await page.getByLabel("Search runs").fill("no-such-run");
   await page.waitForURL(/text=no-such-run/);
-  clean();
 });
 
 test("a run shows its graph, and a task its reason, log, check and changes", async () => {
@@ -87,13 +62,11 @@ test("a run shows its graph, and a task its reason, log, check and changes", asy
   await page.getByLabel("The check").getByText("1 file compiled", { exact: true }).waitFor();
   await page.getByRole("button", { name: "Side by side" }).click();
   await page.locator("table.diff.split td.removed").getByText("return boards").waitFor();
-  clean();
 });
 
 test("the changes of a run are those of all its tasks", async () => {
   await go(`/runs/${runs.ship}/changes`);
   for (const file of ["boards.py", "docs/boards-de.md", "schema.sql"]) await page.getByRole("region", { name: file, exact: true }).waitFor();
-  clean();
 });
 
 test("each attempt has its log and why it failed", async () => {
@@ -103,16 +76,17 @@ test("each attempt has its log and why it failed", async () => {
   await page.waitForURL(/attempt=1/);
   await page.getByRole("log").getByText("expected 12, got 11").waitFor();
   assert.equal(await page.getByRole("log").locator(".ink1").first().innerText(), "expected 12, got 11");
-  clean();
 });
 
-test("a merge that does not fit shows its lines", async () => {
+test("a merge that does not fit shows its lines, and the branch to take over", async () => {
   await go("/waiting");
   const item = page.locator("article", { hasText: "reformat" });
   await item.getByText("What conflicts").click();
   await item.getByText("numbers.txt").first().waitFor();
   assert.deepEqual((await item.locator("figure pre").allInnerTexts()).slice(0, 3), ["ten", "10", "TEN"]);
-  clean();
+  await item.getByRole("link", { name: "Review" }).click();
+  await confirm("Take over", "Copy it");
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `git switch ez/${runs.clash}.tasks/capitals.1`);
 });
 
 test("a task is retried by another agent, which is told something while it works", async () => {
@@ -122,14 +96,13 @@ test("a task is retried by another agent, which is told something while it works
   await page.getByRole("dialog").getByRole("combobox").selectOption("android");
   await page.getByRole("dialog").getByText(`ez retry ${runs.clash} capitals --agent android`).waitFor();
   await page.getByRole("button", { name: "Try again" }).click();
-  const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 10000 });
+  const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 30_000 });
   assert.equal(work.tasks[0].task, "capitals");
   await page.getByRole("button", { name: "Tell" }).click();
   await page.getByLabel("Your words").fill("Keep the word.");
   await page.getByRole("dialog").getByRole("button", { name: "Tell" }).click();
   await page.getByText("The agent of capitals is told").waitFor();
   assert.equal((await api("GET", `/v1/runs/${runs.clash}/tasks/capitals/conversation`)).items.at(-1).text, "Keep the word.");
-  clean();
 });
 
 test("an agent's question is answered by one of its choices", async () => {
@@ -139,7 +112,6 @@ test("an agent's question is answered by one of its choices", async () => {
   await page.getByRole("dialog").getByRole("button", { name: "Answer" }).click();
   await item.waitFor({ state: "detached" });
   assert.equal((await api("GET", `/v1/runs/${runs.question}/tasks/store/conversation`)).items.at(-1).text, "SQLite");
-  clean();
 });
 
 test("a description becomes a plan, which is edited and started", async () => {
@@ -160,7 +132,6 @@ test("a description becomes a plan, which is edited and started", async () => {
   await page.getByRole("button", { name: "Start the run" }).click();
   await page.waitForURL(/\/runs\/r\d+$/);
   await page.getByRole("heading", { name: /bakery/ }).waitFor();
-  clean();
 });
 
 test("health shows its checks, and an alert is silenced and heard again", async () => {
@@ -173,29 +144,25 @@ test("health shows its checks, and an alert is silenced and heard again", async 
   await page.getByRole("table", { name: "Silences" }).getByRole("button", { name: "End" }).click();
   await page.getByRole("button", { name: "End it" }).click();
   await alert.getByText("firing").waitFor();
-  clean();
 });
 
 test("approving lets the run go on, live", async () => {
   await go(`/runs/${runs.ship}/tasks/release`);
   await page.getByRole("button", { name: "Approve" }).click();
-  await page.getByLabel("Comment").fill("ship it");
+  await page.getByRole("dialog").getByLabel("Comment").fill("ship it");
   await page.getByRole("dialog").getByText(`ez approve ${runs.ship} release --comment 'ship it'`).waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Approve" }).click();
-  await page.getByText("succeeded", { exact: true }).first().waitFor();
+  await runIs("succeeded");
   assert.equal((await api("GET", `/v1/runs/${runs.ship}/tasks/release`)).comment, "ship it");
-  clean();
 });
 
 test("a run is paused, resumed and cancelled", async () => {
   await go(`/runs/${runs.long}`);
-  for (const [button, confirm, state] of [["Pause", "Pause", "paused"], ["Resume", "Resume", "running"], ["Cancel", "Cancel the run", "cancelled"]]) {
-    await page.getByRole("button", { name: button, exact: true }).click();
-    await page.getByRole("dialog").getByRole("button", { name: confirm }).click();
-    await page.locator(".of-run .state").getByText(state, { exact: true }).waitFor();
+  for (const [button, answer, state] of [["Pause", "Pause", "paused"], ["Resume", "Resume", "running"], ["Cancel", "Cancel the run", "cancelled"]]) {
+    await confirm(button, answer);
+    await runIs(state);
   }
   assert.equal((await api("GET", `/v1/runs/${runs.long}`)).state, "cancelled");
-  clean();
 });
 
 test("comments on lines send a task back, and its agent reads them", async () => {
@@ -207,9 +174,8 @@ test("comments on lines send a task back, and its agent reads them", async () =>
   await page.getByRole("dialog").getByRole("button", { name: "Send it back" }).click();
   await page.getByText("write is done again").waitFor();
   const { agent } = await api("POST", "/v1/agents", { name: "robot", type: "robot" });
-  const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 10000 });
+  const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 30_000 });
   assert.match(work.tasks[0].prompt, /A person says about this task:\n\nhello\.txt:1: Say hello to <everybody>\./);
-  clean();
 });
 
 test("a form of the workflow's inputs starts a run", async () => {
@@ -226,7 +192,6 @@ test("a form of the workflow's inputs starts a run", async () => {
   const run = await api("GET", `/v1/runs/${page.url().split("/").pop()}`);
   assert.deepEqual(run.inputs, { languages: ["en", "de", "fr"], repo: world.repository, version: "3.0.0" });
   await api("POST", `/v1/runs/${run.id}/cancel`);
-  clean();
 });
 
 test("dead letters are given back and discarded, and topics paused", async () => {
@@ -235,10 +200,13 @@ test("dead letters are given back and discarded, and topics paused", async () =>
   await letter.getByRole("button", { name: "Give back" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Give back" }).click();
   await page.getByText("No message has died").waitFor();
+  const { deliveries: [{ tag }] } = await api("POST", "/v1/queues/orders.new/take", { group: "billing", wait_ms: 30_000 });
+  await api("POST", "/v1/deliveries/settle", { bury: [{ tag, reason: "no such customer" }] });
   await page.getByRole("row", { name: /orders\.new/ }).getByRole("button", { name: "Pause" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Pause" }).click();
   await page.getByRole("row", { name: /orders\.new/ }).getByRole("button", { name: "Resume" }).waitFor();
-  clean();
+  await confirm("Discard", "Discard", letter);
+  await see("No message has died");
 });
 
 test("schedules are paused and triggered", async () => {
@@ -250,7 +218,6 @@ test("schedules are paused and triggered", async () => {
   await row.getByRole("button", { name: "Run now" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Start it" }).click();
   await page.waitForURL(/\/runs\/r\d+$/);
-  clean();
 });
 
 test("keys and the palette do what buttons do", async () => {
@@ -272,11 +239,10 @@ test("keys and the palette do what buttons do", async () => {
   await page.keyboard.press("?");
   await page.getByRole("heading", { name: "Keys" }).waitFor();
   await page.keyboard.press("Escape");
-  clean();
 });
 
 test("hostile texts stay texts", async () => {
-  await page.addInitScript(() => { window.alert = () => { document.title = "owned"; }; });
+  await page.evaluate(() => { window.alert = () => { document.title = "owned"; }; });
   const places = ["", "/tasks/write", "/tasks/write?tab=changes", "/tasks/write?tab=result", "/tasks/ask", "/changes", "/files", "/about", "/costs"].map((view) => `/runs/${runs.hostile}${view}`);
   for (const path of [...places, "/waiting", "/", "/runs?text=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E", "/start", "/start/hostile", "/runs/%3Cscript%3E"]) {
     await go(path);
@@ -287,7 +253,6 @@ test("hostile texts stay texts", async () => {
   }
   await go(`/runs/${runs.hostile}/tasks/write`);
   await page.getByRole("log").getByText("<script>document.title='owned'</script>").first().waitFor();
-  clean();
 });
 
 test("the page comes back by itself when the server was away", async () => {
@@ -303,29 +268,32 @@ test("the page comes back by itself when the server was away", async () => {
 
 test("axe finds nothing, in both themes and at the width of a phone", async () => {
   const places = ["/", "/waiting", "/runs", `/runs/${runs.done}`, `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, `/runs/${runs.done}/changes`, `/runs/${runs.done}/about`,
-    `/runs/${runs.done}/files`, "/start", "/start/ship", "/agents", "/queues", "/schedules", "/costs", "/plan", "/health"];
+    `/runs/${runs.done}/files`, "/start", "/start/ship", "/agents", "/queues", "/schedules", "/costs", "/plan", "/health", `/runs/${runs.loud}/tasks/print`];
+  await page.evaluate(axe);
   // Numbers of lines are as high as their lines; "Send back" takes the same comment (WCAG 2.5.8, equivalent control).
   const all = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
   const some = ["/", "/waiting", "/runs", `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, "/start/ship", "/queues"];
+  const wrong = [];
   for (const [theme, width, rules, shown] of [["light", 1360, all, places], ["dark", 1360, ["color-contrast"], some], ["light", 390, ["target-size", "scrollable-region-focusable"], some]]) {
     await page.emulateMedia({ colorScheme: theme, reducedMotion: "reduce" });
     await page.setViewportSize({ width, height: 860 });
     for (const path of shown) {
       await go(path);
       await settled(page);
-      const found = await page.evaluate(`(() => { const module = undefined; ${axe}; return axe.run({ exclude: [".diff .ln button"] }, { runOnly: ${JSON.stringify(rules)} }); })()`);
-      assert.deepEqual(found.violations.map((one) => `${one.id}: ${one.nodes.slice(0, 3).map((node) => node.html.slice(0, 160)).join(" | ")}`), [], `${path} ${theme} ${width}`);
+      const found = await page.evaluate((runOnly) => window.axe.run({ exclude: [".diff .ln button"] }, { runOnly, resultTypes: ["violations"] }), rules);
+      wrong.push(...found.violations.map((one) => `${path} ${theme} ${width} ${one.id}: ${one.nodes.slice(0, 3).map((node) => node.html.slice(0, 160)).join(" | ")}`));
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      assert.ok(wide <= 0, `${path} at ${width}: ${wide} px too wide`);
+      if (wide > 0) wrong.push(`${path} at ${width}: ${wide} px too wide`);
     }
   }
   await page.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
   await page.setViewportSize({ width: 1360, height: 860 });
+  assert.deepEqual(wrong, []);
 });
 
-// The bound leaves room for tests that run beside this one; EZ_FIRST_VIEW_MS=300 is the aim on a free machine.
+// The bound grows with the load of the machine; EZ_FIRST_VIEW_MS=300 is the aim on a free one.
 test("the first view comes at once", async () => {
-  const times = await firstViews(browser, 3);
+  const times = await firstViews(browser, 2);
   console.log(`first view: ${times.map(Math.round).join(", ")} ms`);
   assert.ok(Math.min(...times) < BOUND_MS, `${times.map(Math.round).join(", ")} ms`);
 });

@@ -1,6 +1,6 @@
 // Every page in both themes and at the width of a phone, as PNG files in the folder that is named.
 import { mkdirSync } from "node:fs";
-import { open, settled, signedIn, world } from "./browser.mjs";
+import { open, settled, signedIn, visit, world } from "./browser.mjs";
 
 const folder = process.argv[2];
 const only = process.argv[3] ?? "";
@@ -22,7 +22,7 @@ for (const [name, options] of Object.entries({
   await page.goto(signedIn("/"));
   for (const [title, path] of Object.entries(PAGES)) {
     if (!new RegExp(only).test(`${title}-${name}`)) continue;
-    await page.goto(world.url + path);
+    await visit(page, path);
     if (title === "plan") {
       await page.getByLabel("What is wanted").fill("A shop made of one file");
       await page.getByRole("button", { name: "Make a plan" }).click();
@@ -32,7 +32,7 @@ for (const [name, options] of Object.entries({
     await page.screenshot({ path: `${folder}/${title}-${name}.png` });
   }
   if ("palette".includes(only) || only === "") {
-    await page.goto(`${world.url}/runs/${runs.ship}`);
+    await visit(page, `/runs/${runs.ship}`);
     await settled(page);
     await page.keyboard.press("Control+k");
     await page.getByRole("option").first().waitFor();

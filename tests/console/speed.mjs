@@ -10,13 +10,13 @@ const { browser, context, page } = await open();
 function report(what, times) {
   times.sort((a, b) => a - b);
   const at = (share) => times[Math.floor(share * (times.length - 1))].toFixed(0);
-  console.log(`${what}: p50 ${at(0.5)} ms, p95 ${at(0.95)} ms (${times.length})`);
+  console.log(`${what}: p50 ${at(0.5)} ms, p95 ${at(0.95)} ms, most ${at(1)} ms (${times.length})`);
 }
 
 async function frames(what, act) {
   await page.evaluate(() => {
-    window.frame_times = [];
-    const note = (time) => { window.frame_times?.push(time) && requestAnimationFrame(note); };
+    const own = window.frame_times = [];
+    const note = (time) => { if (window.frame_times === own) own.push(time) && requestAnimationFrame(note); };
     requestAnimationFrame(note);
   });
   await act();
@@ -36,8 +36,8 @@ await frames("log scrolled", () => page.getByRole("log").evaluate(async (log) =>
 }));
 
 await page.goto(`${world.url}/runs/${world.runs.wide}`);
-const box = await page.getByRole("group", { name: /Graph/ }).boundingBox();
 await settled(page);
+const box = await page.getByRole("group", { name: /Graph/ }).boundingBox();
 await page.mouse.move(box.x + 300, box.y + 100);
 await page.mouse.down();
 await frames("graph dragged", () => page.mouse.move(box.x + 500, box.y + 150, { steps: 60 }));
@@ -50,11 +50,13 @@ const { agent } = await api("POST", "/v1/agents", { name: "robot", type: "robot"
 const tools = await context.newCDPSession(page);
 for (let part = 0; part < PARTS; part++) {
   await frames("graph updated", async () => {
-    for (let done = 0; done < UPDATES / PARTS; done += AT_ONCE) {
-      const { tasks } = await api("POST", "/v1/work", { agent, want: AT_ONCE, wait_ms: 5000 });
+    for (let done = 0; done < UPDATES / PARTS;) {
+      const { tasks } = await api("POST", "/v1/work", { agent, want: AT_ONCE, wait_ms: 30_000 });
+      if (tasks.length === 0) throw new Error("the server gives no more tasks");
+      done += tasks.length;
       const results = tasks.map(({ run, task, attempt, fence, kind }) => ({ run, task, attempt, fence, kind, outcome: "succeeded" }));
       await api("POST", "/v1/work", { agent, want: 0, results });
-      await page.waitForTimeout(LIVE_MS / (UPDATES / AT_ONCE));
+      await page.waitForTimeout((LIVE_MS * tasks.length) / UPDATES);
     }
   });
   await tools.send("HeapProfiler.collectGarbage");

@@ -5,13 +5,12 @@ import sys
 from pathlib import Path
 
 from test_console import environment
-from world import World
+from world import LOUD, World
 
 from harness import EZ  # isort: skip  (world puts its folder on the path)
 
 TASKS = 10_000
 WIDTH = 100
-LOUD = "name: loud\ntasks:\n  - {id: print, run: \"seq -f 'line %094.0f' 1000000\"}\n"  # 100 MB
 
 
 def wide() -> str:
@@ -29,7 +28,7 @@ def main(history: str = "100000", seconds: str = "3600") -> int:
         world.server.agents = 1
         world.server.start()
         runs = {"loud": world.run(LOUD), "wide": world.run(wide())}
-        world.server.wait_for_run(runs["loud"])
+        world.server.wait_for_run(runs["loud"], 300)
         return subprocess.run(["node", str(Path(__file__).with_name("speed.mjs")), seconds], env=environment(world, runs),
                               timeout=int(seconds) + 600).returncode
 

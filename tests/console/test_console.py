@@ -1,18 +1,20 @@
 """The console in Chromium over the real server: console.test.mjs, with a server full of runs behind it."""
 import json
 import os
+import signal
 import subprocess
 import unittest
 from pathlib import Path
 
 from tools import node_packages
-from world import World, chromium, hostile
+from world import LOUD, World, chromium, hostile
 
 HERE = Path(__file__).resolve().parent
 
+
 def environment(world: World, runs: dict) -> dict:
     told = {"url": world.server.url, "token": world.token, "runs": runs, "repository": str(world.repository),
-            "packages": str(node_packages()), "chromium": chromium()}
+            "packages": str(node_packages()), "chromium": chromium(), "pid": world.server.process.pid}
     return {**os.environ, "EZ_CONSOLE": json.dumps(told)}
 
 
@@ -25,8 +27,23 @@ def add_messages(world: World) -> None:
     call("POST", "/v1/schedules/nightly", {"workflow": "nightly-checks", "cron": "0 3 * * *"})
 
 
+def browse(world: World, runs: dict) -> int:
+    """The status of the tests. The server comes back at its address when they kill it."""
+    server = world.server
+    server.listen = server.url.removeprefix("http://")
+    only = os.environ.get("EZ_CONSOLE_TESTS", ".")
+    with subprocess.Popen(["timeout", "900", "node", "--test-reporter=spec", f"--test-name-pattern={only}", HERE / "console.test.mjs"],
+                          stdin=subprocess.DEVNULL, env=environment(world, runs)) as node:
+        while True:
+            try:
+                return node.wait(timeout=0.5)
+            except subprocess.TimeoutExpired:
+                if server.process.poll() == -signal.SIGKILL:
+                    server.start()
+
+
 class Console(unittest.TestCase):
-    def test_a_person_at_the_console(self):
+    def test_a_person_at_the_console(self) -> None:
         node_packages()  # skips early
         if chromium() is None:
             self.skipTest("Chromium is not installed")
@@ -34,11 +51,10 @@ class Console(unittest.TestCase):
             runs = world.fill()
             runs["hostile"] = world.run(hostile(), repository=True)
             world.waiting(runs["hostile"])
+            runs["loud"] = world.run(LOUD)
             add_messages(world)
-            done = subprocess.run(["node", "--test", "--test-reporter=spec", str(HERE / "console.test.mjs")], text=True, capture_output=True,
-                                  stdin=subprocess.DEVNULL, env=environment(world, runs), timeout=900)
-            print(done.stdout[-6000:])
-            self.assertEqual(done.returncode, 0, done.stdout[-6000:] + done.stderr[-2000:])
+            world.server.wait_for_run(runs["loud"], 300)
+            self.assertEqual(browse(world, runs), 0, "the output above names the tests that failed")
             self.assertNotIn(world.token, world.server.tail() + world.server.log.read_text(errors="replace"))
 
 

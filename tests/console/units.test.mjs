@@ -11,7 +11,8 @@ const { rowsOf, pairsOf } = await load("review/diff.ts");
 const { parseConflict } = await load("review/conflict-text.ts");
 const { colourer } = await load("review/colours.ts");
 const { pieces } = await load("run/ansi.ts");
-const { LogText } = await load("run/log-text.ts");
+const { LogWindow } = await load("run/log-window.ts");
+const { verdictOfTask } = await load("review/verdict.ts");
 const { layOut, criticalPath, HEIGHT } = await load("run/layout.ts");
 
 test("texts hide nothing", () => {
@@ -61,15 +62,18 @@ test("what steers a terminal does nothing here", () => {
 });
 
 test("a log is a window over whole lines", () => {
-  const log = new LogText();
-  log.reset(100);
-  log.append("f\nsecond\nthi", 111);
-  log.append("rd\n", 114);
-  assert.equal(log.prepend("zero\nhal", 92), 1);
-  assert.deepEqual([log.size, log.line(0), log.line(1), log.line(3), log.begin, log.end], [4, "zero", "half", "third", 92, 114]);
-  const line = `${"x".repeat(1 << 20)}\n`;
-  for (let count = 0; count < 40; count++) log.append(line, 114);
-  assert.ok(log.size <= 25);
+  const of = (text, begin) => new LogWindow(new TextEncoder().encode(text), begin, 1e6);
+  const log = of("lf\nsecond\n\nfou", 100);
+  assert.deepEqual([log.rows, log.text(0), log.text(1), log.text(2), log.offsetOf(1), log.rowAt(109)], [3, "second", "", "fou", 110, 0]);
+  const long = of("€".repeat(2000), 0);
+  assert.deepEqual([long.rows, long.text(0) + long.text(1) + long.text(2)], [3, "€".repeat(2000)]);
+});
+
+test("a check has passed only when the record of a finished merge says so", () => {
+  const tone = (state, merge_check, code) => verdictOfTask({ work: { verify: "make" }, merge_check }, { state, error: code && { code } }).tone;
+  assert.deepEqual(["succeeded", "running", "cancelled"].map((state) => tone(state, { passed: true })), ["good", "run", "idle"]);
+  assert.equal(tone("succeeded", null), "idle");
+  assert.deepEqual(["MERGE_CONFLICT", "REVIEW_NEEDED", "VERIFY_FAILED"].map((code) => tone("conflict", null, code)), ["idle", "ask", "bad"]);
 });
 
 test("tasks stand after what they depend on, and never on each other", () => {

@@ -133,6 +133,15 @@ tasks:
     run: echo ok
 """
 
+# 100 MB
+LOUD = """
+name: loud
+tasks:
+  - id: print
+    sandbox: {output_mb: 128}
+    run: awk 'BEGIN { dots = sprintf("%86s", "."); for (n = 1; n <= 1000000; n++) printf "line %07d %s\\n", n, dots }'
+"""
+
 
 def hostile(text: str = HOSTILE) -> str:
     """A workflow whose every text wants to be markup."""
@@ -172,7 +181,7 @@ def count(boards):
 
 
 class World:
-    def __init__(self, agents: int = 4):
+    def __init__(self, agents: int = 4) -> None:
         self.sandbox = Sandbox()
         root = self.sandbox.root
         plans = planner_cassette.write(root / "plans.jsonl", [planner_cassette.GOOD] * 3)
@@ -189,7 +198,7 @@ class World:
         self.server.start()
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.server.stop()
         self.sandbox.close()
 
@@ -227,7 +236,7 @@ class World:
 
     def waiting(self, run: str) -> dict:
         """The run, once a person is asked."""
-        def asks():
+        def asks() -> dict | None:
             view = self.server.run(run)
             return view if view["waiting_for_person"] else None
         return wait_until(asks, f"a question of {run}")

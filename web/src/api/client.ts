@@ -10,6 +10,11 @@ export class Problem extends Error {
   ) {
     super(detail);
   }
+
+  // Whether asking again may help.
+  get passes(): boolean {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
 }
 
 export function asProblem(error: unknown): Problem {

@@ -6,6 +6,7 @@
 const KEY = "ez.token";
 const CHANNEL = "ez.session";
 const PATIENCE_MS = 150;
+const LATEST_MS = 30_000; // a busy tab answers when the page asks for a token already
 
 let token = "";
 
@@ -18,11 +19,14 @@ function fromAddress(): string {
 
 function fromOtherTabs(channel: BroadcastChannel): Promise<string> {
   return new Promise((resolve) => {
-    const late = setTimeout(() => resolve(""), PATIENCE_MS);
+    let late = false;
+    setTimeout(() => { late = true; resolve(""); }, PATIENCE_MS);
     channel.addEventListener("message", (event: MessageEvent<{ token?: string }>) => {
       if (!event.data.token) return;
-      clearTimeout(late);
       resolve(event.data.token);
+      if (!late || token !== "" || performance.now() > LATEST_MS) return;
+      signIn(event.data.token);
+      location.reload();
     });
     channel.postMessage({ ask: true });
   });

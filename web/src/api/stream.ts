@@ -1,6 +1,7 @@
 // Server-sent events over fetch, which can send a token. Comes back by itself with the id of the last event, so that
 // nothing is lost and nothing comes twice.
-import { Problem, request } from "./client";
+import { onRefresh } from "../lib/refresh";
+import { asProblem, request } from "./client";
 
 export interface StreamEvent {
   id: string;
@@ -38,6 +39,8 @@ async function readOnce(target: string, query: Record<string, string | number>, 
                         seen: (event: StreamEvent) => void): Promise<boolean> {
   const silent = new AbortController();
   let clock = setTimeout(() => silent.abort(), SILENCE_MS);
+  // A browser has six connections to a server for all its tabs: one that is out of sight gives its own back.
+  onRefresh(() => { if (document.hidden) silent.abort(); }, silent.signal);
   try {
     const headers: Record<string, string> = { Accept: "text/event-stream" };
     if (last !== "") headers["Last-Event-ID"] = last;
@@ -58,13 +61,22 @@ async function readOnce(target: string, query: Record<string, string | number>, 
       }
     }
   } finally {
+    silent.abort();
     clearTimeout(clock);
   }
 }
 
-// Until `end`, or until the returned function is called. `lost` hears of breaks (null: all is well again).
-export function follow(target: string, query: Record<string, string | number>, seen: (event: StreamEvent) => void,
-                       lost: (problem: Problem | null) => void): () => void {
+async function rest(ms: number): Promise<void> {
+  const over = new AbortController();
+  await new Promise<void>((resolve) => {
+    setTimeout(resolve, ms);
+    onRefresh(resolve, over.signal);
+  });
+  over.abort();
+}
+
+// Until `end`, or until the returned function is called. `lost` hears of breaks.
+export function follow(target: string, query: Record<string, string | number>, seen: (event: StreamEvent) => void, lost: () => void): () => void {
   const stop = new AbortController();
   const stopped = (): boolean => stop.signal.aborted;
   const go = async (): Promise<void> => {
@@ -72,21 +84,18 @@ export function follow(target: string, query: Record<string, string | number>, s
     let pause = FIRST_PAUSE_MS;
     while (!stopped()) {
       try {
-        const over = await readOnce(target, query, last, stop.signal, (event) => {
+        const over = !document.hidden && await readOnce(target, query, last, stop.signal, (event) => {
           if (event.id !== "") last = event.id;
           pause = FIRST_PAUSE_MS;
-          lost(null);
           seen(event);
         });
         if (over) return;
       } catch (error) {
         if (stopped()) return;
-        if (error instanceof Problem) {
-          lost(error);
-          if (error.status >= 400 && error.status < 500 && error.status !== 429) return;
-        }
+        lost();
+        if (!asProblem(error).passes) return;
       }
-      await new Promise((resolve) => setTimeout(resolve, pause));
+      await rest(pause);
       pause = Math.min(pause * 2, MOST_PAUSE_MS);
     }
   };

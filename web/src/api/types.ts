@@ -114,6 +114,11 @@ export interface Attempt {
   exit_code: number | null;
   error: Failure | null;
 }
+export interface Check {
+  task: string;
+  merge_check: { passed?: boolean } | null;
+  work: { verify?: string | null };
+}
 export interface Approval {
   run: string;
   task: string;

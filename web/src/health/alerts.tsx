@@ -17,28 +17,27 @@ function Labels({ labels }: { labels: Record<string, string> }) {
   return <>{pairs(labels).map((pair) => <span key={pair} class="label">{line(pair, 60)}</span>)}</>;
 }
 
-function silence(alert: Alert, after: () => void): void {
+function silence(alert: Alert): void {
   ask({
     title: `Silence ${alert.name}?`, text: "Nobody is told of it while it has these labels.", confirm: "Silence", comment: "Why",
-    choice: { label: "For", options: () => Promise.resolve(Object.keys(SILENCES)) },
+    choice: { label: "For", required: true, options: () => Promise.resolve(Object.keys(SILENCES)) },
     command: (_, time) => `ez alerts --silence ${shell(alert.name)}${pairs(alert.labels).map((pair) => ` --label ${shell(pair)}`).join("")} --for ${time}`,
     act: async (comment, time) => {
       await post("/v1/silences", { labels: { ...alert.labels, alertname: alert.name }, duration_s: SILENCES[time], comment });
       return `${alert.name} is silenced for ${time}`;
     },
-    after,
   });
 }
 
-function unsilence(id: number, after: () => void): void {
+function unsilence(id: number): void {
   ask({
     title: "End this silence?", confirm: "End it", command: () => `ez alerts --unsilence ${id}`,
-    act: () => remove(path`/v1/silences/${id}`).then(() => "The silence has ended"), after,
+    act: () => remove(path`/v1/silences/${id}`).then(() => "The silence has ended"),
   });
 }
 
 export function AlertsView({ every }: { every: number }) {
-  const { data, problem, again } = useLive("alerts", (signal) => get<Alerts>("/v1/alerts", {}, signal), every);
+  const { data, problem } = useLive("alerts", (signal) => get<Alerts>("/v1/alerts", {}, signal), every);
   return (
     <>
       <Section title="Alerts" count={data?.alerts.length} aside={<Command text="ez alerts" />}>
@@ -52,7 +51,7 @@ export function AlertsView({ every }: { every: number }) {
                 <p class="of"><b>{plain(alert.name)}</b><span class="kind">{alert.state}, began <Time at={alert.since} /></span><Labels labels={alert.labels} /></p>
                 <p class="message">{plain(alert.summary)}</p>
               </div>
-              {alert.state !== "silenced" && <div class="buttons"><Button icon="bell" onClick={() => silence(alert, again)}>Silence</Button></div>}
+              {alert.state !== "silenced" && <div class="buttons"><Button icon="bell" onClick={() => silence(alert)}>Silence</Button></div>}
             </article>
           ))}
         </div>
@@ -65,7 +64,7 @@ export function AlertsView({ every }: { every: number }) {
                 <td><b>{plain(one.labels["alertname"] ?? "any alert")}</b> <Labels labels={one.labels} /></td>
                 <td><Time at={one.until} /></td>
                 <td class="soft">{plain(one.by)}{one.comment && `: ${line(one.comment, 120)}`}</td>
-                <td class="right"><Button kind="bare" onClick={() => unsilence(one.id, again)}>End</Button></td>
+                <td class="right"><Button kind="bare" onClick={() => unsilence(one.id)}>End</Button></td>
               </tr>
             ))}
           </Table>

@@ -1,6 +1,7 @@
 // Data that stays fresh: asked for again while somebody looks, kept while the server is away.
-import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { asProblem, type Problem } from "../api/client";
+import { onRefresh } from "./refresh";
 
 export interface Live<T> {
   data: T | undefined;
@@ -11,50 +12,51 @@ export interface Live<T> {
 const RETRY_MS = 2000;
 
 // `load` runs anew when `key` changes (null: not now), every `every` ms while the page is visible (`unseen`: also while it
-// is not), and on again().
+// is not), at each refresh and on again(). One runs at a time, so an older answer never replaces a newer one.
 export function useLive<T>(key: string | null, load: (signal: AbortSignal) => Promise<T>, every = 0, unseen = false): Live<T> {
   const [state, setState] = useState<{ key: string | null; data?: T; problem?: Problem }>({ key });
-  const [asked, setAsked] = useState(0);
-  const loader = useRef(load);
-  loader.current = load;
-  const again = useCallback(() => setAsked((count) => count + 1), []);
+  const given = useRef({ load, every });
+  given.current = { load, every };
+  const again = useRef<() => void>(undefined);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (key === null) return;
     const stop = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const next = (pause: number): void => {
-      clearTimeout(timer);
-      if (pause > 0 && !stop.signal.aborted) timer = setTimeout(() => void run(), pause);
-    };
-    const run = async (): Promise<void> => {
-      if (document.hidden && !unseen) return; // `shown` goes on
+    let asked = 0;
+    // Gives the pause until the next time; 0: none.
+    const once = async (): Promise<number> => {
       try {
-        const data = await loader.current(stop.signal);
-        if (stop.signal.aborted) return;
-        setState({ key, data });
-        next(every);
+        const data = await given.current.load(stop.signal);
+        if (!stop.signal.aborted) setState({ key, data });
       } catch (error) {
-        if (stop.signal.aborted) return;
         const problem = asProblem(error);
-        setState((before) => (before.key === key && before.data !== undefined ? { key, data: before.data, problem } : { key, problem }));
-        next(problem.status === 0 || problem.status >= 500 ? Math.max(every, RETRY_MS) : every);
+        if (!stop.signal.aborted) setState((before) => (before.key === key ? { ...before, problem } : { key, problem }));
+        if (problem.passes) return RETRY_MS;
       }
+      return given.current.every;
     };
-    const shown = (): void => {
-      if (!document.hidden) void run();
+    const run = (): void => {
+      if (stop.signal.aborted || (document.hidden && !unseen) || ++asked > 1) return;
+      clearTimeout(timer);
+      void once().then((pause) => {
+        const meanwhile = asked > 1;
+        asked = 0;
+        if (meanwhile) run();
+        else if (pause > 0) timer = setTimeout(run, pause);
+      });
     };
-    document.addEventListener("visibilitychange", shown);
-    void run();
+    again.current = run;
+    onRefresh(run, stop.signal);
+    run();
     return () => {
       stop.abort();
       clearTimeout(timer);
-      document.removeEventListener("visibilitychange", shown);
     };
-  }, [key, every, unseen, asked]);
+  }, [key, unseen]);
 
   const current = state.key === key;
-  return { data: current ? state.data : undefined, problem: current ? state.problem : undefined, again };
+  return { data: current ? state.data : undefined, problem: current ? state.problem : undefined, again: () => again.current?.() };
 }
 
 // The present time, anew every `every` ms.

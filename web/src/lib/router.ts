@@ -1,5 +1,6 @@
 // The address is the state: each view has one that can be shared, and back and forward work.
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { currentNamespace } from "../api/client";
 
 export interface Place {
   parts: string[]; // of the path, decoded
@@ -23,7 +24,10 @@ export function place(): Place {
   };
 }
 
-export function go(address: string, options: { replace?: boolean } = {}): void {
+export function go(to: string, options: { replace?: boolean } = {}): void {
+  const url = new URL(to, location.href);
+  if (currentNamespace() !== "default") url.searchParams.set("namespace", currentNamespace());
+  const address = url.pathname + url.search;
   if (address === location.pathname + location.search) return;
   if (options.replace) history.replaceState(null, "", address);
   else history.pushState(null, "", address);
@@ -43,7 +47,7 @@ export function withQuery(changes: Record<string, string>): string {
 
 export function usePlace(): Place {
   const [now, setNow] = useState(place);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const moved = (): void => setNow(place());
     addEventListener("popstate", moved);
     addEventListener(CHANGED, moved);
@@ -68,7 +72,7 @@ export function followLinks(): void {
       document.getElementById(decoded(to.hash.slice(1)))?.focus();
       return;
     }
-    const same_view = to.pathname.split("/")[2] === location.pathname.split("/")[2];
+    const same_view = to.pathname.split("/", 3).join() === location.pathname.split("/", 3).join();
     go(to.pathname + to.search);
     if (!same_view) scrollTo(0, 0);
   });

@@ -10,18 +10,13 @@ import { say } from "../ui/dialog";
 import { AskFirst, Field, Form, newPassword, NewPasswordFields, useModal, type FieldValues } from "../ui/form";
 import { Table } from "../ui/table";
 
-interface Own {
-  me: Me;
-  again: () => void;
-}
-
 function complain(error: unknown): void {
   const { message, hint } = asProblem(error);
   say(`${message}. ${hint}`, true);
 }
 
-function Factors({ me, again }: Own) {
-  const modal = useModal(again);
+function Factors({ me }: { me: Me }) {
+  const modal = useModal();
   const factors = me.account?.second_factors ?? [];
   const setUpApp = (): void => {
     post<TotpOffer>("/v1/me/totp/options").then((offer) => modal.open("Authenticator app", <AuthenticatorSetup offer={offer} />), complain);
@@ -41,13 +36,13 @@ function Factors({ me, again }: Own) {
           {factors.includes("totp") && (
             <tr>
               <td>Authenticator app</td><td>{me.recovery_codes_left} recovery codes left</td>
-              <td class="right"><AskFirst verb="Remove" what="the app" act={() => remove("/v1/me/totp")} after={again} /></td>
+              <td class="right"><AskFirst verb="Remove" what="the app" act={() => remove("/v1/me/totp")} /></td>
             </tr>
           )}
           {me.passkeys?.map((passkey) => (
             <tr key={passkey.id}>
               <td>Passkey</td><td>{plain(passkey.label)} <span class="soft"><Time at={passkey.created_at} /></span></td>
-              <td class="right"><AskFirst verb="Remove" what="the passkey" act={() => remove(path`/v1/me/passkeys/${passkey.id}`)} after={again} /></td>
+              <td class="right"><AskFirst verb="Remove" what="the passkey" act={() => remove(path`/v1/me/passkeys/${passkey.id}`)} /></td>
             </tr>
           ))}
         </Table>
@@ -57,14 +52,14 @@ function Factors({ me, again }: Own) {
   );
 }
 
-function Sessions({ me, again }: Own) {
+function Sessions({ me }: { me: Me }) {
   return (
     <Section title="Sessions" aside={<Button onClick={() => void leave(true).catch(complain)}>Sign out everywhere</Button>}>
       <Table label="Sessions" columns={["Began", "With", "From"]} actions>
         {me.sessions?.map((session) => (
           <tr key={session.id}>
             <td><Time at={session.created_at} /></td><td>{session.method}</td><td><code>{session.address}</code></td>
-            <td class="right">{session.current ? <span class="label">this one</span> : <AskFirst verb="End" what="that session" act={() => remove(path`/v1/me/sessions/${session.id}`)} after={again} />}</td>
+            <td class="right">{session.current ? <span class="label">this one</span> : <AskFirst verb="End" what="that session" act={() => remove(path`/v1/me/sessions/${session.id}`)} />}</td>
           </tr>
         ))}
       </Table>
@@ -74,8 +69,8 @@ function Sessions({ me, again }: Own) {
 
 export function AccountPage() {
   useTitle("Account");
-  const { data: me, problem, again } = useMe();
-  const modal = useModal(again);
+  const { data: me, problem } = useMe();
+  const modal = useModal();
   const change = async (value: FieldValues): Promise<void> => {
     await post("/v1/me/password", { current: value("current"), password: newPassword(value) });
     modal.close();
@@ -91,7 +86,7 @@ export function AccountPage() {
       </header>
       <Trouble problem={problem} />
       {me && <p>You are <b>{plain(me.principal)}</b> <span class="labels">{me.account?.effective_roles.map((role) => <span key={role} class="label">{role}</span>)}</span></p>}
-      {me?.account && <><Factors me={me} again={again} /><Sessions me={me} again={again} /></>}
+      {me?.account && <><Factors me={me} /><Sessions me={me} /></>}
       {me && !me.account && <p class="soft">A token has no password and no sessions. People are invited under <a href="/security">Security</a>.</p>}
       {modal.element}
     </>

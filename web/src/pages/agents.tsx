@@ -30,7 +30,7 @@ async function workByAgent(signal: AbortSignal): Promise<Map<string, Work[]>> {
   return work;
 }
 
-function pauseType(agent: Agent, again: () => void): void {
+function pauseType(agent: Agent): void {
   const paused = agent.held_by !== null && agent.held_by !== undefined;
   const verb = paused ? "resume" : "pause";
   ask({
@@ -42,7 +42,6 @@ function pauseType(agent: Agent, again: () => void): void {
       await post(`/v1/${verb}`, { agent_type: agent.type, ...(comment === "" ? {} : { comment }) });
       return paused ? `${agent.type} gets work again` : `${agent.type} is paused`;
     },
-    after: again,
   });
 }
 
@@ -60,12 +59,12 @@ export function Agents() {
       {agents.data && agents.data.items.length > 0 && (
         <div class="scroll">
           <table class="rows" aria-label="Agents">
-            <thead><tr><th>Agent</th><th>Type</th><th>Works on</th><th class="right wide">Done</th><th class="right wide">Failed</th><th class="right wide">Since</th><th><span class="unseen">Actions</span></th></tr></thead>
+            <thead><tr><th>Agent</th><th class="wide">Type</th><th>Works on</th><th class="right wide">Done</th><th class="right wide">Failed</th><th class="right wide">Since</th><th><span class="unseen">Actions</span></th></tr></thead>
             <tbody>
               {agents.data.items.map((agent) => (
                 <tr key={agent.id}>
                   <td><span class="state"><Mark tone={agent.held_by ? "hold" : agent.running > 0 ? "run" : "idle"} /> <b>{line(agent.name, 60)}</b> <span class="id">{agent.id}</span></span></td>
-                  <td class="soft">{plain(agent.type)}</td>
+                  <td class="soft wide">{plain(agent.type)}</td>
                   <td>
                     {(work.data?.get(agent.id) ?? []).slice(0, 6).map((one) => (
                       <a key={`${one.run} ${one.task.id}`} class="label" href={path`/runs/${one.run}/tasks/${one.task.id}`}>{one.run} / {line(one.task.id, 30)}</a>
@@ -75,7 +74,7 @@ export function Agents() {
                   <td class="right number wide">{agent.completed}</td>
                   <td class="right number wide">{agent.failed}</td>
                   <td class="right soft wide"><Time at={agent.registered_at} /></td>
-                  <td class="right"><Button kind="bare" icon={agent.held_by ? "start" : "pause"} onClick={() => pauseType(agent, agents.again)}>{agent.held_by ? "Resume type" : "Pause type"}</Button></td>
+                  <td class="right"><Button kind="bare" icon={agent.held_by ? "start" : "pause"} onClick={() => pauseType(agent)}>{agent.held_by ? "Resume type" : "Pause type"}</Button></td>
                 </tr>
               ))}
             </tbody>

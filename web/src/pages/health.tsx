@@ -3,7 +3,7 @@ import { get } from "../api/client";
 import type { Finding } from "../api/types";
 import { AlertsView } from "../health/alerts";
 import { useLive } from "../lib/live";
-import { line, plain } from "../lib/text";
+import { line, plain, words } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Command, Section, Time, Trouble } from "../ui/basics";
 import { Mark, type Tone } from "../ui/state";
@@ -31,9 +31,9 @@ export function HealthPage() {
           <Table label="Checks" columns={["Of", "Finding", "Remedy", "Since"]}>
             {findings.slice(0, MOST_SHOWN).map((one) => (
               <tr key={`${one.kind} ${one.name}`}>
-                <td><span class="state"><Mark tone={toneOf(one)} /> <span class="soft">{plain(one.kind)}</span> <b>{line(one.name, 60)}</b></span></td>
+                <td><span class="state"><Mark tone={toneOf(one)} /> <span class="soft">{plain(words(one.kind))}</span> <b>{line(one.name, 60)}</b></span></td>
                 <td>{plain(one.problem ?? "well")}</td>
-                <td class="soft">{one.remedy === "none" ? "" : plain(one.remedy.replace("_", " "))}</td>
+                <td class="soft">{one.remedy === "none" ? "" : plain(words(one.remedy))}</td>
                 <td class="soft"><Time at={one.since} /></td>
               </tr>
             ))}

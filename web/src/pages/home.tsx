@@ -47,23 +47,23 @@ export function Home() {
   const waiting = useWaiting();
   const live = useLive("live", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 50 }, signal), EVERY_MS);
   const failed = useLive("failed", (signal) => get<Page<Run>>("/v1/runs", { state: "failed", finished_from: startOfToday(), limit: 50 }, signal), SLOW_MS);
-  const money_today = useLive("today", today, SLOW_MS);
-  const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), SLOW_MS);
+  const money_today = useLive(live.data ? "today" : null, today, SLOW_MS); // the heaviest comes last
+  const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), EVERY_MS);
   const asked = waiting.data?.items ?? [];
   const runs = live.data?.items ?? [];
   const broken = failed.data?.items ?? [];
   const seats = agents.data?.items.reduce((sum, agent) => sum + agent.capacity, 0) ?? 0;
   const working = agents.data?.items.reduce((sum, agent) => sum + agent.running, 0) ?? 0;
-  const number = (items: unknown[], more: unknown): string => `${items.length}${more ? "+" : ""}`;
+  const number = (page: Page<unknown> | undefined): string => (page ? `${page.items.length}${page.next_cursor ? "+" : ""}` : "–");
   return (
     <>
       <h1 class="unseen">Home</h1>
       <div class="figures">
-        <Figure name="Waits for you" value={number(asked, waiting.data?.next_cursor)} href="/waiting" tone={asked.length > 0 ? "ask" : undefined}
+        <Figure name="Waits for you" value={number(waiting.data)} href="/waiting" tone={asked.length > 0 ? "ask" : undefined}
                 note={asked.length > 0 ? "decide below" : "nothing to decide"} />
-        <Figure name="Under way" value={number(runs, live.data?.next_cursor)} href="/runs?state=live" note={`${working} of ${count(seats, "place")} busy`} />
-        <Figure name="Failed today" value={number(broken, failed.data?.next_cursor)} href="/runs?state=failed" tone={broken.length > 0 ? "bad" : undefined}
-                note={money_today.data ? `of ${count(money_today.data.runs, "run")} started today` : ""} />
+        <Figure name="Under way" value={number(live.data)} href="/runs?state=live" note={`${working} of ${count(seats, "place")} busy`} />
+        <Figure name="Failed today" value={number(failed.data)} href="/runs?state=failed" tone={broken.length > 0 ? "bad" : undefined}
+                note={money_today.data ? `of ${money_today.data.more ? "over " : ""}${count(money_today.data.runs, "run")} started today` : ""} />
         <Figure name="Spent today" value={money_today.data ? `${money_today.data.more ? "≥ " : ""}${money(money_today.data.cost)}` : "–"} href="/costs"
                 note="by runs that started today" />
       </div>
@@ -71,7 +71,7 @@ export function Home() {
       {asked.length > 0 && (
         <Section title="Waits for a decision" count={asked.length}
                  aside={asked.length > SHOWN ? <a href="/waiting">All {asked.length}</a> : undefined}>
-          <div class="decisions">{asked.slice(0, SHOWN).map((item) => <Decision key={`${item.run}/${item.task}`} item={item} again={waiting.again} />)}</div>
+          <div class="decisions">{asked.slice(0, SHOWN).map((item) => <Decision key={`${item.run}/${item.task}`} item={item} />)}</div>
         </Section>
       )}
       <Section title="Under way" aside={runs.length > SHOWN ? <a href="/runs?state=live">All of them</a> : undefined}>

@@ -9,7 +9,7 @@ import { ask } from "../ui/dialog";
 import { Mark } from "../ui/state";
 import { EVERY_MS } from "./waiting";
 
-function switchTopic(topic: Topic, again: () => void): void {
+function switchTopic(topic: Topic): void {
   const verb = topic.paused ? "resume" : "pause";
   ask({
     title: topic.paused ? `Deliver ${topic.topic} again?` : `Pause deliveries of ${topic.topic}?`,
@@ -19,11 +19,10 @@ function switchTopic(topic: Topic, again: () => void): void {
       await post(path`/v1/queues/${topic.topic}/${verb}`);
       return topic.paused ? `${topic.topic} is delivered again` : `${topic.topic} is paused`;
     },
-    after: again,
   });
 }
 
-function settle(verb: "redrive" | "discard", letters: DeadLetter[], again: () => void): void {
+function settle(verb: "redrive" | "discard", letters: DeadLetter[]): void {
   const numbers = letters.map((letter) => letter.number);
   const what = letters.length === 1 ? `dead letter ${numbers[0] ?? ""}` : count(letters.length, "dead letter");
   const discards = verb === "discard";
@@ -34,7 +33,6 @@ function settle(verb: "redrive" | "discard", letters: DeadLetter[], again: () =>
       await post(`/v1/dead-letters/${verb}`, { numbers });
       return discards ? `${what} discarded` : `${what} given back`;
     },
-    after: again,
   });
 }
 
@@ -42,7 +40,6 @@ export function Queues() {
   useTitle("Queues");
   const topics = useLive("topics", (signal) => get<Page<Topic>>("/v1/queues", { limit: 500 }, signal), EVERY_MS);
   const dead = useLive("dead", (signal) => get<Page<DeadLetter>>("/v1/dead-letters", { limit: 100 }, signal), EVERY_MS);
-  const again = (): void => { topics.again(); dead.again(); };
   const letters = dead.data?.items ?? [];
   return (
     <>
@@ -64,7 +61,7 @@ export function Queues() {
                   <td class="right number soft wide">{bytes(topic.bytes)}</td>
                   <td class={topic.dead > 0 ? "right number bad-text" : "right number soft"}>{topic.dead}</td>
                   <td class="soft wide">{plain(topic.backend)}</td>
-                  <td class="right"><Button kind="bare" icon={topic.paused ? "start" : "pause"} onClick={() => switchTopic(topic, again)}>{topic.paused ? "Resume" : "Pause"}</Button></td>
+                  <td class="right"><Button kind="bare" icon={topic.paused ? "start" : "pause"} onClick={() => switchTopic(topic)}>{topic.paused ? "Resume" : "Pause"}</Button></td>
                 </tr>
               ))}
             </tbody>
@@ -73,8 +70,8 @@ export function Queues() {
       )}
       <Section title="Dead letters" count={letters.length} aside={letters.length > 1 ? (
         <span class="buttons">
-          <Button icon="again" onClick={() => settle("redrive", letters, again)}>Give all back</Button>
-          <Button kind="danger" onClick={() => settle("discard", letters, again)}>Discard all</Button>
+          <Button icon="again" onClick={() => settle("redrive", letters)}>Give all back</Button>
+          <Button kind="danger" onClick={() => settle("discard", letters)}>Discard all</Button>
         </span>
       ) : <Command text="ez dlq list" />}>
         <Trouble problem={dead.problem} />
@@ -88,8 +85,8 @@ export function Queues() {
               <details><summary>The message {shell(letter.message.id)}</summary><pre>{plain(letter.message.payload ?? letter.message.payload_base64 ?? "")}</pre></details>
             </div>
             <div class="buttons">
-              <Button icon="again" onClick={() => settle("redrive", [letter], again)}>Give back</Button>
-              <Button kind="danger" onClick={() => settle("discard", [letter], again)}>Discard</Button>
+              <Button icon="again" onClick={() => settle("redrive", [letter])}>Give back</Button>
+              <Button kind="danger" onClick={() => settle("discard", [letter])}>Discard</Button>
             </div>
           </article>
         ))}</div>

@@ -8,7 +8,7 @@ import { exact } from "../lib/time";
 import { useTitle } from "../lib/title";
 import { isOver, perform, runActions } from "../run/actions";
 import { Artifacts } from "../run/artifacts";
-import { ChangesView } from "../review/changes";
+import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
@@ -64,8 +64,8 @@ function About({ run }: { run: FullRun }) {
   );
 }
 
-function Head({ run, again }: { run: FullRun; again: () => void }) {
-  const actions = runActions(run, again);
+function Head({ run }: { run: FullRun }) {
+  const actions = runActions(run);
   useOffer(run.id, actions);
   useTitle(`${line(run.workflow, 40)} ${run.id}`);
   return (
@@ -74,7 +74,7 @@ function Head({ run, again }: { run: FullRun; again: () => void }) {
         <State state={run.state} />
         <h1>{line(run.workflow, 80)} <span class="id">{run.id}</span></h1>
         <span class="grow" />
-        {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
+        <div class="buttons">{actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}</div>
       </div>
       <p class="facts">
         <Progress counts={run.counts} />
@@ -91,7 +91,7 @@ function Head({ run, again }: { run: FullRun; again: () => void }) {
 }
 
 export function RunPage({ id, view, task }: { id: string; view: string; task: string }) {
-  const { run, problem, again } = useRun(id);
+  const { run, problem } = useRun(id);
   if (!run) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
   const chosen = run.tasks.find((one) => one.id === task);
   const tabs = [
@@ -99,10 +99,10 @@ export function RunPage({ id, view, task }: { id: string; view: string; task: st
   ].map((tab) => ({ name: tab.name, href: path`/runs/${run.id}` + (tab.key === "" ? "" : `/${tab.key}`), current: (view === "tasks" ? "" : view) === tab.key }));
   return (
     <>
-      <Head run={run} again={again} />
+      <Head run={run} />
       <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez show ${run.id}`} /></div>
       <Trouble problem={problem} />
-      {view === "changes" && <ChangesView run={run.id} stamp={run.head ?? ""} />}
+      {view === "changes" && <RunReview run={run} />}
       {view === "costs" && <RunCosts run={run} />}
       {view === "files" && <RunFiles run={run} />}
       {view === "about" && <About run={run} />}
@@ -110,7 +110,7 @@ export function RunPage({ id, view, task }: { id: string; view: string; task: st
         <>
           <Graph run={run} selected={task} />
           {task !== "" && !chosen && <Empty>{run.id} has no task {plain(task)}.</Empty>}
-          {chosen && <TaskView key={chosen.id} run={run} task={chosen} again={again} />}
+          {chosen && <TaskView key={chosen.id} run={run} task={chosen} />}
           <TaskList run={run} selected={task} />
         </>
       )}

@@ -1,6 +1,6 @@
 // All runs, live and finished, with the filters of `ez ps`. The filters are the query of the address.
 import { useEffect, useState } from "preact/hooks";
-import { get, Problem } from "../api/client";
+import { get } from "../api/client";
 import type { Page, Run } from "../api/types";
 import { useLive } from "../lib/live";
 import { go, usePlace, withQuery } from "../lib/router";
@@ -26,6 +26,17 @@ function queryOf(filter: Record<string, string>): Record<string, string> {
   const { label, ...others } = filter;
   const equals = label?.indexOf("=") ?? -1;
   return label && equals > 0 ? { ...others, [`label[${label.slice(0, equals)}]`]: label.slice(equals + 1) } : others;
+}
+
+// All are read anew each time: new runs push older ones from one page into the next.
+async function firstPages(filter: Record<string, string>, pages: number, signal: AbortSignal): Promise<Page<Run>> {
+  const all: Page<Run> = { items: [], next_cursor: "" };
+  for (let page = 0; page < pages && all.next_cursor !== null; page++) {
+    const found = await get<Page<Run>>("/v1/runs", { ...queryOf(filter), limit: page === 0 ? 50 : 100, cursor: all.next_cursor }, signal);
+    all.items.push(...found.items);
+    all.next_cursor = found.next_cursor;
+  }
+  return all;
 }
 
 const WAIT_MS = 250; // after the last key
@@ -58,23 +69,11 @@ export function Runs() {
     if (value) filter[name] = value;
   }
   const key = JSON.stringify(filter);
-  const first = useLive(key, (signal) => get<Page<Run>>("/v1/runs", { ...queryOf(filter), limit: 50 }, signal), EVERY_MS);
-  const [more, setMore] = useState<{ key: string; items: Run[]; next: string | null }>({ key, items: [], next: null });
-  const [problem, setProblem] = useState<Problem>();
-  const known = more.key === key && more.items.length > 0;
-  const next = known ? more.next : first.data?.next_cursor;
-  const load = async (): Promise<void> => {
-    try {
-      const page = await get<Page<Run>>("/v1/runs", { ...queryOf(filter), limit: 100, cursor: next ?? undefined });
-      setMore({ key, items: [...(known ? more.items : []), ...page.items], next: page.next_cursor });
-      setProblem(undefined);
-    } catch (error) {
-      if (error instanceof Problem) setProblem(error);
-    }
-  };
-  const shown = new Map<string, Run>();
-  for (const run of [...(first.data?.items ?? []), ...(known ? more.items : [])]) if (!shown.has(run.id)) shown.set(run.id, run);
-  const runs = [...shown.values()];
+  const [more, setMore] = useState({ key, pages: 1 });
+  const pages = more.key === key ? more.pages : 1;
+  const { data, problem, again } = useLive(key, (signal) => firstPages(filter, pages, signal), EVERY_MS * pages);
+  useEffect(() => { if (pages > 1) again(); }, [pages]);
+  const runs = data?.items ?? [];
   const extra = FIELDS.filter((field) => filter[field.name]);
   const command = ["ez ps", ...(filter["state"] ? [`--state ${filter["state"]}`] : ["--all"]), ...(filter["text"] ? [`--text ${shell(filter["text"])}`] : []),
     ...extra.map((field) => `${field.option} ${shell(filter[field.name] ?? "")}`)].join(" ");
@@ -93,10 +92,10 @@ export function Runs() {
           <div class="fields">{FIELDS.map((field) => <Field key={field.name} {...field} />)}</div>
         </details>
       </div>
-      <Trouble problem={problem ?? first.problem} />
+      <Trouble problem={problem} />
       {runs.length > 0 && <RunRows runs={runs} label="Runs" />}
-      {first.data && runs.length === 0 && <Empty>No run is like this. {key !== "{}" && <a href="/runs">Show all</a>}</Empty>}
-      {next && <p class="center"><Button onClick={() => void load()}>Show more</Button></p>}
+      {data && runs.length === 0 && <Empty>No run is like this. {key !== "{}" && <a href="/runs">Show all</a>}</Empty>}
+      {data?.next_cursor && <p class="center"><Button onClick={() => setMore({ key, pages: pages + 1 })}>Show more</Button></p>}
     </>
   );
 }

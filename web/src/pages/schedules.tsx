@@ -4,24 +4,23 @@ import type { Page, Schedule } from "../api/types";
 import { newKey } from "../lib/browser";
 import { useLive } from "../lib/live";
 import { go } from "../lib/router";
-import { line, plain } from "../lib/text";
+import { line, plain, shell } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
 import { Mark } from "../ui/state";
 
-function switchSchedule(schedule: Schedule, again: () => void): void {
+function switchSchedule(schedule: Schedule): void {
   const paused = schedule.state === "paused";
   const verb = paused ? "resume" : "pause";
   ask({
     title: paused ? `Let ${schedule.name} start runs again?` : `Pause ${schedule.name}?`,
     text: paused ? "" : "Times that pass meanwhile are not made up for.", confirm: paused ? "Resume" : "Pause", ...(paused ? {} : { comment: "Why" }),
-    command: (comment) => `ez schedule ${verb} ${schedule.name}${comment === "" ? "" : " -m …"}`,
+    command: (comment) => `ez schedule ${verb} ${schedule.name}${comment === "" ? "" : ` -m ${shell(comment)}`}`,
     act: async (comment) => {
       await post(path`/v1/schedules/${schedule.name}/${verb}`, comment === "" ? {} : { comment });
       return paused ? `${schedule.name} goes on` : `${schedule.name} is paused`;
     },
-    after: again,
   });
 }
 
@@ -48,19 +47,19 @@ export function Schedules() {
       {found.data && found.data.items.length > 0 && (
         <div class="scroll">
           <table class="rows" aria-label="Schedules">
-            <thead><tr><th>Schedule</th><th>When</th><th class="right">Next</th><th class="wide">Under way</th><th class="right wide">Started</th><th class="right wide">Missed</th><th><span class="unseen">Actions</span></th></tr></thead>
+            <thead><tr><th>Schedule</th><th class="wide">When</th><th class="right">Next</th><th class="wide">Under way</th><th class="right wide">Started</th><th class="right wide">Missed</th><th><span class="unseen">Actions</span></th></tr></thead>
             <tbody>
               {found.data.items.map((schedule) => (
                 <tr key={schedule.name}>
-                  <td><span class="state"><Mark tone={schedule.state === "active" ? "good" : schedule.state === "paused" ? "hold" : "bad"} /> <b>{plain(schedule.name)}</b> <span class="soft">{plain(schedule.workflow)}</span></span></td>
-                  <td title={schedule.says}><code>{line(schedule.cadence, 40)}</code> <span class="soft">{plain(schedule.zone)}</span></td>
+                  <td><span class="state"><Mark tone={schedule.state === "active" ? "good" : schedule.state === "paused" ? "hold" : "bad"} /> <b>{plain(schedule.name)}</b> <span class="soft wide">{plain(schedule.workflow)}</span></span></td>
+                  <td class="wide" title={schedule.says}><code>{line(schedule.cadence, 40)}</code> <span class="soft">{plain(schedule.zone)}</span></td>
                   <td class="right">{schedule.state === "paused" ? <span class="soft">paused</span> : <Time at={schedule.next[0]} />}</td>
                   <td class="wide">{schedule.live.slice(0, 4).map((run) => <a key={run} class="label" href={path`/runs/${run}`}>{run}</a>)}</td>
                   <td class="right number wide">{schedule.started}</td>
                   <td class="right number wide">{schedule.missed}</td>
                   <td class="right">
                     <Button kind="bare" icon="start" onClick={() => trigger(schedule)}>Run now</Button>
-                    <Button kind="bare" icon="pause" onClick={() => switchSchedule(schedule, found.again)}>{schedule.state === "paused" ? "Resume" : "Pause"}</Button>
+                    <Button kind="bare" icon="pause" onClick={() => switchSchedule(schedule)}>{schedule.state === "paused" ? "Resume" : "Pause"}</Button>
                   </td>
                 </tr>
               ))}

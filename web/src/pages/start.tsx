@@ -14,7 +14,7 @@ const HINTS: Record<string, string> = { list: '["a", "b"]', map: '{"name": "valu
 
 export function Workflows() {
   useTitle("Start");
-  const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal));
+  const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal), 5000);
   return (
     <>
       <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>

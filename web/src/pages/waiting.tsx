@@ -41,8 +41,8 @@ function Origin({ item, kind }: { item: Approval | Asked; kind: string }) {
   );
 }
 
-function OpenQuestion({ item, again }: { item: Asked; again: () => void }) {
-  const answer = (given: string): void => ask({ ...speak(item.run, item.task, "answer", item.text, again, item.number), given });
+function OpenQuestion({ item }: { item: Asked }) {
+  const answer = (given: string): void => ask({ ...speak(item.run, item.task, "answer", item.text, item.number), given });
   return (
     <article class="decision">
       <Mark tone="ask" />
@@ -59,8 +59,8 @@ function OpenQuestion({ item, again }: { item: Asked; again: () => void }) {
   );
 }
 
-export function Decision({ item, again }: { item: Approval | Asked; again: () => void }) {
-  if (item.kind === "question") return <OpenQuestion item={item} again={again} />;
+export function Decision({ item }: { item: Approval | Asked }) {
+  if (item.kind === "question") return <OpenQuestion item={item} />;
   const kind = item.kind === "conflict" ? conflictKind(item.error) : item.kind;
   return (
     <article class="decision">
@@ -82,8 +82,8 @@ export function Decision({ item, again }: { item: Approval | Asked; again: () =>
         ))}
       </div>
       <div class="buttons">
-        {item.kind !== "approval" && <a class="button plain" href={path`/runs/${item.run}/tasks/${item.task}?tab=changes`}>Review</a>}
-        {decisions(item.run, item.task, kind, again).map((action) => (
+        <a class="button plain" href={path`/runs/${item.run}/tasks/${item.task}?tab=changes`}>Review</a>
+        {decisions(item.run, item.task, kind).map((action) => (
           <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>
         ))}
       </div>
@@ -98,7 +98,7 @@ export function Waiting() {
     <>
       <header class="of-page"><h1>Waits for a decision</h1><span class="grow" /><NotifyButton /><Command text="ez approvals" /></header>
       <Trouble problem={waiting.problem} />
-      <div class="decisions">{waiting.data?.items.map((item) => <Decision key={`${item.run}/${item.task}`} item={item} again={waiting.again} />)}</div>
+      <div class="decisions">{waiting.data?.items.map((item) => <Decision key={`${item.run}/${item.task}`} item={item} />)}</div>
       {waiting.data?.items.length === 0 && <Empty>Nothing waits for a decision. Questions of agents, approvals, work to review, merges that do not fit and tasks that used up their attempts come here.</Empty>}
     </>
   );

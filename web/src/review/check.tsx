@@ -1,48 +1,59 @@
-// What the task's check said last: on the merged tree when it came to a merge, else in the workspace. It is part of the
-// attempt's log, between two lines of ez itself.
-import { path, request } from "../api/client";
-import type { Task } from "../api/types";
+// The checks beside a diff: their verdicts, and what they printed.
+import { get, path } from "../api/client";
+import type { Attempt, Check, FullRun, Page, Task } from "../api/types";
 import { useLive } from "../lib/live";
-import { plain } from "../lib/text";
-import { conflictKind } from "../run/actions";
+import { line, plain } from "../lib/text";
+import { pieces } from "../run/ansi";
+import { LogSource } from "../run/log-source";
+import { Trouble } from "../ui/basics";
 import { Mark } from "../ui/state";
+import { verdictOfAttempt, verdictOfTask, type Verdict } from "./verdict";
 
-const TAIL = 256 * 1024; // bytes of the log's end
-const OURS = "[ez] ";
-const BEGIN = /^\[ez\] verify( on the merged tree)?: (.*)$/;
+const TAIL = 64 * 1024; // bytes of the log's end
+const MOST_CHECKS = 200;
 
-interface Check {
-  command: string;
-  merged: boolean;
-  text: string;
+async function printedLast(log: LogSource, signal: AbortSignal): Promise<string> {
+  const tail = new TextDecoder().decode(await log.read(Math.max(0, (await log.size(signal)) - TAIL), TAIL, signal));
+  const printed = tail.split(/\[ez\] verify(?: on the merged tree)?: .*\n/).at(-1) ?? "";
+  return printed.replace(/\[ez\] merged .*\n$/, "").trimEnd().split("\n").map((row) => pieces(row).map((piece) => piece.text).join("")).join("\n");
 }
 
-async function lastCheck(run: string, task: string, attempt: number, signal: AbortSignal): Promise<Check | null> {
-  const target = path`/v1/runs/${run}/tasks/${task}/attempts/${attempt}/logs`;
-  const size = Number((await request(target, { limit: 1 }, { signal })).headers.get("Ez-Log-Size") ?? 0);
-  const text = await (await request(target, { offset: Math.max(0, size - TAIL) }, { signal })).text();
-  const lines = text.split("\n");
-  for (let from = lines.length - 1; from >= 0; from--) {
-    const found = BEGIN.exec(lines[from] ?? "");
-    if (!found) continue;
-    const end = lines.findIndex((line, index) => index > from && line.startsWith(OURS));
-    return { command: found[2] ?? "", merged: found[1] !== undefined, text: lines.slice(from + 1, end < 0 ? undefined : end).join("\n").trim() };
-  }
-  return null;
+function Printed({ log }: { log: LogSource }) {
+  const { data, problem } = useLive(log.target, (signal) => printedLast(log, signal));
+  return data ? <><p class="soft">The log ends with</p><pre tabIndex={0}>{data}</pre></> : <Trouble problem={problem} />;
 }
 
-export function CheckResult({ run, task, attempt }: { run: string; task: Task; attempt: number }) {
-  const check = useLive(`check ${run} ${task.id} ${attempt} ${task.state}`, (signal) => lastCheck(run, task.id, attempt, signal)).data;
-  if (check === undefined) return null;
-  if (check === null) return <aside class="check"><p class="soft">This task has no check.</p></aside>;
-  const held = conflictKind(task.error) === "review"; // it has passed
-  const failed = attempt < task.attempt || (!held && (task.error !== null || task.conflict !== null));
-  const running = task.state === "running" || task.state === "merging";
+function Said({ check, verdict }: { check: Check; verdict: Verdict }) {
+  return <><b class="verdict"><Mark tone={verdict.tone} size={15} />{verdict.words}</b>{check.work.verify && <code>{line(check.work.verify, 300)}</code>}</>;
+}
+
+// `earlier`: the attempt that is shown, unless it is the newest.
+export function TaskCheck({ run, task, earlier }: { run: string; task: Task; earlier: Pick<Attempt, "number" | "error"> | undefined }) {
+  const { data, problem } = useLive(`${run} ${task.id} ${task.attempt} ${task.state}`, (signal) => get<Page<Check>>(path`/v1/runs/${run}/checks`, { task: task.id }, signal));
+  const check = data?.items[0];
+  if (!check) return <Trouble problem={problem} />;
+  const verdict = earlier ? verdictOfAttempt(check, earlier.error) : verdictOfTask(check, task);
   return (
-    <aside class="check" aria-label="The check">
-      <h3><Mark tone={running ? "run" : failed ? "bad" : "good"} size={15} /> {running ? "Check" : failed ? "Check failed" : "Check passed"}{check.merged && " on the merged tree"}</h3>
-      <code>{plain(check.command)}</code>
-      {check.text !== "" ? <pre tabIndex={0}>{plain(check.text)}</pre> : <p class="soft">It printed nothing.</p>}
-    </aside>
+    <section class="check" aria-label="The check">
+      <Said check={check} verdict={verdict} />
+      {verdict.ran && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
+    </section>
+  );
+}
+
+export function RunChecks({ run }: { run: FullRun }) {
+  const { data, problem } = useLive(`${run.id} ${run.head ?? ""}`, (signal) => get<Page<Check>>(path`/v1/runs/${run.id}/checks`, { limit: MOST_CHECKS }, signal));
+  if (!data?.items.length) return <Trouble problem={problem} />;
+  const tasks = new Map(run.tasks.map((task) => [task.id, task]));
+  return (
+    <section class="check" aria-label="The checks">
+      <ul>
+        {data.items.map((check) => {
+          const task = tasks.get(check.task);
+          return task && <li key={task.id}><a href={path`/runs/${run.id}/tasks/${task.id}?tab=changes`}>{plain(task.id)}</a><Said check={check} verdict={verdictOfTask(check, task)} /></li>;
+        })}
+      </ul>
+      {data.next_cursor && <p class="soft">Further tasks have theirs on their own pages.</p>}
+    </section>
   );
 }

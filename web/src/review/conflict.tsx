@@ -20,7 +20,7 @@ export function Conflict({ text }: { text: string }) {
           </div>
         </div>
       ))}
-      {rest !== "" && <pre>{plain(rest)}</pre>}
+      {rest !== "" && (clashes.length > 0 ? <details><summary>More about both sides</summary><pre>{plain(rest)}</pre></details> : <pre>{plain(rest)}</pre>)}
     </div>
   );
 }

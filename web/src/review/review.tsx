@@ -1,45 +1,38 @@
-// The review of one task: its changes, the check beside them, and comments that send it back.
-import { useState } from "preact/hooks";
-import type { Run, Task } from "../api/types";
-import { plain } from "../lib/text";
-import { sendBack } from "../run/actions";
-import { Button } from "../ui/basics";
-import { ask } from "../ui/dialog";
-import { ChangesView, type Remark } from "./changes";
-import { CheckResult } from "./check";
+// The review of a task or of a whole run: the changes, the checks beside them, and comments that send tasks back.
+import { get, path } from "../api/client";
+import type { Attempt, Changes, FullRun, Task } from "../api/types";
+import { ChangesView } from "./changes";
+import { RunChecks, TaskCheck } from "./check";
+import { useRemarks } from "./remarks";
 
-export function TaskChanges({ run, task, attempt, again }: { run: Run; task: Task; attempt: number; again: () => void }) {
-  const [remarks, setRemarks] = useState<Remark[]>([]);
-  const comment = (remark: Remark): void => ask({
-    title: `${remark.path}, line ${remark.line}`, text: remark.text.trim().slice(0, 200), comment: "What should be different", required: true, confirm: "Add the comment",
-    act: (text) => {
-      setRemarks((before) => [...before, { ...remark, text }]);
-      return Promise.resolve("Kept until the task is sent back");
-    },
-  });
-  const all = remarks.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
-  const done = (): void => {
-    setRemarks([]);
-    again();
-  };
+const MOST_ASKED = 24; // tasks whose changes are read to find who changed a file
+
+// The tasks that may have changed the file, the last one first.
+async function authorsOf(run: FullRun, file: string, signal: AbortSignal): Promise<string[]> {
+  const merged = run.tasks.filter((task) => task.merged_head !== null).sort((a, b) => (b.finished_at ?? "").localeCompare(a.finished_at ?? "")).map((task) => task.id);
+  const changes = await Promise.all(merged.slice(0, MOST_ASKED).map((task) => get<Changes>(path`/v1/runs/${run.id}/changes`, { task }, signal)));
+  const authors = merged.filter((_, index) => changes[index]?.files.some((one) => one.path === file) ?? true);
+  return authors.length > 0 ? authors : merged;
+}
+
+export function RunReview({ run }: { run: FullRun }) {
+  const remarks = useRemarks(run, (file, signal) => authorsOf(run, file, signal));
   return (
     <>
-      {remarks.length > 0 && (
-        <div class="remarks">
-          <ul>
-            {remarks.map((remark, index) => (
-              <li key={index}>
-                <code>{plain(remark.path)}:{remark.line}</code> {plain(remark.text)}
-                <Button kind="bare" icon="cross" title="Take the comment away" onClick={() => setRemarks(remarks.filter((one) => one !== remark))}><span class="unseen">Take it away</span></Button>
-              </li>
-            ))}
-          </ul>
-          <Button kind="main" icon="comment" onClick={() => ask(sendBack(run, task.id, all, done))}>Send {task.id} back</Button>
-        </div>
-      )}
+      {remarks.element}
+      <div class="review"><ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.add} /><RunChecks run={run} /></div>
+    </>
+  );
+}
+
+export function TaskReview({ run, task, earlier }: { run: FullRun; task: Task; earlier: Pick<Attempt, "number" | "error"> | undefined }) {
+  const remarks = useRemarks(run, () => Promise.resolve([task.id]));
+  return (
+    <>
+      {remarks.element}
       <div class="review">
-        <ChangesView run={run.id} task={task.id} attempt={attempt === task.attempt ? undefined : attempt} stamp={`${task.state} ${task.attempt}`} comment={comment} />
-        <CheckResult run={run.id} task={task} attempt={attempt} />
+        <ChangesView run={run.id} task={task.id} attempt={earlier?.number} stamp={`${task.state} ${task.attempt}`} comment={remarks.add} />
+        <TaskCheck run={run.id} task={task} earlier={earlier} />
       </div>
     </>
   );

@@ -1,6 +1,7 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
 import { get, path, post, Problem } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
+import { copyText } from "../lib/browser";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import type { IconName } from "../ui/icons";
@@ -28,13 +29,12 @@ function runAction(run: string, verb: string, said: string) {
   };
 }
 
-export function runActions(run: Run, after?: () => void): Action[] {
-  const done = after ? { after } : {};
+export function runActions(run: Run): Action[] {
   const cancel: Action = {
     name: "Cancel", icon: "stop", kind: "danger",
     question: {
       title: `Cancel ${run.id}?`, text: "What runs is stopped. What was merged stays in the run's branch.", confirm: "Cancel the run",
-      danger: true, comment: "Why", command: withComment(`ez cancel ${run.id}`), act: runAction(run.id, "cancel", `${run.id} is cancelled`), ...done,
+      danger: true, comment: "Why", command: withComment(`ez cancel ${run.id}`), act: runAction(run.id, "cancel", `${run.id} is cancelled`),
     },
   };
   const money: Action = {
@@ -48,7 +48,6 @@ export function runActions(run: Run, after?: () => void): Action[] {
         await post(path`/v1/runs/${run.id}/budget`, { add_microusd: amount });
         return `${run.id} may spend ${dollars} dollars more`;
       },
-      ...done,
     },
   };
   const more = run.budget_microusd ? [money] : [];
@@ -57,7 +56,7 @@ export function runActions(run: Run, after?: () => void): Action[] {
       name: "Resume", icon: "start", kind: "main",
       question: {
         title: `Resume ${run.id}?`, confirm: "Resume", command: () => `ez resume ${run.id}`,
-        act: runAction(run.id, "resume", `${run.id} goes on`), ...done,
+        act: runAction(run.id, "resume", `${run.id} goes on`),
       },
     }, cancel];
   }
@@ -66,7 +65,7 @@ export function runActions(run: Run, after?: () => void): Action[] {
       name: "Pause", icon: "pause", kind: "plain",
       question: {
         title: `Pause ${run.id}?`, text: "What runs is left to finish; nothing new starts.", confirm: "Pause", comment: "Why",
-        command: withComment(`ez pause ${run.id}`), act: runAction(run.id, "pause", `${run.id} is paused`), ...done,
+        command: withComment(`ez pause ${run.id}`), act: runAction(run.id, "pause", `${run.id} is paused`),
       },
     }, cancel];
   }
@@ -97,7 +96,7 @@ function taskAction(run: string, task: string, verb: string, said: string, body:
 }
 
 // Sends a task back to its agent; in a run that is over, in a new run.
-export function sendBack(run: Pick<Run, "id" | "state">, task: string, given = "", after?: () => void): Question {
+export function sendBack(run: Pick<Run, "id" | "state">, task: string, given = "", sent?: (run: string) => void): Question {
   const over = isOver(run.state);
   return {
     title: `Send ${task} back?`,
@@ -105,12 +104,16 @@ export function sendBack(run: Pick<Run, "id" | "state">, task: string, given = "
     confirm: "Send it back", comment: "What should be different", required: true, given,
     command: withComment(`ez retry ${run.id} ${task} --redo`),
     act: async (comment) => {
-      if (!over) return taskAction(run.id, task, "retry", `${task} is done again`, { mode: "redo" })(comment);
+      if (!over) {
+        await post(path`/v1/runs/${run.id}/tasks/${task}/retry`, { mode: "redo", comment });
+        sent?.(run.id);
+        return `${task} is done again`;
+      }
       const started = await post<{ run: string }>(path`/v1/runs/${run.id}/retry`, { tasks: [task], mode: "redo", comment });
+      sent?.(started.run);
       go(path`/runs/${started.run}/tasks/${task}`);
       return `${task} is done again in ${started.run}`;
     },
-    ...(after ? { after } : {}),
   };
 }
 
@@ -139,29 +142,27 @@ async function agentsFor(run: string, id: string, signal: AbortSignal): Promise<
 }
 
 // Words for an agent. `number`: of the question that is answered, so that a later one does not get this answer.
-export function speak(run: string, task: string, verb: "answer" | "tell", about: string, after?: () => void, number?: number): Question {
+export function speak(run: string, task: string, verb: "answer" | "tell", about: string, number?: number): Question {
   const name = verb === "answer" ? "Answer" : "Tell";
   return {
     title: `${name} the agent of ${task}`, text: about, confirm: name, comment: "Your words", required: true,
     command: (text) => `ez ${verb} ${run} ${task} ${shell(text)}`,
     act: (text) => taskAction(run, task, verb, `The agent of ${task} is told`, { text, question: number })(""),
-    ...(after ? { after } : {}),
   };
 }
 
-function talkActions(run: string, task: Task, after?: () => void): Action[] {
-  if (task.state === "question") return [{ name: "Answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "", after) }];
+function talkActions(run: string, task: Task): Action[] {
+  if (task.state === "question") return [{ name: "Answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "") }];
   if (task.state !== "running" || !takesPrompts(task.agent_type)) return [];
-  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.", after) }];
+  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.") }];
 }
 
-export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure", after?: () => void): Action[] {
-  const done = after ? { after } : {};
+export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure"): Action[] {
   const reject: Action = {
     name: "Reject", icon: "cross", kind: "danger",
     question: {
       title: `Reject ${task}?`, text: "The task fails, and the run does what the workflow says of a failure.", confirm: "Reject", danger: true,
-      comment: "Why", command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", `${task} is rejected`), ...done,
+      comment: "Why", command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", `${task} is rejected`),
     },
   };
   const retry: Action = {
@@ -171,7 +172,7 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
       text: `${kind === "test" ? "Another test is written" : "It gets new attempts"}. The agent reads your comment.`,
       choice: { label: "Agent", options: (signal) => agentsFor(run, task, signal) },
       command: (comment, agent) => withComment(`ez retry ${run} ${task}${isOther(agent) ? ` --agent ${shell(agent)}` : ""}`)(comment),
-      act: (comment, agent) => taskAction(run, task, "retry", `${task} is tried again`, isOther(agent) ? { agent } : {})(comment), ...done,
+      act: (comment, agent) => taskAction(run, task, "retry", `${task} is tried again`, isOther(agent) ? { agent } : {})(comment),
     },
   };
   if (kind === "failure") return [retry, reject];
@@ -181,33 +182,44 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
       title: `Approve ${task}?`,
       text: APPROVED[kind],
       confirm: "Approve", comment: "Comment", command: withComment(`ez approve ${run} ${task}`),
-      act: taskAction(run, task, "approve", `${task} is approved`), ...done,
+      act: taskAction(run, task, "approve", `${task} is approved`),
     },
   };
   return kind === "approval" ? [approve, reject] : [approve, retry, reject];
 }
 
+function takeOver(run: Run, task: Task): Action[] {
+  if (task.branch === null) return [];
+  const command = `git switch ${shell(task.branch)}`;
+  return [{
+    name: "Take over", icon: "branch", kind: "plain",
+    question: {
+      title: `Finish ${task.id} by hand`, confirm: "Copy it", command: () => command, act: () => copyText(command).then(() => "Copied"),
+      text: `Commit your changes on the task's branch, then approve the task. It has to merge into ${run.branch ?? "the run's branch"}.`,
+    },
+  }];
+}
+
 const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded", "question"]);
 
-export function taskActions(run: Run, task: Task, after?: () => void): Action[] {
+export function taskActions(run: Run, task: Task): Action[] {
   if (!isOver(run.state)) {
-    if (task.state === "approval") return decisions(run.id, task.id, "approval", after);
-    if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error), after);
-    if (task.state === "paused") return decisions(run.id, task.id, "failure", after);
+    if (task.state === "approval") return decisions(run.id, task.id, "approval");
+    if (task.state === "conflict") return [...decisions(run.id, task.id, conflictKind(task.error)), ...takeOver(run, task)];
+    if (task.state === "paused") return decisions(run.id, task.id, "failure");
     if (ACTIVE.has(task.state)) {
-      return [...talkActions(run.id, task, after), {
+      return [...talkActions(run.id, task), {
         name: "Cancel task", icon: "stop", kind: "danger",
         question: {
           title: `Cancel ${task.id}?`, text: "The rest of the run goes on where it can.", confirm: "Cancel the task", danger: true, comment: "Why",
           command: withComment(`ez cancel ${run.id} ${task.id}`), act: taskAction(run.id, task.id, "cancel", `${task.id} is cancelled`),
-          ...(after ? { after } : {}),
         },
       }];
     }
   }
   const ended = ["succeeded", "failed", "skipped", "cancelled"].includes(task.state);
   if (!ended || task.instances !== null) return [];
-  return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id, "", after) }];
+  return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id) }];
 }
 
 export function perform(action: Action): void {

@@ -61,7 +61,7 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
   const [seen, setSeen] = useState<View & { width: number }>({ x: 0, y: 0, zoom: 1, width: 1200 });
 
   const tasks = run.tasks.filter((task) => task.group === null && !(task.compensates && task.state === "waiting"));
-  const shape = tasks.map((task) => `${task.id}<${task.dependencies.join()}`).join(";");
+  const shape = `${run.version} ${tasks.length}`;
   const layout = useMemo(() => layOut(tasks), [shape]);
   const byId = new Map(tasks.map((task) => [task.id, task]));
   const instances = new Map<string, Task[]>();
@@ -76,7 +76,8 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
     const task = byId.get(id);
     return task ? span(instances.get(id) ?? [task], now) : 0;
   };
-  const critical = tasks.length > 2 ? criticalPath(tasks, took) : new Set<string>();
+  // Times come with the record, as `counts` does; events bring only states.
+  const critical = useMemo(() => (tasks.length > 2 ? criticalPath(tasks, took) : new Set<string>()), [run.counts]);
   const height = Math.min(MOST_HEIGHT, layout.height * Math.min(1, seen.zoom) + 2 * MARGIN);
 
   const move = (next: View, settled = true): void => {
@@ -135,12 +136,16 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
   const far = seen.zoom < FAR || visible.length > MOST_NEAR;
   const tone = (id: string): Tone => toneOf(byId.get(id)?.state ?? "", true);
 
-  const shapes = new Map<Tone, string>();
-  if (far) {
-    for (const node of layout.nodes) {
-      shapes.set(tone(node.id), `${shapes.get(tone(node.id)) ?? ""}M${node.x} ${node.y}h${WIDTH}v${HEIGHT}h-${WIDTH}z`);
-    }
+  const shapes = new Map<Tone, Node[]>();
+  for (const node of far ? visible : []) {
+    const own = tone(node.id);
+    if (!shapes.get(own)?.push(node)) shapes.set(own, [node]);
   }
+  const edges = useMemo(() => {
+    if (layout.edges.length <= MOST_FAR_EDGES) return layout.edges;
+    const near = new Set(far ? [] : visible.map((node) => node.id));
+    return layout.edges.filter((edge) => near.has(edge.from) || near.has(edge.to));
+  }, [layout, seen]);
   return (
     <div class="graph">
       <svg
@@ -170,8 +175,8 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
         }}
       >
         <g ref={world} transform={`translate(${view.current.x} ${view.current.y}) scale(${view.current.zoom})`}>
-          {(!far || layout.edges.length <= MOST_FAR_EDGES) && <Edges edges={layout.edges} critical={critical} />}
-          {far && [...shapes].map(([name, shape_of]) => <path key={name} class={`far ${name}`} d={shape_of} />)}
+          <Edges edges={edges} critical={critical} />
+          {[...shapes].map(([name, nodes]) => <path key={name} class={`far ${name}`} d={nodes.map((node) => `M${node.x} ${node.y}h${WIDTH}v${HEIGHT}h-${WIDTH}z`).join("")} />)}
           {!far && visible.map((node) => {
             const task = byId.get(node.id);
             if (!task) return null;

@@ -1,56 +1,49 @@
-// A window of a log that may be far larger than memory: whole lines, with the bytes that they begin and end at.
-const MOST_CHARACTERS = 24 << 20;
-const MOST_LINES = 500_000; // a page can be only so high
+// A part of a log of any size, as rows that know their offsets.
+const WINDOW_BYTES = 512 * 1024; // also when all are line ends, a browser can scroll that many rows
+const ROW_BYTES = 2048; // a longer line goes on in the next row
+const decoder = new TextDecoder();
 
-export class LogText {
-  lines: string[] = [];
-  rest = ""; // a line that is not complete yet
-  begin = 0; // offset of the first byte that is here
-  end = 0; // offset after the last one
-  private characters = 0;
+// Where the window around `offset` begins and ends in a log of that size.
+export function rangeAround(offset: number, size: number): [number, number] {
+  const begin = Math.max(0, Math.min(offset - WINDOW_BYTES / 2, size - WINDOW_BYTES));
+  return [begin, Math.min(size, begin + WINDOW_BYTES)];
+}
 
-  reset(offset: number): void {
-    this.lines = [];
-    this.rest = "";
-    this.begin = offset;
-    this.end = offset;
-    this.characters = 0;
+export class LogWindow {
+  readonly end: number;
+  private readonly starts: number[] = [];
+
+  // `size`: of the whole log.
+  constructor(readonly bytes = new Uint8Array(), readonly begin = 0, readonly size = 0) {
+    this.end = begin + bytes.length;
+    let at = begin === 0 ? 0 : this.endOfRow(0);
+    for (; at < bytes.length; at = this.endOfRow(at)) this.starts.push(at);
   }
 
-  // What follows. Gives how many lines were dropped at the front to make room.
-  append(text: string, end: number): number {
-    const lines = (this.rest + text).split("\n");
-    this.rest = lines.pop() ?? "";
-    for (const line of lines) this.lines.push(line);
-    this.characters += text.length;
-    this.end = end;
-    let dropped = 0;
-    while (dropped < this.lines.length - 1 && (this.characters > MOST_CHARACTERS || this.lines.length - dropped > MOST_LINES)) {
-      const line = this.lines[dropped] ?? "";
-      this.characters -= line.length + 1;
-      this.begin += new TextEncoder().encode(line).length + 1;
-      dropped += 1;
-    }
-    if (dropped > 0) this.lines.splice(0, dropped);
-    return dropped;
+  private endOfRow(start: number): number {
+    let at = start;
+    while (at < start + ROW_BYTES && at < this.bytes.length) if (this.bytes[at++] === 10) return at;
+    while (at < start + ROW_BYTES + 3 && (this.bytes[at] ?? 0) >> 6 === 2) at++; // the rest of a character
+    return at;
   }
 
-  // What came before; it ends where the window begins. Gives how many lines came in.
-  prepend(text: string, begin: number): number {
-    const lines = text.split("\n");
-    const half = lines.pop() ?? ""; // the window may begin within a line
-    if (half !== "" && this.lines.length > 0) this.lines[0] = half + (this.lines[0] ?? "");
-    else if (half !== "") this.rest = half + this.rest;
-    this.lines = lines.concat(this.lines);
-    this.characters += text.length;
-    this.begin = begin;
-    return lines.length;
+  get rows(): number {
+    return this.starts.length;
   }
-
-  get size(): number {
-    return this.lines.length + (this.rest === "" ? 0 : 1);
+  text(row: number): string {
+    return decoder.decode(this.bytes.subarray(this.starts[row], this.starts[row + 1])).replace(/\n$/, "");
   }
-  line(index: number): string {
-    return this.lines[index] ?? this.rest;
+  offsetOf(row: number): number {
+    return this.begin + (this.starts[row] ?? this.bytes.length);
+  }
+  rowAt(offset: number): number {
+    return Math.max(0, this.starts.findLastIndex((start) => this.begin + start <= offset));
+  }
+  has(offset: number): boolean {
+    return offset >= this.begin && offset < this.end;
+  }
+  // Whether who reads there soon needs another window.
+  nearEdge(offset: number): boolean {
+    return (this.begin > 0 && offset < this.begin + WINDOW_BYTES / 4) || (this.end < this.size && offset > this.end - WINDOW_BYTES / 3);
   }
 }

@@ -1,145 +1,125 @@
-// What an attempt printed, as it comes. Only the lines in view are in the page; earlier parts come when they are
-// scrolled to.
-import { useEffect, useRef, useState } from "preact/hooks";
-import { path, Problem, request } from "../api/client";
+// What an attempt printed, as it comes. The page holds one window of it, and of that only the rows in view.
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { asProblem } from "../api/client";
 import { follow } from "../api/stream";
 import { saveFile } from "../lib/browser";
+import { useLive } from "../lib/live";
 import { bytes, shell } from "../lib/text";
 import { Button, Command, Empty, Trouble } from "../ui/basics";
+import { say } from "../ui/dialog";
 import { pieces } from "./ansi";
-import { LogText } from "./log-text";
+import { LogSource } from "./log-source";
+import { LogWindow } from "./log-window";
 
 const ROW = 19; // px, as in the style sheet
-const PART = 512 * 1024; // bytes that are fetched at a time
-const NEAR = 40; // rows to the edge
+const NEAR = 20; // rows that are drawn beyond each edge
+const END = Infinity; // the place of who follows the log
+const STEPS = 1000; // of the slider
+const NOTHING = new LogWindow();
 
-export function Log({ run, task, attempt, newest }: { run: string; task: string; attempt: number; newest: boolean }) {
-  const target = path`/v1/runs/${run}/tasks/${task}/attempts/${attempt}/logs`;
-  const text = useRef(new LogText());
-  const box = useRef<HTMLDivElement>(null);
-  const atEnd = useRef(true);
-  const loading = useRef(false);
-  const [, draw] = useState(0);
-  const [top, setTop] = useState(0);
-  const [problem, setProblem] = useState<Problem>();
-  const [search, setSearch] = useState("");
-  const [hit, setHit] = useState(-1);
-  const [size, setSize] = useState<number>();
-
-  useEffect(() => {
+function Search({ source, found }: { source: LogSource; found: (offset: number) => void }) {
+  const [asked, setAsked] = useState({ text: "", from: 0 });
+  const [status, setStatus] = useState("");
+  const next = useRef(0);
+  const field = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    setStatus(asked.text === "" ? "" : "Searching …");
+    if (asked.text === "") return;
     const stop = new AbortController();
-    let unfollow = (): void => undefined;
-    let frame = 0;
-    const changed = (): void => {
-      if (frame === 0) frame = requestAnimationFrame(() => { frame = 0; draw((count) => count + 1); });
-    };
-    const start = async (): Promise<void> => {
-      const first = await request(target, { limit: 1 }, { signal: stop.signal });
-      const all = Number(first.headers.get("Ez-Log-Size") ?? 0);
-      const from = Math.max(0, all - PART);
-      text.current.reset(from);
-      setSize(all);
-      unfollow = follow(target, { offset: from }, (event) => {
-        if (event.name !== "log") return;
-        const dropped = text.current.append(event.data, Number(event.id));
-        if (dropped > 0 && box.current) box.current.scrollTop -= dropped * ROW;
-        setSize(Number(event.id));
-        changed();
-      }, (lost) => setProblem(lost ?? undefined));
-    };
-    atEnd.current = true;
-    setProblem(undefined);
-    start().catch((error: unknown) => {
-      if (!stop.signal.aborted && error instanceof Problem) setProblem(error);
-    });
-    return () => {
-      stop.abort();
-      unfollow();
-      cancelAnimationFrame(frame);
-    };
-  }, [target]);
+    source.find(asked.text, asked.from, stop.signal).then((offset) => {
+      next.current = offset + 1;
+      setStatus(offset >= 0 ? "" : asked.from > 0 ? "No more of it" : "Not found");
+      if (offset >= 0) found(offset);
+    }, (error: unknown) => { if (!stop.signal.aborted) setStatus(asProblem(error).message); });
+    return () => stop.abort();
+  }, [asked]);
+  return (
+    <>
+      <form onSubmit={(event) => { event.preventDefault(); setAsked({ text: field.current?.value ?? "", from: next.current }); }}>
+        <input ref={field} type="search" maxLength={500} placeholder="Find in log" aria-label="Find in log" onInput={() => { next.current = 0; }} />
+      </form>
+      <span class="soft" role="status">{status}</span>
+    </>
+  );
+}
 
-  useEffect(() => {
-    if (atEnd.current && box.current) box.current.scrollTop = box.current.scrollHeight;
-  });
+function Row({ log, row, hit }: { log: LogWindow; row: number; hit: boolean }) {
+  const text = log.text(row);
+  return (
+    <div class={`row${hit ? " hit" : ""}${text.startsWith("[ez] ") ? " ours" : ""}`} style={{ top: `${row * ROW}px` }}>
+      {pieces(text).map((piece, at) => (piece.style === "" ? piece.text : <span key={at} class={piece.style}>{piece.text}</span>))}
+    </div>
+  );
+}
 
-  const earlier = async (): Promise<void> => {
-    const log = text.current;
-    if (loading.current || log.begin === 0) return;
-    loading.current = true;
-    try {
-      const from = Math.max(0, log.begin - PART);
-      const answer = await request(target, { offset: from, limit: log.begin - from });
-      const part = new Uint8Array(await answer.arrayBuffer());
-      const cut = from === 0 ? 0 : part.indexOf(10) + 1; // begins with a whole line
-      const lines = log.prepend(new TextDecoder().decode(part.subarray(cut)), from + cut);
-      if (box.current) box.current.scrollTop += lines * ROW;
-      draw((count) => count + 1);
-    } catch (error) {
-      if (error instanceof Problem) setProblem(error);
-    }
-    loading.current = false;
+// `state`: of the task; a log that had ended may go on in another one.
+export function Log({ run, task, attempt, newest, state }: { run: string; task: string; attempt: number; newest: boolean; state: string }) {
+  const source = useMemo(() => new LogSource(run, task, attempt), [run, task, attempt]);
+  const box = useRef<HTMLDivElement>(null);
+  const place = useRef(END); // offset of the first row in view
+  const placed = useRef(-1); // where the page itself has scrolled to
+  const [jumps, setJumps] = useState(0);
+  const [top, setTop] = useState(0);
+  const [hit, setHit] = useState(-1);
+  const { data, problem, again } = useLive(source.target, (signal): Promise<LogWindow> => source.around(place.current, log, signal));
+  const log = data ?? NOTHING;
+  useEffect(() => data && follow(source.target, { offset: data.size }, again, again), [source, data !== undefined, state]);
+
+  useLayoutEffect(() => {
+    const view = box.current;
+    if (!view || (place.current !== END && !log.has(place.current))) return;
+    const row = log.rowAt(place.current);
+    if (row !== Math.floor(view.scrollTop / ROW)) view.scrollTop = row * ROW;
+    placed.current = view.scrollTop;
+    setTop(Math.floor(view.scrollTop / ROW));
+  }, [log, jumps]);
+
+  const jump = (offset: number): void => {
+    place.current = offset;
+    setJumps((count) => count + 1);
+    again();
   };
-  const find = (): void => {
-    const log = text.current;
-    const wanted = search.toLowerCase();
-    if (wanted === "") return;
-    for (let step = 1; step <= log.size; step++) {
-      const index = (hit + step + log.size) % log.size;
-      if (!log.line(index).toLowerCase().includes(wanted)) continue;
-      setHit(index);
-      atEnd.current = false;
-      box.current?.scrollTo({ top: index * ROW - 120 });
-      return;
-    }
-    setHit(-1);
+  const scrolled = ({ scrollTop, scrollHeight, clientHeight }: HTMLElement): void => {
+    if (scrollTop === placed.current) return;
+    placed.current = -1;
+    const row = Math.max(0, Math.floor(scrollTop / ROW));
+    place.current = log.end === log.size && scrollTop + clientHeight >= scrollHeight - ROW ? END : log.offsetOf(row);
+    setTop(row);
+    if (log.nearEdge(place.current)) again();
   };
-  const save = async (): Promise<void> => {
-    const parts: BlobPart[] = [];
-    for (let offset = 0; offset < (size ?? 0);) {
-      const part = await (await request(target, { offset, limit: 4 << 20 })).arrayBuffer();
-      if (part.byteLength === 0) break;
-      parts.push(part);
-      offset += part.byteLength;
-    }
-    saveFile(`${run}-${task}-${attempt}.log`, parts);
+  const pressed = (event: KeyboardEvent): void => {
+    if (event.key !== "Home" && event.key !== "End") return;
+    event.preventDefault();
+    jump(event.key === "Home" ? 0 : END);
+  };
+  const save = (): void => {
+    source.whole().then((parts) => saveFile(`${run}-${task}-${attempt}.log`, parts), (error: unknown) => say(asProblem(error).message, true));
   };
 
-  const log = text.current;
-  const rows = log.size;
-  const first = Math.max(0, Math.floor(top / ROW) - NEAR);
-  const last = Math.min(rows, first + 2 * NEAR + Math.ceil((box.current?.clientHeight ?? 600) / ROW));
+  const marked = log.has(hit) ? log.rowAt(hit) : -1;
   const shown = [];
-  for (let index = first; index < last; index++) {
-    shown.push(
-      <div key={index} class={`row${index === hit ? " hit" : ""}${log.line(index).startsWith("[ez] ") ? " ours" : ""}`} style={{ top: `${index * ROW}px` }}>
-        {pieces(log.line(index)).map((piece, at) => (piece.style === "" ? piece.text : <span key={at} class={piece.style}>{piece.text}</span>))}
-      </div>,
-    );
+  for (let row = Math.max(0, top - NEAR); row < Math.min(log.rows, top + NEAR + innerHeight / ROW); row++) {
+    shown.push(<Row key={log.offsetOf(row)} log={log} row={row} hit={row === marked} />);
   }
   return (
     <div class="log">
       <div class="tools">
-        <form onSubmit={(event) => { event.preventDefault(); find(); }}>
-          <input type="search" placeholder={log.begin > 0 ? "Find in this part" : "Find in log"} aria-label="Find in log" value={search}
-                 onInput={(event) => { setSearch(event.currentTarget.value); setHit(-1); }} />
-        </form>
-        <span class="soft">{size === undefined ? "" : bytes(size)}{log.begin > 0 && `, from ${bytes(log.begin)}`}</span>
-        <Button kind="bare" icon="download" onClick={() => void save()}>Save</Button>
+        <Search source={source} found={(offset) => { setHit(offset); jump(offset); }} />
+        {log.bytes.length < log.size && (
+          <input type="range" aria-label="Place in the log" max={STEPS} value={Math.round(Math.min(1, place.current / log.size) * STEPS)}
+                 onInput={({ currentTarget: { valueAsNumber: step } }) => jump(step === STEPS ? END : Math.floor((step / STEPS) * log.size))} />
+        )}
+        <span class="soft">{data && bytes(log.size)}</span>
+        <Button kind="bare" icon="download" onClick={save}>Save</Button>
         <Command text={`ez logs ${run} ${shell(task)}${newest ? "" : ` --attempt ${attempt}`}`} />
       </div>
       <Trouble problem={problem} />
-      {size === 0 && rows === 0 && <Empty>Nothing was printed yet.</Empty>}
+      {data?.size === 0 && <Empty>Nothing was printed yet.</Empty>}
       <div
-        class="text" ref={box} tabIndex={0} role="log" aria-live="off" aria-label={`Log of ${task}, attempt ${attempt}`} hidden={rows === 0} style={{ height: `min(max(56vh, 240px), ${rows * ROW + 18}px)` }}
-        onScroll={(event) => {
-          const { scrollTop, scrollHeight, clientHeight } = event.currentTarget;
-          atEnd.current = scrollTop + clientHeight >= scrollHeight - ROW;
-          if (Math.abs(scrollTop - top) > (NEAR / 2) * ROW || scrollTop < ROW) setTop(scrollTop);
-          if (scrollTop < NEAR * ROW) void earlier();
-        }}
+        class="text" ref={box} tabIndex={0} role="log" aria-live="off" aria-label={`Log of ${task}, attempt ${attempt}`} hidden={log.rows === 0}
+        style={{ height: `min(max(56vh, 240px), ${log.rows * ROW + 18}px)` }} onScroll={(event) => scrolled(event.currentTarget)} onKeyDown={pressed}
       >
-        <div class="all" style={{ height: `${rows * ROW}px` }}>{shown}</div>
+        <div class="all" style={{ height: `${log.rows * ROW}px` }}>{shown}</div>
       </div>
     </div>
   );

@@ -3,20 +3,20 @@ import { get, path } from "../api/client";
 import type { Attempt, FullRun, Page, Task, Why } from "../api/types";
 import { useLive } from "../lib/live";
 import { usePlace, withQuery } from "../lib/router";
-import { line, plain } from "../lib/text";
+import { line, plain, shell } from "../lib/text";
 import { duration } from "../lib/time";
-import { ChangesView } from "../review/changes";
 import { Conflict } from "../review/conflict";
-import { TaskChanges } from "../review/task-changes";
+import { RunReview, TaskReview } from "../review/review";
 import { Button, Command, Copy, Empty, Tabs, Time, type Tab } from "../ui/basics";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
 import { Mark, State, toneOf } from "../ui/state";
-import { perform, taskActions } from "./actions";
+import { isOver, perform, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
 import { Log } from "./log";
 import { Transcript } from "./transcript";
 
+const WHY_MS = 3000; // a reason also changes with other tasks and with agents
 const NO_LOG = new Set(["waiting", "approval", "ready", "throttled", "skipped", "timer", "signal"]);
 
 function Attempts({ items, shown, newest }: { items: Attempt[]; shown: number; newest: number }) {
@@ -48,16 +48,17 @@ function Result({ task }: { task: Task }) {
   );
 }
 
-export function TaskView({ run, task, again }: { run: FullRun; task: Task; again: () => void }) {
+export function TaskView({ run, task }: { run: FullRun; task: Task }) {
   const { query } = usePlace();
-  const actions = taskActions(run, task, again);
+  const actions = taskActions(run, task);
   useOffer(`${run.id} ${task.id}`, actions);
   const stamp = `${run.id}/${task.id}/${task.state}/${task.attempt}`;
-  const why = useLive(`why ${stamp}`, (signal) => get<Why>(path`/v1/runs/${run.id}/tasks/${task.id}/why`, {}, signal));
+  const why = useLive(`why ${stamp} ${run.state}`, (signal) => get<Why>(path`/v1/runs/${run.id}/tasks/${task.id}/why`, {}, signal), isOver(run.state) ? 0 : WHY_MS);
   const attempts = useLive(`attempts ${stamp}`, (signal) => get<Page<Attempt>>(path`/v1/runs/${run.id}/tasks/${task.id}/attempts`, {}, signal));
   const items = attempts.data?.items ?? [];
   const newest = Math.max(task.attempt, 1);
   const shown = Number(query.get("attempt") ?? newest) || newest;
+  const earlier = shown === newest ? undefined : { number: shown, error: items.find((one) => one.number === shown)?.error ?? null };
   const transcripts = task.artifacts.filter((artifact) => artifact.name.endsWith("transcript.jsonl"));
   const has_log = task.attempt > 0 && !task.seeded && task.instances === null && task.child === undefined && !(task.attempt === 1 && NO_LOG.has(task.state));
 
@@ -81,9 +82,9 @@ export function TaskView({ run, task, again }: { run: FullRun; task: Task; again
         <h2>{line(task.name, 120)}</h2>
         {task.name !== task.id && <code class="id">{plain(task.id)}</code>}
         <span class="grow" />
-        {actions.map((action) => (
-          <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>
-        ))}
+        <div class="buttons">
+          {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
+        </div>
         <a class="button bare" href={path`/runs/${run.id}`} aria-label="Close the task"><Icon name="cross" /></a>
       </header>
       <p class="why">{plain(why.data?.summary ?? task.message ?? "")}</p>
@@ -91,15 +92,15 @@ export function TaskView({ run, task, again }: { run: FullRun; task: Task; again
         {task.agent_type && <span>by <b>{plain(task.agent_type)}</b>{task.agent && ` on ${task.agent}`}</span>}
         {task.started_at && <span>started <Time at={task.started_at} /></span>}
         {task.decided_by && <span>decided by {plain(task.decided_by)}{task.comment && `: “${line(task.comment, 200)}”`}</span>}
-        {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={`git switch ${task.branch}`} what="the command that checks it out" /></span>}
+        {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={`git switch ${shell(task.branch)}`} what="the command that checks it out" /></span>}
         {task.child && <a href={path`/runs/${task.child}`}>{task.child}</a>}
         <Command text={`ez why ${run.id} ${task.id}`} />
       </p>
       {task.state === "conflict" && task.conflict && <Conflict text={task.conflict} />}
       <Attempts items={items} shown={shown} newest={newest} />
       {tabs.length > 1 && <Tabs tabs={tabs} label="Of this task" />}
-      {current === "log" && <Log key={`${task.id} ${shown}`} run={run.id} task={task.id} attempt={shown} newest={shown === newest} />}
-      {current === "changes" && (whole ? <ChangesView run={run.id} stamp={stamp} /> : <TaskChanges key={shown} run={run} task={task} attempt={shown} again={again} />)}
+      {current === "log" && <Log key={`${task.id} ${shown}`} run={run.id} task={task.id} attempt={shown} newest={shown === newest} state={task.state} />}
+      {current === "changes" && (whole ? <RunReview run={run} /> : <TaskReview run={run} task={task} earlier={earlier} />)}
       {current === "conversation" && transcript && <Transcript artifact={transcript} />}
       {current === "result" && <Result task={task} />}
     </section>

@@ -19,7 +19,7 @@ interface Span {
 function Row({ run, task, selected, all, now }: { run: string; task: Task; selected: boolean; all: Span; now: number }) {
   const from = task.started_at ? Date.parse(task.started_at) : 0;
   const to = task.finished_at ? Date.parse(task.finished_at) : now;
-  const part = (time: number): number => ((time - all.from) / Math.max(1, all.to - all.from)) * 100;
+  const part = (time: number): number => (Math.max(0, time - all.from) / Math.max(1, all.to - all.from)) * 100;
   return (
     <tr class={selected ? "selected" : undefined}>
       <td><div class="main-cell">
@@ -41,9 +41,8 @@ export function TaskList({ run, selected }: { run: FullRun; selected: string }) 
   const [most, setMost] = useState(STEP);
   const [open, setOpen] = useState<Record<string, boolean>>({});
   const now = useNow(isOver(run.state) ? 3_600_000 : 1000);
-  const starts = run.tasks.flatMap((task) => (task.started_at ? [Date.parse(task.started_at)] : []));
   const all: Span = {
-    from: starts.reduce((least, time) => Math.min(least, time), run.created_at ? Date.parse(run.created_at) : now),
+    from: run.created_at ? Date.parse(run.created_at) : now,
     to: run.finished_at ? Date.parse(run.finished_at) : now,
   };
   // Groups first, their instances below them when they are opened.
@@ -57,6 +56,7 @@ export function TaskList({ run, selected }: { run: FullRun; selected: string }) 
   const chosen = run.tasks.find((task) => task.id === selected)?.group;
   const rows: preact.JSX.Element[] = [];
   for (const task of run.tasks) {
+    if (rows.length > most) break;
     if (task.group !== null) continue;
     const instances = inner.get(task.id) ?? [];
     rows.push(<Row key={task.id} run={run.id} task={task} selected={task.id === selected} all={all} now={now} />);
@@ -71,7 +71,7 @@ export function TaskList({ run, selected }: { run: FullRun; selected: string }) 
         </td>
       </tr>,
     );
-    if (unfolded) for (const one of instances) rows.push(<Row key={one.id} run={run.id} task={one} selected={one.id === selected} all={all} now={now} />);
+    if (unfolded) for (const one of instances.slice(0, most)) rows.push(<Row key={one.id} run={run.id} task={one} selected={one.id === selected} all={all} now={now} />);
   }
   return (
     <>
@@ -81,7 +81,7 @@ export function TaskList({ run, selected }: { run: FullRun; selected: string }) 
           <tbody>{rows.slice(0, most)}</tbody>
         </table>
       </div>
-      {rows.length > most && <p class="center"><Button onClick={() => setMost(most + 5 * STEP)}>Show more of {rows.length}</Button></p>}
+      {rows.length > most && <p class="center"><Button onClick={() => setMost(most + 5 * STEP)}>Show more of {run.tasks.length}</Button></p>}
     </>
   );
 }

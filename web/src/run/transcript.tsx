@@ -68,6 +68,9 @@ function Line({ entry }: { entry: Entry }) {
     case "refused": return <Words text={`${textOf(entry["code"])}: ${textOf(entry["message"])}`} who="gateway" />;
     case "check_failed": return <Folded name="check failed" hint={textOf(entry["message"])} text={textOf(entry["text"])} bad />;
     case "note": return <Words text={textOf(entry["text"])} who="note" />;
+    case "said": return entry["kind"] === "question" ? null : <Words text={textOf(entry["text"])} who="person" />;
+    case "question": return <Words text={textOf(entry["question"])} who="asks" />;
+    case "cut": return <Words text="The transcript ends here, at its limit." who="note" />;
     case "output": return <Words text={textOf(entry["text"])} who="agent" />;
     case "stderr": return <Folded name="stderr" hint={textOf(entry["text"])} text={textOf(entry["text"])} />;
     case "event": {

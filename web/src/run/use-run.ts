@@ -1,87 +1,62 @@
 // One run, as it is now: its events say that something changed, and the record is fetched again, at a pace that suits
 // its size.
-import { useEffect, useRef, useState } from "preact/hooks";
-import { get, path, Problem } from "../api/client";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { get, path, type Problem } from "../api/client";
 import { follow } from "../api/stream";
-import type { FullRun, TaskState } from "../api/types";
+import type { FullRun, Task } from "../api/types";
+import { useLive } from "../lib/live";
 import { isOver } from "./actions";
 
-const LEAST_PAUSE_MS = 400;
+const LEAST_PAUSE_MS = 250;
+const QUIET_MS = 5000; // money and pauses of a whole workflow change without an event
 const SHARE = 8; // at most an eighth of the time is spent on fetching
+const GATHER_MS = 100;
 
-export interface LiveRun {
-  run: FullRun | undefined;
-  problem: Problem | undefined;
-  again: () => void;
+type Change = Pick<Task, "state" | "attempt">;
+
+function withChanges(run: FullRun, changes: Map<string, Change>): FullRun {
+  return { ...run, tasks: run.tasks.map((task) => (changes.has(task.id) ? { ...task, ...changes.get(task.id) } : task)) };
 }
 
-export function useRun(id: string): LiveRun {
+export function useRun(id: string): { run: FullRun | undefined; problem: Problem | undefined } {
   const [run, setRun] = useState<FullRun>();
-  const [problem, setProblem] = useState<Problem>();
-  const refresh = useRef<() => void>(() => undefined);
+  const pause = useRef(LEAST_PAUSE_MS);
+  // States show at once; what else changed with them comes with the record. These came since it was last asked for.
+  const changes = useRef(new Map<string, Change>()).current;
+  const live = run !== undefined && !isOver(run.state);
+  const { data, problem, again } = useLive(id, async (signal) => {
+    const began = performance.now();
+    changes.clear();
+    const found = await get<FullRun>(path`/v1/runs/${id}`, {}, signal);
+    pause.current = Math.max(LEAST_PAUSE_MS, (performance.now() - began) * SHARE);
+    if (isOver(found.state)) changes.clear();
+    return withChanges(found, changes);
+  }, live ? Math.max(QUIET_MS, pause.current) : 0);
+  useLayoutEffect(() => setRun(data), [data]);
 
   useEffect(() => {
-    const stop = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let busy = false;
-    let dirty = false;
-    let pause = LEAST_PAUSE_MS;
-    let unfollow = (): void => undefined;
-    setRun(undefined);
-    setProblem(undefined);
-    const again = (): boolean => dirty;
-
-    const fetchRun = async (): Promise<void> => {
-      busy = true;
-      dirty = false;
-      const began = performance.now();
-      try {
-        const found = await get<FullRun>(path`/v1/runs/${id}`, {}, stop.signal);
-        setRun(found);
-        setProblem(undefined);
-        if (isOver(found.state)) unfollow();
-      } catch (error) {
-        if (stop.signal.aborted) return;
-        if (error instanceof Problem) setProblem(error);
-      }
-      pause = Math.max(LEAST_PAUSE_MS, (performance.now() - began) * SHARE);
-      busy = false;
-      if (again()) changed();
-    };
+    if (!live) return;
+    let fetching: ReturnType<typeof setTimeout> | undefined;
+    let drawing: typeof fetching;
     const changed = (): void => {
-      dirty = true;
-      if (busy || timer !== undefined) return;
-      timer = setTimeout(() => {
-        timer = undefined;
-        void fetchRun();
-      }, pause);
+      fetching ??= setTimeout(() => { fetching = undefined; again(); }, pause.current);
     };
-    refresh.current = () => void fetchRun();
-
-    // States show at once; what else changed with them comes with the record.
-    const patch = (data: string): void => {
-      const event = JSON.parse(data) as { task: string; state: TaskState; attempt: number };
-      setRun((before) => before && {
-        ...before,
-        tasks: before.tasks.map((task) => (task.id === event.task ? { ...task, state: event.state, attempt: event.attempt } : task)),
-      });
-    };
-    void fetchRun().then(() => {
-      if (stop.signal.aborted) return;
-      unfollow = follow(path`/v1/runs/${id}/events`, {}, (event) => {
-        if (event.name === "task") patch(event.data);
-        if (event.name !== "snapshot" && event.name !== "tasks") changed();
-      }, (lost) => {
-        if (lost === null) setProblem(undefined);
-        else if (lost.status === 0) setProblem(lost);
-      });
-    });
+    const unfollow = follow(path`/v1/runs/${id}/events`, {}, (event) => {
+      changed();
+      if (event.name !== "task") return;
+      const { task, state, attempt } = JSON.parse(event.data) as Change & { task: string };
+      changes.set(task, { state, attempt });
+      drawing ??= setTimeout(() => {
+        drawing = undefined;
+        setRun((before) => (before && !isOver(before.state) ? withChanges(before, changes) : before));
+      }, GATHER_MS);
+    }, changed);
     return () => {
-      stop.abort();
       unfollow();
-      clearTimeout(timer);
+      clearTimeout(fetching);
+      clearTimeout(drawing);
     };
-  }, [id]);
+  }, [id, live]);
 
-  return { run, problem, again: () => refresh.current() };
+  return { run, problem };
 }

@@ -13,8 +13,8 @@ function RolesField({ roles }: { roles: string[] }) {
 }
 
 export function Accounts() {
-  const { data, problem, again } = useLive("accounts", (signal) => get<Page<Account>>("/v1/accounts", {}, signal));
-  const modal = useModal(again);
+  const { data, problem } = useLive("accounts", (signal) => get<Page<Account>>("/v1/accounts", {}, signal));
+  const modal = useModal();
   const send = async (target: string, body: object = {}): Promise<void> => {
     const { name, invitation } = await post<Account>(target, body);
     if (invitation === undefined) modal.close();
@@ -31,10 +31,10 @@ export function Accounts() {
         <td><b>{plain(account.name)}</b> <span class="soft">{account.kind}</span></td>
         <td>{account.state}</td><td>{account.effective_roles.join(", ")}</td><td>{account.second_factors.join(", ")}</td>
         <td class="right">
-          {account.kind === "person" && <AskFirst verb="Reset" what={account.name} text="Password, second factors and sessions are forgotten." act={() => send(`${target}/reset`)} after={again} />}
+          {account.kind === "person" && <AskFirst verb="Reset" what={account.name} text="Password, second factors and sessions are forgotten." act={() => send(`${target}/reset`)} />}
           <Button kind="bare" onClick={setRoles}>Roles</Button>
-          <AskFirst verb={disabled ? "Enable" : "Disable"} what={account.name} act={() => post(target, { disabled: !disabled })} after={again} />
-          <AskFirst verb="Remove" what={account.name} text="With its keys and sessions." act={() => remove(target)} after={again} />
+          <AskFirst verb={disabled ? "Enable" : "Disable"} what={account.name} act={() => post(target, { disabled: !disabled })} />
+          <AskFirst verb="Remove" what={account.name} text="With its keys and sessions." act={() => remove(target)} />
         </td>
       </tr>
     );

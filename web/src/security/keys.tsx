@@ -18,8 +18,8 @@ interface ApiKey {
 }
 
 export function ApiKeys() {
-  const { data, problem, again } = useLive("keys", (signal) => get<Page<ApiKey>>("/v1/keys", {}, signal));
-  const modal = useModal(again);
+  const { data, problem } = useLive("keys", (signal) => get<Page<ApiKey>>("/v1/keys", {}, signal));
+  const modal = useModal();
   const issue = async (target: string, body: object = {}): Promise<void> => {
     const { key } = await post<{ key: string }>(target, body);
     modal.open("The new key", <ShownOnce what="the key" text={key}>Use it as EZ_TOKEN, or as a bearer token.</ShownOnce>);
@@ -47,8 +47,8 @@ export function ApiKeys() {
               <td><code>{key.id}</code> <span class="soft">{plain(key.label)}</span></td>
               <td>{key.account}</td><td>{key.scopes.join(", ") || "all"}</td><td>{key.state}</td><td><Time at={key.expires_at} /></td>
               <td class="right">
-                {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." act={() => issue(path`/v1/keys/${key.id}/rotate`)} after={again} />}
-                <AskFirst verb="Revoke" what={key.id} act={() => remove(path`/v1/keys/${key.id}`)} after={again} />
+                {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
+                <AskFirst verb="Revoke" what={key.id} act={() => remove(path`/v1/keys/${key.id}`)} />
               </td>
             </tr>
           ))}

@@ -1,9 +1,10 @@
 // Questions before something is done, and what became of it. One at a time, from anywhere.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { asProblem, type Problem } from "../api/client";
 import { useLive } from "../lib/live";
+import { refresh } from "../lib/refresh";
 import { plain } from "../lib/text";
-import { Command } from "./basics";
+import { Command, Trouble } from "./basics";
 
 export interface Question {
   title: string;
@@ -13,10 +14,9 @@ export interface Question {
   comment?: string; // the label of a text field; absent: none
   required?: boolean; // the text may not be empty
   given?: string; // what the field holds at first
-  choice?: { label: string; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
+  choice?: { label: string; required?: boolean; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
   command?: (comment: string, chosen: string) => string; // the same in a terminal
   act: (comment: string, chosen: string) => Promise<string>; // gives what to say afterwards
-  after?: () => void;
 }
 
 let show: ((question: Question) => void) | undefined;
@@ -34,11 +34,11 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
   const [comment, setComment] = useState(question.given ?? "");
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
-  useEffect(() => dialog.current?.showModal(), []);
-  const options = useLive("options", (signal) => question.choice?.options(signal) ?? Promise.resolve([])).data ?? [];
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const { data: options = [], problem: unlisted } = useLive("options", (signal) => question.choice?.options(signal) ?? Promise.resolve([]));
   const [picked, setPicked] = useState<string>();
   const chosen = picked ?? options[0] ?? "";
-  const missing = question.required === true && comment.trim() === "";
+  const missing = (question.required === true && comment.trim() === "") || (question.choice?.required === true && chosen === "");
   const act = async (): Promise<void> => {
     if (busy || missing) return;
     setBusy(true);
@@ -46,7 +46,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
       const said = await question.act(comment.trim(), chosen);
       close();
       say(said);
-      question.after?.();
+      refresh();
     } catch (error) {
       setProblem(asProblem(error));
       setBusy(false);
@@ -75,6 +75,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
             </select>
           </label>
         )}
+        <Trouble problem={unlisted} />
         {problem && <p class="wrong" role="alert">{plain(problem.message)} {plain(problem.hint)}</p>}
         {question.command && <Command text={question.command(comment.trim(), chosen)} />}
         <footer>
@@ -89,7 +90,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
 export function Dialogs() {
   const [question, setQuestion] = useState<Question>();
   const [said, setSaid] = useState<{ text: string; bad: boolean }>();
-  useEffect(() => {
+  useLayoutEffect(() => {
     let timer: ReturnType<typeof setTimeout>;
     show = setQuestion;
     tell = (text, bad) => {

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { asProblem, Problem } from "../api/client";
+import { refresh } from "../lib/refresh";
 import { plain } from "../lib/text";
 import { Button, Copy } from "./basics";
 import { ask } from "./dialog";
@@ -72,10 +73,10 @@ export function Modal({ title, close, children }: { title: string; close: () => 
   );
 }
 
-// One dialog of a page. `after` runs when it closes.
-export function useModal(after: () => void) {
+// One dialog of a page.
+export function useModal() {
   const [shown, setShown] = useState<{ title: string; content: ComponentChildren }>();
-  const close = (): void => { setShown(undefined); after(); };
+  const close = (): void => { setShown(undefined); refresh(); };
   const open = (title: string, content: ComponentChildren): void => setShown({ title, content });
   return { open, close, element: shown && <Modal title={shown.title} close={close}>{shown.content}</Modal> };
 }
@@ -90,6 +91,6 @@ export function ShownOnce({ what, text, children }: { what: string; text: string
 }
 
 // A button that asks before it takes something away.
-export function AskFirst({ verb, what, text = "", act, after }: { verb: string; what: string; text?: string; act: () => Promise<unknown>; after: () => void }) {
-  return <Button kind="bare" onClick={() => ask({ title: `${verb} ${what}?`, text, confirm: verb, danger: true, act: () => act().then(() => "Done"), after })}>{verb}</Button>;
+export function AskFirst({ verb, what, text = "", act }: { verb: string; what: string; text?: string; act: () => Promise<unknown> }) {
+  return <Button kind="bare" onClick={() => ask({ title: `${verb} ${what}?`, text, confirm: verb, danger: true, act: () => act().then(() => "Done") })}>{verb}</Button>;
 }

@@ -1,9 +1,10 @@
 // Keys for everything that is done often. None acts while somebody types.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { go, place } from "../lib/router";
 import { perform } from "../run/actions";
 import { offered } from "./offers";
 import { openPalette, PLACES } from "./palette";
+import { singleKeysOn, switchSingleKeys } from "./single-keys";
 import { switchTheme } from "./theme";
 
 const TOGETHER_MS = 1200; // between the two keys of "g r"
@@ -52,19 +53,19 @@ function isTyping(target: EventTarget | null): boolean {
 export function Keys() {
   const [help, setHelp] = useState(false);
   const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => { if (help) dialog.current?.showModal(); }, [help]);
-  useEffect(() => {
-    let went = 0;
+  useLayoutEffect(() => { if (help) dialog.current?.showModal(); }, [help]);
+  useLayoutEffect(() => {
+    let went = -Infinity;
     const pressed = (event: KeyboardEvent): void => {
       if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k") {
         event.preventDefault();
         openPalette();
         return;
       }
-      if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || document.querySelector("dialog[open]")) return;
+      if (!singleKeysOn() || event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || document.querySelector("dialog[open]")) return;
       const key = event.key;
       const there = event.timeStamp - went < TOGETHER_MS ? PLACES.find((entry) => entry.key === key) : undefined;
-      went = 0;
+      went = -Infinity;
       const wanted = ACTIONS[key];
       const action = wanted && [...offered()].reverse().find((offer) => wanted.includes(offer.action.name))?.action;
       if (there) go(there.href);
@@ -86,7 +87,8 @@ export function Keys() {
   return (
     <dialog ref={dialog} onClose={() => setHelp(false)} aria-labelledby="keys">
       <h2 id="keys">Keys</h2>
-      <dl class="keys">{HELP.map(([keys, what]) => <div key={keys}><dt>{keys.split(/\s+/).map((key) => <kbd key={key}>{key}</kbd>)}</dt><dd>{what}</dd></div>)}</dl>
+      <label class="switch"><input type="checkbox" defaultChecked={singleKeysOn()} onChange={switchSingleKeys} />Single keys act; Ctrl K always does</label>
+      <dl class="keys" tabIndex={0}>{HELP.map(([keys, what]) => <div key={keys}><dt>{keys.split(/\s+/).map((key) => <kbd key={key}>{key}</kbd>)}</dt><dd>{what}</dd></div>)}</dl>
       <form method="dialog"><footer><button type="submit" class="plain" autofocus>Close</button></footer></form>
     </dialog>
   );

@@ -1,6 +1,7 @@
 // A word on the desktop when something begins to wait for a person while nobody looks at the page.
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Approval } from "../api/types";
+import { refresh } from "../lib/refresh";
 import { go } from "../lib/router";
 import { path } from "../api/client";
 import { line } from "../lib/text";
@@ -39,6 +40,7 @@ export function NotifyButton() {
     if (on) localStorage.removeItem(KEY);
     else if ((await Notification.requestPermission()) === "granted") localStorage.setItem(KEY, "on");
     setOn(notifies());
+    refresh();
   };
   return <Button kind="bare" icon="bell" onClick={() => void change()}>{on ? "Stop notifying me" : "Notify me"}</Button>;
 }

@@ -1,12 +1,12 @@
 // What can be done with what is on the page now: the palette and the keys find it here.
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { Action } from "../run/actions";
 
 const offers = new Map<string, Action[]>();
 
 // `owner` names the thing: "r12", "r12 build".
 export function useOffer(owner: string, actions: Action[]): void {
-  useEffect(() => {
+  useLayoutEffect(() => {
     offers.set(owner, actions);
     return () => { offers.delete(owner); };
   });

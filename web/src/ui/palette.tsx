@@ -1,5 +1,5 @@
 // Everything by name: places, what can be done here, runs and workflows. Ctrl K or ⌘K opens it.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { get, path } from "../api/client";
 import type { Page, Run, Workflow } from "../api/types";
 import { useLive } from "../lib/live";
@@ -8,6 +8,7 @@ import { line, plain } from "../lib/text";
 import { perform } from "../run/actions";
 import { Icon, type IconName } from "./icons";
 import { offered } from "./offers";
+import { singleKeysOn, switchSingleKeys } from "./single-keys";
 import { switchTheme } from "./theme";
 
 export interface Place {
@@ -53,7 +54,7 @@ function Opened({ close }: { close: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState("");
   const [at, setAt] = useState(0);
-  useEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
   const wanted = text.trim();
   const runs = useLive(`find ${wanted}`, (signal) => get<Page<Run>>("/v1/runs", { text: wanted, limit: 6 }, signal));
   const workflows = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 200 }, signal));
@@ -63,6 +64,7 @@ function Opened({ close }: { close: () => void }) {
     ...(workflows.data?.items ?? []).map((workflow): Entry => ({ name: `Start ${workflow.name}`, note: "workflow", icon: "start", act: () => go(path`/start/${workflow.name}`) })),
     { name: "Plan from a description", note: "workflow", icon: "start", act: () => go("/plan") },
     { name: "Dark or light", note: "theme", icon: "moon", act: switchTheme },
+    { name: `Switch single keys ${singleKeysOn() ? "off" : "on"}`, note: "keyboard shortcuts", icon: "keys", act: switchSingleKeys },
   ];
   const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${run.workflow} ${run.id}`, note: run.state, icon: "runs", act: () => go(path`/runs/${run.id}`) }));
   const entries = [...fixed.filter((entry) => matches(entry, wanted)), ...found].slice(0, MOST);
@@ -102,6 +104,6 @@ function Opened({ close }: { close: () => void }) {
 
 export function Palette() {
   const [open, setOpen] = useState(false);
-  useEffect(() => { toggle = () => setOpen((before) => !before); }, []);
+  useLayoutEffect(() => { toggle = () => setOpen((before) => !before); }, []);
   return open ? <Opened close={() => setOpen(false)} /> : null;
 }

@@ -1,5 +1,4 @@
 // Dark or light: as the system says, until somebody chooses.
-import { useState } from "preact/hooks";
 import { Icon } from "./icons";
 
 const KEY = "ez.theme";
@@ -10,7 +9,7 @@ export function applyTheme(): void {
   else delete document.documentElement.dataset["theme"];
 }
 
-export function isDark(): boolean {
+function isDark(): boolean {
   return (document.documentElement.dataset["theme"] ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light")) === "dark";
 }
 
@@ -23,10 +22,5 @@ export function switchTheme(): void {
 }
 
 export function ThemeButton() {
-  const [dark, setDark] = useState(isDark);
-  const change = (): void => {
-    switchTheme();
-    setDark(isDark());
-  };
-  return <button type="button" class="bare theme" onClick={change}><Icon name={dark ? "sun" : "moon"} /><span>{dark ? "Light" : "Dark"}</span></button>;
+  return <button type="button" class="bare theme" onClick={switchTheme}><Icon name="moon" /><span>Dark or light</span></button>;
 }

@@ -1,0 +1,6 @@
+// A person at the console, in a real browser, over a real server with real runs. They share one tab, in this order.
+import "./pages.mjs";
+import "./actions.mjs";
+import "./review.mjs";
+import "./log.mjs";
+import "./live.mjs";
