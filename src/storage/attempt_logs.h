@@ -37,7 +37,7 @@ inline constexpr std::size_t kMaxAppendBytes = 8 * 1024 * 1024;
 inline constexpr std::size_t kMaxLogReadBytes = 8 * 1024 * 1024;
 
 struct AttemptLogLimits {
-  std::uint64_t max_attempt_bytes = 64ULL << 20;
+  std::uint64_t max_attempt_bytes = 128ULL << 20;
   std::uint64_t total_bytes = 16ULL << 30;
   std::size_t max_open_files = 64;
 };
