@@ -1,14 +1,11 @@
 #include "app/mirror_options.h"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 
 #include "agents/mirror/own_folders.h"
-#include "cluster/member/backing.h"
+#include "cluster/member/mirror_volume.h"
 #include "secrets/credential.h"
 #include "security/confinement.h"
-#include "security/crypto/private_file.h"
 
 namespace ez::app {
 namespace {
@@ -60,19 +57,6 @@ Result<agents::RemoteAccess> access_by_rule(const RemoteRule& rule, const std::s
   return access;
 }
 
-// A mirror has the only copy of commits that are not pushed yet, and a cluster does not replicate it.
-Status check_mirrors_outlive_member(const std::string& data) {
-  if (security::is_absent(data + cluster::kMemberFile)) return {};
-  struct stat own {
-  }, mirrors{};
-  if (::stat(data.c_str(), &own) == 0 && ::lstat((data + "/mirrors").c_str(), &mirrors) == 0 &&
-      (S_ISLNK(mirrors.st_mode) || mirrors.st_dev != own.st_dev))
-    return {};
-  return Error(
-      Code::RepositoryInvalid, "in this cluster the commits of a run would be lost with the leader's disk",
-      "On every member, make mirrors/ of the data directory a link to, or a mount of, one shared volume.");
-}
-
 }  // namespace
 
 Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& file, const std::string& data,
@@ -88,7 +72,7 @@ Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& 
   options.guard = limits.outbound;
   options.confine = [data, roots = limits.repository_roots](const RepositorySource& source) -> Status {
     if (source.host.empty()) EZ_TRY(agents::refuse_own_folders(data, source.path));
-    EZ_TRY(check_mirrors_outlive_member(data));
+    EZ_TRY(cluster::claim_mirror_volume(data));
     return security::confine_repository(source.location, roots);
   };
   options.access = [rules, &store](const std::string& name_space,

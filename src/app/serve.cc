@@ -174,6 +174,7 @@ class Running final : public Role {
     EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
                                                        models_->gateway()));
     EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
+    if (leadership_) cluster::unset_store_credentials();  // only now: Bedrock may use the bucket's key
     queues.folder = options.data;
     EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
     events_ = start_events(queues, *queue_manager_);

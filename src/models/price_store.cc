@@ -8,6 +8,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/file_replica.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 
@@ -73,9 +74,11 @@ void PriceStore::combine() {
 Status PriceStore::keep(const char* name, const PriceTable& table) const {
   if (folder_.empty()) return {};
   const std::string path = folder_ + "/" + name, aside = path + ".new";
+  const std::string text = to_json(table.to_value()) + "\n";
+  if (const auto replica = file_replica_of(path)) EZ_TRY(replica->keep(path, text));
   const int fd = ::open(aside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
   if (fd < 0) return system_error(Code::IoFailed, Code::DiskFull, "open " + aside, errno);
-  const Status written = write_whole(fd, to_json(table.to_value()) + "\n");
+  const Status written = write_whole(fd, text);
   ::close(fd);
   EZ_TRY(written);
   if (std::rename(aside.c_str(), path.c_str()) != 0)

@@ -16,6 +16,7 @@
 #include "app/served_types.h"
 #include "app/server_tls.h"
 #include "cli/server_file.h"
+#include "cluster/member/mirror_volume.h"
 #include "cluster/relay/relay.h"
 #include "cluster/store/address.h"
 #include "http/listener.h"
@@ -72,9 +73,10 @@ class MemberNode {
       if (!joined.error().retry() || NodeTime::now() > give_up || signals_.wait_for(kNodeTurn) != 0)
         return joined;
     }
+    const cluster::MirrorVolumeWatch volume(options_.data);
     do {
       if (const auto failure = member_->failure()) return *failure;
-      check_disk();
+      check_disks(volume);
       if (term_) EZ_TRY(go_on_leading());
       if (!term_) EZ_TRY(go_on_following());
       Role* const role = term_ ? leader_.get() : standby_.get();
@@ -96,9 +98,7 @@ class MemberNode {
     if (options_.agents != 0) {
       EZ_ASSIGN(options_.agent_types, served_types(options_, models));
     }
-    for (const char* name : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "PGPASSWORD",
-                             "EZ_CLUSTER", "EZ_BLOBS"})
-      ::unsetenv(name);
+    cluster::unset_store_credentials();
     agent_environment_ = present_environment();
     first_environment_.restore();
     return {};
@@ -157,10 +157,11 @@ class MemberNode {
     return {};
   }
 
-  void check_disk() {
+  void check_disks(const cluster::MirrorVolumeWatch& volume) {
     const auto free = storage::free_bytes(options_.data);
-    disk_is_full_ = free.ok() && *free < storage::BlobLimits{}.reserve_bytes;
-    member_->set_trouble(disk_is_full_ ? "its disk is nearly full" : trouble_);
+    disk_trouble_ = volume.missing() ? "its mirrors/ is not the cluster's volume" : "";
+    if (free.ok() && *free < storage::BlobLimits{}.reserve_bytes) disk_trouble_ = "its disk is nearly full";
+    member_->set_trouble(disk_trouble_.empty() ? trouble_ : disk_trouble_);
   }
 
   Status go_on_following() {
@@ -170,7 +171,7 @@ class MemberNode {
     }
     if (!member_->leader().vacant) {
       // One that has trouble leads only when no other does.
-      if (disk_is_full_ || !trouble_.empty()) campaign_at_ = NodeTime::now() + backing_.lease;
+      if (!disk_trouble_.empty() || !trouble_.empty()) campaign_at_ = NodeTime::now() + backing_.lease;
       if (standby_) (void)standby_->refresh();  // its answers say how old they are
       return {};
     }
@@ -228,11 +229,11 @@ class MemberNode {
     settings.limiter = std::make_shared<http::Limiter>(limits.callers, system_clock());
     settings.hold = backing_.lease * kHeldLeases;
     settings.leader = [this] { return member_->leader(); };
-    settings.answer_here = [this](const http::Head& head, const std::string& caller) {
+    settings.answer_here = [this](const http::Head& head, const std::string& caller) -> cluster::OwnAnswer {
       // Once it has won nobody takes the lock, so that the standby can be stopped at once.
       if (member_->leader().self) return std::optional<http::ClientAnswer>();
       const std::shared_lock lock(standby_mutex_);
-      return standby_ ? standby_->answer(head, caller) : std::nullopt;
+      return standby_ ? standby_->answer(head, caller) : std::optional<http::ClientAnswer>();
     };
     relay_->open(std::move(settings));
     relaying_ = true;
@@ -286,8 +287,8 @@ class MemberNode {
   cli::StopSignals& signals_;
   const FirstEnvironment first_environment_;
   std::vector<std::string> agent_environment_;
-  std::string url_, advertised_, trouble_;
-  bool ready_ = false, relaying_ = false, disk_is_full_ = false;
+  std::string url_, advertised_, trouble_, disk_trouble_;
+  bool ready_ = false, relaying_ = false;
   int failed_starts_ = 0;
   NodeTime::time_point campaign_at_, standby_at_, keep_house_at_;
 

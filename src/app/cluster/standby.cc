@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <mutex>
 #include <shared_mutex>
 
 #include "api/api.h"
@@ -36,7 +37,7 @@ class ReopenedAccounts final : public security::Authenticator {
     const std::unique_lock lock(mutex_);
     accounts_.swap(accounts);
   }
-  [[nodiscard]] bool is_open() const { return accounts_ != nullptr; }  // the thread of use()
+  [[nodiscard]] bool is_open() const { return accounts_ != nullptr; }  // not beside use()
 
   Result<std::shared_ptr<const security::Principal>> authenticate(std::string_view token) const override {
     const std::shared_lock lock(mutex_);
@@ -93,27 +94,32 @@ class WarmStandby final : public Standby {
     return housekeeping_->step();
   }
 
+  // Those who wait meanwhile share the next look at the store.
   Status refresh() override {
-    const std::int64_t asked_us = system_clock().monotonic_us();
-    EZ_TRY(files_.restore([this] { accounts_->use(nullptr); }));
-    if (!accounts_->is_open()) {
-      EZ_ASSIGN(const auto master, secrets::open_master_key(security_file_, options_.data));
-      EZ_ASSIGN(auto opened, identity::Identity::open(options_.data, security_file_, *access_.authorizer,
-                                                      master, system_clock()));
-      accounts_->use(std::move(opened));
+    const std::uint64_t begun_before = refreshes_;
+    const std::lock_guard lock(refreshing_);
+    if (refreshes_ == begun_before) {
+      ++refreshes_;
+      refreshed_ = reopen_accounts();
     }
-    refreshed_us_ = asked_us;
-    return {};
+    return refreshed_;
   }
 
-  std::optional<http::ClientAnswer> answer(const http::Head& head, const std::string& caller) override {
+  cluster::OwnAnswer answer(const http::Head& head, const std::string& caller) override {
+    const std::optional<http::ClientAnswer> ask_leader;
     const std::string_view path = std::string_view(head.target).substr(0, head.target.find('?'));
-    const std::int64_t known_us = std::min(log_->complete_at_us(), refreshed_us_.load());
-    const auto staleness_ms =
-        static_cast<std::uint64_t>((system_clock().monotonic_us() - known_us) / 1000 + 1);
-    const bool fresh_enough =
-        staleness_ms <= cluster::leading_number(head.headers.find(kMaxStalenessHeader).value_or(""));
-    if (path != "/metrics" && !(fresh_enough && follows_from_log(path))) return std::nullopt;
+    const bool only_here = path == "/metrics";
+    const std::uint64_t allowed_ms =
+        cluster::leading_number(head.headers.find(kMaxStalenessHeader).value_or(""));
+    if (!only_here && (!follows_from_log(path) || age_ms() > allowed_ms)) return ask_leader;
+    // A caller chooses how old the runs may be, but not how old the list of revoked keys.
+    if (!security::same_secret(head.headers.find("Authorization").value_or(""), with_token_) &&
+        !refresh().ok()) {
+      if (!only_here) return ask_leader;
+      return Error(Code::ClusterUnreachable, "without the cluster's store this member cannot check a key");
+    }
+    const std::uint64_t staleness_ms = age_ms();
+    if (!only_here && staleness_ms > allowed_ms) return ask_leader;
     http::ClientRequest request;
     request.target = head.target;
     request.timeout = std::chrono::seconds(2);
@@ -122,12 +128,28 @@ class WarmStandby final : public Standby {
       if (const auto value = head.headers.find(name)) request.headers.emplace_back(name, *value);
     }
     auto given = client_->send(request);
-    if (!given.ok()) return std::nullopt;  // the leader has the last word on what is refused or not there
+    if (!given.ok()) return ask_leader;  // the leader has the last word on what is refused or not there
     given->headers.add("Ez-Staleness-Ms", std::to_string(staleness_ms));
-    return std::move(*given);
+    return std::optional(std::move(*given));
   }
 
  private:
+  Status reopen_accounts() {
+    EZ_TRY(files_.restore([this] { accounts_->use(nullptr); }));
+    if (!accounts_->is_open()) {
+      EZ_ASSIGN(const auto master, secrets::open_master_key(security_file_, options_.data));
+      EZ_ASSIGN(auto opened, identity::Identity::open(options_.data, security_file_, *access_.authorizer,
+                                                      master, system_clock()));
+      accounts_->use(std::move(opened));
+    }
+    return {};
+  }
+
+  std::uint64_t age_ms() const {
+    const std::int64_t known_us = log_->complete_at_us();
+    return static_cast<std::uint64_t>((system_clock().monotonic_us() - known_us) / 1000 + 1);
+  }
+
   std::filesystem::file_time_type policy_time() const {
     std::error_code absent;
     return std::filesystem::last_write_time(security_file_path(options_), absent);
@@ -137,6 +159,7 @@ class WarmStandby final : public Standby {
     EZ_ASSIGN(access_, start_access_control(security_file_, options_));
     EZ_ASSIGN(const AbuseLimits limits, read_abuse_limits(security_file_, options_.tls));
     EZ_ASSIGN(const std::string token, security::read_token(options_.data + "/token"));
+    with_token_ = "Bearer " + token;
     accounts_ = std::make_shared<ReopenedAccounts>(token);
     api::Services services{*engine_, *stores_.history, *stores_.blobs,   *stores_.logs,
                            metrics_, system_clock(),   options_.version, options_.data};
@@ -168,7 +191,10 @@ class WarmStandby final : public Standby {
   cluster::SharedFiles& files_;
   const security::SecurityFile security_file_;
   const std::filesystem::file_time_type policy_time_ = policy_time();
-  std::atomic<std::int64_t> refreshed_us_{0};
+  std::string with_token_;  // the Authorization of the server's token
+  std::mutex refreshing_;
+  std::atomic<std::uint64_t> refreshes_{0};
+  Status refreshed_;  // the outcome of the last
   telemetry::Registry metrics_;
   Stores stores_;
   cluster::ReplicatedLog* log_ = nullptr;  // the engine's

@@ -3,13 +3,12 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 
 #include "app/cluster/role.h"
 #include "cli/ports.h"
 #include "cluster/member/member.h"
 #include "cluster/member/shared_files.h"
-#include "http/client.h"
+#include "cluster/relay/relay.h"
 #include "http/parser.h"
 
 namespace ez::app {
@@ -22,11 +21,11 @@ class Standby : public Role {
                                                               cluster::Member& member,
                                                               cluster::SharedFiles& files);
 
-  // Takes over the leader's changes of accounts and keys.
+  // Takes over the leader's changes of accounts and keys: all that were confirmed before the call.
+  // Any thread.
   [[nodiscard]] virtual Status refresh() = 0;
   // As RelaySettings::answer_here. Any thread.
-  [[nodiscard]] virtual std::optional<http::ClientAnswer> answer(const http::Head& head,
-                                                                 const std::string& caller) = 0;
+  [[nodiscard]] virtual cluster::OwnAnswer answer(const http::Head& head, const std::string& caller) = 0;
 };
 
 }  // namespace ez::app

@@ -30,6 +30,10 @@ Result<std::unique_ptr<Api>> server_of(Session& session, const Arguments& argume
 Result<std::shared_ptr<models::PriceStore>> store_of(const Arguments& arguments, bool writes) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   std::error_code failed;
+  if (writes && std::filesystem::exists(data + "/cluster.json", failed)) {
+    return Error(Code::ServerUnreachable, "the cluster keeps the prices, and this member does not run",
+                 "Start it, or name another member with --server.");
+  }
   if (writes) std::filesystem::create_directories(data, failed);
   return models::PriceStore::open(data, nullptr);
 }

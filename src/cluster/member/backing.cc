@@ -1,7 +1,10 @@
 #include "cluster/member/backing.h"
 
+#include <cstdlib>
+
 #include "base/json.h"
 #include "base/sha256.h"
+#include "cluster/member/guarded_store.h"
 #include "cluster/objects/s3.h"
 #include "cluster/objects/store_objects.h"
 #include "cluster/store/etcd.h"
@@ -37,7 +40,8 @@ Status connect_store(const BackingOptions& options, Backing& backing) {
   backing.snapshot_bytes = static_cast<std::uint64_t>(snapshot_kb) * 1024;
   backing.store_shown = address.shown();
   if (address.scheme == "postgres" || address.scheme == "postgresql") {
-    EZ_ASSIGN(backing.store, open_postgres(std::move(address), backing.lease * 2, backing.warnings));
+    EZ_ASSIGN(auto postgres, open_postgres(std::move(address), backing.lease * 2, backing.warnings));
+    backing.store = guarded_store(std::move(postgres), "postgres", backing.store_shown, system_clock());
     return {};
   }
   if (address.scheme != "etcd" && address.scheme != "etcds")
@@ -46,7 +50,8 @@ Status connect_store(const BackingOptions& options, Backing& backing) {
     return Error(Code::InvalidArgument, "etcd has no room for artifacts and snapshots",
                  "Add --blobs s3://BUCKET.");
   // Within one lease a second member of etcd can be asked.
-  EZ_ASSIGN(backing.store, open_etcd(std::move(address), std::chrono::milliseconds(lease_s * 500)));
+  EZ_ASSIGN(auto etcd, open_etcd(std::move(address), std::chrono::milliseconds(lease_s * 500)));
+  backing.store = guarded_store(std::move(etcd), "etcd", backing.store_shown, system_clock());
   return {};
 }
 
@@ -170,6 +175,12 @@ Status check_bucket_is_free(Backing& backing) {
 }
 
 }  // namespace
+
+void unset_store_credentials() {
+  for (const char* name : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "PGPASSWORD",
+                           "EZ_CLUSTER", "EZ_BLOBS"})
+    ::unsetenv(name);
+}
 
 Result<Backing> Backing::open(const BackingOptions& options) {
   EZ_ASSIGN(const Value own, read_member_file(options.data));

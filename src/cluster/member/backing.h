@@ -34,4 +34,7 @@ struct Backing {
   std::string secret;  // of the members
 };
 
+// Takes them out of the environment, which the workers that this process starts inherit.
+void unset_store_credentials();
+
 }  // namespace ez::cluster

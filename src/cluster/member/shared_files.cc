@@ -16,9 +16,12 @@ namespace {
 
 // Keys before what they open.
 constexpr std::string_view kSharedFileNames[] = {
-    "master.key", "data.keys",         "identity.keys",    "secrets.keys", "gateway.secret",
-    "proof.key",  "notices.key",       "identity.db",      "secrets.db",   "notices.db",
-    "tls/ca.pem", "tls/authority.pem", "tls/workers.json", "token"};
+    "master.key",         "data.keys",        "identity.keys",
+    "secrets.keys",       "gateway.secret",   "proof.key",
+    "notices.key",        "identity.db",      "secrets.db",
+    "notices.db",         "tls/ca.pem",       "tls/authority.pem",
+    "tls/workers.json",   "price-table.json", "price-entries.json",
+    "knowledge-edits.db", "mirrors.id",       "token"};
 constexpr std::string_view kManifestKeys = "file/";
 constexpr std::size_t kFileChunkBytes = 64 * 1024;
 constexpr std::size_t kMaxSharedFileBytes = 64 * 1024 * 1024;
@@ -107,7 +110,7 @@ Status SharedFiles::lead(const std::shared_ptr<SharedFiles>& files, std::shared_
     if (name.ends_with(".db")) {  // keeps itself when it is opened, with what is in its journal
       EZ_TRY(storage::Database::open(path, storage::Database::Mode::kReadWrite, Code::IoFailed));
     } else {
-      EZ_ASSIGN(const std::string bytes, security::read_private_file(path));
+      EZ_ASSIGN(const std::string bytes, security::read_private_file(path, kMaxSharedFileBytes));
       EZ_TRY(files->keep(path, bytes));
     }
   }

@@ -131,9 +131,10 @@ class RelayedConnection {
     if (request().headers.count(kHopHeader) >= kMaxHops) return no_leader();
     if (!request().headers.find(kCallerHeader)) {
       const std::string caller = describe_caller(target);
-      if (const auto own =
-              only_reads && caller_.host_checked ? settings_.answer_here(request(), caller) : std::nullopt)
-        return answer(*own);
+      if (only_reads && caller_.host_checked) {
+        EZ_ASSIGN(const auto own, settings_.answer_here(request(), caller));
+        if (own) return answer(*own);
+      }
       client_.add_header(kCallerHeader, caller);
     }
     client_.add_header(kHopHeader, "1");
@@ -146,6 +147,7 @@ class RelayedConnection {
         if (passed.ok() || answering_ || !only_reads) return passed;
         leader_.wire = {};
       } else if (!view.in_touch) {
+        why_not_ = ": the cluster's store does not answer it";
         break;
       }
     } while (system_clock().monotonic_us() < until.deadline_us && !stop_.wait_for(kRelayRetry));

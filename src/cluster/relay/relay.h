@@ -17,6 +17,9 @@ namespace ez::cluster {
 
 inline constexpr std::size_t kMaxRelayed = 4096;
 
+// Empty: the leader is asked. An error is told to the caller.
+using OwnAnswer = Result<std::optional<http::ClientAnswer>>;
+
 struct RelaySettings {
   std::string secret;
   std::vector<std::string> hosts;               // that clients may call this member, besides loopback
@@ -26,7 +29,7 @@ struct RelaySettings {
   std::chrono::milliseconds hold{0};  // how long a request waits for a leader
   std::function<LeaderView()> leader;
   // The member's own answer to a GET, if it has one. `caller`: the value of kCallerHeader. May block.
-  std::function<std::optional<http::ClientAnswer>(const http::Head&, const std::string& caller)> answer_here;
+  std::function<OwnAnswer(const http::Head&, const std::string& caller)> answer_here;
 };
 
 class Relay {
