@@ -13,6 +13,8 @@ using security::Permission;
 
 constexpr std::int64_t kLongestSilenceS = 90 * 86'400;
 constexpr std::int64_t kMaxReportRuns = 100'000;
+constexpr std::size_t kMaxWorkerLines = 1'000;
+constexpr std::uint64_t kWorkerLogBodyBytes = 512 * 1024;
 
 // Answers with what `work` gives, on a thread that may wait for the disk.
 Status with_telemetry(Context& context, const DeferredPtr& answer,
@@ -88,6 +90,22 @@ Status search_server_log(Context& context, Request& request, const DeferredPtr& 
                                     store.find_lines(text, run, static_cast<std::int64_t>(limit)));
                           return Value(Value::Map{{"lines", std::move(lines)}});
                         });
+}
+
+Status take_worker_log(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body, "", false);
+  const std::string worker = fields.need_line("worker", 256);
+  const Value lines = fields.list("lines", kMaxWorkerLines);
+  const auto dropped = static_cast<std::size_t>(fields.number("dropped", 0, 0, INT32_MAX));
+  EZ_TRY(fields.done());
+  transfer(context, answer, [observer = context.services.observer, answer, worker, lines, dropped] {
+    const std::size_t taken =
+        observer == nullptr ? 0
+                            : observer->worker_logged(worker, answer->principal(), lines.as_list(), dropped);
+    answer->json(200, Value(Value::Map{{"taken", static_cast<std::int64_t>(taken)}}));
+  });
+  return {};
 }
 
 Status set_log_level(Context&, Request& request, const DeferredPtr& answer) {
@@ -167,6 +185,8 @@ void add_monitoring_routes(Router& router, Context& context) {
       {Method::kGet, "/v1/server-log", Permission::kAdminRead, "Search the server's log", search_server_log},
       {Method::kPost, "/v1/server-log/level", Permission::kAdminWrite, "Change the level of the server's log",
        set_log_level},
+      {Method::kPost, "/v1/work/log", Permission::kAgentWork, "Add a worker's own lines to the server's log",
+       take_worker_log, kWorkerLogBodyBytes},
       {Method::kGet, "/v1/report", Permission::kRunRead, "Figures over finished runs", show_report}};
   for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
 }

@@ -32,6 +32,7 @@
 #include "app/sealed_inputs.h"
 #include "app/secrets_over_http.h"
 #include "app/server_link.h"
+#include "app/worker_log.h"
 #include "cli/agent_types_file.h"
 #include "cli/signals.h"
 #include "http/web.h"
@@ -106,6 +107,9 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   }
   settings.registration.capacity = options.capacity;
   settings.report = [](std::string_view line) { EZ_LOG(kWarning, "agent", "worker", {"what", line}); };
+  settings.report_task = [](std::string_view run, std::string_view task, std::string_view line) {
+    EZ_LOG(kWarning, "agent", "worker", {"run", run}, {"task", task}, {"what", line});
+  };
   return settings;
 }
 
@@ -171,8 +175,8 @@ std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings
                                                  const Cancellation& cancel) {
     const Status kept = agents::outlives_worker(ports, item) ? ports.sessions->open(item) : Status();
     if (!kept.ok())
-      EZ_LOG(kWarning, "agent", "a session will not outlive this worker",
-             {"error", kept.error().to_string()});
+      EZ_LOG(kWarning, "agent", "a session will not outlive this worker", {"run", item.run},
+             {"task", item.task}, {"error", kept.error().to_string()});
     return run(item, log, cancel);
   };
   return std::make_unique<agents::Worker>(std::move(settings), plane, std::move(keeping));
@@ -200,6 +204,8 @@ Status work(const cli::AgentOptions& options) {
   EZ_ASSIGN(const auto link, ServerLink::open(options));
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
+  EZ_ASSIGN(auto log_client, http::Client::create(client));
+  WorkerLog own_log(std::move(log_client), options.name);
   EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
   EZ_ASSIGN(
       const auto conversations,
@@ -268,8 +274,9 @@ Status work(const cli::AgentOptions& options) {
       return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
     };
     run = with_usage(std::move(run));
-    workers.push_back(resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
-                                      within_bounds(std::move(run), limits, *link, repositories)));
+    workers.push_back(
+        resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
+                        own_log.around(within_bounds(std::move(run), limits, *link, repositories))));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});
     workers.back()->start();

@@ -6,6 +6,7 @@
 #include "base/thread_name.h"
 #include "core/trace_ids.h"
 #include "engine/engine.h"
+#include "observability/worker_line.h"
 
 namespace ez::observability {
 namespace {
@@ -146,10 +147,31 @@ std::string Observer::trace_of(std::string_view run) {
 }
 
 void Observer::line(std::string json) {
+  if (!keep_line(std::move(json), kInboxLineBytes)) dropped_lines_.increment();
+}
+
+std::size_t Observer::worker_logged(std::string_view worker, std::string_view principal,
+                                    const Value::List& lines, std::size_t dropped) {
+  std::size_t taken = 0;
+  for (const Value& given : lines) {
+    std::optional<Value> fields = worker_line(given, ports_.clock.now_ms());
+    if (!fields) continue;
+    fields->set("worker", worker);
+    fields->set("sent_by", principal);
+    if (const std::string id = trace_of(fields->string_or("run", "")); !id.empty())
+      fields->set("trace_id", id);
+    if (keep_line(to_json(*fields), kInboxLineBytes / 2)) ++taken;  // the rest is for the server's own
+  }
+  dropped_lines_.increment(dropped + lines.size() - taken);
+  return taken;
+}
+
+bool Observer::keep_line(std::string json, std::size_t room) {
   std::lock_guard lock(inbox_mutex_);
-  if (line_bytes_ >= kInboxLineBytes) return dropped_lines_.increment();
+  if (line_bytes_ >= room) return false;
   line_bytes_ += json.size();
   lines_.push_back(std::move(json));
+  return true;
 }
 
 void Observer::run() {
@@ -207,7 +229,24 @@ void Observer::note_uptime() {
   ports_.store.note_uptime(up_since_ms_, now_ms);
 }
 
+// A run that is over within an interval is never fetched: its trace is built once, at its end.
+void Observer::fetch_due_runs() {
+  std::unique_lock working(work_mutex_);
+  std::vector<RunId> due = tracer_.due(ports_.clock.now_ms() - config_.interval_ms);
+  working.unlock();
+  if (due.empty()) return;
+  ports_.engine.read([this, ids = std::move(due)](const core::State& state) {
+    std::vector<Cow<core::Run>> runs;
+    for (const RunId id : ids) {
+      if (Cow<core::Run> found = state.share_run(id)) runs.push_back(std::move(found));
+    }
+    std::lock_guard lock(inbox_mutex_);
+    inbox_.live = std::move(runs);
+  });
+}
+
 void Observer::measure() {
+  if (exporters_.want("traces")) fetch_due_runs();
   ports_.engine.read([this](const core::State& state) {
     metrics_.survey(state, ports_.clock.now_ms(), config_.alerts.stuck_ms);
   });

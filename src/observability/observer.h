@@ -36,6 +36,9 @@ class Observer final : public engine::ChangeListener, private telemetry::LogTap 
   [[nodiscard]] const Config& config() const { return config_; }
   void report(Reported reported);
   void model_called(const ModelCall& call);
+  // `dropped`: lines that the worker gave up. Gives how many of `lines` were taken.
+  std::size_t worker_logged(std::string_view worker, std::string_view principal, const Value::List& lines,
+                            std::size_t dropped);
   void count_dropped_spans(std::size_t count) { dropped_spans_.increment(count); }
 
   // These may wait for the disk. After catch_up() the Store has all that has happened.
@@ -55,10 +58,12 @@ class Observer final : public engine::ChangeListener, private telemetry::LogTap 
 
   [[nodiscard]] const core::Run* find_run(const core::State& state, RunId id) const;
   void note_failure(const core::State& state, const core::RunEvent& event);
+  bool keep_line(std::string json, std::size_t room);
   void run();
   bool drain();  // whether there was anything
   void drain_lines();
   void note_uptime();
+  void fetch_due_runs();
   void measure();
 
   const Config config_;

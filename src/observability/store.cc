@@ -27,29 +27,40 @@ CREATE TABLE uptimes(from_ms INTEGER PRIMARY KEY, to_ms INTEGER);
 CREATE TABLE waits(run INTEGER PRIMARY KEY, count INTEGER, ms INTEGER);
 )";
 
+// Outside of the schema's version, so that a server that does not know it can use the file.
+constexpr const char* kSentTasksTable =
+    "CREATE TABLE IF NOT EXISTS sent_tasks(run INTEGER, task INTEGER, PRIMARY KEY(run, task)) WITHOUT ROWID";
+
 }  // namespace
 
 Status Store::open() {
   if (database_) return {};
   EZ_ASSIGN(auto database, storage::Database::open(path_, mode_, Code::IoFailed));
-  if (mode_ == Mode::kReadWrite) EZ_TRY(database->ensure_schema(1, kTelemetrySchema));
+  if (mode_ == Mode::kReadWrite) {
+    EZ_TRY(database->ensure_schema(1, kTelemetrySchema));
+    EZ_TRY(database->execute(kSentTasksTable));
+  }
   database_ = std::move(database);
   return {};
 }
 
 Status Store::sql(std::string_view text, const Value::List& arguments, const Row& row) {
-  EZ_ASSIGN(storage::Statement statement, database_->prepare(text));
+  auto known = statements_.find(text);
+  if (known == statements_.end()) {
+    EZ_ASSIGN(storage::Statement prepared, database_->prepare(text));
+    known = statements_.emplace(text, std::move(prepared)).first;
+  }
+  storage::Statement& statement = known->second;
   int index = 0;
   for (const Value& argument : arguments) {
     ++index;
     if (argument.is_int()) statement.bind(index, argument.as_int());
     if (argument.is_string()) statement.bind(index, argument.as_string());
   }
-  while (true) {
-    EZ_ASSIGN(const bool found, statement.step());
-    if (!found) return {};
-    row(statement);
-  }
+  Result<bool> found = statement.step();
+  for (; found.ok() && *found; found = statement.step()) row(statement);
+  statement.reset();
+  return found.ok() ? Status() : Status(found.error());
 }
 
 Status Store::read(std::string_view text, const Value::List& arguments, const Row& row) {
@@ -64,7 +75,9 @@ Status Store::write(const std::function<Status()>& change, bool durable) {
   Status done = [&]() -> Status {
     EZ_TRY(open());
     // The log's own syncs shall not wait behind those of telemetry.
-    EZ_TRY(database_->execute(durable ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL"));
+    if (durable != durable_)
+      EZ_TRY(database_->execute(durable ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL"));
+    durable_ = durable;
     EZ_ASSIGN(storage::Transaction transaction, storage::Transaction::begin(*database_));
     EZ_TRY(change());
     return transaction.commit();
@@ -98,11 +111,33 @@ Trace Store::trace(const core::Run& run, std::int64_t now_ms) {
   return {context.trace, std::move(*spans)};
 }
 
+void Store::note_sent_tasks(const std::map<RunId, TaskEnds>& added, std::span<const RunId> forgotten) {
+  if (added.empty() && forgotten.empty()) return;
+  (void)write([&]() -> Status {
+    for (const auto& [run, ends] : added) {
+      for (const std::uint64_t end : ends)
+        EZ_TRY(sql("REPLACE INTO sent_tasks VALUES(?, ?)",
+                   {static_cast<std::int64_t>(run.value), static_cast<std::int64_t>(end)}));
+    }
+    for (const RunId run : forgotten)
+      EZ_TRY(sql("DELETE FROM sent_tasks WHERE run = ?", {static_cast<std::int64_t>(run.value)}));
+    return {};
+  });
+}
+
+std::map<RunId, TaskEnds> Store::sent_tasks() {
+  std::map<RunId, TaskEnds> out;
+  (void)read("SELECT run, task FROM sent_tasks", {}, [&](const storage::Statement& row) {
+    out[RunId{static_cast<std::uint64_t>(row.integer(0))}].insert(static_cast<std::uint64_t>(row.integer(1)));
+  });
+  return out;
+}
+
 Status Store::add_lines(std::span<const std::string> lines) {
   return write([&]() -> Status {
-    EZ_ASSIGN(storage::Statement insert,
-              database_->prepare("INSERT INTO lines SELECT ifnull(max(place), 0) + ?, ? FROM lines"));
-    for (const std::string& line : lines) EZ_TRY(insert.bind(1, std::ssize(line)).bind(2, line).run());
+    for (const std::string& line : lines)
+      EZ_TRY(
+          sql("INSERT INTO lines SELECT ifnull(max(place), 0) + ?, ? FROM lines", {std::ssize(line), line}));
     return sql("DELETE FROM lines WHERE place < last_insert_rowid() - ?", {kStoredLineBytes});
   });
 }

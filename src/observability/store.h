@@ -26,6 +26,10 @@ class Store {
   // What is kept of a run, else its outline.
   [[nodiscard]] Trace trace(const core::Run& run, std::int64_t now_ms);
 
+  // Which tasks of live runs the exporters have got.
+  void note_sent_tasks(const std::map<RunId, TaskEnds>& added, std::span<const RunId> forgotten);
+  [[nodiscard]] std::map<RunId, TaskEnds> sent_tasks();
+
   // Lines of the JSON log; the newest 32 MiB are kept.
   [[nodiscard]] Status add_lines(std::span<const std::string> lines);
   // The newest `limit` that hold the text (a-z in any case), of one run if that is given; oldest first.
@@ -51,7 +55,7 @@ class Store {
 
  private:
   using Row = std::function<void(const storage::Statement&)>;
-  // Arguments are integers and texts.
+  // `text` is a literal. Arguments are integers and texts.
   Status sql(std::string_view text, const Value::List& arguments = {}, const Row& row = {});
   Status read(std::string_view text, const Value::List& arguments, const Row& row);
   Status write(const std::function<Status()>& change, bool durable = false);
@@ -61,6 +65,8 @@ class Store {
   const Mode mode_;
   mutable std::mutex mutex_;
   std::unique_ptr<storage::Database> database_;
+  std::map<std::string_view, storage::Statement> statements_;  // by their text
+  bool durable_ = true;                                        // how the connection commits now
   std::string problem_;
 };
 

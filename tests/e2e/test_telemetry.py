@@ -7,7 +7,7 @@ import threading
 import time
 import unittest
 
-from harness import Problem, ez, wait_until
+from harness import Problem, Worker, ez, wait_until
 from observed import BY_HAND, FAILED, ObservedTest, library, otlp_items
 
 CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0"
@@ -88,6 +88,41 @@ class TraceTest(ObservedTest):
         self.assertEqual((len(ids), len(set(ids))), (10, 10))
         self.assertIn(item["traceparent"], ids)
         self.assertEqual(item["traceparent"][:35], CALLER[:35])
+
+    def test_ended_tasks_of_a_live_run_are_sent_once_across_restarts(self) -> None:
+        sink = self.sink()
+        server = self.up({"interval": "200ms", "exporters": {"out": as_json(sink.url)}, "traces": {"ratio": 0}})
+        server.register(FAMILY)
+        server.register("name: outer\ntasks: [{id: all, workflow: {name: family}}]")
+
+        def sent(key: str) -> list[str]:
+            return [span[key] for span in otlp_items(sink.documents("/v1/traces"))]
+
+        server.start_run("family")  # outside of the sample
+        self.answer(self.take())
+        run = server.call("POST", "/v1/runs", {"workflow": "outer"}, {"traceparent": CALLER + "1"})["run"]
+        item = self.take()
+        self.answer(item)
+        self.assertCountEqual(wait_until(lambda: sent("name"), "the first task"), ["task quick", "assignment", "attempt"])
+        for end in (server.kill, server.stop):
+            end()
+            server.start()
+        self.cli("approve", item["run"], "asks")
+        self.answer(self.take())
+        wait_until(lambda: "task asks" in sent("name"), "the second task")
+        self.answer(self.take())
+        whole = self.trace(run)["spans"]
+        server.stop()
+        self.assertCountEqual(sent("name"), [span["name"] for span in whole])
+        self.assertEqual(set(sent("parentSpanId")) - set(sent("spanId")), {CALLER[36:52]})
+
+    def test_a_waiting_run_is_sent_when_it_becomes_slow(self) -> None:
+        sink = self.sink()
+        server = self.up({"interval": "200ms", "exporters": {"out": as_json(sink.url)}, "traces": {"ratio": 0, "slow": "2s"}})
+        server.register(FAMILY)
+        server.start_run("family")
+        self.answer(self.take())
+        self.assertIn(b"task quick", wait_until(lambda: sink.bodies("/v1/traces"), "the ended task")[0])
 
     def test_errors_slow_and_expensive_runs_are_kept_outside_of_the_sample(self) -> None:
         sink = self.sink()
@@ -211,8 +246,9 @@ class ExportTest(ObservedTest):
         server.wait_for_run(run)
         trace_id = self.trace(run)["trace_id"]
         self.assertEqual(self.cli("logs", "--search", "needle").split(": ", 1)[1], "Needle [redacted]\n")
+        wait_until(lambda: "attempt ended" in self.cli("logs", run, "--search", trace_id), "the worker's line")
         found = [json.loads(line) for line in self.cli("logs", run, "--search", trace_id, "--json").splitlines()]
-        self.assertEqual([line["component"] for line in found], ["output", "engine", "engine"])
+        self.assertCountEqual([line["component"] for line in found], ["output", "agent", "engine", "engine"])
 
         server.register(BY_HAND.replace("prompt:", "secrets: [planted], prompt:"))
         self.cli("logs", "--set-level", "error")
@@ -228,13 +264,54 @@ class ExportTest(ObservedTest):
 
         pushed = [json.loads(line) for push in sink.documents("/loki/api/v1/push") for stream in push["streams"]
                   for nanoseconds, line in stream["values"] if abs(int(nanoseconds) - time.time_ns()) < 3600 * 10**9]
-        self.assertLessEqual({"attempt failed", "run finished", "Needle [redacted]"},
+        self.assertLessEqual({"attempt failed", "attempt ended", "run finished", "Needle [redacted]"},
                              {line["message"] for line in pushed if line.get("trace_id") == trace_id})
         self.assertIn("Bearer token-of-the-backend", [request.headers.get("Authorization") for request in sink.requests])
         everything = b"".join([*(request.body for request in sink.requests), server.log.read_bytes(),
                                *(path.read_bytes() for path in self.box.data.glob("telemetry.db*"))])
         for secret in (SECRET, "token-of-the-backend", "ezl_", (self.box.data / "token").read_text().strip()):
             self.assertNotIn(secret.encode(), everything)
+
+    def test_a_workers_lines_have_their_span_and_wait_for_the_server(self) -> None:
+        sink = self.sink()
+        server = self.up({"exporters": {"out": as_json(sink.url, signals=["logs"])}})
+        server.stop()
+        server.listen = server.url.removeprefix("http://")
+        worker = Worker(server, "far", 1, self.box.root / "far").start()
+        self.addCleanup(worker.stop)
+        wait_until(lambda: worker.log.read_text().count("registration:") >= 5, "a server that stays away")
+        server.start()
+        server.register("name: short\ntasks: [{id: say, run: 'true'}]")
+        run = server.start_run("short")
+        server.wait_for_run(run)
+        trace = self.trace(run)
+        wait_until(lambda: b"attempt ended" in b"".join(sink.bodies("/v1/logs")), "the line")
+        worker.stop()
+        server.stop()
+        own = [json.loads(line) for line in worker.log.read_text().splitlines()]
+        pushed = [one for one in otlp_items(sink.documents("/v1/logs"), "Logs", "logRecords")
+                  if {"key": "worker", "value": {"stringValue": "far"}} in one["attributes"]]
+        self.assertEqual({one["body"]["stringValue"] for one in pushed}, {line["message"] for line in own})
+        ids = {(trace["trace_id"], span["id"]) for span in trace["spans"] if span["name"] == "attempt"}
+        self.assertEqual({(line["trace_id"], line["span_id"]) for line in own if line.get("run") == run}, ids)
+        self.assertEqual({(one["traceId"], one["spanId"]) for one in pushed if "traceId" in one}, ids)
+
+    def test_a_workers_lines_are_cleaned_and_losses_counted(self) -> None:
+        server = self.up()
+        run = self.one_run()
+        line = {"level": "info", "message": "mine: Bearer " + SECRET, "component": "engine", "time": "2999-01-01T00:00:00Z",
+                "run": run, "password": SECRET, "nested": [SECRET], "long": "x" * 9000, "worker": "another", "n" * 200: 1, "n" * 201: 2}
+        lines = [line, line | {"level": "loud"}, line | {"level": "off"}, 7]
+        said = server.call("POST", "/v1/work/log", {"worker": "far", "dropped": 5, "lines": lines})
+        self.assertEqual((said["taken"], self.metric('ez_telemetry_dropped_total{backend="local",signal="logs"')), (1, 8))
+        kept = json.loads(self.cli("logs", run, "--search", "mine:", "--json"))
+        self.assertEqual((kept["component"], kept["worker"], kept["trace_id"], len(kept["long"])),
+                         ("agent", "far", self.trace(run)["trace_id"], 2048))
+        self.assertLess(kept["time"], "2999")
+        self.assertNotIn(SECRET, json.dumps(kept))
+        for body in ({"lines": []}, {"worker": "far", "lines": [{}] * 1001}, {"worker": "far", "dropped": -1}):
+            with self.assertRaisesRegex(Problem, "REQUEST_INVALID"):
+                server.call("POST", "/v1/work/log", body)
 
     def test_bad_configuration_is_refused_with_its_place(self) -> None:
         (self.box.data / "mine.yaml").write_text("groups:\n  - name: g\n    rules:\n      - alert: A\n        expr: sum(ez_agents > 1\n")

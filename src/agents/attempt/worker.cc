@@ -120,6 +120,9 @@ class Worker::Impl {
   void report(std::string_view text) const {
     if (options_.report) options_.report(text);
   }
+  void report(std::string_view run, std::string_view task, std::string_view text) const {
+    if (options_.report_task) options_.report_task(run, task, text);
+  }
 
   // Called with the lock; waits at most `pause`, less when the worker stops.
   void rest(std::unique_lock<std::mutex>& lock, milliseconds pause) {
@@ -272,12 +275,14 @@ class Worker::Impl {
     if (first || (broken && ++refusals.times % kServerTries != 0)) return false;
     const std::string whose = result.run + "/" + result.task;
     if (refusals.replaced) {
-      report("the failure of " + whose + " is refused too, its lease will expire: " + error.to_string());
+      report(result.run, result.task,
+             "the failure of " + whose + " is refused too, its lease will expire: " + error.to_string());
       refused_.erase(found);
       settle(result.fence, false);
       return true;
     }
-    report("the result of " + whose + " is refused, its task fails: " + error.to_string());
+    report(result.run, result.task,
+           "the result of " + whose + " is refused, its task fails: " + error.to_string());
     refusals.replaced = true;
     protocol::TaskResult failure;
     failure.run = result.run;
@@ -426,8 +431,9 @@ class Worker::Impl {
       for (const Fence fence : reply->unknown) {
         const auto found = running_.find(fence);
         if (found == running_.end()) continue;  // it ended meanwhile
-        report("lost the lease of " + found->second->item.run + "/" + found->second->item.task +
-               ", its work is ended");
+        const protocol::WorkItem& item = found->second->item;
+        report(item.run, item.task,
+               "lost the lease of " + item.run + "/" + item.task + ", its work is ended");
         found->second->lost = true;
         found->second->token.cancel();
       }

@@ -88,7 +88,9 @@ class Worker {
     std::chrono::milliseconds stop_wait{0};  // that running work may still take after stop()
     std::chrono::milliseconds deliver_wait{10'000};
     std::function<void(std::string_view)>
-        report;  // lines for the operator: lost server, lost leases; any thread; may be empty
+        report;  // lines for the operator: a lost server; any thread; may be empty
+    // The same about one task: a lost lease, a refused result.
+    std::function<void(std::string_view run, std::string_view task, std::string_view)> report_task;
     std::vector<protocol::WorkItem> interrupted;  // by the death of an earlier worker of this name
     // Once for each item that ran; may be empty. `taken`: the server has its result.
     std::function<void(Fence, bool taken)> settled;

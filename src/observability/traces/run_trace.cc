@@ -49,20 +49,21 @@ class TraceBuilder {
         agents_(agents),
         context_(core::run_context(run)),
         end_ms_(std::max(run.created_ms, core::is_terminal(run.state) ? run.finished_ms : now_ms)),
-        whole_(timeline.is_whole(run)) {}
+        whole_(timeline.is_whole(run)) {
+    for (const Reported& report : timeline_.reports) reports_[report.task].push_back(&report);
+  }
 
-  Trace build() {
+  Trace build(const TaskEnds& sent) {
     spans_.reserve(std::min<std::size_t>(1 + 3 * run_.tasks.size(), kMaxTraceSpans));
     add_run();
-    std::vector<std::vector<TaskPhase>> phases(run_.tasks.size());
-    for (const core::RunEvent& event : timeline_.events) {
-      if (event.task < phases.size() && !timeline_.lost_events)
-        phases[event.task].push_back({static_cast<TaskState>(event.state), event.attempt, event.at_ms});
-    }
-    for (const Reported& report : timeline_.reports) reports_[report.task].push_back(&report);
+    auto phases = seen_phases();
     std::uint32_t index = 0;
-    for (; index < phases.size() && spans_.size() < kMaxTraceSpans; ++index)
+    for (; index < phases.size() && spans_.size() < kMaxTraceSpans; ++index) {
+      const std::size_t first = spans_.size();
       add_task(run_.tasks[index], phases[index]);
+      if (sent.empty() || !sent.contains(end_of(run_.tasks[index]))) continue;
+      for (std::size_t i = first; i < spans_.size(); ++i) spans_[i].sent = true;
+    }
     if (index == phases.size()) {
       spans_.insert(spans_.end(), timeline_.of_children.begin(), timeline_.of_children.end());
     } else {
@@ -71,7 +72,32 @@ class TraceBuilder {
     return {context_.trace, std::move(spans_)};
   }
 
+  Trace build_ended(const TaskEnds& sent, TaskEnds& added) {
+    auto phases = seen_phases();
+    for (std::uint32_t index = 0; index < phases.size() && spans_.size() < kMaxTraceSpans; ++index) {
+      const core::Task& task = run_.tasks[index];
+      if (!core::is_terminal(task.state) || sent.contains(end_of(task))) continue;
+      if (!phases[index].empty() && phases[index].back().state != task.state) continue;  // it has begun anew
+      added.insert(end_of(task));
+      add_task(task, phases[index]);
+    }
+    return {context_.trace, std::move(spans_)};
+  }
+
  private:
+  std::vector<std::vector<TaskPhase>> seen_phases() const {
+    std::vector<std::vector<TaskPhase>> phases(run_.tasks.size());
+    for (const core::RunEvent& event : timeline_.events) {
+      if (event.task < phases.size() && !timeline_.lost_events)
+        phases[event.task].push_back({static_cast<TaskState>(event.state), event.attempt, event.at_ms});
+    }
+    return phases;
+  }
+
+  std::uint64_t end_of(const core::Task& task) const {
+    return derive_id(context_.span, run_.key_of(task), static_cast<std::uint64_t>(task.finished_ms));
+  }
+
   Span& add(std::string_view step, std::uint64_t id, std::uint64_t parent, std::int64_t from_ms,
             std::int64_t to_ms) {
     Span& span = spans_.emplace_back();
@@ -184,9 +210,14 @@ class TraceBuilder {
 
 }  // namespace
 
-Trace run_trace(const core::Run& run, const Timeline& timeline, const AgentNames& agents,
-                std::int64_t now_ms) {
-  return TraceBuilder(run, timeline, agents, now_ms).build();
+Trace run_trace(const core::Run& run, const Timeline& timeline, const AgentNames& agents, std::int64_t now_ms,
+                const TaskEnds& sent) {
+  return TraceBuilder(run, timeline, agents, now_ms).build(sent);
+}
+
+Trace ended_tasks(const core::Run& run, const Timeline& timeline, const AgentNames& agents,
+                  std::int64_t now_ms, const TaskEnds& sent, TaskEnds& added) {
+  return TraceBuilder(run, timeline, agents, now_ms).build_ended(sent, added);
 }
 
 HumanWaits human_waits(const Timeline& timeline) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include "core/effects.h"
 #include "observability/traces/reported.h"
 
@@ -17,6 +18,7 @@ struct Timeline {
   bool child_is_kept = false;
   bool lost_events = false;
   std::size_t bytes = 0;
+  std::int64_t due_ms = INT64_MAX;  // from then on there may be something to send
 
   [[nodiscard]] bool is_whole(const core::Run& run) const {
     return !lost_events && !events.empty() && events[0].at_ms == run.created_ms;
@@ -25,9 +27,15 @@ struct Timeline {
 
 using AgentNames = std::map<AgentId, std::string>;
 
-// What is not over ends at `now_ms`.
+// A number for each end of a task; the same after a restart of the server or a move to another version.
+using TaskEnds = std::set<std::uint64_t>;
+
+// What is not over ends at `now_ms`. The spans of tasks in `sent` are marked as that.
 [[nodiscard]] Trace run_trace(const core::Run& run, const Timeline& timeline, const AgentNames& agents,
-                              std::int64_t now_ms);
+                              std::int64_t now_ms, const TaskEnds& sent = {});
+// Only the tasks that are over and not in `sent`; their ends are added to `added`.
+[[nodiscard]] Trace ended_tasks(const core::Run& run, const Timeline& timeline, const AgentNames& agents,
+                                std::int64_t now_ms, const TaskEnds& sent, TaskEnds& added);
 
 struct HumanWaits {
   static constexpr std::int64_t kUnknown = -1;  // as the count

@@ -20,6 +20,7 @@ struct Span {
   std::uint64_t parent = 0;
   std::string name;
   SpanKind kind = SpanKind::kInternal;
+  bool sent = false;  // to the exporters, before its run ended
   std::int64_t start_us = 0;
   std::int64_t end_us = 0;
   std::string error;      // a code; empty: it went well

@@ -12,6 +12,8 @@ constexpr std::size_t kMaxTimelines = 50'000;
 constexpr std::size_t kAllTimelineBytes = 128 << 20;
 constexpr std::size_t kOneTimelineBytes = 32 << 20;
 constexpr std::size_t kMaxAgentNames = 50'000;
+constexpr std::size_t kMaxDueRuns = 1'000;
+constexpr std::size_t kMaxSentTasks = 500'000;
 constexpr std::size_t kUsualEvents = 16;
 // The Store takes 20 traces a second, and 200 at once; other runs have their outline.
 constexpr std::int64_t kStoreEveryUs = 50'000;
@@ -54,6 +56,11 @@ bool is_sampled(TraceId id, double ratio) {
   return static_cast<double>(derive_id(id.low, "", id.high) >> 11) < ratio * 0x1p53;
 }
 
+Tracer::Tracer(const TraceConfig& config, const Ports& ports) : config_(config), ports_(ports) {
+  if (ports.exporters.want("traces")) sent_ = ports.store.sent_tasks();
+  for (const auto& [run, ends] : sent_) sent_count_ += ends.size();
+}
+
 bool Tracer::make_room(Timeline& timeline, std::size_t bytes) {
   if (bytes_ + bytes > kAllTimelineBytes || timeline.bytes + bytes > kOneTimelineBytes) return false;
   bytes_ += bytes;
@@ -69,6 +76,7 @@ void Tracer::add_events(std::span<const core::RunEvent> events) {
     }
     Timeline& timeline = timelines_[event.run.value];
     if (event.notice == core::RunNotice::kMigrated) timeline.events.clear();  // tasks have new numbers
+    timeline.due_ms = std::min(timeline.due_ms, event.at_ms);
     if (make_room(timeline, sizeof event)) {
       timeline.events.reserve(kUsualEvents);
       timeline.events.push_back(event);
@@ -105,13 +113,81 @@ void Tracer::take(Changes& changes, bool replay) {
         timeline.events.size() <= 1 &&
         orchestration::find_label(run->get_labels(), orchestration::kOriginLabel) != nullptr;
     if (!replay && !imported) finish(*run, timeline, batch);
+    forget_sent(run->id, batch);
   }
+  for (const core::RunEvent& event : changes.events) {
+    if (event.notice == core::RunNotice::kMigrated)  // the copy may have the old numbers of tasks
+      std::erase_if(changes.live, [&](const Cow<core::Run>& run) { return run->id == event.run; });
+  }
+  for (const Cow<core::Run>& run : changes.live) send_ended_tasks(*run, batch);
+  // What happened after a copy was made is still to be looked at.
+  if (!changes.live.empty()) {
+    for (const core::RunEvent& event : changes.events) {
+      if (const auto found = timelines_.find(event.run.value); found != timelines_.end())
+        found->second.due_ms = std::min(found->second.due_ms, event.at_ms);
+    }
+  }
+  while (sent_count_ > kMaxSentTasks) forget_sent(sent_.begin()->first, batch);
+  ports_.store.note_sent_tasks(batch.sent, batch.forgotten);
   ports_.exporters.send_traces(batch.to_export);
   ports_.store.add_waits(batch.waits);
   if (changes.lost) {  // any of them may have a gap, or be over
     timelines_.clear();
     bytes_ = 0;
   }
+}
+
+std::vector<RunId> Tracer::due(std::int64_t until_ms) const {
+  std::vector<std::pair<std::int64_t, std::uint64_t>> waiting;
+  for (const auto& [run, timeline] : timelines_) {
+    if (timeline.due_ms <= until_ms) waiting.emplace_back(timeline.due_ms, run);
+  }
+  std::ranges::sort(waiting);
+  std::vector<RunId> out;
+  for (std::size_t i = 0; i < std::min(waiting.size(), kMaxDueRuns); ++i)
+    out.push_back(RunId{waiting[i].second});
+  return out;
+}
+
+bool Tracer::is_kept(const core::Run& run, TraceContext context, const Timeline& timeline,
+                     const RunFigures& figures, std::int64_t now_ms) const {
+  return sent_.contains(run.id) || context.sampled || is_sampled(context.trace, config_.ratio) ||
+         timeline.child_is_kept || run.state == core::RunState::kFailed || figures.failed_attempts > 0 ||
+         now_ms - run.created_ms >= config_.slow_ms ||
+         static_cast<double>(run.cost_microusd) >= config_.expensive_usd * 1e6;
+}
+
+void Tracer::send_ended_tasks(const core::Run& run, Batch& batch) {
+  const auto found = timelines_.find(run.id.value);
+  if (found == timelines_.end()) return;
+  Timeline& timeline = found->second;
+  const std::int64_t now_ms = ports_.clock.now_ms();
+  const bool kept = is_kept(run, core::run_context(run), timeline, run_figures(run), now_ms);
+  timeline.due_ms = kept ? INT64_MAX : run.created_ms + config_.slow_ms;
+  if (!kept || sent_of(run.id).size() >= kMaxTraceSpans) return;
+  TaskEnds added;
+  Trace part = ended_tasks(run, timeline, agents_, now_ms, sent_of(run.id), added);
+  if (added.empty()) return;
+  for (Span& span : timeline.of_children) {
+    if (!std::exchange(span.sent, true)) part.spans.push_back(span);
+  }
+  batch.to_export.push_back(std::move(part));
+  sent_count_ += added.size();
+  sent_[run.id].insert(added.begin(), added.end());
+  batch.sent[run.id] = std::move(added);
+}
+
+const TaskEnds& Tracer::sent_of(RunId run) const {
+  static const TaskEnds kNone;
+  const auto found = sent_.find(run);
+  return found == sent_.end() ? kNone : found->second;
+}
+
+void Tracer::forget_sent(RunId run, Batch& batch) {
+  const auto node = sent_.extract(run);
+  if (!node) return;
+  sent_count_ -= node.mapped().size();
+  batch.forgotten.push_back(run);
 }
 
 bool Tracer::may_store() {
@@ -126,10 +202,7 @@ void Tracer::finish(const core::Run& run, const Timeline& timeline, Batch& batch
   const RunFigures figures = run_figures(run);
   const HumanWaits waits = human_waits(timeline);
   const std::int64_t took_ms = run.finished_ms - run.created_ms;
-  const bool kept = context.sampled || is_sampled(context.trace, config_.ratio) || timeline.child_is_kept ||
-                    run.state == core::RunState::kFailed || figures.failed_attempts > 0 ||
-                    took_ms >= config_.slow_ms ||
-                    static_cast<double>(run.cost_microusd) >= config_.expensive_usd * 1e6;
+  const bool kept = is_kept(run, context, timeline, figures, run.finished_ms);
   const bool exported = kept && ports_.exporters.want("traces");
   ports_.metrics.run_ended(run, figures, waits, exported ? &context : nullptr);
   if (!timeline.is_whole(run)) {
@@ -144,7 +217,7 @@ void Tracer::finish(const core::Run& run, const Timeline& timeline, Batch& batch
   const bool stored = config_.keep > 0 && may_store();
   const auto parent = run.lineage ? timelines_.find(run.lineage->parent.value) : timelines_.end();
   if (!stored && !exported && parent == timelines_.end()) return;
-  Trace trace = run_trace(run, timeline, agents_, run.finished_ms);
+  Trace trace = run_trace(run, timeline, agents_, run.finished_ms, sent_of(run.id));
   if (stored && !ports_.store.add_trace(trace, config_.keep).ok())
     ports_.dropped.increment(trace.spans.size());
   if (parent != timelines_.end()) {  // a family is kept or left as a whole
@@ -153,6 +226,7 @@ void Tracer::finish(const core::Run& run, const Timeline& timeline, Batch& batch
     if (!make_room(above, memory_of(trace.spans))) return ports_.dropped.increment(trace.spans.size());
     std::ranges::move(trace.spans, std::back_inserter(above.of_children));
   } else if (exported) {
+    std::erase_if(trace.spans, [](const Span& span) { return span.sent; });
     batch.to_export.push_back(std::move(trace));
   }
 }
