@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 
+#include "base/authorities.h"
 #include "environments/proxy_request.h"
 #include "orchestration/network_list.h"
 
@@ -104,6 +105,8 @@ class WebReader::Impl {
     ::curl_easy_setopt(call, CURLOPT_PROTOCOLS_STR, "http,https");
     ::curl_easy_setopt(call, CURLOPT_HTTPHEADER, list);
     ::curl_easy_setopt(call, CURLOPT_USERAGENT, "ez");
+    if (const std::string trusted = trusted_authorities_file(); !trusted.empty())
+      ::curl_easy_setopt(call, CURLOPT_CAINFO, trusted.c_str());
     ::curl_easy_setopt(call, CURLOPT_NOSIGNAL, 1L);
     ::curl_easy_setopt(call, CURLOPT_CONNECTTIMEOUT, kConnectS);
     ::curl_easy_setopt(call, CURLOPT_LOW_SPEED_LIMIT, 1L);

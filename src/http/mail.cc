@@ -2,9 +2,9 @@
 
 #include <curl/curl.h>
 #include <algorithm>
-#include <cstdlib>
 #include <ctime>
 #include <memory>
+#include "base/authorities.h"
 #include "base/base64.h"
 #include "base/random.h"
 #include "base/trace_context.h"
@@ -68,7 +68,8 @@ Status send_mail(const MailRoute& route, std::string_view message, const Cancell
     curl_easy_setopt(curl, CURLOPT_USERNAME, route.user.c_str());
     curl_easy_setopt(curl, CURLOPT_PASSWORD, route.password.c_str());
   }
-  if (const char* trusted = std::getenv("SSL_CERT_FILE")) curl_easy_setopt(curl, CURLOPT_CAINFO, trusted);
+  if (const std::string trusted = trusted_authorities_file(); !trusted.empty())
+    curl_easy_setopt(curl, CURLOPT_CAINFO, trusted.c_str());
   curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
   curl_easy_setopt(curl, CURLOPT_READFUNCTION, read_mail);
   curl_easy_setopt(curl, CURLOPT_READDATA, &message);

@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/authorities.h"
 #include "base/check.h"
 #include "base/clock.h"
 #include "base/thread_name.h"
@@ -463,6 +464,7 @@ StreamClient::StreamClient(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) 
 StreamClient::~StreamClient() { stop(); }
 
 Result<std::unique_ptr<StreamClient>> StreamClient::start(StreamClientOptions options) {
+  if (options.ca_file.empty()) options.ca_file = trusted_authorities_file();
   auto impl = std::make_unique<Impl>(std::move(options));
   EZ_TRY(impl->open());
   Impl* const raw = impl.get();

@@ -5,6 +5,7 @@
 
 #include <cstdlib>
 
+#include "base/authorities.h"
 #include "security/crypto/openssl.h"
 
 namespace ez::http {
@@ -92,6 +93,7 @@ std::shared_ptr<TlsContext> TlsContext::for_client(const TlsTrust& trust) {
   SSL_CTX_set_default_verify_dir(context);
   if (trust.authorities.empty() || std::getenv("SSL_CERT_FILE") != nullptr)
     SSL_CTX_set_default_verify_file(context);
+  add_authorities_unknown_to_openssl(SSL_CTX_get_cert_store(context));
   return made;
 }
 

@@ -130,8 +130,6 @@ Result<std::unique_ptr<SecureWeb>> SecureWeb::start(const std::string& user_agen
   options.max_calls = calls * 4;
   options.max_kept_connections = 16;
   options.user_agent = user_agent;
-  const char* trusted = std::getenv("SSL_CERT_FILE");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  if (trusted != nullptr) options.ca_file = trusted;
   EZ_ASSIGN(auto client, StreamClient::start(std::move(options)));
   return std::unique_ptr<SecureWeb>(new SecureWeb(std::move(client)));
 }

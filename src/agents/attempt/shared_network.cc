@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "agents/sandbox/files.h"
+#include "base/authorities.h"
 
 namespace ez::agents {
 namespace {
@@ -37,9 +38,7 @@ std::string authorities_of_worker() {
   const char* own = std::getenv("SSL_CERT_FILE");  // NOLINT(concurrency-mt-unsafe): nobody sets it
   if (own == nullptr || *own == '\0') return "";
   std::string all = certificates_in(own);
-  for (const char* path : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"}) {
-    if (std::string_view(own) != path) all += certificates_in(path);
-  }
+  if (const std::string path = system_authorities_file(); path != own) all += certificates_in(path.c_str());
   return all;
 }
 

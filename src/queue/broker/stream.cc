@@ -17,6 +17,7 @@
 #include <cstring>
 #include <mutex>
 
+#include "base/authorities.h"
 #include "base/clock.h"
 #include "queue/now.h"
 
@@ -121,6 +122,7 @@ Result<Context> make_context(const BrokerOptions& options) {
     return Error(Code::QueueTlsFailed,
                  "the authorities in `" + options.ca_file + "` cannot be read: " + last_tls_error());
   }
+  if (options.ca_file.empty()) add_authorities_unknown_to_openssl(::SSL_CTX_get_cert_store(context.get()));
   if (!options.cert_file.empty()) {
     const bool good =
         ::SSL_CTX_use_certificate_chain_file(context.get(), options.cert_file.c_str()) == 1 &&

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <map>
 
+#include "base/authorities.h"
 #include "base/clock.h"
 #include "queue/broker/stream.h"
 #include "telemetry/log.h"
@@ -224,7 +225,9 @@ Status Client::Impl::configure(rd_kafka_conf_t* conf, Kind kind, const Settings&
     all.emplace_back("sasl.password", common.password);
   }
   if (common.tls) {
-    if (!common.ca_file.empty()) all.emplace_back("ssl.ca.location", common.ca_file);
+    std::string trusted = common.ca_file;
+    if (trusted.empty() && !openssl_finds_authorities()) trusted = trusted_authorities_file();
+    if (!trusted.empty()) all.emplace_back("ssl.ca.location", trusted);
     if (!common.cert_file.empty()) {
       all.emplace_back("ssl.certificate.location", common.cert_file);
       all.emplace_back("ssl.key.location", common.key_file);

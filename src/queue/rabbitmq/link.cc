@@ -15,6 +15,7 @@
 #include <set>
 #include <thread>
 
+#include "base/authorities.h"
 #include "base/clock.h"
 #include "queue/broker/stream.h"
 #include "queue/now.h"
@@ -275,6 +276,7 @@ Status Link::Impl::connect(const RabbitOptions& options, const std::string& addr
       auto* context = static_cast<SSL_CTX*>(::amqp_ssl_socket_get_context(socket));
       if (::SSL_CTX_set_default_verify_paths(context) != 1)
         return Error(Code::QueueTlsFailed, "the system's authorities cannot be read");
+      add_authorities_unknown_to_openssl(::SSL_CTX_get_cert_store(context));
     }
     ::amqp_ssl_socket_set_verify_peer(socket, 1);
     ::amqp_ssl_socket_set_verify_hostname(socket, 1);

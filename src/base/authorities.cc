@@ -1,0 +1,36 @@
+#include "base/authorities.h"
+
+#include <openssl/err.h>
+#include <openssl/x509.h>
+#include <unistd.h>
+
+#include <cstdlib>
+
+namespace ez {
+
+std::string system_authorities_file() {
+  for (const char* path : {"/etc/ssl/certs/ca-certificates.crt",                 // Debian, Arch
+                           "/etc/pki/tls/certs/ca-bundle.crt",                   // Red Hat
+                           "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora
+                           "/etc/ssl/ca-bundle.pem",                             // SUSE
+                           "/etc/ssl/cert.pem"}) {                               // Alpine
+    if (::access(path, R_OK) == 0) return path;
+  }
+  return "";
+}
+
+std::string trusted_authorities_file() {
+  const char* own = std::getenv("SSL_CERT_FILE");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return own != nullptr && *own != '\0' ? own : system_authorities_file();
+}
+
+bool openssl_finds_authorities() { return ::access(X509_get_default_cert_dir(), X_OK) == 0; }
+
+void add_authorities_unknown_to_openssl(X509_STORE* store) {
+  if (openssl_finds_authorities()) return;
+  const std::string file = system_authorities_file();
+  // A file that cannot be read trusts nobody, which the handshake then says.
+  if (!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) ERR_clear_error();
+}
+
+}  // namespace ez
