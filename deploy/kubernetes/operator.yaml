@@ -186,6 +186,8 @@ spec:
             spec:
               type: object
               required: [workflow]
+              x-kubernetes-validations:
+                - {rule: self == oldSelf, message: cannot change; make another Run}
               properties:
                 workflow: {type: string}
                 version: {type: integer, description: The newest when left out.}

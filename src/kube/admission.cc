@@ -21,10 +21,7 @@ Status check_admitted(const Value& object, const Value& before) {
   const std::string kind = text_at(object, "kind");
   if (kind == kAgent.name) EZ_TRY(read_agent(object));
   if (kind == kWorkflow.name) EZ_TRY(check_workflow(object));
-  if (kind != kRun.name) return {};
-  if (!text_at(before, "status.run").empty())
-    return Error(Code::RequestInvalid, "spec: cannot change once the run has started");
-  EZ_TRY(read_run(object));
+  if (kind == kRun.name) EZ_TRY(read_run(object));
   return {};
 }
 

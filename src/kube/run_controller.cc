@@ -21,13 +21,17 @@ bool is_final_state(const std::string& state) {
   return state == "succeeded" || state == "failed" || state == "cancelled";
 }
 
-// Null when it has none. Its label finds a run whose start the status never learned of.
+// Null when it has none. The label tells, not the id: a server with other data gives the same ids to other
+// runs. It also finds a run whose start the status never learned of: the oldest, since `ez run --from` copies
+// labels.
 Result<Value> find_run_of(const Value& run, const CallServer& call_server) {
   if (const std::string id = text_at(run, "status.run"); !id.empty()) {
     auto view =
         call_server(in_namespace_of(run, "/v1/runs/" + http::percent_encode(id)) + "&tasks=false", {});
     if (!view.ok() && view.error().code() != Code::RunNotFound) return view;
-    return view.ok() && text_at(*view, "namespace") == namespace_of(run) ? *view : Value();
+    const bool own = view.ok() && text_at(*view, "namespace") == namespace_of(run) &&
+                     at(*view, "labels").string_or(kUidLabel, "") == uid_of(run);
+    return own ? *view : Value();
   }
   EZ_ASSIGN(
       const Value found,
@@ -36,8 +40,6 @@ Result<Value> find_run_of(const Value& run, const CallServer& call_server) {
 }
 
 Result<Value> start_run_of(const Value& run, Value request, Client& client, const CallServer& call_server) {
-  if (!text_at(run, "status.run").empty())
-    return Error(Code::RunNotFound, "the server no longer knows " + text_at(run, "status.run"));
   // Applied together with its Workflow, it means that version.
   const auto workflow = client.get(kWorkflow.path(namespace_of(run), text_at(request, "workflow")));
   if (!workflow.ok() && !is_not_found(workflow)) return workflow.error();
@@ -74,6 +76,18 @@ Status publish_run_status(Subject& run, const Value& view) {
                               make_condition(object, "Finished", is_final_state(state), reason, error),
                               make_condition(object, "Succeeded", state == "succeeded", reason, error)}}}));
   if (is_new) run.event(reason, text_at(view, "id") + " is " + state, state == "failed");
+  return {};
+}
+
+// No other is started in its place: it may have done its work, and the server's data may come back.
+Status publish_run_lost(Subject& run) {
+  Value status = at(run.object(), "status");
+  const bool is_new = text_at(status, "state") != "unknown";
+  const std::string why = "the server no longer knows the run that began as " + text_at(status, "run");
+  set_at(status, "state", "unknown");
+  set_at(status, "conditions", Value::List{make_condition(run.object(), "Ready", false, "RunLost", why)});
+  EZ_TRY(run.set_status(std::move(status)));
+  if (is_new) run.event("RunLost", why, true);
   return {};
 }
 
@@ -116,7 +130,13 @@ Result<Again> reconcile_run(Subject& run, Client& client, const CallServer& call
   }
   EZ_TRY(run.set_finalizer(true));
   auto view = find_run_of(object, call_server);
-  if (view.ok() && view->is_null()) view = start_run_of(object, *request, client, call_server);
+  if (view.ok() && view->is_null()) {
+    if (!text_at(object, "status.run").empty()) {
+      EZ_TRY(publish_run_lost(run));
+      return kResync;
+    }
+    view = start_run_of(object, *request, client, call_server);
+  }
   if (!view.ok()) {
     EZ_TRY(run.set_not_ready("Waiting", view.error()));
     return view.error();

@@ -217,6 +217,27 @@ class OperatorTest(unittest.TestCase):
         self.assertEqual((run["state"], run["version"]), ("cancelled", 2))
         self.until(lambda: not self.space.get("runs/second"), "the Run to go")
 
+    def test_a_run_resource_has_one_run_and_never_takes_anothers(self) -> None:
+        def set_status(status: dict | None) -> None:
+            self.space.call("PATCH", "runs/mine/status", {"status": status})
+
+        self.operate()
+        self.space.create("Workflow", "waits", {"source": WAITS + "inputs: {name: {type: string, default: nobody}}\n"})
+        self.space.create("Run", "mine", {"workflow": "waits", "inputs": {"name": "one"}})
+        own = self.says("runs/mine", "Ready", "Started")["status"]["run"]
+        for change in ({"workflow": "other"}, {"inputs": {"name": "two"}}):  # no webhook listens
+            with self.subTest(change), self.assertRaisesRegex(Refused, "spec: .*cannot change"):
+                self.space.change("runs/mine", **change)
+        copy, stranger = (self.server.call("POST", f"/v1/runs?namespace={self.space.name}", {"workflow": "waits", "labels": labels})["run"]
+                          for labels in (self.server.run(own)["labels"], {}))
+        set_status(None)
+        self.assertEqual(self.says("runs/mine", "Ready", "Started")["status"]["run"], own)
+        set_status({"run": stranger})  # as when a restored server has given its id away
+        self.assertEqual(self.says("runs/mine", "Ready", "RunLost")["status"]["state"], "unknown")
+        self.space.call("DELETE", "runs/mine")
+        self.until(lambda: not self.space.get("runs/mine"), "the Run to go")
+        self.assertEqual({run["id"]: run["state"] for run in self.runs()}, dict.fromkeys([own, copy, stranger], "running"))
+
     def test_warm_pods_take_work_once_they_are_claimed(self) -> None:
         """The test plays Agent Sandbox's controller. EZ_SANDBOX_CRDS names that project's own definitions."""
         version = {"name": "v1beta1", "served": True, "storage": True, "subresources": {"status": {}},
