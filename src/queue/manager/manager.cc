@@ -202,21 +202,20 @@ bool ManagerCore::check(Backend& backend) {
     std::lock_guard lock(backend.probe->mutex);
     answer = std::move(backend.probe->answer);
   }
-  if (answer) backend.probe.reset();
-  std::lock_guard lock(mutex_);
-  bool changed = false;
-  if (answer && answer->ok()) {
-    backend.round_trip_us = **answer;
-    changed = backend.breaker.succeeded(now_us / 1000);
-  } else if (answer) {
-    changed = backend.breaker.failed(now_us / 1000, answer->error());
-  } else if (now_us - backend.probe->blamed_us >= timeout_us) {
+  if (answer) {
+    backend.probe.reset();
+  } else {
+    if (now_us - backend.probe->blamed_us < timeout_us) return false;
     // It hangs in the broker's hands; each timeout counts as a failure of its own.
     backend.probe->blamed_us = now_us;
-    changed = backend.breaker.failed(
-        now_us / 1000,
+    answer.emplace(
         Error(Code::QueueUnreachable, "no answer for " + std::to_string(config_.check_timeout_ms) + " ms"));
   }
+  backend.guard.checked(answer->ok() ? Status() : Status(answer->error()));
+  std::lock_guard lock(mutex_);
+  if (answer->ok()) backend.round_trip_us = **answer;
+  const bool changed = answer->ok() ? backend.breaker.succeeded(now_us / 1000)
+                                    : backend.breaker.failed(now_us / 1000, answer->error());
   if (changed) backend.changed_wall = system_clock().now_ms();
   return changed;
 }

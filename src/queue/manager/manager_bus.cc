@@ -124,19 +124,20 @@ void ManagerCore::send(Backend& backend, std::vector<Message> copies, std::vecto
     std::lock_guard lock(mutex_);
     ++sending_;
   }
-  backend.bus->publish(std::move(copies), [this, &backend, places = std::move(places)](
-                                              const std::vector<Result<Receipt>>& receipts) {
-    // What the broker has not taken, or says that it had taken before, does not come back from it.
-    std::vector<Place> home;
-    for (std::size_t i = 0; i < places.size(); ++i) {
-      if (!receipts[i].ok() || receipts[i]->duplicate) home.push_back(places[i]);
-    }
-    backend.sent += places.size() - home.size();
-    backend.not_sent += home.size();
-    if (!home.empty()) log_.arrived("", home);
-    std::lock_guard lock(mutex_);
-    if (--sending_ == 0 && stop_) wake_.notify_all();
-  });
+  backend.guard.publish(
+      *backend.bus, std::move(copies),
+      [this, &backend, places = std::move(places)](const std::vector<Result<Receipt>>& receipts) {
+        // What the broker has not taken, or says that it had taken before, does not come back from it.
+        std::vector<Place> home;
+        for (std::size_t i = 0; i < places.size(); ++i) {
+          if (!receipts[i].ok() || receipts[i]->duplicate) home.push_back(places[i]);
+        }
+        backend.sent += places.size() - home.size();
+        backend.not_sent += home.size();
+        if (!home.empty()) log_.arrived("", home);
+        std::lock_guard lock(mutex_);
+        if (--sending_ == 0 && stop_) wake_.notify_all();
+      });
 }
 
 // ---- consumers ----

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "queue/manager/breaker.h"
+#include "queue/manager/broker_guard.h"
 #include "queue/manager/inlet.h"
 #include "queue/manager/manager.h"
 #include "queue/manager/migration.h"
@@ -88,8 +89,10 @@ class ManagerCore final : public Manager, public MigrationHost {
     std::int64_t blamed_us = 0;  // up to here its silence has been counted as failures
   };
   struct Backend {
-    Backend(BackendConfig given, BreakerOptions options) : config(std::move(given)), breaker(options) {}
+    Backend(BackendConfig given, BreakerOptions options)
+        : config(std::move(given)), guard(config.name), breaker(options) {}
     BackendConfig config;
+    BrokerGuard guard;
     std::unique_ptr<Bus> bus;
     Breaker breaker;                // under mutex_, as the next three
     std::int64_t changed_wall = 0;  // 0: never up yet

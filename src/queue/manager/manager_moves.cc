@@ -125,12 +125,16 @@ void ManagerCore::start_relays() {
     hooks.is_mine = [this, origin](const std::string& topic) {
       return route_of(*table(), topic).rule.origin == origin;
     };
-    hooks.count = [this](Bus* broker, std::uint64_t sent, std::uint64_t failed) {
-      for (const auto& backend : backends_) {
-        if (backend->bus.get() != broker) continue;
-        backend->sent += sent;
-        backend->not_sent += failed;
-      }
+    const auto backend_of = [this](const Bus* bus) -> Backend& {
+      return **std::find_if(backends_.begin(), backends_.end(),
+                            [bus](const auto& one) { return one->bus.get() == bus; });
+    };
+    hooks.publish = [backend_of](Bus* broker, std::vector<Message> messages, PublishCallback done) {
+      backend_of(broker).guard.publish(*broker, std::move(messages), std::move(done));
+    };
+    hooks.count = [backend_of](Bus* broker, std::uint64_t sent, std::uint64_t failed) {
+      backend_of(broker).sent += sent;
+      backend_of(broker).not_sent += failed;
     };
     relays_[origin] = std::make_unique<Relay>(log_, config_.routes[origin].topic, std::move(hooks));
   }

@@ -5,6 +5,7 @@
 #include <set>
 #include <thread>
 
+#include "queue/manager/broker_guard.h"
 #include "queue/manager/inlet.h"
 #include "queue/manager/testing.h"
 #include "queue/wait_for.h"
@@ -112,6 +113,48 @@ TEST_F(ManagerTest, MessagesGoThroughThePrimary) {
   EXPECT_TRUE(eventually([&] { return sent_to(manager(), "redis") >= before + 20; }));
   EXPECT_EQ(sent_to(manager(), "rabbit"), 0U);
   nothing_more(*consumer);
+}
+
+CallGuardFigures guard_named(const std::string& name) {
+  for (const CallGuardFigures& guard : call_guards()) {
+    if (guard.kind == "broker" && guard.name == name) return guard;
+  }
+  return {};
+}
+
+TEST_F(ManagerTest, CopiesAndDirectMessagesPassTheBrokersGuard) {
+  ASSERT_TRUE(world_.goes_to("orders.new", "redis"));
+  world_.network("redis").set(Network::State::kHung);
+  publish(plain("orders.new", "a copy"));
+  publish(plain("direct.new", "relayed"));
+  EXPECT_TRUE(eventually([] { return guard_named("redis").calls == 2; }));
+  world_.network("redis").set(Network::State::kCut);
+  EXPECT_TRUE(eventually([] { return guard_named("redis").open; }));
+  world_.network("redis").set(Network::State::kGood);
+  EXPECT_TRUE(eventually([] { return !guard_named("redis").open && guard_named("redis").calls == 0; }));
+}
+
+TEST(BrokerGuard, AFloodLeavesPlacesAndFailuresOpenIt) {
+  log::ManualClock clock;
+  BrokerGuard guard("slow", 4, clock);
+  log::TemporaryDirectory folder;
+  auto broker = open_on(log::posix_disk(), folder.path() + "/broker");
+  ASSERT_TRUE(broker.ok());
+  Network network;
+  FarBus far(network, *broker);
+  const auto send = [&](const char* topic, int times) {
+    for (int i = 0; i < times; ++i) guard.publish(far, {plain(topic, "x")}, [](const auto&) {});
+  };
+  network.set(Network::State::kHung);
+  send("flood/orders", 10);
+  send("orders", 1);
+  EXPECT_EQ(guard_named("slow").calls, 3U);
+  EXPECT_EQ(guard_named("slow").refused, 8U);
+  network.set(Network::State::kCut);
+  ASSERT_TRUE(eventually([] { return guard_named("slow").calls == 0; }));
+  send("orders", 6);
+  EXPECT_TRUE(guard_named("slow").open);
+  EXPECT_EQ(guard_named("slow").refused, 9U);
 }
 
 TEST_F(ManagerTest, ARouteOfTheEmbeddedQueueAsksNoBroker) {

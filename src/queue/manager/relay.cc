@@ -108,7 +108,8 @@ std::vector<Delivery> Relay::send(EmbeddedConsumer& consumer, std::vector<Delive
       messages.push_back(delivery.message);
       messages.back().delay_ms = 0;  // it has waited in the log
     }
-    const auto receipts = publish_and_wait(*broker, std::move(messages));
+    const auto receipts = await<std::vector<Result<Receipt>>>(
+        [&, to = broker](auto tell) { hooks_.publish(to, std::move(messages), std::move(tell)); });
     std::uint64_t sent = 0;
     std::uint64_t failed = 0;
     for (std::size_t i = 0; i < batch.size(); ++i) {

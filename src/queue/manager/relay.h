@@ -25,6 +25,7 @@ class Relay {
     // Where to publish that topic now; nullptr: nowhere.
     std::function<Bus*(const std::string& topic)> active;
     std::function<bool(const std::string& topic)> is_mine;  // another route may be before this one
+    std::function<void(Bus* broker, std::vector<Message> messages, PublishCallback done)> publish;
     std::function<void(Bus* broker, std::uint64_t sent, std::uint64_t failed)> count;
   };
 
