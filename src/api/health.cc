@@ -19,6 +19,17 @@ Status show_health(Context& context, Request& request, const DeferredPtr& answer
   return {};
 }
 
+Status report_guards(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(auto* const healer, healer_of(context, request));
+  EZ_ASSIGN(const Value body, request.json_object());
+  EZ_ASSIGN(fleet::GuardReport read, fleet::read_guard_report(body));
+  render(context, answer, [answer, healer, report = std::move(read)] {
+    healer->heard(report);
+    answer->json(200, Value(Value::Map{{"kept_ms", fleet::kGuardReportLifeMs}}));
+  });
+  return {};
+}
+
 Status list_pools(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(auto* const healer, healer_of(context, request));
   render(context, answer, [answer, healer] { answer->list(healer->pools(), ""); });
@@ -54,10 +65,14 @@ Status report_pools(Context& context, Request& request, const DeferredPtr& answe
 
 void add_health_routes(Router& router, Context& context) {
   using security::Permission;
+  constexpr std::uint64_t kGuardsBody = 512 * 1024;
   constexpr std::uint64_t kPoolsBody = 4 * 1024 * 1024;
   add_route(router, context,
             {Method::kGet, "/v1/health", Permission::kAdminRead,
              "Show what is unwell and what is done about it", show_health});
+  add_route(router, context,
+            {Method::kPost, "/v1/health", Permission::kAgentWork,
+             "Report how a worker's calls to MCP servers fare", report_guards, kGuardsBody});
   add_route(router, context,
             {Method::kGet, "/v1/pools", Permission::kAdminRead,
              "List pools of workers with their last decision", list_pools});

@@ -110,6 +110,7 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
   void interrupt() override { waits_.cancel(); }
+  void abandon_transfers() override { transfers_.cancel(); }
 
   Status fetch(const std::string& sha256, const std::string& path) override {
     return outlast_outage([&] { return fetch_once(sha256, path); });
@@ -193,7 +194,7 @@ class HttpControlPlane final : public agents::ControlPlane {
       const Code code = done.error().code();
       const bool away =
           code == Code::ServerUnreachable || code == Code::OutcomeUnknown || code == Code::ShuttingDown;
-      if (!away || std::chrono::steady_clock::now() > until || waits_.wait_for(kOutagePause)) return done;
+      if (!away || std::chrono::steady_clock::now() > until || transfers_.wait_for(kOutagePause)) return done;
     }
   }
 
@@ -210,6 +211,7 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
   Cancellation waits_;
+  Cancellation transfers_;
   const std::unique_ptr<http::Client> client_;
 };
 

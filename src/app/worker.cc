@@ -288,6 +288,7 @@ Status work(const cli::AgentOptions& options) {
     }
   }
   EZ_ASSIGN(const auto probes, start_probes(options.probes, workers));
+  const std::jthread guard_reports = start_guard_reports(options.name, server_calls);
   int signal = 0;
   while (signal == 0) {
     signal = signals.wait_for(kLook);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "base/call_guard.h"
 #include "models/gateway/gateway.h"
 #include "queue/manager/manager.h"
 
@@ -37,6 +36,15 @@ Finding key_finding(const std::string& provider, const models::KeyPool::Figures&
     }
   }
   return {"key", name, key.models.empty() ? Level::kReady : Level::kUseful};
+}
+
+Finding guard_finding(const CallGuardFigures& guard) {
+  if (guard.open)
+    return {guard.kind,        guard.name, Level::kDown, "its breaker is open: " + guard.last_failure,
+            Remedy::kSetAside, false};
+  if (guard.calls >= guard.max_calls)
+    return {guard.kind, guard.name, Level::kAlive, "all its places for calls are taken"};
+  return {guard.kind, guard.name, Level::kReady};
 }
 
 std::int64_t tokens_a_minute(const models::RateLimits& limits) {
@@ -86,19 +94,22 @@ void look_at_brokers(queue::Manager& brokers, std::vector<Finding>& findings) {
           {"broker", broker.name, broker.trouble.empty() ? Level::kUseful : Level::kAlive, broker.trouble});
     } else if (!broker.why.empty()) {
       findings.push_back({"broker", broker.name, Level::kDown, broker.why, Remedy::kFailOver});
+    } else {
+      findings.push_back({"broker", broker.name, Level::kDown});  // its first check is under way
     }
   }
 }
 
-void look_at_guards(std::vector<Finding>& findings) {
-  for (const CallGuardFigures& guard : call_guards()) {
-    if (guard.open) {
-      findings.push_back({guard.kind, guard.name, Level::kDown, "its breaker is open: " + guard.last_failure,
-                          Remedy::kSetAside, false});
-    } else if (guard.calls >= guard.max_calls) {
-      findings.push_back({guard.kind, guard.name, Level::kAlive, "all its places for calls are taken"});
-    } else {
-      findings.push_back({guard.kind, guard.name, Level::kReady});
+void look_at_guards(const std::vector<CallGuardFigures>& guards, std::vector<Finding>& findings) {
+  for (const CallGuardFigures& guard : guards) {
+    Finding finding = guard_finding(guard);
+    const auto known = std::find_if(findings.begin(), findings.end(), [&](const Finding& one) {
+      return one.name == guard.name && one.kind == guard.kind;
+    });
+    if (known == findings.end()) {
+      findings.push_back(std::move(finding));
+    } else if (known->problem.empty() && !finding.problem.empty()) {
+      *known = std::move(finding);
     }
   }
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/call_guard.h"
 #include "healing/sight.h"
 
 namespace ez::models {
@@ -18,7 +19,8 @@ namespace ez::healing {
 // Findings of providers and keys, and the tokens that each agent type has used and may use.
 void look_at_models(const models::Gateway& gateway, std::int64_t wall_ms, StateSight& seen);
 void look_at_brokers(queue::Manager& brokers, std::vector<fleet::Finding>& findings);
-void look_at_guards(std::vector<fleet::Finding>& findings);
+// Where something has a finding already, its guard only adds a problem that this lacks.
+void look_at_guards(const std::vector<CallGuardFigures>& guards, std::vector<fleet::Finding>& findings);
 [[nodiscard]] fleet::Finding look_at_disk(const std::string& folder, fleet::Depletion& trend,
                                           std::int64_t now_ms);
 

@@ -54,6 +54,18 @@ void Healer::heard(AgentId agent, std::int64_t wait_ms, bool heartbeat,
   if (ends_.size() < kMaxHeard) ends_.insert(ends_.end(), ends.begin(), ends.end());
 }
 
+void Healer::heard(const fleet::GuardReport& report) {
+  const std::lock_guard lock(mutex_);
+  worker_guards_.take(report, now_ms());
+}
+
+std::vector<CallGuardFigures> Healer::guards() {
+  std::vector<CallGuardFigures> all = call_guards();
+  const std::lock_guard lock(mutex_);
+  for (CallGuardFigures& guard : worker_guards_.sum(now_ms())) all.push_back(std::move(guard));
+  return all;
+}
+
 fleet::Advice Healer::report(fleet::PoolReport report) {
   if (const orchestration::AgentType* type = config_.types.find(report.type))
     report.capabilities.insert(report.capabilities.end(), type->capabilities.begin(),
@@ -83,7 +95,7 @@ std::optional<fleet::Sight> Healer::see() {
   fleet::Sight& sight = seen->sight;
   look_at_models(ports_.gateway, wall_ms, *seen);
   look_at_brokers(ports_.brokers, sight.findings);
-  look_at_guards(sight.findings);
+  look_at_guards(guards(), sight.findings);
   sight.findings.push_back(look_at_disk(ports_.data, disk_, now_ms()));
   const std::lock_guard lock(inbox_mutex_);
   sight.calls.swap(calls_);
@@ -177,9 +189,9 @@ void Healer::collect_metrics() {
                                                static_cast<double>(pool.advice.workers);
                                          for (const auto& [name, workers] : by_name) out.add({name}, workers);
                                        }));
-  const auto of_guards = [](auto figure) {
-    return [figure](Samples& out) {
-      for (const CallGuardFigures& guard : call_guards())
+  const auto of_guards = [this](auto figure) {
+    return [this, figure](Samples& out) {
+      for (const CallGuardFigures& guard : guards())
         out.add({guard.kind, guard.name}, static_cast<double>(guard.*figure));
     };
   };

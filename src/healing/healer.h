@@ -11,6 +11,7 @@
 
 #include "base/cancellation.h"
 #include "base/clock.h"
+#include "fleet/worker_guards.h"
 #include "healing/dependencies.h"
 #include "healing/machine_pool.h"
 #include "telemetry/metrics.h"
@@ -42,6 +43,7 @@ class Healer {
 
   // Quick enough for an I/O thread. Beyond a bound between two looks, calls and ends are dropped.
   void heard(AgentId agent, std::int64_t wait_ms, bool heartbeat, const std::vector<fleet::AttemptEnd>& ends);
+  void heard(const fleet::GuardReport& report);
   [[nodiscard]] fleet::Advice report(fleet::PoolReport report);
   [[nodiscard]] Value health() const;
   [[nodiscard]] Value::List pools() const;
@@ -51,6 +53,7 @@ class Healer {
   [[nodiscard]] std::int64_t offset_ms() const { return ports_.clock.now_ms() - now_ms(); }
   [[nodiscard]] bool has_pools() const;
   [[nodiscard]] std::optional<fleet::Sight> see();
+  [[nodiscard]] std::vector<CallGuardFigures> guards();  // the server's and its workers'
   void look();
   void tell(const fleet::Finding& news);
   void collect_metrics();
@@ -68,6 +71,7 @@ class Healer {
 
   mutable std::mutex mutex_;
   fleet::Advisor advisor_;
+  fleet::WorkerGuards worker_guards_;
   std::deque<Value> events_;  // the newest
 
   std::vector<telemetry::CollectHandle> collected_;

@@ -2,6 +2,7 @@
 import json
 import os
 import signal
+import socket
 import sys
 import unittest
 from contextlib import suppress
@@ -91,6 +92,28 @@ class HealingTest(unittest.TestCase):
         self.assertEqual(self.server.stop(), 0)
         self.assertFalse(Path(f"/proc/{process}").exists())
 
+    def test_a_draining_worker_keeps_results_and_artifacts_until_the_server_is_back(self) -> None:
+        def since_the_drain() -> str:
+            return self.server.log.read_text().rpartition('"draining"')[2]
+
+        self.serve(autoscaling={name: {"type": "exec", "min": 1, "max": 1, "capabilities": [name]} for name in ("plain", "files")})
+        plain = HeldTasks(self.server, self.shown, 1, agent={"capabilities": ["plain"]})
+        files = HeldTasks(self.server, self.shown, 1, agent={"capabilities": ["files"]},  # so large an output goes as an artifact
+                          run=f"printf '\"%30000s\"' x > $EZ_OUTPUT; until [ -e {plain.file} ]; do sleep 0.1; done")
+        wait_until(lambda: len(plain.busy()) == 2, "work")
+        workers = [self.process_of(name) for name in plain.busy()]
+        wait_until(lambda: all(map(children, workers)), "their sandboxes")
+        self.server.kill()
+        try:
+            wait_until(lambda: self.server.log.read_text().count('"draining"') == 2, "the drain")
+            plain.file.touch()
+            wait_until(lambda: since_the_drain().count('"work: ') >= 5, "deliveries that fail")
+            self.assertNotIn('"stopping"', since_the_drain())
+        finally:
+            self.server.start()
+        self.assertEqual(plain.finish() + files.finish(), [1, 1])
+        wait_until(lambda: since_the_drain().count('"stopping"') == 2, "both to go")
+
     def test_machines_over_ssh_fill_by_cost_and_one_that_fails_is_passed_over(self) -> None:
         try:
             sshd = Sshd().start()
@@ -168,6 +191,29 @@ class HealingTest(unittest.TestCase):
                 self.server.call("GET", "/v1/secrets")
         self.assertIn("breaker is open", self.event(address, "set_aside")["problem"])
         self.assertRegex(self.server.call("GET", "/metrics"), rb'ez_dependency_breaker_open\{kind="vault".*\} 1')
+
+    def test_the_breakers_of_a_workers_mcp_server_and_of_a_broker_show(self) -> None:
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        address = f"127.0.0.1:{closed.getsockname()[1]}"
+        provider = Provider([])
+        self.addCleanup(provider.close)
+        (self.box.data / "queues.yaml").write_text(yaml.safe_dump({"backends": {"away": {"url": f"redis://{address}"}}, "primary": "away"}))
+        self.serve("--models", provider.configure(self.box.root), types={"coder": {"runner": "llm", "models": ["scripted-1"]}},
+                   autoscaling={"coder": {"max": 1}})
+        self.server.register(json.dumps({"name": "w", "tasks": [
+            {"id": "t", "agent": {"type": "coder"}, "prompt": "Go.", "mcp": {"wiki": {"url": f"https://{address}/private?private"}}}]}))
+        for _ in range(5):
+            self.server.start_run("w")
+        self.assertRegex(self.event(address, "set_aside")["problem"], r"breaker is open.*\(worker coder-")
+        self.event("away", "fail_over")
+        self.assertNotIn("private", ez("health", data=self.box.data).stdout)
+        for kind, name in (("mcp", address), ("broker", "away")):
+            line = f'ez_dependency_breaker_open{{kind="{kind}",name="{name}"}} 1'
+            wait_until(lambda line=line: line.encode() in self.server.call("GET", "/metrics"), line)
+        for server, field in ((1, ""), ({"max_calls": 1}, ".name"), ({"name": "a", "max_calls": 0}, ".max_calls")):
+            with self.assertRaisesRegex(Problem, r"mcp\[0\]" + field):
+                self.server.call("POST", "/v1/health", {"worker": "w", "mcp": [server]})
 
     @unittest.skipUnless(LONG, "takes half a minute: EZ_LONG_HEALING=1")
     def test_a_frozen_worker_is_suspected_and_then_replaced(self) -> None:

@@ -86,6 +86,7 @@ class Worker::Impl {
     for (const std::unique_ptr<Lease>& lease : queue_) lease->token.cancel();
     changed_.notify_all();
     lock.unlock();
+    plane_.abandon_transfers();
     for (std::thread& thread : threads_) thread.join();
     lock.lock();
     deliver_until_ = Clock::now() + options_.deliver_wait;
@@ -103,6 +104,10 @@ class Worker::Impl {
   std::size_t running() const {
     std::lock_guard lock(mutex_);
     return running_.size();
+  }
+  bool holds_work() const {
+    std::lock_guard lock(mutex_);
+    return free_slots() < options_.registration.capacity;
   }
 
  private:
@@ -477,5 +482,6 @@ void Worker::drain() { impl_->drain(); }
 void Worker::stop() { impl_->stop(); }
 std::string Worker::agent() const { return impl_->agent(); }
 std::size_t Worker::running() const { return impl_->running(); }
+bool Worker::holds_work() const { return impl_->holds_work(); }
 
 }  // namespace ez::agents

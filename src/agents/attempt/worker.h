@@ -71,8 +71,10 @@ class ControlPlane : public virtual ArtifactPort {
   // The log of an item's attempt. The port is used while the item runs, by one thread.
   [[nodiscard]] virtual std::unique_ptr<LogPort> log_of(const protocol::WorkItem& item) = 0;
   // Ends waits of work() and heartbeat() early, now and for calls that come later with wait_ms > 0; the
-  // worker stops.
+  // worker drains or stops.
   virtual void interrupt() = 0;
+  // Transfers of artifacts no longer wait for a server that is away; the worker kills its work.
+  virtual void abandon_transfers() {}
 };
 
 class Worker {
@@ -110,6 +112,8 @@ class Worker {
   // The agent's id now; empty before the first registration.
   [[nodiscard]] std::string agent() const;
   [[nodiscard]] std::size_t running() const;
+  // Whether anything runs, or has a result that the control plane has not answered.
+  [[nodiscard]] bool holds_work() const;
 
  private:
   class Impl;

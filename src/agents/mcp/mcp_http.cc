@@ -13,6 +13,7 @@
 #include "base/call_guard.h"
 #include "base/json.h"
 #include "base/sse.h"
+#include "http/url.h"
 
 namespace ez::agents {
 namespace {
@@ -33,15 +34,32 @@ bool has_authorization(const McpServer& server) {
   });
 }
 
+// Host and port: each task has a name of its own for a server, and the rest of the address may hold a key.
+std::string shown_mcp_address(const McpServer& server) {
+  const std::string_view url = server.url;
+  const auto address =
+      http::parse_server_address(url.substr(0, url.find_first_of("/?#", url.find("://") + 3)));
+  return address.ok() ? address->authority() : server.name;
+}
+
+// Errors of calls over TLS begin with the address, whose path is not for those who read `ez health`.
+void end_mcp_call(CallGuard::Call& place, const McpServer& server, const Result<http::WebAnswer>& answer) {
+  const std::string address = server.url.substr(0, server.url.find('?')) + ": ";
+  if (answer.ok() || !answer.error().message().starts_with(address)) return place.end_http(answer);
+  const Error& error = answer.error();
+  place.end_http(Result<http::WebAnswer>(Error(error.code(), error.message().substr(address.size()))));
+}
+
 // One for all attempts of this worker that call that address.
 std::shared_ptr<CallGuard> guard_of_mcp_server(const McpServer& server) {
   constexpr std::size_t kKeptGuards = 256;
   static std::mutex mutex;
   static std::map<std::string, std::shared_ptr<CallGuard>> guards;
   const std::lock_guard lock(mutex);
-  if (guards.size() > kKeptGuards) guards.clear();
+  if (guards.size() >= kKeptGuards && !guards.contains(server.url))
+    std::erase_if(guards, [](const auto& entry) { return entry.second.use_count() == 1; });
   std::shared_ptr<CallGuard>& guard = guards[server.url];
-  if (!guard) guard = std::make_shared<CallGuard>(CallGuardOptions{"mcp", server.name, 256});
+  if (!guard) guard = std::make_shared<CallGuard>(CallGuardOptions{"mcp", shown_mcp_address(server), 256});
   return guard;
 }
 
@@ -119,10 +137,11 @@ class McpHttp::Listener {
     const std::shared_ptr<CallGuard> guard = guard_of_mcp_server(http_.server_);
     EZ_ASSIGN(CallGuard::Call place, guard->begin());
     auto answer = http_.web_.send(request);
+    const bool slow_tool = late() && call_.message.string_or("method", "") == "tools/call";
     if (kind_ == Kind::kStream) {
-      place.succeeded();   // a stream may end early and be taken up again
-    } else if (!late()) {  // a slow tool is no fault of the server
-      place.end_http(answer);
+      place.succeeded();      // a stream may end early and be taken up again
+    } else if (!slow_tool) {  // that is no fault of the server
+      end_mcp_call(place, http_.server_, answer);
     }
     return answer;
   }
@@ -250,7 +269,11 @@ Status McpHttp::notify(const McpCall& call) {
   for (const auto& [name, value] : call.headers) {
     if (name == "MCP-Protocol-Version") session_version_ = value;
   }
+  const std::shared_ptr<CallGuard> guard = guard_of_mcp_server(server_);
+  auto place = guard->begin();
+  if (!place.ok()) return Error(Code::McpFailed, place.error().message());
   const auto answer = web_.send(request_of(call, call.message));
+  end_mcp_call(*place, server_, answer);
   if (!answer.ok())
     return Error(Code::McpFailed, "the MCP server " + server_.name + ": " + answer.error().message());
   if (answer->status >= 400)
