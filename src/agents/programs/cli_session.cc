@@ -1,6 +1,7 @@
 #include "agents/programs/cli_session.h"
 
 #include "agents/conversation/session_files.h"
+#include "agents/programs/claude_session.h"
 #include "agents/programs/usage_check.h"
 #include "agents/sandbox/files.h"
 #include "orchestration/agent_types/agent_types_cli.h"
@@ -48,11 +49,19 @@ Status CliSession::show_in(SandboxSpec& spec) const {
   return {};
 }
 
+void CliSession::complete_session() {
+  if (cli_.session.front() != kClaudeSessions) return;
+  const Result<bool> found = complete_claude_session(folder() + "/0", talk_.transcript_path());
+  if (!found.ok()) attempt_.log().note("its session may lack the last turn: " + found.error().to_string());
+  broken_ = found.ok() && !*found;
+}
+
 Status CliSession::run(std::string more, const Life& life) {
   bool done = more.empty() && talk_.last_words().has_value();
   while (true) {
     EZ_ASSIGN(const std::string news, talk_.listen());
     if (done && news.empty()) return {};
+    if (resumes()) complete_session();
     std::string words = as_paragraphs(more, resumes() ? news : talk_.everything());
     if (resumes() && words.empty()) words = "You were interrupted. Go on where you were.";
     life_ = {};

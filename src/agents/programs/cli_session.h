@@ -43,6 +43,7 @@ class CliSession {
   };
 
   [[nodiscard]] std::string folder() const;
+  void complete_session();
   void confirm();
   [[nodiscard]] bool is_at_turn(const CliReport& report, const Inbox::Server& server);
   [[nodiscard]] Status watch_repeats(const CliReport& report);
