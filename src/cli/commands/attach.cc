@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/question_text.h"
+#include "cli/saved_text.h"
 #include "cli/signals.h"
 #include "cli/text.h"
 
@@ -45,13 +46,16 @@ class Attachment {
       EZ_TRY(show_log());
       attempt_ = attempt;
       offset_ = 0;
+      holds_ = false;
     }
     EZ_TRY(show_log());
     if (state != "running") holds_ = false;
     const Value* found = view.find("question");
     const Value question = found == nullptr ? Value() : *found;
     if (!question.is_null() && question != question_)
-      session_.out << "The agent asks; your next line answers:\n" << question_text(question);
+      session_.out << (shell_ ? "The agent asks; after /back your next line answers:\n"
+                              : "The agent asks; your next line answers:\n")
+                   << question_text(question);
     question_ = question;
     if (state == "succeeded" || state == "failed" || state == "cancelled" || state == "skipped") over_ = true;
     if (state != state_ && question.is_null())
@@ -91,30 +95,40 @@ class Attachment {
     if (!reads_ && holds_) hand_back("");
   }
 
-  void take_line(const std::string& line) {
+  void take_line(const std::string& typed) {
+    const std::string line = trimmed(typed);
     if (line.empty() || over_) return;
     if (line == "/quit") {
       over_ = true;
     } else if (line == "/take") {
-      holds_ = true;  // also when it is refused: what is meant for a shell must not go to the agent
-      send("/tell", Value::Map{{"kind", "take"}});
+      shell_ = true;  // also when it is refused: what is meant for a shell must not go to the agent
+      holds_ = send("/tell", Value::Map{{"kind", "take"}}) || holds_;
     } else if (line == "/back" || line.starts_with("/back ")) {
       hand_back(line.substr(std::min(line.size(), std::string_view("/back ").size())));
-    } else if (!holds_ && !question_.is_null()) {
+    } else if (shell_ && !holds_) {
+      session_.err
+          << "Not run: you do not have the workspace. /take asks for it, /back returns to the agent.\n";
+    } else if (!shell_ && !question_.is_null()) {
       send("/answer", answer_body(std::exchange(question_, {}), line));
     } else {
-      send("/tell", Value::Map{{"kind", holds_ ? "command" : "tell"}, {"text", line}});
+      send("/tell", Value::Map{{"kind", shell_ ? "command" : "tell"}, {"text", line}});
     }
   }
 
+  // Without a /take before it, it frees a workspace whose holder has gone.
   void hand_back(const std::string& words) {
-    holds_ = false;
-    send("/tell", Value::Map{{"kind", "back"}, {"text", words}});
+    if (holds_ || !shell_) {
+      holds_ = !send("/tell", Value::Map{{"kind", "back"}, {"text", words}}) && holds_;
+    } else if (!words.empty()) {
+      send("/tell", Value::Map{{"text", words}});
+    }
+    shell_ = holds_;
   }
 
-  void send(const std::string& route, const Value& body) {
-    if (const auto sent = api_.post(task_ + route, body); !sent.ok())
-      session_.err << "Not sent: " << printable(sent.error().to_string()) << "\n";
+  bool send(const std::string& route, const Value& body) {
+    const auto sent = api_.post(task_ + route, body);
+    if (!sent.ok()) session_.err << "Not sent: " << printable(sent.error().to_string()) << "\n";
+    return sent.ok();
   }
 
   Session& session_;
@@ -126,6 +140,7 @@ class Attachment {
   Value question_;
   std::string typed_;
   bool reads_ = true;
+  bool shell_ = false;  // lines are meant as commands
   bool holds_ = false;  // the workspace
   bool over_ = false;
 };
