@@ -159,10 +159,10 @@ Status say_to_task(Context& context, Request& request, const DeferredPtr& answer
 
 Value news_for_worker(Context& context, const core::Task& task, const LiveAgents::Report& report) {
   models::Ledger& ledger = context.services.gateway->ledger();
-  const models::AccountPtr account = ledger.known(task.fence);
+  const models::AccountPtr account = report.guest ? nullptr : ledger.known(task.fence);
   const models::Ledger::Total total = account ? ledger.total(account) : models::Ledger::Total();
   return Value::Map{{"said", core::said_view(task, report.heard)},
-                    {"held", context.live_agents->renew(task.fence, report)},
+                    {"held", !report.guest && context.live_agents->renew(task.fence, report)},
                     {"calls", static_cast<std::int64_t>(total.sum.calls + total.refused)},
                     {"under_way", static_cast<std::int64_t>(total.under_way)},
                     {"server", context.started_ms}};
@@ -174,6 +174,7 @@ Status exchange_with_worker(Context& context, Request& request, const DeferredPt
   const std::string key = fields.need_line("key", 256);
   LiveAgents::Report report;
   report.heard = fields.number("heard", 0, 0, INT32_MAX);
+  report.guest = fields.flag("guest", false);
   report.steerable = fields.flag("steerable", false);
   report.hold = fields.flag("hold", false);
   report.silence = fields.text("silence", kMaxAgentReportBytes);
@@ -201,7 +202,11 @@ Status exchange_with_worker(Context& context, Request& request, const DeferredPt
 
 void add_conversation_routes(Router& router, Context& context) {
   context.live_agents = std::make_shared<LiveAgents>(context.services.clock);
-  context.kept_answers = std::make_shared<KeptAnswers>(context.services.clock);
+  const Services& services = context.services;
+  context.kept_answers = std::make_shared<KeptAnswers>(
+      services.clock, services.gateway == nullptr
+                          ? nullptr
+                          : std::make_shared<AnswerFiles>(services.data_dir / "answers", services.data_keys));
   add_route(router, context,
             {Method::kGet, "/v1/questions", Permission::kRunRead, "List what agents ask", list_questions});
   add_route(router, context,

@@ -1,5 +1,7 @@
 #include "api/kept_answers.h"
 
+#include <algorithm>
+
 #include "base/sha256.h"
 
 namespace ez::api {
@@ -17,12 +19,14 @@ constexpr std::int64_t kKeptSweepMs = 60'000;
 class KeptAnswers::Recording final : public models::CallClient {
  public:
   Recording(const models::CallRequest& request, Client client, std::function<bool()> is_gone,
-            std::shared_ptr<std::atomic<std::size_t>> all_bytes)
+            std::shared_ptr<std::atomic<std::size_t>> all_bytes, std::shared_ptr<AnswerFiles> files)
       : endpoint_(request.endpoint),
-        hash_(sha256_hex(request.body)),
+        digest_(sha256_hex(request.body) + std::string(models::path_of(endpoint_))),
+        name_(AnswerFiles::name_of(request.account->info.fence, digest_)),
         client_(std::move(client)),
         is_gone_(std::move(is_gone)),
-        all_bytes_(std::move(all_bytes)) {}
+        all_bytes_(std::move(all_bytes)),
+        files_(std::move(files)) {}
   ~Recording() override { *all_bytes_ -= body_.size(); }
 
   void answer(int status, http::HeaderList headers, std::string body) override {
@@ -50,8 +54,8 @@ class KeptAnswers::Recording final : public models::CallClient {
   // Whether the client of `next`, a call that is not made yet, gets this answer.
   [[nodiscard]] bool pass_to(const Recording& next) {
     const std::lock_guard lock(mutex_);
-    if (next.endpoint_ != endpoint_ || next.hash_ != hash_ || !whole_) return false;
-    if (ended_ ? !missed_ || status_ != 200 : !missed_ && !is_gone_()) return false;
+    if (next.name_ != name_ || !whole_) return false;
+    if (ended_ ? !missed_ || !good_ : !missed_ && !is_gone_()) return false;
     heir_ = next.client_;
     if (ended_) answer_heir();
     return true;
@@ -60,6 +64,24 @@ class KeptAnswers::Recording final : public models::CallClient {
     const std::lock_guard lock(mutex_);
     missed_ = true;
   }
+  // Before its end. The status does not say it: a stream that breaks off began with 200 too.
+  void succeed() { good_ = true; }
+  // In place of a call; false: the file is damaged.
+  [[nodiscard]] bool answer_from(std::string sealed) {
+    auto kept = files_->open(std::move(sealed), digest_);
+    saved_ = true;
+    if (!kept) return false;
+    succeed();
+    answer(200, std::move(kept->headers), std::move(kept->body));
+    return true;
+  }
+  // Nothing of it stays on the disk.
+  void drop() {
+    const std::lock_guard lock(mutex_);
+    if (files_ && saved_) files_->remove(name_);
+    files_.reset();
+  }
+  [[nodiscard]] const std::string& name() const { return name_; }
 
  private:
   void keep(std::string_view bytes, bool missed) {
@@ -74,7 +96,12 @@ class KeptAnswers::Recording final : public models::CallClient {
   void end() {
     const std::lock_guard lock(mutex_);
     ended_ = true;
+    if (status_ != 200) good_ = false;
     client_.reset();
+    if (files_ && good_ && whole_) {
+      saved_ = true;
+      files_->save(name_, digest_, {headers_, body_});
+    }
     if (heir_) answer_heir();
   }
 
@@ -87,37 +114,83 @@ class KeptAnswers::Recording final : public models::CallClient {
   }
 
   const models::Endpoint endpoint_;
-  const std::string hash_;
+  const std::string digest_;
+  const std::string name_;
   Client client_;
   const std::function<bool()> is_gone_;
   const std::shared_ptr<std::atomic<std::size_t>> all_bytes_;
   int status_ = 200;  // the call's own until it has ended, like the next
   http::HeaderList headers_;
   std::mutex mutex_;
+  std::shared_ptr<AnswerFiles> files_;
   std::string body_;
   Client heir_;
+  std::atomic<bool> good_{false};
+  bool saved_ = false;
   bool whole_ = true;
   bool missed_ = false;
   bool ended_ = false;
 };
 
-KeptAnswers::Client KeptAnswers::begin(const models::CallRequest& request, Client client,
+KeptAnswers::KeptAnswers(Clock& clock, std::shared_ptr<AnswerFiles> files)
+    : clock_(clock), files_(std::move(files)) {
+  if (!files_) return;
+  for (auto& [fence, sealed] : files_->load(kMaxAllKeptBytes))
+    leases_[fence] = {{}, std::move(sealed), clock_.now_ms()};
+}
+
+KeptAnswers::Client KeptAnswers::begin(models::CallRequest& request, Client client,
                                        std::function<bool()> is_gone) {
-  auto next = std::make_shared<Recording>(request, std::move(client), std::move(is_gone), bytes_);
+  auto next = std::make_shared<Recording>(request, std::move(client), std::move(is_gone), bytes_, files_);
   const std::lock_guard lock(mutex_);
   const std::int64_t now = clock_.now_ms();
-  if (now - swept_ms_ > kKeptSweepMs) {
-    swept_ms_ = now;
-    std::erase_if(leases_, [now](const auto& each) { return now - each.second.last_ms > kKeptAnswerMs; });
-  }
+  if (now - swept_ms_ > kKeptSweepMs) sweep(now);
   Calls& calls = leases_[request.account->info.fence];
   calls.last_ms = now;
-  for (const auto& earlier : calls.recordings) {
-    if (earlier->pass_to(*next)) return nullptr;
+  auto& kept = calls.recordings;
+  auto replaced =
+      std::find_if(kept.begin(), kept.end(), [&](const auto& each) { return each->name() == next->name(); });
+  if (replaced != kept.end() && (*replaced)->pass_to(*next)) return nullptr;
+  if (replaced == kept.end() && kept.size() == kKeptCallsOfLease) {
+    replaced = kept.begin();
+    drop_inherited(calls);
   }
-  if (calls.recordings.size() == kKeptCallsOfLease) calls.recordings.erase(calls.recordings.begin());
-  calls.recordings.push_back(next);
+  if (replaced != kept.end()) {
+    (*replaced)->drop();
+    kept.erase(replaced);
+  }
+  kept.push_back(next);
+  const auto inherited = calls.inherited.extract(next->name());
+  if (!inherited.empty() && next->answer_from(std::move(inherited.mapped()))) return nullptr;
+  request.on_end = [next, also = std::move(request.on_end)](const models::CallSummary& call) {
+    if (call.outcome == "ok" || call.outcome == "replayed") next->succeed();
+    if (also) also(call);
+  };
   return next;
+}
+
+void KeptAnswers::drop_inherited(Calls& calls) {
+  for (const auto& each : calls.inherited) files_->remove(each.first);
+  calls.inherited.clear();
+}
+
+void KeptAnswers::drop(Calls& calls) {
+  drop_inherited(calls);
+  for (const auto& recording : calls.recordings) recording->drop();
+}
+
+void KeptAnswers::sweep(std::int64_t now_ms) {
+  swept_ms_ = now_ms;
+  for (auto each = leases_.begin(); each != leases_.end();) {
+    const bool old = now_ms - each->second.last_ms > kKeptAnswerMs;
+    if (old) drop(each->second);
+    each = old ? leases_.erase(each) : std::next(each);
+  }
+}
+
+bool KeptAnswers::knows(Fence fence) {
+  const std::lock_guard lock(mutex_);
+  return leases_.contains(fence);
 }
 
 void KeptAnswers::orphan(Fence fence) {
@@ -129,7 +202,7 @@ void KeptAnswers::orphan(Fence fence) {
 
 void KeptAnswers::forget(Fence fence) {
   const std::lock_guard lock(mutex_);
-  leases_.erase(fence);
+  if (const auto calls = leases_.extract(fence); !calls.empty()) drop(calls.mapped());
 }
 
 }  // namespace ez::api

@@ -1,7 +1,8 @@
 // Answers of models that their agent did not get. Its call goes on when it is gone, and the same request of
 // the same lease is given that answer instead of a second call.
 //
-// In memory. Thread-safe. Bounds: a few calls of a lease, for an hour; the size of one and of all.
+// In memory and in files. Thread-safe. Bounds: a few calls of a lease, for an hour; the size of one and of
+// all.
 #pragma once
 
 #include <atomic>
@@ -11,6 +12,7 @@
 #include <mutex>
 #include <vector>
 
+#include "api/answer_files.h"
 #include "models/gateway/gateway.h"
 
 namespace ez::api {
@@ -19,11 +21,12 @@ class KeptAnswers {
  public:
   using Client = std::shared_ptr<models::CallClient>;
 
-  explicit KeptAnswers(Clock& clock) : clock_(clock) {}
+  // Reads what an earlier server has kept. `files` is null where no model is called.
+  KeptAnswers(Clock& clock, std::shared_ptr<AnswerFiles> files);
 
   // The client to make the call with. Null: no call is needed, `client` gets the answer to an earlier one.
-  [[nodiscard]] Client begin(const models::CallRequest& request, Client client,
-                             std::function<bool()> is_gone);
+  [[nodiscard]] Client begin(models::CallRequest& request, Client client, std::function<bool()> is_gone);
+  [[nodiscard]] bool knows(Fence fence);
   // Its worker has died: what was sent last may not have been written down.
   void orphan(Fence fence);
   void forget(Fence fence);
@@ -32,10 +35,15 @@ class KeptAnswers {
   class Recording;
   struct Calls {
     std::vector<std::shared_ptr<Recording>> recordings;
+    AnswerFiles::Sealed inherited;  // from an earlier server
     std::int64_t last_ms = 0;
   };
+  void drop_inherited(Calls& calls);
+  void drop(Calls& calls);
+  void sweep(std::int64_t now_ms);
 
   Clock& clock_;
+  const std::shared_ptr<AnswerFiles> files_;
   const std::shared_ptr<std::atomic<std::size_t>> bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
   std::mutex mutex_;
   std::map<Fence, Calls> leases_;

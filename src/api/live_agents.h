@@ -21,6 +21,7 @@ class LiveAgents {
  public:
   struct Report {
     std::int64_t heard = 0;
+    bool guest = false;      // one of several agents of the lease: it only fetches messages
     bool steerable = false;  // its calls are held while a message waits
     bool hold = false;       // and in any case
     std::string silence;     // why it seems stuck; empty: it does not

@@ -108,7 +108,8 @@ class ModelClient final : public models::CallClient {
 void start_call(Context& context, models::CallRequest request, const std::shared_ptr<ModelClient>& client) {
   std::shared_ptr<models::CallClient> receiver = client;
   const Fence fence = request.account->info.fence;
-  if (request.endpoint != ModelEndpoint::kCountTokens && context.live_agents->find(fence)) {
+  if (request.endpoint != ModelEndpoint::kCountTokens &&
+      (context.live_agents->find(fence) || context.kept_answers->knows(fence))) {
     const auto refuse = [client, endpoint = request.endpoint] {
       models::Gateway::refuse(endpoint, overloaded("the agent was stopped for a message"), *client);
     };

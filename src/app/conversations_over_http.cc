@@ -5,6 +5,8 @@
 namespace ez::app {
 namespace {
 
+constexpr std::size_t kMostAgentsOfAttempt = 16;  // voters, for example
+
 class HttpConversations final : public agents::ConversationPort {
  public:
   explicit HttpConversations(std::unique_ptr<http::Client> client) : client_(std::move(client)) {}
@@ -28,7 +30,7 @@ class HttpConversations final : public agents::ConversationPort {
 
 Result<std::unique_ptr<agents::ConversationPort>> conversations_over_http(http::ClientOptions options,
                                                                           std::size_t attempts) {
-  options.max_connections = attempts;
+  options.max_connections = attempts * kMostAgentsOfAttempt;
   EZ_ASSIGN(auto client, http::Client::create(std::move(options)));
   return std::unique_ptr<agents::ConversationPort>(std::make_unique<HttpConversations>(std::move(client)));
 }

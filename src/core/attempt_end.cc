@@ -203,6 +203,8 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
       detail->conflict.clear();
       run.head = command.head();
       task.detail = std::move(detail);
+      note_heard(task, command.heard());
+      remark_on_unheard(task);
       complete(context, run, index, TaskEvent::kSucceed);
       return leave_merge_queue(context, run, index);
     case pb::ReportResult::CONFLICT:

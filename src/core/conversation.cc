@@ -115,8 +115,11 @@ void remark_on_unheard(Task& task) {
   const auto unheard = [&](const pb::Said& said) {
     return said.number() > conversation.heard() && said.kind() == pb::Said::TELL && said.by() != "ez";
   };
+  const auto& remarks = task.get().remarks;
+  if (std::any_of(remarks.begin(), remarks.end(), [](const auto& each) { return each.kind == "not_heard"; }))
+    return;
   if (std::none_of(conversation.said().begin(), conversation.said().end(), unheard) ||
-      task.get().remarks.size() >= kMaxRemarks)
+      remarks.size() >= kMaxRemarks)
     return;
   auto detail = task.edit();
   detail->remarks.push_back({"not_heard", "its agent was done before a person's message reached it", {}});

@@ -24,6 +24,7 @@
 #include "agents/workspace/secret_mark.h"
 #include "base/json.h"
 #include "orchestration/file/shell_place.h"
+#include "protocol/session.h"
 
 namespace ez::agents {
 namespace {
@@ -39,6 +40,16 @@ std::vector<std::string> shell_for(const std::string& shell, const std::string& 
   if (!strict) return {shell, script_path};
   if (shell == "/bin/bash") return {shell, "-eo", "pipefail", script_path};
   return {shell, "-e", script_path};
+}
+
+// The next attempt believes the artifact of that name: what people said, and which commit to go on with.
+void free_session_name(std::vector<protocol::ArtifactRef>& artifacts) {
+  std::string name(protocol::kSessionArtifact);
+  const auto has_name = [&name](const protocol::ArtifactRef& each) { return each.name == name; };
+  const auto own = std::find_if(artifacts.begin(), artifacts.end(), has_name);
+  if (own == artifacts.end()) return;
+  while (std::any_of(artifacts.begin(), artifacts.end(), has_name)) name.insert(0, "task-");
+  own->name = name;
 }
 
 WorkspaceMode mode_of(const protocol::WorkItem& item) {
@@ -71,6 +82,7 @@ protocol::TaskResult Attempt::execute(Body& body) {
         artifact.name = "ez-" + artifact.name;
       result_.artifacts.push_back(std::move(artifact));
     }
+    if (!item_.prompt.empty()) free_session_name(result_.artifacts);
     const std::string before = workspace_->start();
     finish_workspace();
     workspace_.reset();

@@ -163,6 +163,9 @@ class Attempt {
   // The account that this worker's agent works with has reached a limit until then: the attempt counts as
   // none.
   void put_off(std::int64_t until_ms) { put_off_until_ms_ = until_ms; }
+  // The number of the last message of people that has reached its agent.
+  void set_heard(std::int64_t number) { result_.heard = number; }
+  [[nodiscard]] std::int64_t heard() const { return result_.heard; }
   void set_exit_code(int code) { result_.exit_code = code; }
   // What the agent says that the attempt cost; counted when the gateway metered nothing of it.
   void claim_cost(std::int64_t microusd) { result_.cost_microusd = microusd; }

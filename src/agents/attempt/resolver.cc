@@ -137,6 +137,7 @@ Result<bool> Resolver::settle(Workspace& place, const MergeProblem& problem) {
     inner.set_variable("EZ_MERGE", "/ez/merge");
     inner.share_environment(attempt_);
     guest = inner.work_in(place, **body);
+    attempt_.set_heard(inner.heard());
   } else {
     guest.status = body.error();
     guest.final = true;

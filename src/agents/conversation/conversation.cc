@@ -42,13 +42,13 @@ std::string said_text(const Value& said) {
 
 }  // namespace
 
-Conversation::Conversation(Attempt& attempt, ConversationPort* port)
+Conversation::Conversation(Attempt& attempt, Inbox::Role role)
     : attempt_(attempt),
       rules_(orchestration::conversation_rules_of(attempt.item().conversation)),
       path_(transcript_of(attempt)),
       transcript_(path_) {
   read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
-  inbox_.emplace(port, attempt.item().model_gateway.key, received_);
+  inbox_.emplace(attempt.ports().conversations, attempt.item().model_gateway.key, received_, role);
   if (const Value* said = attempt.item().conversation.find("said"); said != nullptr && said->is_list()) {
     for (const Value& message : said->as_list()) inbox_->put(message);
   }
@@ -57,7 +57,7 @@ Conversation::Conversation(Attempt& attempt, ConversationPort* port)
 Conversation& Conversation::of(Attempt& attempt, std::unique_ptr<Conversation>& own) {
   if (attempt.conversation() != nullptr) return *attempt.conversation();
   ::unlink(transcript_of(attempt).c_str());  // of another guest of that place
-  own = std::make_unique<Conversation>(attempt, nullptr);
+  own = std::make_unique<Conversation>(attempt, Inbox::Role::kGuest);
   return *own;
 }
 
@@ -79,7 +79,7 @@ void Conversation::apply(std::string_view type, const Value& line) {
     add_words(std::string(line.string_or("text", "")));
   } else if (type == "heard") {
     unheard_.clear();
-    heard_ = received_;
+    attempt_.set_heard(received_);
     has_session_ = line.bool_or("session", false);
   } else if (type == "start") {
     last_words_.reset();

@@ -16,9 +16,9 @@ namespace ez::agents {
 
 class Conversation {
  public:
-  // The attempt has its workspace. Without a port it has only what the work item says.
-  Conversation(Attempt& attempt, ConversationPort* port);
-  // The attempt's; or, for an agent that nobody can talk to, a new one in `own`.
+  // The attempt has its workspace. Without a server it has only what the work item says.
+  Conversation(Attempt& attempt, Inbox::Role role);
+  // The attempt's; or, for a guest (a racer, voter, reviewer, resolver), a new one in `own`.
   [[nodiscard]] static Conversation& of(Attempt& attempt, std::unique_ptr<Conversation>& own);
 
   [[nodiscard]] const orchestration::ConversationRules& rules() const { return rules_; }
@@ -38,7 +38,6 @@ class Conversation {
   // All that listen() ever gave, for an agent that begins anew.
   [[nodiscard]] std::string everything() const;
   [[nodiscard]] bool has_session() const { return has_session_; }
-  [[nodiscard]] std::int64_t heard() const { return heard_; }
   // TASK_CANCELLED, COMMAND_TIMEOUT.
   [[nodiscard]] Status wait_for_server();
 
@@ -78,7 +77,6 @@ class Conversation {
   std::string unheard_;
   std::string everything_;
   std::int64_t received_ = 0;
-  std::int64_t heard_ = 0;
   bool has_session_ = false;
   bool has_tool_ = false;
   std::string taken_by_;

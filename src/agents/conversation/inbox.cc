@@ -12,8 +12,12 @@ constexpr std::size_t kMaxSilenceBytes = 300;
 
 }  // namespace
 
-Inbox::Inbox(ConversationPort* port, std::string key, std::int64_t heard)
-    : port_(key.empty() ? nullptr : port), key_(std::move(key)), fetched_(heard), heard_(heard) {
+Inbox::Inbox(ConversationPort* port, std::string key, std::int64_t heard, Role role)
+    : port_(key.empty() ? nullptr : port),
+      key_(std::move(key)),
+      guest_(role == Role::kGuest),
+      fetched_(heard),
+      heard_(heard) {
   if (port_ != nullptr) thread_ = std::thread([this] { poll(); });
 }
 
@@ -44,6 +48,7 @@ Value Inbox::report() const {
   const std::lock_guard lock(mutex_);
   return Value::Map{
       {"key", key_},
+      {"guest", guest_},
       {"heard", heard_},
       {"steerable", hold_ != Hold::kNever},
       {"hold", holds()},
@@ -58,12 +63,15 @@ Inbox::Server Inbox::exchange() {
   const Result<Value> answer = port_->exchange(report(), closed_);
   const Value news = answer.ok() ? *answer : Value();
   if (const Value* said = news.find("said"); said != nullptr && said->is_list()) {
-    for (const Value& message : said->as_list()) put(message);
+    for (const Value& message : said->as_list()) {
+      if (!guest_ || (message.string_or("kind", "") == "tell" && message.string_or("by", "") != "ez"))
+        put(message);
+    }
   }
   const std::lock_guard lock(mutex_);
   const std::int64_t id = news.int_or("server", server_id_);
   server_.away = !answer.ok() && answer.error().retry();
-  if (!server_.away) server_.talks = answer.ok();
+  if (!server_.away) server_.talks = answer.ok() && !guest_;
   if (std::exchange(server_id_, id) != id || server_.away) ++server_.outages;
   server_.calls = news.int_or("calls", server_.calls);
   server_.under_way = news.int_or("under_way", 0);

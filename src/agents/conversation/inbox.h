@@ -26,7 +26,7 @@ class ConversationPort {
 class Inbox {
  public:
   struct Server {
-    bool talks = false;        // it has the endpoint
+    bool talks = false;        // it has the endpoint, and this is no guest
     bool away = false;         // it did not answer last time
     std::int64_t outages = 0;  // grows whenever it is away or another one
     std::int64_t calls = 0;    // of models
@@ -35,9 +35,12 @@ class Inbox {
   };
   // When the gateway holds the agent's calls of models back.
   enum class Hold { kNever, kForMessages, kAlways };
+  // Guests share their lease with other agents, whose calls the gateway cannot tell apart. They get what
+  // people tell, and whether the server is away.
+  enum class Role { kOwner, kGuest };
 
   // `port` may be null; `key`: of the lease; `heard`: messages up to that number are known.
-  Inbox(ConversationPort* port, std::string key, std::int64_t heard);
+  Inbox(ConversationPort* port, std::string key, std::int64_t heard, Role role);
   ~Inbox();
 
   // Now, on this thread.
@@ -61,6 +64,7 @@ class Inbox {
 
   ConversationPort* const port_;
   const std::string key_;
+  const bool guest_;
   Cancellation closed_;
   std::mutex exchange_mutex_;  // so that reports arrive in order
   mutable std::mutex mutex_;

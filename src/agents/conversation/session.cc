@@ -47,7 +47,7 @@ class SessionBody final : public Attempt::Body {
     const std::string words = kept && goes_on(kept->state) ? restore(*kept)
                               : kept                       ? changes_of(kept->state)
                                      : changes_of(accepted == nullptr ? Value() : *accepted);
-    talk_.emplace(attempt, attempt.ports().conversations);
+    talk_.emplace(attempt, Inbox::Role::kOwner);
     attempt.set_conversation(&*talk_);
     if (kept && talk_->has_session()) brief_session(kept->state);
     if (!words.empty()) talk_->brief(words);
@@ -77,7 +77,6 @@ class SessionBody final : public Attempt::Body {
 
   void report(protocol::TaskResult& result) {
     if (!talk_) return;
-    result.heard = talk_->heard();
     if (result.error_code == "AGENT_ASKED") result.question = talk_->question();
     state_.set("commit", result.commit);
     state_.set("session", talk_->has_session());
@@ -113,8 +112,6 @@ class SessionBody final : public Attempt::Body {
     EZ_TRY(write_file(path, to_json(state_) + "\n" + files_, 0600));
     EZ_ASSIGN(protocol::ArtifactRef stored, attempt_.ports().artifacts.store(path));
     stored.name = protocol::kSessionArtifact;
-    std::erase_if(result.artifacts,
-                  [&](const protocol::ArtifactRef& other) { return other.name == stored.name; });
     result.artifacts.push_back(std::move(stored));
     return {};
   }

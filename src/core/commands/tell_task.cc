@@ -19,10 +19,12 @@ std::optional<Error> check_tell_task(const Run& run, const Task& task, const pb:
     return std::nullopt;
   }
   const orchestration::Task& definition = run.definition_of(task);
-  if (!definition.prompt) return wrong("has no prompt, and so no agent to talk to");
+  const bool resolves = task.state == TaskState::kMerging && definition.resolver != nullptr &&
+                        definition.resolver->agent.type != "exec";
+  if (!definition.prompt && !resolves) return wrong("has no prompt, and so no agent to talk to");
   if (definition.for_each && task.instance == kNoInstance) return wrong("is a for_each: name an instance");
   if (is_terminal(task.state) || task.state == TaskState::kMergeQueued ||
-      task.state == TaskState::kMergeReady || task.state == TaskState::kMerging)
+      task.state == TaskState::kMergeReady || (task.state == TaskState::kMerging && !resolves))
     return wrong("has no agent at work any more" + state);
   if (command.kind() != pb::Said::TELL && task.state != TaskState::kRunning)
     return wrong("has no workspace now" + state);

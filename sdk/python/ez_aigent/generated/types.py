@@ -575,6 +575,7 @@ FetchMessagesAnswer = TypedDict("FetchMessagesAnswer", {
 FetchMessagesBody = TypedDict("FetchMessagesBody", {
     "key": "str",
     "heard": NotRequired["int"],
+    "guest": NotRequired["bool"],
     "steerable": NotRequired["bool"],
     "hold": NotRequired["bool"],
     "silence": NotRequired["str"],

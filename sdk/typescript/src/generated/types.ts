@@ -687,6 +687,8 @@ export type FetchMessagesBody = {
   key: string;
   /** Number of the last message that it has. */
   heard?: number;
+  /** One of several agents of the lease: it only fetches messages. */
+  guest?: boolean;
   /** Hold its calls of models back while a message waits. */
   steerable?: boolean;
   /** Hold them back in any case. */
