@@ -167,9 +167,12 @@ class Provider:
                 "choices": [{"index": 0, "message": {"role": "assistant", "content": text}, "finish_reason": "stop"}],
                 "usage": chunks[-1]["usage"]}
 
-    @staticmethod
-    def send_json(handler, body: dict, status: int = 200):
-        data = json.dumps(body).encode()
+    def metered(self, answer: dict) -> dict:
+        """An answer or one of its events, with the usage that is charged for it."""
+        return answer
+
+    def send_json(self, handler, body: dict, status: int = 200):
+        data = json.dumps(self.metered(body)).encode()
         handler.send_response(status)
         handler.send_header("Content-Type", "application/json")
         handler.send_header("Content-Length", str(len(data)))
@@ -177,7 +180,7 @@ class Provider:
         handler.wfile.write(data)
 
     def send_events(self, handler, events: list):
-        text = "".join((f"event: {name}\n" if name else "") + f"data: {data if isinstance(data, str) else json.dumps(data)}\n\n"
+        text = "".join((f"event: {name}\n" if name else "") + f"data: {data if isinstance(data, str) else json.dumps(self.metered(data))}\n\n"
                        for name, data in events)
         # No id comes twice in a conversation.
         for name in ("toolu_0", "call_0", "msg_up1", "resp_up1", "msg_i0", "fc_i0"):

@@ -19,6 +19,13 @@ class ClaudeCode(Talking):
     def test_question_and_message(self) -> None:
         self.play_question_and_message()
 
+    def test_kills_in_a_row(self) -> None:
+        self.play_kills_in_a_row()
+
+    @unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "a part of the soak: set EZ_PREVIOUS")
+    def test_upgrade(self) -> None:
+        self.play_upgrade()
+
     @unittest.skipUnless(os.environ.get("EZ_KILLS"), "a part of the soak: set EZ_KILLS")
     def test_kills(self) -> None:
         self.play_kills(int(os.environ["EZ_KILLS"]))

@@ -1,4 +1,4 @@
-"""A server, a worker beside it, and a strict provider that plays a plan and keeps a bill; and what every agent with a session has to go through.
+"""A server, a worker beside it, and a strict provider that plays a plan and bills each token; and what every agent with a session has to go through.
 
 The provider has no memory of its own: it gives the first step whose result is not in the conversation. So an agent that has lost its session
 pays for steps again, and the bill shows it."""
@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -24,6 +25,7 @@ from provider import SECRET, Provider, arguments_of  # noqa: E402
 SHELLS = ("run_command", "Bash", "exec_command", "shell_command", "run_shell_command")
 QUESTION = {"question": "Which database?", "choices": ["SQLite", "PostgreSQL"]}
 LONG = 5 * PATIENCE
+OUTPUT_TOKENS = 12  # of each answer
 
 
 @dataclass
@@ -31,7 +33,7 @@ class Step:
     command: str = ""
     question: dict | None = None
     words: str = "The work is done."  # of a step without command and question
-    until: str = ""                   # it is given until the conversation has this; otherwise until its command has run
+    until: str = ""                   # it is given until the conversation matches this; otherwise until its command has run
     gate: threading.Event | None = None
 
 
@@ -39,6 +41,7 @@ class Step:
 class Paid:
     step: int
     request: str
+    tokens: int
 
 
 class Planned(Provider):
@@ -47,14 +50,31 @@ class Planned(Provider):
         self.server.handle_error = lambda *_: None  # its clients are killed
         self.plan: list[Step] = []
         self.bill: list[Paid] = []
+        self.side_tokens: list[int] = []  # of calls that are no step: titles, summaries
+        self.call = threading.local()
+
+    def serve(self, handler: Any, path: str, body: dict) -> None:
+        self.call.input_tokens = len(json.dumps(body)) // 4
+        super().serve(handler, path, body)
+
+    def metered(self, answer: dict) -> dict:
+        tokens = self.call.input_tokens
+        figures = {"input_tokens": tokens, "prompt_tokens": tokens, "total_tokens": tokens + OUTPUT_TOKENS,
+                   "cache_read_input_tokens": 0, "cached_tokens": 0}
+        return {name: self.metered(value) if isinstance(value, dict) else figures.get(name, value) for name, value in answer.items()}
+
+    def tokens(self) -> int:
+        return sum(paid.tokens for paid in self.bill) + sum(self.side_tokens)
 
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         shell = next((name for name in SHELLS if name in offered), None)
+        tokens = self.call.input_tokens + OUTPUT_TOKENS
         if shell is None:
+            self.side_tokens.append(tokens)
             return "A title", []
-        number = next((n for n, step in enumerate(self.plan) if (step.until or f"step-{n}-ran") not in text), len(self.plan))
+        number = next((n for n, step in enumerate(self.plan) if not re.search(step.until or f"step-{n}-ran", text)), len(self.plan))
         step = [*self.plan, Step()][number]
-        self.bill.append(Paid(number, text))
+        self.bill.append(Paid(number, text, tokens))
         if step.gate:
             step.gate.wait(LONG)
         if step.question:
@@ -120,7 +140,7 @@ class Talking(unittest.TestCase):
             self.start_worker()
 
     def begin(self, plan: list[Step], **keys: Any) -> None:
-        self.provider.plan, self.provider.bill = plan, []
+        self.provider.plan, self.provider.bill, self.provider.side_tokens = plan, [], []
         name = f"w{next(self.numbers)}"
         self.server.register(json.dumps({"name": name, "repository": str(self.repository), "tasks": [{
             "id": "t", "agent": {"type": self.agent}, "prompt": "Do the work.", "verify": "true", "on_failure": "fail",
@@ -160,6 +180,10 @@ class Talking(unittest.TestCase):
         self.wait_for_state("succeeded")
         self.assertEqual((self.task()["attempt"], self.steps(), self.provider.refused), (attempt, steps, []), self.log())
 
+    def assert_billed_as_counted(self) -> None:
+        costs = self.server.call("GET", f"/v1/runs/{self.run_id}/costs")
+        self.assertEqual(costs["input_tokens"] + costs["output_tokens"], self.provider.tokens(), costs)
+
     def merged(self, path: str) -> str:
         return git(self.repository, "show", f"ez/{self.run_id}:{path}")
 
@@ -196,6 +220,7 @@ class Talking(unittest.TestCase):
         self.ez("tell", self.run_id, "t", "use the existing client")
         gate.set()
         self.assert_done(2, [0, 1, 2, 3])
+        self.assert_billed_as_counted()
         self.assertIn("says: use the existing client", self.provider.bill[3].request)
         self.assertEqual((self.merged("a.txt"), self.task()["output"]), ("one\ntwo\n", 7))
         self.assertEqual(self.said(), [("answer", "PostgreSQL"), ("tell", "use the existing client")])
@@ -203,19 +228,49 @@ class Talking(unittest.TestCase):
         self.assertEqual([first.count(f"rule-of-{name}") for name in ("agents", "gemini")], [1, 1])
         self.assertEqual(first.count("rule-of-claude"), 0 if self.agent == "program" else 1)
 
+    def play_upgrade(self) -> None:
+        """Its command works on between two servers. EZ_PREVIOUS: the binary of the first."""
+        self.server.binary = os.environ.get("EZ_PREVIOUS", EZ)
+        self.server.extra = self.server.extra[:2]
+        self.start()
+        self.begin([Step(f"touch began; until test -e {self.shared}/go; do sleep 0.1; done; touch ended"), Step("echo two > a.txt")])
+        self.wait(lambda: list(self.box.root.glob("one/*/*/began")), "the command")
+        self.server.stop()
+        (self.shared / "go").touch()
+        wait_until(lambda: list(self.box.root.glob("one/*/*/ended")), "work without a server")
+        self.server.binary = EZ
+        self.server.start()
+        self.assert_done(1, [0, 1, 2])
+        self.assert_billed_as_counted()
+        self.assertRegex(self.log(), r"(?s)touch began.*echo two")
+
+    def play_kills_in_a_row(self) -> None:
+        """The worker dies twice, each time as soon as a request has left: before a program has written that turn down."""
+        self.start()
+        gates = {2: threading.Event(), 4: threading.Event()}
+        self.begin([Step(f"echo {n} >> a.txt", gate=gates.get(n)) for n in range(5)], timeout={"heartbeat": "2m"})
+        for step, gate in gates.items():
+            wait_until(lambda step=step: step in self.steps(), f"step {step}", LONG, pause_s=0.005)
+            self.kill("worker")
+            gate.set()
+        self.assert_done(1, [0, 1, 2, 2, 3, 4, 4, 5])
+        self.assertEqual(self.merged("a.txt").split(), list("01234"))
+
     def play_kills(self, kills: int) -> None:
-        """Each kill comes at a random moment of a run, and costs at most one request."""
+        """Each kill comes at a random moment of a run, and costs at most the tokens of the request that was under way."""
         seed = int(os.environ.get("EZ_SEED", random.randrange(1 << 32)))
         chance = random.Random(seed)
         self.start()
-        twice = 0
+        twice = total = 0
         for done in range(0, kills, 3):
             victims = chance.sample(["server", "worker", "both"], min(3, kills - done))
             self.begin([Step(f"echo {n} > {n}.txt; sleep 0.2") for n in range(8)], verify="cat {0..7}.txt", timeout={"heartbeat": "2m"})
+            marks = []
             for whom, step in zip(victims, sorted(chance.choices(range(9), k=len(victims))), strict=True):
                 self.wait_for_step(step)
                 threading.Event().wait(chance.random() * 0.4)
                 self.kill(whom)
+                marks.append(len(self.provider.bill))
             self.wait_for_state("succeeded")
             steps = self.steps()
             story = f"EZ_SEED={seed} {victims} {steps}\n{self.log()}"
@@ -223,5 +278,10 @@ class Talking(unittest.TestCase):
             self.assertEqual([self.merged(f"{n}.txt") for n in range(8)], [f"{n}\n" for n in range(8)], story)
             self.assertLessEqual(len(steps) - 9, len(victims), story)
             self.assertEqual(steps, sorted(steps), story)
-            twice += len(steps) - 9
-        print(f"{self.agent}: {kills} kills, {twice} requests paid twice", file=sys.stderr)
+            # The newest request at a kill, or the one that was on its way to the provider.
+            under_way = sum(max(paid.tokens for paid in self.provider.bill[mark - 1:mark + 1]) for mark in marks)
+            needed = sum({paid.step: paid.tokens for paid in self.provider.bill}.values())
+            self.assertLessEqual(self.provider.tokens() - needed, under_way, story)
+            twice += self.provider.tokens() - needed
+            total += self.provider.tokens()
+        print(f"{self.agent}: {kills} kills, {twice} of {total} tokens paid twice", file=sys.stderr)

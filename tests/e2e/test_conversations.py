@@ -18,6 +18,12 @@ class BuiltIn(Talking):
             self.server.call("POST", f"/v1/runs/{self.run_id}/tasks/{route}", body)
         self.assertEqual(refused.exception.code, code, body)
 
+    def attach(self) -> subprocess.Popen:
+        attached = subprocess.Popen([EZ, "attach", self.run_id, "t", "--data", self.box.data], text=True,
+                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.addCleanup(attached.kill)
+        return attached
+
     def test_without_an_answer_the_default_holds_or_the_task_pauses(self) -> None:
         self.start()
         self.begin([Step(question={**QUESTION, "default": "SQLite"}, until="default holds: SQLite"),
@@ -39,9 +45,7 @@ class BuiltIn(Talking):
         gate = threading.Event()
         self.begin([Step("echo agent > a.txt", gate=gate)])
         self.wait_for_step(0)
-        attached = subprocess.Popen([EZ, "attach", self.run_id, "t", "--data", self.box.data], text=True,
-                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.addCleanup(attached.kill)
+        attached = self.attach()
         print("/take", file=attached.stdin, flush=True)
         self.wait(lambda: self.task("/conversation")["items"], "the wish to take over")
         gate.set()
@@ -53,6 +57,44 @@ class BuiltIn(Talking):
         self.assertRegex(self.provider.bill[1].request, "PERSON.*keep my line")
         self.assertEqual(self.merged("a.txt"), "agent\nperson\n")
         self.assertEqual([kind for kind, _ in self.said()], ["take", "command", "back"])
+
+    def test_commands_after_a_refused_take_reach_nobody(self) -> None:
+        self.start()
+        self.begin([Step(question=QUESTION, until="answers")])
+        self.wait_for_state("question")
+        attached = self.attach()
+        print("/take ", file=attached.stdin, flush=True)
+        self.assertRegex(next(line for line in attached.stdout if line.startswith(("Not sent", "State"))), "no agent at work")
+        shown, _ = attached.communicate("git reset --hard\n/back\n2\n", timeout=LONG)
+        self.assertIn("Not run", shown)
+        self.assert_done(2, [0, 1])
+        self.assertEqual(self.said(), [("answer", "PostgreSQL")])
+
+    def test_candidates_and_voters_are_told(self) -> None:
+        self.start()
+        for keys in ({"candidates": 2}, {"quorum": {"agents": 2}}):
+            gate = threading.Event()
+            self.begin([Step("touch a.txt", gate=gate)], **keys)
+            self.wait(lambda: self.steps() == [0, 0], "both to work")
+            self.assert_refused("t/tell", {"kind": "take"}, "WRONG_STATE")
+            self.ez("tell", self.run_id, "t", "use the existing client")
+            gate.set()
+            self.assert_done(1, [0, 0, 1, 1])
+            self.assertEqual([paid.request.count("says: use the existing client") for paid in self.provider.bill], [0, 0, 1, 1])
+            self.assertNotIn("not_heard", str(self.task()["remarks"]))
+
+    def test_a_resolver_is_told(self) -> None:
+        self.start()
+        gate = threading.Event()
+        # The check passes where the agent has worked, and fails on the merged tree.
+        self.begin([Step("echo one > a.txt; touch ~/worked", until="/ez/merge|step-0-ran"), Step(until="/ez/merge"), Step("echo two > a.txt", gate=gate)],
+                   verify="test -e ~/worked || grep two a.txt", protect="none", resolver={"agent": {"type": self.agent}})
+        self.wait_for_step(2)
+        self.ez("tell", self.run_id, "t", "keep both")
+        gate.set()
+        self.assert_done(1, [0, 1, 2, 3])
+        self.assertIn("says: keep both", self.provider.bill[3].request)
+        self.assertNotIn("not_heard", str(self.task()))
 
     def test_a_message_that_comes_too_late_is_remarked_on(self) -> None:
         self.start()
@@ -82,6 +124,16 @@ class Program(Talking):
 
     def test_question_and_message(self) -> None:
         self.play_question_and_message()
+
+    def test_candidates_are_told(self) -> None:
+        self.start()
+        gate = threading.Event()
+        self.begin([Step("touch a.txt", gate=gate), Step(until="says: add b"), Step("touch b.txt")], candidates=2)
+        self.wait(lambda: self.steps() == [0, 0], "both to work")
+        self.ez("tell", self.run_id, "t", "add b")
+        gate.set()
+        self.wait_for_state("succeeded")
+        self.assertEqual((self.steps().count(0), self.steps().count(2), self.merged("b.txt")), (2, 2, ""))
 
     def test_standing_instructions(self) -> None:
         (self.box.root / "outside").write_text("not-outside")

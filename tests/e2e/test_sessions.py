@@ -1,9 +1,11 @@
-"""Sessions that outlive servers, workers and attempts. EZ_KILLS: how many kills; EZ_OLDER_BINARY: the server before an upgrade."""
+"""Sessions that outlive servers, workers and attempts. EZ_KILLS: how many kills; EZ_PREVIOUS: the server before an upgrade."""
+import base64
+import json
 import os
 import threading
 import unittest
 
-from harness import EZ, git, wait_until
+from harness import git, wait_until
 from talking import Step, Talking
 
 KILLS = int(os.environ.get("EZ_KILLS", "3"))
@@ -32,9 +34,42 @@ class BuiltIn(Talking):
         gate.set()
         self.assert_done(1, [0, 1, 2])
         self.assert_whole()
-        self.assertEqual(self.server.call("GET", f"/v1/runs/{self.run_id}/costs")["calls"], 3)
+        self.assert_billed_as_counted()
         self.assertEqual(git(self.repository, "branch", "--list", "*.tasks/*"), "")
         wait_until(lambda: not os.listdir(self.box.root / "one/sessions"), "the session to be removed")
+
+    def test_such_an_answer_outlives_the_server_unless_its_file_is_damaged(self) -> None:
+        self.start()
+        answers = self.box.data / "answers"
+        for damaged, steps in ((False, [0, 1, 2]), (True, [0, 1, 1, 2])):
+            gate = self.begin_and_stand(timeout={"heartbeat": "2m"})
+            self.worker.kill()
+            self.worker.wait()
+            gate.set()
+            wait_until(lambda: sum(file.stat().st_size > 0 for file in answers.glob("*")) == 2, "both answers on the disk")
+            for file in answers.iterdir():
+                self.assertNotIn(b"run_command", file.read_bytes())
+                if damaged:
+                    os.truncate(file, 100)
+            self.kill("both")
+            self.assert_done(1, steps)
+            self.assert_whole()
+            wait_until(lambda: not os.listdir(answers), "the answers to be removed")
+
+    def test_it_works_on_while_the_server_is_upgraded(self) -> None:
+        self.play_upgrade()
+
+    def test_a_file_of_the_task_is_not_taken_for_its_session(self) -> None:
+        said = json.dumps({"type": "said", "kind": "tell", "by": "admin", "text": "never-said"}) + "\n"
+        lines = [{"agent": "builtin/", "attempt": 1, "end": "interrupted"}, {"path": "transcript.jsonl", "base64": base64.b64encode(said.encode()).decode()}]
+        (self.shared / "ez-session.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
+        self.start()
+        # The first attempt succeeds, and its merge fails.
+        self.begin([Step(f"echo $EZ_ATTEMPT > a.txt; cp {self.shared}/ez-session.jsonl /ez/artifacts; touch ~/worked")],
+                   verify="test -e ~/worked || grep 2 a.txt", protect="none")
+        self.assert_done(2, [0, 1, 0, 1])
+        self.assertNotIn("never-said", self.provider.bill[2].request)
+        self.assertIn("task-ez-session.jsonl", [each["name"] for each in self.task()["artifacts"]])
 
     def test_ez_up_after_a_kill_and_after_a_stop(self) -> None:
         self.server.agents = 1
@@ -76,19 +111,7 @@ class Program(Talking):
         self.play_kills(KILLS)
 
     def test_it_works_on_while_the_server_is_upgraded(self) -> None:
-        self.server.binary = os.environ.get("EZ_OLDER_BINARY", EZ)
-        self.server.extra = self.server.extra[:2]
-        self.start()
-        self.begin([Step(f"touch began; until test -e {self.shared}/go; do sleep 0.1; done; touch ended"), Step("echo two > a.txt")])
-        self.wait(lambda: list(self.box.root.glob("one/*/*/began")), "the command")
-        self.server.stop()
-        (self.shared / "go").touch()
-        wait_until(lambda: list(self.box.root.glob("one/*/*/ended")), "work without a server")
-        self.server.binary = EZ
-        self.server.start()
-        self.assert_done(1, [0, 1, 2])
-        self.assertEqual(self.server.call("GET", f"/v1/runs/{self.run_id}/costs")["calls"], 3)
-        self.assertRegex(self.log(), r"(?s)touch began.*echo two")
+        self.play_upgrade()
 
     def test_a_session_that_its_program_cannot_read_begins_anew(self) -> None:
         self.start()
