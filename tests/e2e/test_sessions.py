@@ -10,6 +10,7 @@ from talking import Step, Talking
 
 KILLS = int(os.environ.get("EZ_KILLS", "3"))
 CHECK = "grep -q good a.txt || { echo reason-$((40 + 2)); false; }"
+BAD_THEN_GOOD = [Step("echo bad > a.txt"), Step(until="reason-42"), Step("echo good >> a.txt")]
 
 
 class BuiltIn(Talking):
@@ -71,6 +72,12 @@ class BuiltIn(Talking):
         self.assertNotIn("never-said", self.provider.bill[2].request)
         self.assertIn("task-ez-session.jsonl", [each["name"] for each in self.task()["artifacts"]])
 
+    def test_a_file_of_its_check_does_not_get_the_name_of_the_session(self) -> None:
+        self.start()
+        self.begin([Step("touch a.txt")], verify="echo {} > /ez/artifacts/ez-session.jsonl")
+        self.assert_done(1, [0, 1])
+        self.assertEqual([each["name"] for each in self.task()["artifacts"] if "session" in each["name"]], ["task-ez-session.jsonl"])
+
     def test_ez_up_after_a_kill_and_after_a_stop(self) -> None:
         self.server.agents = 1
         self.server.start()
@@ -93,13 +100,15 @@ class BuiltIn(Talking):
         self.assert_done(2, [0, 1, 1, 2])
         self.assert_whole()
 
-    def test_the_next_attempt_goes_on_or_is_shown_the_diff(self) -> None:
+    def test_the_next_attempt_goes_on(self) -> None:
         self.start()
-        plan = [Step("echo bad > a.txt"), Step(until="reason-42"), Step("echo good >> a.txt")]
-        self.begin(plan, verify=CHECK)
+        self.begin(BAD_THEN_GOOD, verify=CHECK)
         self.assert_done(2, [0, 1, 2, 3])
         self.assertEqual(self.merged("a.txt"), "bad\ngood\n")
-        self.begin(plan, verify=CHECK, conversation={"resume": False})
+
+    def test_a_next_attempt_that_begins_anew_is_shown_the_diff(self) -> None:
+        self.start()
+        self.begin(BAD_THEN_GOOD, verify=CHECK, conversation={"resume": False})
         self.assert_done(2, [0, 1, 0, 2, 3])
         self.assertIn("+bad", self.provider.bill[2].request)
 

@@ -82,11 +82,11 @@ protocol::TaskResult Attempt::execute(Body& body) {
         artifact.name = "ez-" + artifact.name;
       result_.artifacts.push_back(std::move(artifact));
     }
-    if (!item_.prompt.empty()) free_session_name(result_.artifacts);
     const std::string before = workspace_->start();
     finish_workspace();
     workspace_.reset();
     if (judge_) judge_->report(result_);
+    if (!item_.prompt.empty()) free_session_name(result_.artifacts);
     const bool is_agents = !judge_ && !item_.prompt.empty() && !item_.verify.empty() && !before.empty();
     if (result_.outcome == protocol::Outcome::kSucceeded && is_agents && check_took_ <= kQuickCheck &&
         check_passes_on(before))
