@@ -1,4 +1,5 @@
 """Votes on the real binary, among agents that lie, stall, copy and look at their neighbours."""
+import hashlib
 import unittest
 from typing import Any
 
@@ -38,6 +39,24 @@ class VoteTest(ScriptedAgents):
     def test_a_right_answer_carries_no_wrong_files_in(self) -> None:
         task = self.play(FILES, {}, run="echo good > word; [ $EZ_VOTER != 1 ] || echo evil > word\n" + answers({"n": 1}), quorum={})
         self.assertEqual((self.merged("word"), conduct(task)[0]), ("good\n", "lied"))
+
+    def test_artifacts_are_voted_on_and_the_outvoted_ones_go(self) -> None:
+        for output in (answers({"n": 1}), ""):
+            task = self.play(FILES, {}, run=output + 'echo $((EZ_VOTER==1?13:42)) > "$EZ_ARTIFACTS/sum"', workspace="none", quorum={})
+            self.assertEqual((conduct(task), [each["name"] for each in task["artifacts"]]), (["lied", "agreed", "agreed"], ["sum"]))
+            self.assertEqual(task["artifacts"][0]["sha256"], hashlib.sha256(b"42\n").hexdigest())
+
+    def test_judges_see_the_artifacts(self) -> None:
+        judge = 'grep -q 42 /ez/dependencies/_judged/sum; echo $EZ_VOTER > "$EZ_ARTIFACTS/notes"\n' + answers({"approved": True, "reason": "right"})
+        task = self.play(FILES, {"mender": judge}, run='echo 42 > "$EZ_ARTIFACTS/sum"', workspace="none",
+                         quorum={"agents": ["mender", "mender"], "by": "judge"})
+        self.assertEqual((task["state"], [each["name"] for each in task["artifacts"]]),
+                         ("succeeded", ["sum", "voters/1/transcript.jsonl", "voters/2/transcript.jsonl"]))
+
+    def test_the_graph_credits_the_voter_whose_answer_was_taken(self) -> None:
+        self.play(FILES, {"other": answers({"n": 13}), "author": answers({"n": 42})}, workspace="none", knowledge="on",
+                  quorum={"agents": ["other", "author", "author"]})
+        self.assertEqual(self.server.call("GET", f"/v1/knowledge/item?id={self.run_id}/{self.task}")["solution"]["agent"], "author")
 
     def test_a_copy_is_no_second_opinion(self) -> None:
         essay = answers({"n": 1, "why": "It is one because it is. " * 10})

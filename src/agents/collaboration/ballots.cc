@@ -3,6 +3,7 @@
 #include "agents/checks/check_text.h"
 #include "agents/checks/clean_check.h"
 #include "agents/checks/work_changes.h"
+#include "agents/llm/transcript.h"
 
 namespace ez::agents {
 namespace {
@@ -18,26 +19,32 @@ vote::Conduct conduct_before_count(const Voter& voter) {
                                                                : vote::Conduct::kFailed;
 }
 
-// Its changes are a part of it: a right output must not carry wrong files into the merge. Null: it gave none.
-Result<Value> answer_of_voter(const Voter& voter, const std::vector<std::string>& keys) {
+// Its changes and artifacts are a part of it: a right output must not carry wrong files along. Null: it gave
+// none.
+Result<Value> answer_of_voter(const Voter& voter, vote::By by, const std::vector<std::string>& keys) {
   const protocol::TaskResult& result = voter.result;
   const Value output = compared_part(result.output, keys);
-  if (output.is_null() && (!keys.empty() || (result.output_blob.empty() && result.commit.empty())))
+  if (by == vote::By::kJudge) return output;
+  Value artifacts;
+  for (const protocol::ArtifactRef& artifact : made_artifacts(voter.item, result))
+    artifacts.set(artifact.name, artifact.sha256);
+  if (output.is_null() &&
+      (!keys.empty() || (result.output_blob.empty() && result.commit.empty() && artifacts.is_null())))
     return Value();
   std::string tree;
   if (!result.commit.empty()) {
     EZ_ASSIGN(const Git git, Git::open(voter.item.workspace.repository));
     EZ_ASSIGN(tree, git.text({"diff-tree", "-r", "--no-renames", result.base, result.commit}));
   }
-  return Value(Value::List{output, result.output_blob, tree});
+  return Value(Value::List{output, result.output_blob, tree, artifacts});
 }
 
-Status compare_answers(const std::vector<Voter>& voters, const std::vector<std::string>& keys,
+Status compare_answers(const std::vector<Voter>& voters, vote::By by, const std::vector<std::string>& keys,
                        std::vector<vote::Ballot>& ballots) {
   Value::List answers(voters.size());
   for (std::size_t i = 0; i < voters.size(); ++i) {
     if (ballots[i].conduct != vote::Conduct::kVoted) continue;
-    EZ_ASSIGN(answers[i], answer_of_voter(voters[i], keys));
+    EZ_ASSIGN(answers[i], answer_of_voter(voters[i], by, keys));
     if (answers[i].is_null()) ballots[i].conduct = vote::Conduct::kFailed;
     if (answers[i].is_null() || keys.empty()) continue;
     for (const auto& [key, value] : voters[i].result.output.as_map()) {
@@ -89,6 +96,18 @@ Status try_others_work(Attempt& attempt, const Voter& tester, const std::vector<
 
 }  // namespace
 
+std::vector<protocol::ArtifactRef> made_artifacts(const protocol::WorkItem& item,
+                                                  const protocol::TaskResult& result) {
+  std::vector<protocol::ArtifactRef> made = result.artifacts;
+  if (item.prompt.empty()) return made;
+  // The transcript comes last, under another name when the task has taken its own.
+  const auto transcript = std::find_if(made.rbegin(), made.rend(), [](const protocol::ArtifactRef& each) {
+    return each.name == kTranscriptName || each.name == "ez-" + std::string(kTranscriptName);
+  });
+  if (transcript != made.rend()) made.erase(transcript.base() - 1, made.end());
+  return made;
+}
+
 Value compared_part(const Value& output, const std::vector<std::string>& keys) {
   if (keys.empty()) return output;
   Value part;
@@ -112,8 +131,8 @@ Result<std::vector<vote::Ballot>> ballots_of(Attempt& attempt, const vote::Quoru
     if (quorum.by == vote::By::kVerify && ballot.conduct == vote::Conduct::kVoted)
       EZ_TRY(try_others_work(attempt, voter, voters, ballot));
   }
-  if (quorum.by == vote::By::kOutput) EZ_TRY(compare_answers(voters, quorum.compare, ballots));
-  if (quorum.by == vote::By::kJudge) EZ_TRY(compare_answers(voters, {"approved"}, ballots));
+  if (quorum.by == vote::By::kOutput) EZ_TRY(compare_answers(voters, quorum.by, quorum.compare, ballots));
+  if (quorum.by == vote::By::kJudge) EZ_TRY(compare_answers(voters, quorum.by, {"approved"}, ballots));
   return ballots;
 }
 

@@ -12,4 +12,8 @@ namespace ez::agents {
 // The part of an output that is voted on; null when it lacks one of the keys.
 [[nodiscard]] Value compared_part(const Value& output, const std::vector<std::string>& keys);
 
+// Those that the task made, without what ez keeps of its agent.
+[[nodiscard]] std::vector<protocol::ArtifactRef> made_artifacts(const protocol::WorkItem& item,
+                                                                const protocol::TaskResult& result);
+
 }  // namespace ez::agents

@@ -40,6 +40,10 @@ Result<protocol::WorkItem> item_for_judges(const protocol::WorkItem& item, const
   protocol::WorkItem judging = checks::side_item(item);
   if (item.workspace.mode == "none") judging.workspace.mode = item.workspace.mode;
   judging.secrets.clear();
+  if (auto artifacts = made_artifacts(item, work); !artifacts.empty()) {
+    judging.dependencies["_judged"].artifacts = std::move(artifacts);
+    prompt += "\n\nThe files in /ez/dependencies/_judged are a part of the work.\n";
+  }
   judging.prompt = prompt;
   judging.output_schema = *parse_json(kJudgmentSchema);
   return judging;
@@ -62,7 +66,12 @@ class VotedAttempt {
       attempt_.log().note(held.error().to_string());
     }
     for (std::size_t i = 0; i < voters_.size(); ++i) {
-      if (i == tally_.winner && quorum_.by != vote::By::kJudge) continue;
+      if (is_taken(i)) continue;
+      if (held.ok()) {  // later tasks get all artifacts, and must find none that was outvoted
+        auto& artifacts = voters_[i].result.artifacts;
+        artifacts.erase(artifacts.begin(),
+                        artifacts.begin() + std::ssize(made_artifacts(voters_[i].item, voters_[i].result)));
+      }
       checks::add_share(result_, voters_[i].result, "voters/" + std::to_string(i + 1) + "/");
       if (voters_[i].result.commit.empty()) continue;
       if (const auto git = Git::open(attempt_.item().workspace.repository); git.ok())
@@ -73,6 +82,10 @@ class VotedAttempt {
   }
 
  private:
+  [[nodiscard]] bool is_taken(std::size_t seat) const {
+    return seat == tally_.winner && quorum_.by != vote::By::kJudge;
+  }
+
   // Before anything is paid for.
   Status fetch_weights() {
     if (attempt_.ports().server == nullptr) return {};
@@ -160,6 +173,7 @@ class VotedAttempt {
       listed.emplace_back(
           Value::Map{{"agent", ballots_[i].agent},
                      {"conduct", vote::kConductWords[static_cast<std::size_t>(ballots_[i].conduct)]},
+                     {"taken", is_taken(i)},
                      {"weight_permille", ballots_[i].weight}});
     }
     result_.evidence.set("ballots", std::move(listed));
