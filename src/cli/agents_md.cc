@@ -12,11 +12,38 @@ namespace {
 constexpr std::string_view kLessonsBegin = "<!-- ez knowledge: begin -->";
 constexpr std::string_view kLessonsEnd = "<!-- ez knowledge: end -->";
 
-// Of "- ", "* ", "+ " or "12. "; 0: it is no item of a list.
+// Of "- ", "* ", "+ ", "• ", "12. " or "12) "; 0: it is no item of a list.
 std::size_t bullet_size(std::string_view line) {
-  const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
-  if (digits > 0) return line.substr(digits).starts_with(". ") ? digits + 2 : 0;
-  return line.starts_with("- ") || line.starts_with("* ") || line.starts_with("+ ") ? 2 : 0;
+  const std::string_view word = line.substr(0, line.find_first_of(" \t"));
+  const bool numbered = word.size() > 1 && word.find_first_not_of("0123456789") == word.size() - 1 &&
+                        (word.back() == '.' || word.back() == ')');
+  const bool is_bullet = numbered || word == "-" || word == "*" || word == "+" || word == "•";
+  return is_bullet && word.size() < line.size() ? word.size() + 1 : 0;
+}
+
+// Without its blanks; it may end with LF, CRLF or CR.
+std::string_view take_markdown_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+  text.remove_prefix(line.size());
+  if (text.starts_with('\r')) text.remove_prefix(1);
+  if (text.starts_with('\n')) text.remove_prefix(1);
+  return strip(line);
+}
+
+bool begins_with_underline(std::string_view text) {
+  const std::string_view line = take_markdown_line(text);
+  return line.size() > 1 && strip(line, "=-").empty();
+}
+
+// The settings between two lines "---" that editors put before their rules.
+std::string_view without_front_matter(std::string_view text) {
+  std::string_view rest = text;
+  if (take_markdown_line(rest) != "---" || take_markdown_line(rest).find(':') == std::string_view::npos)
+    return text;
+  while (!rest.empty()) {
+    if (take_markdown_line(rest) == "---") return rest;
+  }
+  return text;
 }
 
 // Only at the beginning of a line, where no lesson can stand.
@@ -30,10 +57,9 @@ std::vector<std::string> lessons_in_markdown(std::string_view markdown) {
   std::vector<std::string> lessons;
   bool open = false, in_code = false, in_comment = false;
   std::string_view heading;  // that nothing has followed yet
+  markdown = without_front_matter(markdown);
   while (!markdown.empty()) {
-    const std::size_t end = std::min(markdown.find('\n'), markdown.size() - 1);
-    const std::string_view line = strip(markdown.substr(0, end + 1));
-    markdown.remove_prefix(end + 1);
+    const std::string_view line = take_markdown_line(markdown);
     if (!in_code && (in_comment || line.starts_with("<!--"))) {
       in_comment = line.find("-->") == std::string_view::npos;
     } else if (line.starts_with("```") || line.starts_with("~~~")) {
@@ -46,6 +72,8 @@ std::vector<std::string> lessons_in_markdown(std::string_view markdown) {
     } else if (line.starts_with('#') || line.find_first_not_of("-=*_|: ") == std::string_view::npos) {
       if (line.starts_with('#')) heading = strip(line, "# ");
       open = false;
+    } else if (!open && bullet_size(line) == 0 && begins_with_underline(markdown)) {
+      heading = line;
     } else {
       if (!open || bullet_size(line) > 0 || line.starts_with('|')) lessons.emplace_back();
       lessons.back() += " " + std::string(line.substr(bullet_size(line)));

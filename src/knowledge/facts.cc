@@ -25,7 +25,7 @@ std::string outline_of(const std::vector<FileFacts>& files) {
 std::string repository_name(std::string_view repository) {
   constexpr std::size_t kMaxNameBytes = 2'000;
   const auto sources = orchestration::parse_repository_sources(repository);
-  if (!sources.ok()) return clean_text(repository, kMaxNameBytes);
+  if (!sources.ok()) return clean_text(without_secrets(repository), kMaxNameBytes);
   std::string name;
   for (const orchestration::RepositorySource& source : *sources) {
     if (!name.empty()) name += orchestration::kRepositorySeparator;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/clock.h"
 #include "base/future.h"
 #include "engine/engine.h"
 #include "knowledge/run_facts.h"
@@ -12,15 +13,19 @@ namespace {
 constexpr std::size_t kMaxQueuedRuns = 10'000;
 constexpr std::size_t kLearnedAtOnce = 128;
 constexpr std::int64_t kMarkEveryMs = 10'000;
+constexpr std::size_t kChangesOfRush = 1'000;  // within one window
+constexpr std::int64_t kRushWindowUs = 1'000'000;
 constexpr char kLearnedMark[] = "learned_until_ms";
 
 struct EngineNow {
+  std::int64_t at_ms = 0;
   std::vector<Cow<core::Run>> runs;
   std::set<std::pair<std::string, std::string>> workflows;
 };
 
 EngineNow engine_now(const core::State& state) {
   EngineNow now;
+  now.at_ms = state.now_ms;
   for (const auto& [name, versions] : state.workflows) {
     for (const auto& version : versions) {
       if (uses_knowledge(*version->definition)) now.workflows.insert(name);
@@ -39,12 +44,26 @@ void Follower::finished(const Cow<core::Run>& run) {
   if (listening_ && uses_knowledge(run->definition())) ended_.push_back(run);
 }
 
-// All of one command is queued at once: link() must not see a task without those that ended before it.
+bool Follower::in_rush() const { return system_clock().monotonic_us() < rush_until_us_; }
+
+void Follower::count_changes(std::size_t changes) {
+  const std::int64_t now_us = system_clock().monotonic_us();
+  if (now_us - counted_since_us_ > kRushWindowUs || counted_ >= kChangesOfRush) {
+    counted_since_us_ = now_us;
+    counted_ = 0;
+  }
+  counted_ += changes;
+  if (counted_ >= kChangesOfRush) rush_until_us_ = now_us + kRushWindowUs;
+}
+
 void Follower::changed(const core::State& state, std::span<const core::RunEvent> events, std::uint64_t) {
   if (!listening_) return;
   std::unique_lock lock(mutex_, std::defer_lock);
   if (!ended_.empty()) lock.lock();
-  for (const Cow<core::Run>& run : ended_) queue_[run->id] = {run};
+  for (const Cow<core::Run>& run : ended_) {
+    if (!dropped_) queue_[run->id] = {run};
+  }
+  std::size_t changes = ended_.size();
   ended_.clear();
   const core::Run* run = nullptr;
   for (const core::RunEvent& event : events) {
@@ -54,15 +73,17 @@ void Follower::changed(const core::State& state, std::span<const core::RunEvent>
         !uses_knowledge(run->definition_of(run->tasks[event.task])))
       continue;
     if (!lock.owns_lock()) lock.lock();
+    ++changes;
+    if (dropped_) continue;
     queue_[event.run].run = state.share_run(event.run);
     queue_[event.run].tasks.insert(event.task);
   }
   if (!lock.owns_lock()) return;
+  count_changes(changes);
+  if (dropped_) return;
   told_ms_ = state.now_ms;
-  if (queue_.size() > kMaxQueuedRuns) {
-    queue_.clear();
-    overflowed_ = true;
-  }
+  dropped_ = in_rush() || queue_.size() > kMaxQueuedRuns;
+  if (dropped_) queue_.clear();
   lock.unlock();
   wake_();
 }
@@ -78,7 +99,7 @@ Status Follower::learn(const std::vector<News>& all) {
     }
   }
   for (const auto& [name_space, batch] : batches) EZ_TRY(graph_.learn(batch));
-  return {};
+  return graph_.trim(max_tasks_);
 }
 
 Status Follower::read_history(const std::string& name_space, const std::string& workflow) {
@@ -102,7 +123,7 @@ Status Follower::read_history(const std::string& name_space, const std::string& 
 }
 
 // A run goes from the state through the projector into history. Looking in that order misses none.
-Status Follower::catch_up() {
+Result<std::int64_t> Follower::catch_up() {
   EZ_ASSIGN(const Value marks, graph_.store().marks());
   marked_ms_ = marks.int_or(kLearnedMark, 0);
   const auto look = [this](auto done) {
@@ -110,7 +131,7 @@ Status Follower::catch_up() {
       {
         const std::lock_guard lock(mutex_);
         queue_.clear();
-        overflowed_ = false;
+        dropped_ = false;
         told_ms_ = state.now_ms;
       }
       done(engine_now(state));
@@ -123,7 +144,20 @@ Status Follower::catch_up() {
     EZ_TRY(learn(news));
   }
   for (const auto& [name_space, workflow] : now.workflows) EZ_TRY(read_history(name_space, workflow));
-  return {};
+  return now.at_ms;
+}
+
+Result<std::int64_t> Follower::learn_news() {
+  std::unique_lock lock(mutex_);
+  const bool missed = behind_ || dropped_;
+  std::map<RunId, News> queued = std::exchange(queue_, {});
+  const std::int64_t until_ms = told_ms_;
+  lock.unlock();
+  if (missed) return catch_up();
+  std::vector<News> news;
+  for (auto& [id, each] : queued) news.push_back(std::move(each));
+  EZ_TRY(learn(news));
+  return until_ms;
 }
 
 Status Follower::advance() {
@@ -131,21 +165,10 @@ Status Follower::advance() {
     behind_ = true;
     EZ_TRY(graph_.load());
   }
-  std::unique_lock lock(mutex_);
-  for (bool missed = behind_; missed || overflowed_; missed = false) {
-    behind_ = true;
-    lock.unlock();
-    EZ_TRY(catch_up());
-    lock.lock();
-  }
-  std::map<RunId, News> queued = std::exchange(queue_, {});
-  const std::int64_t until_ms = told_ms_;
-  lock.unlock();
-  std::vector<News> news;
-  for (auto& [id, each] : queued) news.push_back(std::move(each));
-  const Status learned = learn(news);
+  const Result<std::int64_t> learned = learn_news();
   behind_ = !learned.ok();
-  EZ_TRY(learned);
+  if (!learned.ok()) return learned.error();
+  const std::int64_t until_ms = *learned;
   EZ_TRY(graph_.link());
   if (until_ms < marked_ms_ + kMarkEveryMs) return {};
   EZ_TRY(graph_.store().set_mark(kLearnedMark, until_ms));

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <utility>
 
+#include "knowledge/text.h"
+
 namespace ez::knowledge {
 namespace {
 
@@ -15,12 +17,18 @@ constexpr double kLeastLinkScore = 0.1;
 
 bool is_solved(const Node& task) { return task.text("state") == "succeeded"; }
 
+std::vector<std::string> lessons_counted_by(const Node& task) {
+  std::vector<std::string> ids = texts_at(task.properties, "lessons_helped");
+  for (std::string& id : texts_at(task.properties, "lessons_missed")) ids.push_back(std::move(id));
+  return ids;
+}
+
 bool tells_nothing_new(const Node& task, const Node& old) {
   const Value::Map& properties = task.properties.as_map();
-  return is_solved(old) || std::all_of(properties.begin(), properties.end(), [&old](const auto& member) {
-           const Value* before = old.properties.find(member.first);
-           return before != nullptr && *before == member.second;
-         });
+  return std::all_of(properties.begin(), properties.end(), [&old](const auto& member) {
+    const Value* before = old.properties.find(member.first);
+    return before != nullptr && *before == member.second;
+  });
 }
 
 }  // namespace
@@ -89,10 +97,13 @@ Status Graph::reload() {
 void Graph::index_task(const Node& task, const Terms& terms) {
   Indexes& indexes = indexes_of(task);
   const Moment moment{task.number("at_ms"), task.key.id};
-  ++indexes.tasks;
+  indexes.tasks.insert(moment);
   indexes.lessons.count(task, 1);
   if (is_solved(task)) indexes.solved.add(task.key.id, moment.first, terms);
-  if (!task.properties.bool_or("linked", false)) indexes.unlinked.insert(moment);
+  if (!task.properties.bool_or("linked", false)) {
+    indexes.unlinked.insert(moment);
+    if (is_solved(task)) indexes.links_hold_until_ms = std::min(indexes.links_hold_until_ms, moment.first);
+  }
   if (!task.text("refusal").empty()) indexes.refused[moment] = terms;
   if (indexes.refused.size() > kKeptRefusals) indexes.refused.erase(indexes.refused.begin());
   if (task.text("vector_model") != model_) {
@@ -100,6 +111,19 @@ void Graph::index_task(const Node& task, const Terms& terms) {
   } else if (is_solved(task) && model_ != kTermsModel) {
     indexes.vectors.add(task.key.id, task.vector);
   }
+}
+
+void Graph::unindex_task(const Node& task) {
+  Indexes& indexes = indexes_of(task);
+  const Moment moment{task.number("at_ms"), task.key.id};
+  indexes.tasks.erase(moment);
+  indexes.lessons.count(task, -1);
+  indexes.unlinked.erase(moment);
+  indexes.refused.erase(moment);
+  if (!is_solved(task)) return;
+  indexes.solved.remove(task.key.id, terms_of_task(task));
+  indexes.vectors.remove(task.key.id);
+  indexes.links_hold_until_ms = std::min(indexes.links_hold_until_ms, moment.first);
 }
 
 Status Graph::learn(const std::vector<TaskFacts>& tasks) {
@@ -124,11 +148,11 @@ void Graph::learn_task(const TaskFacts& facts, const Node* old, Change& change) 
   Node task = task_node(facts);
   if (old != nullptr && tells_nothing_new(task, *old)) return;
   Indexes& indexes = indexes_of(task);
+  std::vector<std::string> counted = lessons_counted_by(task);
   if (old != nullptr) {
-    --indexes.tasks;
-    indexes.lessons.count(*old, -1);
-    indexes.unlinked.erase({old->number("at_ms"), task.key.id});
-    indexes.refused.erase({old->number("at_ms"), task.key.id});
+    unindex_task(*old);
+    if (old->number("attempts") > 0) change.cleared.push_back(task.key.id);
+    for (std::string& id : lessons_counted_by(*old)) counted.push_back(std::move(id));
   }
   const Terms terms = terms_of_task(task);
   const bool keeps_vector = old != nullptr && model_ != kTermsModel && old->text("vector_model") == model_ &&
@@ -140,9 +164,9 @@ void Graph::learn_task(const TaskFacts& facts, const Node* old, Change& change) 
   add_surroundings(facts, change);
   for (const AttemptFacts& attempt : facts.attempts) {
     for (const std::string& text : attempt.noted) learn_lesson(facts, attempt, text, change);
-    for (const std::string& id : attempt.given) {
-      if (const Node* lesson = indexes.lessons.find(id)) change.nodes.push_back(*lesson);
-    }
+  }
+  for (const std::string& id : counted) {
+    if (const Node* lesson = indexes.lessons.find(id)) change.nodes.push_back(*lesson);
   }
 }
 
@@ -179,6 +203,8 @@ bool Graph::put_lesson(Node lesson, Change& change) {
 Status Graph::link() {
   const std::lock_guard lock(changing_);
   for (auto& [place, indexes] : indexes_) {
+    const Moment from{std::exchange(indexes.links_hold_until_ms, INT64_MAX), ""};
+    indexes.unlinked.insert(indexes.tasks.lower_bound(from), indexes.tasks.end());
     while (!indexes.unlinked.empty()) EZ_TRY(written(link_some(place.first, indexes)));
   }
   return {};
@@ -207,19 +233,19 @@ Status Graph::trim(std::size_t max_tasks) {
   const std::lock_guard lock(changing_);
   EZ_TRY(check_loaded());
   std::size_t tasks = 0;
-  for (const auto& [place, indexes] : indexes_) tasks += indexes.tasks;
+  for (const auto& [place, indexes] : indexes_) tasks += indexes.tasks.size();
   if (tasks <= max_tasks) return {};
   std::set<std::pair<Moment, std::string>> all;
-  EZ_TRY(scan("Task", [&all](const Node& task) {
-    all.emplace(Moment(task.number("at_ms"), task.key.id), task.text("namespace"));
-  }));
+  for (const auto& [place, indexes] : indexes_) {
+    for (const Moment& moment : indexes.tasks) all.emplace(moment, place.first);
+  }
   const std::size_t kept = max_tasks - max_tasks / 10;
   while (all.size() > kept) {
     std::map<std::string, Change> changes;
     for (std::size_t i = 0; i < kNodesAtOnce && all.size() > kept; ++i, all.erase(all.begin())) {
       const auto& [moment, name_space] = *all.begin();
-      for (const char* label : {"Task", "Solution"})
-        changes[name_space].removed.push_back({label, moment.second});
+      changes[name_space].cleared.push_back(moment.second);
+      changes[name_space].removed.push_back({"Task", moment.second});
     }
     for (const auto& [name_space, change] : changes) EZ_TRY(written(store_->write(name_space, change)));
   }

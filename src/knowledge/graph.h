@@ -48,9 +48,9 @@ class Graph {
   void unload();
   void cancel();
 
-  // Of one namespace, no task twice. Facts may come again, and tasks in any order.
+  // Of one namespace, no task twice. Tasks come in any order; later facts of one replace the earlier.
   [[nodiscard]] Status learn(const std::vector<TaskFacts>& tasks);
-  // Relates new tasks to the most similar of those that were solved before them, which must all be learned.
+  // Relates tasks to the most similar of those that were solved before them; again when those have changed.
   [[nodiscard]] Status link();
   // Above that many tasks the oldest go, and a tenth more.
   [[nodiscard]] Status trim(std::size_t max_tasks);
@@ -76,12 +76,13 @@ class Graph {
   using Moment = std::pair<std::int64_t, std::string>;  // time and id of a task
   using Place = std::pair<std::string, std::string>;    // namespace and repository
   struct Indexes {
-    std::size_t tasks = 0;
+    std::set<Moment> tasks;
     TermIndex solved;
     VectorIndex vectors;
     Lessons lessons;
     std::map<Moment, Terms> refused;  // the newest
     std::set<Moment> unlinked;
+    std::int64_t links_hold_until_ms = INT64_MAX;  // a solution of that time came or went
     std::set<std::string> stale_vectors;
   };
 
@@ -94,8 +95,9 @@ class Graph {
   [[nodiscard]] Status mark_forgotten(const Editor& editor, const std::string& what);
   [[nodiscard]] bool is_forgotten(const TaskFacts& facts, const std::string& what) const;
   [[nodiscard]] Status link_some(const std::string& name_space, Indexes& indexes);
-  // These four with memory_ locked.
+  // These five with memory_ locked.
   void index_task(const Node& task, const Terms& terms);
+  void unindex_task(const Node& task);
   void learn_task(const TaskFacts& facts, const Node* old, Change& change);
   void learn_lesson(const TaskFacts& facts, const AttemptFacts& attempt, const std::string& text,
                     Change& change);

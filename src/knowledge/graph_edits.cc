@@ -89,7 +89,7 @@ Status Graph::forget(const Editor& editor, const std::string& id) {
   Change change;
   change.removed.push_back(node.key);
   if (is_task) {
-    change.removed.push_back({"Solution", id});
+    change.cleared.push_back(id);
     EZ_ASSIGN(const auto lessons,
               store_->list(editor.name_space, {"Lesson", kMaxLessons, "", node.text("repository")}));
     for (const Node& lesson : lessons) {
@@ -98,7 +98,10 @@ Status Graph::forget(const Editor& editor, const std::string& id) {
   }
   EZ_TRY(mark_forgotten(editor, id));
   EZ_TRY(written(store_->write(editor.name_space, change)));
-  if (is_task) return reload();  // its indexes only grow
+  if (is_task) {
+    EZ_TRY(reload());  // counts the lessons that it was given again
+    return store_->scrub();
+  }
   const std::unique_lock memory(memory_);
   indexes_of(node).lessons.remove(id);
   return {};
@@ -112,9 +115,10 @@ Status Graph::forget_repository(const Editor& editor, const std::string& reposit
     return Error(Code::KnowledgeNotFound, "nothing is known of the repository " + repository);
   EZ_TRY(mark_forgotten(editor, repository));
   EZ_TRY(written(store_->erase_repository(editor.name_space, repository)));
-  const std::unique_lock memory(memory_);
+  std::unique_lock memory(memory_);
   indexes_.erase({editor.name_space, repository});
-  return {};
+  memory.unlock();
+  return store_->scrub();
 }
 
 }  // namespace ez::knowledge

@@ -58,17 +58,19 @@ Result<Findings> Graph::find(const Search& search) {
   memory.unlock();
 
   EZ_ASSIGN(findings.refusals, store_->get(search.name_space, "Task", ids_of_hits(refused)));
-  EZ_ASSIGN(const auto tasks, store_->get(search.name_space, "Task", ids_of_hits(solved)));
   EZ_ASSIGN(const auto solutions, store_->get(search.name_space, "Solution", ids_of_hits(solved)));
   std::set<std::string> said{""};  // nothing is said twice, and work that changed nothing says nothing
   std::erase_if(findings.refusals,
                 [&said](const Node& task) { return !said.insert(task.text("refusal")).second; });
+  std::vector<std::string> shown;
   for (const Node& solution : solutions) {
-    const auto task = std::find_if(tasks.begin(), tasks.end(),
-                                   [&](const Node& each) { return each.key.id == solution.key.id; });
-    if (task != tasks.end() && findings.solutions.size() < kFoundSolutions &&
-        said.insert(solution.text("outline")).second)
-      findings.solutions.emplace_back(*task, solution);
+    if (shown.size() < kFoundSolutions && said.insert(solution.text("outline")).second)
+      shown.push_back(solution.key.id);
+  }
+  EZ_ASSIGN(const auto tasks, store_->get(search.name_space, "Task", shown));
+  for (const Node& task : tasks) {
+    const auto solves_it = [&task](const Node& each) { return each.key.id == task.key.id; };
+    findings.solutions.emplace_back(task, *std::find_if(solutions.begin(), solutions.end(), solves_it));
   }
   return findings;
 }

@@ -2,10 +2,12 @@
 
 #include <random>
 
+#include "base/cancellation.h"
 #include "base/json.h"
 #include "knowledge/bolt/packstream.h"
 #include "knowledge/cypher/printer.h"
 #include "knowledge/graph.h"
+#include "knowledge/rounds.h"
 #include "knowledge/store/sqlite_store.h"
 #include "knowledge/text.h"
 #include "storage/test_support.h"
@@ -66,6 +68,11 @@ TEST_F(Cypher, IsBoundedInDepthAndMemory) {
   std::string doubling = "WITH 'x' AS s";
   for (int i = 0; i < 60; ++i) doubling += " WITH s + s AS s";
   EXPECT_THAT(answer(doubling + " RETURN s"), HasSubstr("too much memory"));
+}
+
+TEST_F(Cypher, UnwindsARangeThatNoListCouldHold) {
+  EXPECT_EQ(answer("UNWIND range(1, 9000000000) AS n WITH n LIMIT 3 RETURN sum(n)"), "[[6]]");
+  EXPECT_EQ(answer("UNWIND range(9223372036854775806, 9223372036854775807) AS n RETURN count(n)"), "[[2]]");
 }
 
 TEST_F(Cypher, AQueryThatIsCutAnywhereIsAnError) {
@@ -131,6 +138,65 @@ TEST(Similarity, SketchesFindWhatBruteForceFinds) {
   }
   EXPECT_EQ(index.nearest(query, 10).back().id, exact.back().id);
   EXPECT_TRUE(index.nearest("short", 10).empty());
+}
+
+TEST(Similarity, ARemovedTaskCountsForNothing) {
+  TermIndex alone, mixed;
+  mixed.add("gone", 2, terms_of("date zone"));
+  for (TermIndex* index : {&alone, &mixed}) index->add("kept", 1, terms_of("date format leap"));
+  for (TermIndex* index : {&alone, &mixed}) index->add("other", 3, terms_of("leap"));
+  mixed.remove("gone", terms_of("date zone"));
+  const auto found = mixed.nearest(terms_of("date zone leap"), 1);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].score, alone.nearest(terms_of("date zone leap"), 1)[0].score);
+  VectorIndex vectors;
+  vectors.add("gone", "ab");
+  vectors.remove("gone");
+  EXPECT_TRUE(vectors.nearest("ab", 1).empty());
+}
+
+TEST(Rounds, GiveWayUntilOneIsAwaited) {
+  std::atomic<int> rounds{0};
+  std::atomic<int> asked{0};
+  Cancellation asked_twice;
+  Rounds thread(
+      "test", std::chrono::seconds(1),
+      [&] {
+        ++rounds;
+        return Status();
+      },
+      [&] {
+        if (++asked == 2) asked_twice.cancel();
+        return true;
+      });
+  thread.want();
+  ASSERT_TRUE(asked_twice.wait_for(std::chrono::seconds(30)));
+  EXPECT_EQ(rounds, 0);
+  EXPECT_TRUE(thread.await(std::chrono::seconds(30)).ok());
+  EXPECT_EQ(rounds, 1);
+}
+
+TEST(GraphText, HasNoPasswordThatItsPlaceGivesAway) {
+  for (const char* text :
+       {"DB_PASSWORD=walrus make", R"({"apiKey": "a walrus"})", R"({\"secret\":\"walrus\"})",
+        "**Password:** walrus", "deploy --db-password walrus", "curl -u ada:walrus localhost",
+        "mysql -u root -pwalrus", "sshpass -p walrus ssh", "The password for staging is walrus7.",
+        "with the password 'walrus'", "postgres://ada:a#b@walrus@db/app",
+        "https://walruswalruswalruswalrus@example.com/a", "ezk_walruswalruswalrus", "ezg_walruswalruswalrus",
+        R"(one\nghp_walruswalruswalrus)", "walrus\nabc=\n-----END RSA PRIVATE KEY-----",
+        "use Q7xK2mZ9walrusT4bN8cV1dR"}) {
+    const std::string cut = without_secrets(text);
+    EXPECT_THAT(cut, ::testing::Not(HasSubstr("walrus")));
+    EXPECT_EQ(without_secrets(cut), cut);
+  }
+}
+
+TEST(GraphText, KeepsTalkOfPasswordsAndNamesInCode) {
+  for (const char* text : {"The password is wrong, and the password field doesn't clear.",
+                           "PASSWORD=$DB_PASSWORD max_tokens=4096", "Token::kEnd when token == other",
+                           "mkdir -p build/dev", "src/Base64UrlEncoderTest.java getUserByIdAndOrgIdOrNull",
+                           "commit 3f786850e387550fdab836ed7e6dc881de23001b", "Größe 日付"})
+    EXPECT_EQ(without_secrets(text), text);
 }
 
 TEST(GraphText, HasNoCredentialAndNoHalfCharacter) {

@@ -62,11 +62,12 @@ void Lessons::rate(Entry& entry) {
   entry.rank = (static_cast<double>(tally.helped) + (of_person ? kPriorOfPerson : kPriorOfAgent)) /
                (static_cast<double>(tally.given) + kPriorGiven);
   const char* state = tally.helped >= kConfirmations && entry.rank > 0.5 ? "confirmed" : "proposed";
+  entry.retired = entry.rank < kRetiredBelow && !of_person;
   Value& properties = entry.node.properties;
   properties.set("given", tally.given);
   properties.set("helped", tally.helped);
   properties.set("rank", std::round(entry.rank * 1000) / 1000);
-  properties.set("state", entry.rank < kRetiredBelow && !of_person ? "retired" : state);
+  properties.set("state", entry.retired ? "retired" : state);
 }
 
 const Node& Lessons::put(Node lesson) {
@@ -100,7 +101,7 @@ std::vector<Node> Lessons::best(const Terms& about, std::size_t most, bool must_
   std::vector<Hit> hits;
   for (const auto& [id, entry] : lessons_) {
     const double shared = overlap(about, entry.terms);
-    if ((shared > 0 || !must_share) && entry.node.text("state") != "retired")
+    if ((shared > 0 || !must_share) && !entry.retired)
       offer_hit(hits, most, id, entry.rank * (kGeneralUse + shared));
   }
   std::vector<Node> nodes;

@@ -36,6 +36,7 @@ class Lessons {
     Node node;
     Terms terms;
     double rank = 0;
+    bool retired = false;
   };
   struct Tally {
     std::int64_t given = 0;

@@ -4,12 +4,18 @@
 #include <utility>
 
 #include "base/thread_name.h"
+#include "base/thread_turns.h"
 #include "telemetry/log.h"
 
 namespace ez::knowledge {
 
-Rounds::Rounds(const char* name, std::chrono::seconds longest_pause, std::function<Status()> work)
-    : name_(name), longest_pause_(longest_pause), work_(std::move(work)), thread_([this] { run(); }) {}
+Rounds::Rounds(const char* name, std::chrono::seconds longest_pause, std::function<Status()> work,
+               std::function<bool()> gives_way)
+    : name_(name),
+      longest_pause_(longest_pause),
+      work_(std::move(work)),
+      gives_way_(std::move(gives_way)),
+      thread_([this] { run(); }) {}
 
 void Rounds::want() {
   const std::lock_guard lock(mutex_);
@@ -41,10 +47,16 @@ void Rounds::stop() {
 
 void Rounds::run() {
   constexpr std::chrono::milliseconds kGathering{100};  // so that one write takes many changes
+  constexpr std::chrono::minutes kLongestWayGiven{1};
+  const auto is_urgent = [this] { return awaited_ || stopping_; };
   name_thread(name_);
+  take_usual_turns();
   std::unique_lock lock(mutex_);
   for (std::chrono::milliseconds pause = kGathering;;) {
     changed_.wait(lock, [this] { return wanted_ || stopping_ || !outcome_.ok(); });
+    for (auto left = kLongestWayGiven / kGathering; left > 0 && gives_way_ && gives_way_(); --left) {
+      if (changed_.wait_for(lock, kGathering, is_urgent)) break;
+    }
     if (stopping_) return;
     wanted_ = awaited_ = false;
     ++begun_;
@@ -59,7 +71,7 @@ void Rounds::run() {
     ++ended_;
     changed_.notify_all();
     pause = done.ok() ? kGathering : std::min<std::chrono::milliseconds>(4 * pause, longest_pause_);
-    changed_.wait_for(lock, pause, [this] { return awaited_ || stopping_; });
+    changed_.wait_for(lock, pause, is_urgent);
   }
 }
 

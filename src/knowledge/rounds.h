@@ -13,8 +13,10 @@ namespace ez::knowledge {
 
 class Rounds {
  public:
-  // `name`: static, at most 15 characters.
-  Rounds(const char* name, std::chrono::seconds longest_pause, std::function<Status()> work);
+  // `name`: static, at most 15 characters. While `gives_way` is true, a round that nobody awaits is put off,
+  // for a minute at most; it must not block.
+  Rounds(const char* name, std::chrono::seconds longest_pause, std::function<Status()> work,
+         std::function<bool()> gives_way = {});
   ~Rounds() { stop(); }
 
   void want();
@@ -31,6 +33,7 @@ class Rounds {
   const char* const name_;
   const std::chrono::seconds longest_pause_;
   const std::function<Status()> work_;
+  const std::function<bool()> gives_way_;
   std::mutex mutex_;
   std::condition_variable changed_;
   bool wanted_ = false, awaited_ = false, stopping_ = false;

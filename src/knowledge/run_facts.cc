@@ -30,14 +30,21 @@ Value report_of(const core::Task& task, std::uint32_t attempt) {
   return found == task.get().knowledge.end() ? Value() : json_or_null(found->second);
 }
 
-// For workers that report nothing.
+// For attempts that reported nothing.
 std::string assigned_agent(const core::Run& run, const core::Task& task, std::uint32_t attempt) {
   if (const auto& selection = task.get().selection) {
     for (const core::pb::Choice& choice : selection->choices()) {
       if (choice.attempt() == attempt && choice.agents_size() > 0) return choice.agents(0).agent();
     }
   }
-  const orchestration::AgentNeed need = core::agent_need(run, task);
+  // An agent that a person named at a retry does not answer for the attempts before it.
+  const auto& records = task.get().attempts;
+  const bool before_retry =
+      std::any_of(records.begin(), records.end(), [&](const core::AttemptRecord& record) {
+        return record.number == attempt && record.started_ms < task.scheduled_ms;
+      });
+  const orchestration::AgentNeed need =
+      before_retry ? run.definition_of(task).agent : core::agent_need(run, task);
   return need.model.empty() ? need.type : need.type + "/" + need.model;
 }
 
@@ -60,7 +67,7 @@ AttemptFacts attempt_facts(const core::Run& run, const core::Task& task, std::ui
   return facts;
 }
 
-// Those that have ended. One that was put off, or whose work a person did not take, has a report alone.
+// Those that have ended. One that was put off, or that a person had done again, has a report alone.
 std::vector<AttemptFacts> ended_attempts(const core::Run& run, const core::Task& task) {
   std::map<std::uint32_t, AttemptFacts> by_number;
   for (const auto& reported : task.get().knowledge) {
@@ -80,6 +87,14 @@ std::vector<AttemptFacts> ended_attempts(const core::Run& run, const core::Task&
     AttemptFacts& facts = by_number[task.attempt] = attempt_facts(run, task, task.attempt);
     facts.at_ms = task.finished_ms;
     facts.outcome = AttemptFacts::kSolved;
+  } else if (const core::TaskError& error = task.get().error;
+             error.code == "REJECTED" && !task.get().branch.empty() && by_number.contains(task.attempt) &&
+             by_number[task.attempt].outcome == AttemptFacts::kUndecided) {
+    AttemptFacts& facts = by_number[task.attempt];
+    facts.at_ms = task.finished_ms;
+    facts.outcome = AttemptFacts::kRefused;
+    facts.code = error.code;
+    facts.reason = reported_line(error.message);
   }
   std::vector<AttemptFacts> all;
   for (auto& [number, facts] : by_number) all.push_back(std::move(facts));
@@ -88,7 +103,8 @@ std::vector<AttemptFacts> ended_attempts(const core::Run& run, const core::Task&
 
 void add_solution(const core::Run& run, std::uint32_t index, TaskFacts& facts) {
   const core::Task& task = run.tasks[index];
-  facts.commit = task.get().commit;
+  // Of work that a person approved on its branch, the merge alone is known.
+  facts.commit = task.get().commit.empty() ? task.get().head : task.get().commit;
   facts.check_protected = json_or_null(task.get().evidence).bool_or("protected", false);
   if (run.costs) {
     core::CostKey first;
@@ -136,7 +152,7 @@ std::optional<TaskFacts> facts_of(const core::Run& run, std::uint32_t index) {
   facts.check = reported_line(rendered(definition.verify));
   facts.state = core::is_terminal(task.state) ? core::to_text(task.state) : "open";
   facts.run_created_ms = run.created_ms;
-  facts.at_ms = core::is_terminal(task.state) ? task.finished_ms : task.started_ms;
+  facts.at_ms = std::max(run.created_ms, core::is_terminal(task.state) ? task.finished_ms : task.started_ms);
   facts.attempts = ended_attempts(run, task);
   if (task.state == core::TaskState::kSucceeded) add_solution(run, index, facts);
   return facts;

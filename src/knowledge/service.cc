@@ -28,9 +28,11 @@ Service::Service(Config config, const std::string& data, engine::Engine& engine,
       graph_(config_.neo4j ? neo4j_store(*config_.neo4j) : sqlite_store(file_),
              config_.embedding_model.empty() ? std::string(kTermsModel) : config_.embedding_model),
       embedder_(gateway, config_.embedding_model),
-      follower_(engine, graph_, [this] { learning_.want(); }),
+      follower_(engine, graph_, config_.max_tasks, [this] { learning_.want(); }),
       renewing_("ez-vectors", std::chrono::minutes(5), [this] { return renew_vectors(); }),
-      learning_("ez-knowledge", std::chrono::seconds(15), [this] { return advance(); }) {
+      learning_(
+          "ez-knowledge", std::chrono::seconds(15), [this] { return advance(); },
+          [this] { return follower_.in_rush(); }) {
   engine.tell(&follower_);
 }
 
@@ -40,7 +42,8 @@ void Service::start() {
 }
 
 void Service::stop() {
-  if (!follower_.behind()) (void)learning_.await(kPatienceOfAttempt);  // else the next start does it
+  if (!follower_.behind() && !follower_.in_rush())
+    (void)learning_.await(kPatienceOfAttempt);  // else the next start does it
   follower_.listen(false);
   graph_.cancel();
   embedder_.cancel();
@@ -50,7 +53,6 @@ void Service::stop() {
 
 Status Service::advance() {
   EZ_TRY(follower_.advance());
-  EZ_TRY(graph_.trim(config_.max_tasks));
   renewing_.want();
   return {};
 }

@@ -1,9 +1,8 @@
 #include "knowledge/text.h"
 
-#include <algorithm>
-
 #include "base/ascii.h"
 #include "base/utf8.h"
+#include "knowledge/credentials.h"
 #include "telemetry/log.h"
 
 namespace ez::knowledge {
@@ -32,20 +31,6 @@ std::string cleaned(std::string_view text, std::size_t max_bytes, bool one_line)
   return std::string(strip(out));
 }
 
-// The length of the private key or of the token of a well-known service that the text begins with; 0: none.
-std::size_t credential_length(std::string_view text) {
-  constexpr std::size_t kShortestToken = 20;
-  if (text.starts_with("-----BEGIN ") && text.substr(0, 48).find("PRIVATE") != std::string_view::npos)
-    return std::min(text.find("-----END "), text.size());
-  for (const std::string_view prefix : {"sk-", "sk_live_", "ghp_", "gho_", "ghs_", "github_pat_", "glpat-",
-                                        "xoxb-", "xoxp-", "AKIA", "ASIA", "AIza", "hvs.", "eyJ", "ezl_"}) {
-    if (!text.starts_with(prefix)) continue;
-    const std::size_t length = std::min(text.find_first_of(" \t\r\n\"'`,;)"), text.size());
-    return length >= kShortestToken ? length : 0;
-  }
-  return 0;
-}
-
 }  // namespace
 
 std::string clean_text(std::string_view text, std::size_t max_bytes) {
@@ -57,15 +42,7 @@ std::string single_line(std::string_view text, std::size_t max_bytes) {
 }
 
 std::string without_secrets(std::string_view text) {
-  const std::string redacted = telemetry::process_logger().redactor().redact(text, 16 * 1024);
-  std::string out;
-  for (std::string_view rest = redacted; !rest.empty();) {
-    const bool in_word = !out.empty() && lower(out.back()) >= 'a' && lower(out.back()) <= 'z';
-    const std::size_t length = in_word ? 0 : credential_length(rest);
-    out += length > 0 ? telemetry::kRedacted : rest.substr(0, 1);
-    rest.remove_prefix(std::max<std::size_t>(length, 1));
-  }
-  return out;
+  return without_credentials(telemetry::process_logger().redactor().redact(text, 16 * 1024));
 }
 
 const Value::List& list_at(const Value& map, std::string_view name) {

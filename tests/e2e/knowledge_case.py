@@ -69,12 +69,13 @@ class KnowledgeCase(unittest.TestCase):
         self.assertEqual(raised.exception.code, code, raised.exception)
         return raised.exception.body["detail"]
 
-    def begin(self, prompt: str, repository: str = "", **keys: object) -> dict:
-        """Starts a run of one task, and takes its work item."""
+    def begin(self, prompt: str, repository: str = "", others: tuple[dict, ...] = (), **keys: object) -> dict:
+        """Starts a run, and takes the work item of its task `fix`."""
         self.post("workflows", source=json.dumps({
             "name": "work", "namespace": self.namespace, "repository": repository or self.repository,
             "tasks": [{"id": "fix", "agent": {"type": "tester", "capabilities": [self.namespace]}, "prompt": prompt,
-                       "verify": "make test", "on_failure": "fail", "retry": {"max_attempts": 1}, "timeout": {"heartbeat": "10m"}, **keys}]}))
+                       "verify": "make test", "on_failure": "fail", "retry": {"max_attempts": 1}, "timeout": {"heartbeat": "10m"}, **keys},
+                      *others]}))
         self.post("runs", workflow="work")
         self.agent = self.post("agents", name="tester", type="tester", capabilities=[self.namespace], capacity=1)["agent"]
         return self.take()
@@ -82,10 +83,11 @@ class KnowledgeCase(unittest.TestCase):
     def take(self) -> dict:
         return self.post("work", agent=self.agent, want=1, wait_ms=20_000)["tasks"][0]
 
-    def end(self, item: dict, files: tuple[str, ...] = (), error: str = "", **report: object) -> str:
+    def end(self, item: dict, files: tuple[str, ...] = (), error: str = "", fields: dict | None = None, **report: object) -> str:
         """Reports its result; the id of the task."""
         result: dict[str, Any] = {key: item[key] for key in ("run", "task", "attempt", "fence")}
         result |= {"outcome": "failed", "error": {"code": error, "message": "it went wrong"}} if error else {"outcome": "succeeded"}
+        result |= fields or {}
         result |= {"cost_microusd": 700, "knowledge": {"files": [{"path": path, "added": 2} for path in files], **report}}
         self.post("work", agent=self.agent, want=0, results=[result])
         return item["run"] + "/fix"
@@ -187,6 +189,31 @@ class StoreConformance:
         self.kill_and_lose_store()
         self.server.start()
         self.assertEqual(self.graph(), before)
+
+    def test_a_task_that_is_done_again_has_its_new_solution_only(self) -> None:
+        first = self.begin("Parse a date", others=({"id": "never", "prompt": "Keeps the run live.", "agent": {"type": "absent"}},))
+        task = self.end(first, ("old.py", "dates.py"), agent="ada")
+        later = self.end(self.begin("Parse a date and its zone"), ("dates.py",), agent="eve")
+        self.assertEqual(len(self.rows(SIMILAR, parameters={"taskId": later})), 1)
+        self.post(f"runs/{first['run']}/tasks/fix/retry", mode="redo")
+        again = self.take()
+        self.assertEqual((self.rows(SIMILAR, parameters={"taskId": later}), self.rows("MATCH (s:Solution) RETURN s.id")), ([], [[later]]))
+        self.end(again, ("new.py",), agent="bob")
+        self.assertEqual([self.briefing(word)["given"] for word in ("old", "new")], [[], [f"solution {task}"]])
+        self.assertEqual(self.rows("MATCH (a)-[r:SOLVED]->(t:Task {id: $id})<-[:OF]-(s) RETURN a.id, r.attempt, s.outline", parameters={"id": task}),
+                         [["bob", 2, "new.py +2 -0"]])
+        self.assertEqual(self.rows("MATCH (f:File)<--(t) RETURN f.path, t.id ORDER BY f.path"), [["dates.py", later], ["new.py", task]])
+        before = self.graph()
+        self.kill_and_lose_store()
+        self.server.start()
+        self.assertEqual(self.graph(), before)
+
+    def test_a_forgotten_task_leaves_no_word(self) -> None:
+        self.fill()
+        before = self.graph()
+        self.cli("forget", self.end(self.begin("Feed the wombat"), ("wombat.py", "dates.py"), agent="keeper", lessons=["A wombat digs."]))
+        self.assertEqual(self.graph(), before)
+        self.assertEqual([file for file in self.box.data.glob("knowledge.db*") if b"ombat" in file.read_bytes()], [])
 
     def test_a_repository_is_forgotten_whole(self) -> None:
         zone, *_ = self.fill()

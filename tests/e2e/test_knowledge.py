@@ -1,7 +1,9 @@
 """The knowledge graph in its embedded store; embedding models; real agents that are given it and add to it."""
 import json
+import sqlite3
 import threading
 import unittest
+from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from harness import Sandbox, Server, ez, make_repository, wait_until
@@ -35,6 +37,45 @@ class EmbeddedStoreTest(StoreConformance, KnowledgeCase):
         self.end(item, lessons=["Unwanted."])
         self.assertEqual(self.graph(), [])
 
+    def test_an_agent_that_takes_over_is_not_blamed_for_the_one_before(self) -> None:
+        item = self.begin("Hard work", on_failure="pause")
+        self.end(item, error="AGENT_STUCK")
+        self.agent = self.post("agents", name="second", type="claude", capabilities=[self.namespace], capacity=1)["agent"]
+        self.post(f"runs/{item['run']}/tasks/fix/retry", agent="claude")
+        self.end(self.take())
+        self.assertEqual(self.rows("MATCH (a:Agent)-[r]->() RETURN a.id, type(r) ORDER BY r.attempt"), [["tester", "FAILED"], ["claude", "SOLVED"]])
+
+    def test_what_a_person_decides_is_learned_of_the_author_not_the_merger(self) -> None:
+        held = {"outcome": "conflict", "error": {"code": "REVIEW_NEEDED", "message": "doubts"}, "branch": "work", "commit": "a" * 40}
+        for decision in ("reject", "approve"):
+            item = self.begin("Doubtful work")
+            self.end(item, fields=held, agent="ada")
+            done = ez(decision, item["run"], "fix", "--comment", "as I see it", "--namespace", self.namespace, data=self.box.data)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.agent = self.post("agents", name="merger", type="exec", capacity=1)["agent"]
+        self.end(self.take(), fields={"kind": "merge", "head": "b" * 40}, agent="merger")
+        self.assertEqual(self.rows("MATCH (a)-[:SOLVED]->()<-[:OF]-(s) RETURN a.id, s.commit"), [["ada", "b" * 40]])
+        self.assertEqual(self.rows("MATCH (a)-[r:FAILED]->() RETURN a.id, r.code, r.reason ENDS WITH 'as I see it'"), [["ada", "REJECTED", True]])
+
+    def test_no_password_in_a_prompt_check_or_report_is_stored(self) -> None:
+        self.end(self.begin("Sign in with the password walrus-1.", verify="PGPASSWORD=walrus make test"), lessons=["Use --token walrus here."])
+        self.end(self.begin("Again"), error="VERIFY_FAILED", findings="refused: ezk_" + "walrus" * 5)
+        self.assertIn("PGPASSWORD=[redacted] make test", str(self.graph()))
+        self.assertEqual([file for file in self.box.data.glob("knowledge.db*") if b"walrus" in file.read_bytes()], [])
+
+    def test_files_are_imported_as_editors_save_them(self) -> None:
+        file = self.box.root / "rules.md"
+        text = "---\nglobs: src\n---\nRules\n=====\n\n1) Größen in mm.\n2) Test.\n•\tCommit.\n"
+        file.write_bytes(text.encode("cp1252"))
+        self.assertIn("rules.md:7: this is not UTF-8", ez("knowledge", "import", str(file), data=self.box.data, cwd=self.repository).stderr)
+        commented = self.box.root / "lessons.json"
+        commented.write_text('// mine\n{"items": [{"text": "Test."}]}')
+        self.assertIn("JSON_INVALID", ez("knowledge", "import", str(commented), data=self.box.data, cwd=self.repository).stderr)
+        for saved in (b'{"items": [{"text": "Test.\\n"}]}', text.encode(), text.replace("\n", "\r").encode(), text.encode("utf-16")):
+            file.write_bytes(saved)
+            self.cli("import", str(file))
+        self.assertEqual(sorted(each["text"] for each in self.listed()), ["Commit.", "Größen in mm.", "Test."])
+
     def test_a_viewer_reads_one_namespace(self) -> None:
         viewer = invite(self.server, "vera", "viewer@default")
         self.assertEqual(viewer.post("/v1/knowledge/query", query="RETURN 1")["rows"], [[1]])
@@ -51,6 +92,24 @@ class EmbeddedStoreTest(StoreConformance, KnowledgeCase):
         self.refused("REQUEST_INVALID", self.end, item, findings="x" * 9000)
         self.end(item, agent=7, given={"a": 1}, lessons=[None, ""])
         self.assertEqual((self.listed(), self.rows("MATCH (a:Agent) RETURN a.id")), ([], [["tester"]]))
+
+
+class LoadTest(KnowledgeCase):
+    def test_what_ends_during_a_rush_is_learned_unasked(self) -> None:
+        def solutions() -> list[tuple[str]]:
+            with closing(sqlite3.connect(f"file:{self.box.data}/knowledge.db?mode=ro", uri=True)) as store:
+                return store.execute("SELECT id FROM nodes WHERE label = 'Solution' AND namespace = ?", [self.namespace]).fetchall()
+        self.catch_up()
+        crowd = tuple({"id": f"t{n}", "prompt": "Wait.", "verify": "make", "dependencies": ["fix"], "agent": {"type": "absent"}} for n in range(1000))
+        task = self.end(self.begin("Open the gates", others=crowd))
+        self.assertEqual(wait_until(solutions, "the graph"), [(task,)])
+
+    def test_the_benchmark_fills_the_graph_when_asked(self) -> None:
+        self.namespace = "default"
+        for flags, learned in (([], 0), (["--knowledge"], 20)):
+            done = ez("bench", "flow", "--workflows", "5", "--agents", "2", "--json", *flags, data=self.box.data)
+            self.assertEqual("knowledge_lag_ms" in done.stdout, bool(flags), done.stderr)
+            self.assertEqual(self.rows("MATCH (s:Solution) RETURN count(s)"), [[learned]])
 
 
 class SettingsTest(KnowledgeCase):
@@ -148,7 +207,8 @@ class AgentsTest(unittest.TestCase):
         solution = server.call("GET", "/v1/knowledge/item?id=r1/fix")["solution"]
         self.assertEqual((solution["outline"], solution["commit"], solution["cost_microusd"]), ("dates.py +2 -0 (parse_date)", first["commit"], 900))
 
-        run(name="Parse dates", run='cat "$EZ_KNOWLEDGE"', verify="echo leap years $TOKEN; false", knowledge="on", workspace="write", secrets=["token"])
+        run(name="Parse dates", run='cat "$EZ_KNOWLEDGE"', verify="echo password=$(printf walrus%.0s $(seq 99)); echo leap years $TOKEN; false",
+            knowledge="on", workspace="write", secrets=["token"])
         self.assertIn("dates.py +2 -0", ez("logs", "r2", "fix", data=box.data).stdout)
 
         third = run(agent={"type": "loop"}, prompt="Parse more dates.")
@@ -164,7 +224,7 @@ class AgentsTest(unittest.TestCase):
         self.assertIn("Dates are in UTC", fourth["output"][0])
         self.assertIn("solution r1/fix", fourth["output"][1])
         stored = b"".join(file.read_bytes() for file in box.data.glob("knowledge.db*"))
-        self.assertEqual([text.encode() in stored for text in ("Noted over MCP.", PLANTED, SECRET)], [True, False, False])
+        self.assertEqual([text.encode() in stored for text in ("Noted over MCP.", PLANTED, SECRET, "walruswalrus")], [True, False, False, False])
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/collaboration/server_calls.h"
 #include "agents/knowledge/outline.h"
 #include "agents/secrets/attempt_secrets.h"
 #include "base/ascii.h"
@@ -24,7 +25,25 @@ AttemptKnowledge* knowledge_of(const Attempt& attempt) {
 // The end of what the check printed, which follows the first empty line of the findings.
 std::string_view printed_by_check(std::string_view findings) {
   findings.remove_prefix(std::min(findings.find("\n\n"), findings.size()));
-  return strip(findings.substr(findings.size() - std::min(findings.size(), kReportedFindingsBytes)));
+  if (findings.size() <= kReportedFindingsBytes) return strip(findings);
+  // Whole lines, or else words: the server knows a credential by its beginning and by what stands before it.
+  findings = strip(findings.substr(findings.size() - kReportedFindingsBytes));
+  const std::size_t line = findings.find('\n');
+  return strip(
+      findings.substr(std::min(line != std::string_view::npos ? line : findings.find(' '), findings.size())));
+}
+
+// Of several who worked, the one whose work was taken.
+std::string author_of_result(const protocol::WorkItem& item, const protocol::TaskResult& result) {
+  std::string type(result.evidence.string_or("author", item.agent_type));
+  for (const char* contest : {"ballots", "race", "candidates"}) {
+    for (const Value& each : list_at(result.evidence, contest)) {
+      if (!each.bool_or("taken", false)) continue;
+      if (each.find("agent") != nullptr) return std::string(each.string_or("agent", ""));
+      type = each.string_or("agent_type", item.agent_type);
+    }
+  }
+  return type == item.agent_type && !item.agent_model.empty() ? type + "/" + item.agent_model : type;
 }
 
 class KnowledgeTools final : public AgentTools {
@@ -108,8 +127,7 @@ ToolAnswer AttemptKnowledge::note(std::string_view text) {
 protocol::TaskResult AttemptKnowledge::reported(protocol::TaskResult result) {
   if (item_.knowledge.empty()) return result;
   const std::lock_guard lock(mutex_);
-  std::string agent(result.evidence.string_or("author", item_.agent_type));
-  if (agent == item_.agent_type && !item_.agent_model.empty()) agent += "/" + item_.agent_model;
+  const std::string agent = author_of_result(item_, result);
   const bool has_work =
       result.outcome == protocol::Outcome::kSucceeded || result.outcome == protocol::Outcome::kConflict;
   Value::List files;

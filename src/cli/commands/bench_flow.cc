@@ -10,21 +10,32 @@
 #include <thread>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 
 namespace ez::cli {
 namespace {
 
-constexpr std::string_view kWorkflow = R"(name: bench-flow
-inputs: {n: {type: int}}
-defaults: {agent: {type: bench}}
-tasks:
-  - {id: security, prompt: none}
-  - {id: observability, prompt: none}
-  - {id: queues, dependencies: [security], prompt: none}
-  - {id: orchestration, dependencies: [queues, observability], prompt: none}
-)";
+std::string flow_workflow(bool learns) {
+  std::string text = "name: bench-flow\ninputs: {n: {type: int}}\ndefaults: {agent: {type: bench}}\ntasks:\n";
+  for (const char* task : {"security", "observability", "queues, dependencies: [security]",
+                           "orchestration, dependencies: [queues, observability]"})
+    text += std::string("  - {id: ") + task + ", prompt: none" + (learns ? ", knowledge: on}\n" : "}\n");
+  return text;
+}
+
+// Until the graph has all tasks, in milliseconds. Each request waits for it a while.
+Result<std::int64_t> await_graph(Api& api) {
+  constexpr int kMostRequests = 24;
+  const std::int64_t began_us = system_clock().monotonic_us();
+  for (int request = 1;; ++request) {
+    const Result<Value> answer = api.get("/v1/knowledge?limit=1");
+    if (answer.ok()) return (system_clock().monotonic_us() - began_us) / 1000;
+    if (answer.error().code() != Code::KnowledgeUnavailable || request == kMostRequests)
+      return answer.error();
+  }
+}
 
 // One figure of the server's own metrics; 0 when it is not there.
 double metric(Api& api, const std::string& name) {
@@ -52,25 +63,31 @@ Result<int> bench_flow(Session& session, const Arguments& arguments) {
   if (arguments.has("low")) plan.window = 1;
   EZ_ASSIGN(plan.endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(plan.endpoint));
-  EZ_TRY(api->post("/v1/workflows", Value(Value::Map{{"source", Value(kWorkflow)}})));
+  const bool learns = arguments.has("knowledge");
+  if (learns) EZ_TRY(await_graph(*api));
+  EZ_TRY(api->post("/v1/workflows", Value(Value::Map{{"source", Value(flow_workflow(learns))}})));
   const double cpu_before = metric(*api, "process_cpu_seconds_total");
   EZ_ASSIGN(BenchFlowFigures flow, session.ports.bench_flow(plan));
   const double cpu = metric(*api, "process_cpu_seconds_total") - cpu_before;
   const double tasks = static_cast<double>(plan.workflows) * 4;
   const double rate = tasks * 1e6 / static_cast<double>(flow.duration_us);
-  const Value result(
-      Value::Map{{"workflows", Value(plan.workflows)},
-                 {"agents", Value(plan.agents)},
-                 {"window", Value(plan.window)},
-                 {"tasks_per_s", Value(rate)},
-                 {"e2e_p50_ms", Value(percentile_ms(flow.flow_us, 50))},
-                 {"e2e_p99_ms", Value(percentile_ms(flow.flow_us, 99))},
-                 {"assign_p50_ms", Value(percentile_ms(flow.assign_us, 50))},
-                 {"assign_p99_ms", Value(percentile_ms(flow.assign_us, 99))},
-                 {"server_rss_mb", Value(metric(*api, "process_resident_memory_bytes") / 1048576.0)},
-                 {"server_cpu_s_per_1000_tasks", Value(cpu * 1000.0 / tasks)},
-                 {"fsync", Value(true)},
-                 {"cores", Value(static_cast<std::int64_t>(std::thread::hardware_concurrency()))}});
+  Value result(Value::Map{{"workflows", Value(plan.workflows)},
+                          {"agents", Value(plan.agents)},
+                          {"window", Value(plan.window)},
+                          {"tasks_per_s", Value(rate)},
+                          {"e2e_p50_ms", Value(percentile_ms(flow.flow_us, 50))},
+                          {"e2e_p99_ms", Value(percentile_ms(flow.flow_us, 99))},
+                          {"assign_p50_ms", Value(percentile_ms(flow.assign_us, 50))},
+                          {"assign_p99_ms", Value(percentile_ms(flow.assign_us, 99))},
+                          {"server_rss_mb", Value(metric(*api, "process_resident_memory_bytes") / 1048576.0)},
+                          {"server_cpu_s_per_1000_tasks", Value(cpu * 1000.0 / tasks)},
+                          {"fsync", Value(true)},
+                          {"cores", Value(static_cast<std::int64_t>(std::thread::hardware_concurrency()))}});
+  if (learns) {
+    EZ_ASSIGN(const std::int64_t lag_ms, await_graph(*api));
+    result.set("knowledge_lag_ms", lag_ms);
+    result.set("knowledge_cpu_s_afterwards", metric(*api, "process_cpu_seconds_total") - cpu_before - cpu);
+  }
   if (arguments.has("json")) {
     session.out << to_json(result) << "\n";
   } else {
@@ -90,6 +107,7 @@ Command bench_flow_command() {
            {"--window", "N", "runs under way at a time (250)"},
            {"--wait", "MS", "how long an agent waits for work before it asks again (200)"},
            {"--low", "", "one run at a time"},
+           {"--knowledge", "", "the tasks fill the knowledge graph, and stay in it"},
            {"--json", "", "one JSON object"}},
           {},
           true,

@@ -7,6 +7,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/utf8.h"
 #include "cli/agents_md.h"
 #include "cli/first_use.h"
 #include "cli/repository.h"
@@ -127,16 +128,30 @@ Result<int> add_lesson(Session& session, const Arguments& arguments) {
   return send_lessons(session, arguments, {printable(arguments.text("TEXT"))});
 }
 
+Status check_saved_as_utf8(const std::string& file, std::string_view text) {
+  for (std::size_t line = 1; !text.empty();) {
+    const std::size_t length = utf8_sequence_length(text);
+    if (length == 0 || text[0] == '\0')
+      return Error(Code::InvalidArgument, file + ":" + std::to_string(line) + ": this is not UTF-8",
+                   "Save the file as UTF-8; nothing was added.");
+    if (text[0] == '\n') ++line;
+    text.remove_prefix(length);
+  }
+  return {};
+}
+
 Result<int> import_lessons(Session& session, const Arguments& arguments) {
   const std::string file = arguments.text("FILE");
   EZ_ASSIGN(std::string bytes, read_file(file, kMaxAgentsMdBytes, Code::PayloadTooLarge));
   const std::string text = as_text(std::move(bytes));
+  EZ_TRY(check_saved_as_utf8(file, text));
   std::vector<std::string> texts;
   if (const Result<Value> exported = parse_json(text); exported.ok()) {
-    for (const Value& item : view_items(*exported, "items")) texts.emplace_back(item.string_or("text", ""));
-  } else if (text.starts_with('{')) {
+    for (const Value& item : view_items(*exported, "items"))
+      texts.push_back(printable(item.string_or("text", "")));
+  } else if (strip(text).starts_with('{') || file.ends_with(".json")) {
     return exported.error().in(file);
-  } else if (text.find('\0') == std::string::npos) {
+  } else {
     texts = lessons_in_markdown(text);
   }
   if (texts.empty()) return Error(Code::InvalidArgument, file + " has no lessons", "Give an AGENTS.md.");

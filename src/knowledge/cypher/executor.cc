@@ -109,8 +109,24 @@ class Execution {
     return matched || clause.kind == Clause::kMatch ? more : push(index + 1, row);
   }
 
+  // Without the list, which may be larger than a value can be.
+  bool unwind_range(std::size_t index, Row& row, std::int64_t first, std::int64_t last) {
+    for (std::int64_t at = first; at <= last; ++at) {
+      row[query_.clauses[index].columns[0].slot] = at;
+      if (!push(index + 1, row)) return false;
+      if (at == INT64_MAX) break;
+    }
+    return true;
+  }
+
   bool unwind(std::size_t index, Row& row) {
     const Column& column = query_.clauses[index].columns[0];
+    if (column.expr.kind == Expr::kFunction && column.expr.name == "range" &&
+        column.expr.operands.size() == 2) {
+      const Value first = evaluator_.value_of(column.expr.operands[0], row);
+      const Value last = evaluator_.value_of(column.expr.operands[1], row);
+      if (first.is_int() && last.is_int()) return unwind_range(index, row, first.as_int(), last.as_int());
+    }
     Value list = evaluator_.value_of(column.expr, row);
     if (!list.is_list()) list = Value::List(list.is_null() ? 0 : 1, list);
     const std::size_t bytes = evaluator_.hold(list);

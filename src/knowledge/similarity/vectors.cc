@@ -104,6 +104,8 @@ void VectorIndex::add(std::string id, std::string vector) {
     sketches_.push_back(sketch_of(vectors_[sketches_.size()]));
 }
 
+void VectorIndex::remove(const std::string& id) { std::replace(ids_.begin(), ids_.end(), id, std::string()); }
+
 std::vector<Hit> VectorIndex::nearest(std::string_view query, std::size_t count) const {
   if (vectors_.empty() || query.size() != vectors_[0].size()) return {};
   const std::vector<std::uint16_t> distances = sketches_.empty()
@@ -118,7 +120,7 @@ std::vector<Hit> VectorIndex::nearest(std::string_view query, std::size_t count)
   }
   std::vector<Hit> best;
   for (std::size_t i = 0; i < distances.size(); ++i) {
-    if (wanted[distances[i]] == 0) continue;
+    if (wanted[distances[i]] == 0 || ids_[i].empty()) continue;
     --wanted[distances[i]];
     offer_hit(best, count, ids_[i], cosine(query, vectors_[i]));
   }

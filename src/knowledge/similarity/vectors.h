@@ -25,12 +25,13 @@ class VectorIndex {
 
   // A vector of another size than the first is left out, and finds nothing.
   void add(std::string id, std::string vector);
+  void remove(const std::string& id);
   [[nodiscard]] std::vector<Hit> nearest(std::string_view query, std::size_t count) const;
 
  private:
   [[nodiscard]] Sketch sketch_of(std::string_view vector) const;
 
-  std::vector<std::string> ids_;
+  std::vector<std::string> ids_;  // empty: removed
   std::vector<std::string> vectors_;
   std::vector<float> centre_;  // what a model's vectors have in common says nothing
   std::vector<Sketch> sketches_;

@@ -56,6 +56,11 @@ class Neo4jStore final : public Store {
 
   Status write(const std::string& name_space, const Change& change) override {
     std::map<std::pair<int, std::string>, Value> batches;  // rows by step and statement
+    const std::string clearing =
+        "MATCH " + keyed_node("n", "Task", "row") +
+        "-[r:SOLVED|FAILED|TOUCHED|OF]-(other) DELETE r WITH collect(DISTINCT other) AS others "
+        "UNWIND others AS other WITH other WHERE NOT (other)-[:SOLVED|FAILED|TOUCHED]-() DETACH DELETE other";
+    for (const std::string& id : change.cleared) batches[{-1, clearing}].push(id);
     for (const Node& node : change.nodes)
       batches[{0, "MERGE " + keyed_node("n", node.key.label, "row.id") + " SET n = row"}].push(
           with_vector(node));

@@ -143,6 +143,7 @@ class SqliteStore final : public Store {
   Status write(const std::string& name_space, const Change& change) override {
     const std::lock_guard lock(writing_);
     EZ_ASSIGN(auto transaction, storage::Transaction::begin(writer_.database()));
+    for (const std::string& id : change.cleared) EZ_TRY(clear_task(name_space, id));
     for (const Node& node : change.nodes) {
       EZ_TRY(
           writer_.run("INSERT INTO nodes VALUES(NULL, ?1, ?2, ?3, ?4->>'repository', ?4, CAST(?5 AS BLOB)) "
@@ -188,11 +189,14 @@ class SqliteStore final : public Store {
         writer_.run("DELETE FROM nodes WHERE namespace = ? AND label = 'Agent' AND "
                     "NOT EXISTS(SELECT 1 FROM relations WHERE source = nodes.number)",
                     {name_space}));
-    // Its words would stay in the text index, in the gaps of pages and in the write-ahead log.
-    EZ_TRY(
-        writer_.database().execute("DELETE FROM texts WHERE rowid NOT IN (SELECT number FROM nodes);"
-                                   "INSERT INTO texts(texts) VALUES('rebuild')"));
-    EZ_TRY(transaction.commit());
+    EZ_TRY(writer_.database().execute("DELETE FROM texts WHERE rowid NOT IN (SELECT number FROM nodes)"));
+    return transaction.commit();
+  }
+
+  // Deleted words stay in the text index, in the gaps of pages and in the write-ahead log.
+  Status scrub() override {
+    const std::lock_guard lock(writing_);
+    EZ_TRY(writer_.database().execute("INSERT INTO texts(texts) VALUES('rebuild')"));
     return writer_.database().execute(
         "PRAGMA temp_store=FILE; VACUUM; PRAGMA temp_store=MEMORY; PRAGMA wal_checkpoint(TRUNCATE)");
   }
@@ -225,8 +229,11 @@ class SqliteStore final : public Store {
   Result<std::vector<Node>> get(const std::string& name_space, const std::string& label,
                                 const std::vector<std::string>& ids) override {
     std::vector<Node> nodes;
-    for (const std::string& id : ids)
-      EZ_TRY(read_nodes("nodes WHERE (namespace, label, id) = (?, ?, ?)", {name_space, label, id}, nodes));
+    if (ids.empty()) return nodes;
+    EZ_TRY(
+        read_nodes("(SELECT key AS place, value AS wanted FROM json_each(?3)) CROSS JOIN nodes "
+                   "WHERE namespace = ?1 AND label = ?2 AND id = wanted ORDER BY place",
+                   {name_space, label, to_json(Value::List(ids.begin(), ids.end()))}, nodes));
     return nodes;
   }
 
@@ -265,6 +272,29 @@ class SqliteStore final : public Store {
   }
 
  private:
+  Status clear_task(const std::string& name_space, const std::string& id) {
+    std::vector<std::int64_t> others;
+    const auto note = [&others](const storage::Statement& row) {
+      others.push_back(row.integer(0));
+      return Status();
+    };
+    const std::string task = "(SELECT number FROM nodes WHERE (namespace, label, id) = (?, 'Task', ?))";
+    EZ_TRY(
+        writer_.run("DELETE FROM relations WHERE type = 'TOUCHED' AND source = " + task + " RETURNING target",
+                    {name_space, id}, note));
+    EZ_TRY(writer_.run("DELETE FROM relations WHERE type IN ('SOLVED', 'FAILED', 'OF') AND target = " + task +
+                           " RETURNING source",
+                       {name_space, id}, note));
+    for (const std::int64_t number : others) {
+      EZ_TRY(
+          writer_.run("DELETE FROM nodes WHERE number = ?1 "
+                      "AND NOT EXISTS(SELECT 1 FROM relations WHERE target = ?1) "
+                      "AND NOT EXISTS(SELECT 1 FROM relations WHERE source = ?1 AND type <> 'IN')",
+                      {number}));
+    }
+    return {};
+  }
+
   Status read_nodes(const std::string& from, std::initializer_list<Value> arguments,
                     std::vector<Node>& nodes) {
     const auto read = [&nodes](const storage::Statement& row) -> Status {

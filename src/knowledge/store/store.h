@@ -41,6 +41,8 @@ struct Relation {
 
 // Made in this order. Nodes and relations replace those that are there.
 struct Change {
+  // Tasks that lose SOLVED, FAILED, TOUCHED and their solution. Agents and files of no other task go too.
+  std::vector<std::string> cleared{};
   std::vector<Node> nodes{};
   std::vector<std::string> unlinked{};  // tasks that lose their SIMILAR_TO
   std::vector<Relation> relations{};
@@ -81,6 +83,8 @@ class Store {
   // Its nodes, and the agents that worked nowhere else.
   [[nodiscard]] virtual Status erase_repository(const std::string& name_space,
                                                 const std::string& repository) = 0;
+  // Takes what was deleted out of the store's files too, where the store can.
+  [[nodiscard]] virtual Status scrub() { return {}; }
   // Notes of the graph's keeper, which no query in a namespace sees: numbers by name.
   [[nodiscard]] virtual Status set_mark(const std::string& name, std::int64_t value) = 0;
   [[nodiscard]] virtual Result<Value> marks() = 0;
