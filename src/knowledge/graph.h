@@ -71,6 +71,8 @@ class Graph {
   // History does not bring back what is forgotten. A task takes the lessons of its agents along.
   [[nodiscard]] Status forget(const Editor& editor, const std::string& id);
   [[nodiscard]] Status forget_repository(const Editor& editor, const std::string& repository);
+  // The name of the mark that either leaves in the store.
+  [[nodiscard]] static std::string forgotten_mark(const std::string& name_space, const std::string& what);
 
  private:
   using Moment = std::pair<std::int64_t, std::string>;  // time and id of a task
@@ -91,7 +93,6 @@ class Graph {
   [[nodiscard]] Status scan(const std::string& label, const std::function<void(const Node&)>& visit);
   [[nodiscard]] Status written(Status status);
   [[nodiscard]] Indexes& indexes_of(const Node& node);
-  [[nodiscard]] static std::string forgotten_mark(const std::string& name_space, const std::string& what);
   [[nodiscard]] Status mark_forgotten(const Editor& editor, const std::string& what);
   [[nodiscard]] bool is_forgotten(const TaskFacts& facts, const std::string& what) const;
   [[nodiscard]] Status link_some(const std::string& name_space, Indexes& indexes);

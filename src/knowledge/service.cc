@@ -4,6 +4,7 @@
 #include "engine/engine.h"
 #include "knowledge/run_facts.h"
 #include "knowledge/store/neo4j_store.h"
+#include "knowledge/store/shared_edits.h"
 #include "knowledge/store/sqlite_store.h"
 #include "knowledge/text.h"
 #include "models/gateway/gateway.h"
@@ -25,7 +26,7 @@ Service::Service(Config config, const std::string& data, engine::Engine& engine,
       file_(data + "/knowledge.db"),
       gives_(config_.max_tokens > 0 && gateway.config().cassette_mode == models::CassetteMode::kOff),
       engine_(engine),
-      graph_(config_.neo4j ? neo4j_store(*config_.neo4j) : sqlite_store(file_),
+      graph_(config_.neo4j ? neo4j_store(*config_.neo4j) : with_shared_edits(sqlite_store(file_), data),
              config_.embedding_model.empty() ? std::string(kTermsModel) : config_.embedding_model),
       embedder_(gateway, config_.embedding_model),
       follower_(engine, graph_, config_.max_tasks, [this] { learning_.want(); }),
