@@ -1,6 +1,7 @@
 // etcd in memory, on the clock of a test: its limits and its leases. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <mutex>
 
@@ -14,6 +15,7 @@ class FakeEtcd final : public Store {
   explicit FakeEtcd(Clock& clock) : clock_(clock) {}
 
   Result<std::vector<Entry>> range(const KeyRange& keys, std::size_t limit) override {
+    if (!answers_reads) return Error(Code::ClusterUnreachable, "no answer");
     const auto lock = enter();
     std::vector<Entry> found;
     for (auto at = values_.lower_bound(keys.from); at != values_.end() && at->first < keys.to && limit-- > 0;
@@ -68,6 +70,8 @@ class FakeEtcd final : public Store {
     const auto lock = enter();
     while (!leases_.empty()) end_lease(leases_.begin()->first);
   }
+
+  std::atomic<bool> answers_reads{true};
 
  private:
   struct Lease {

@@ -1,7 +1,9 @@
 // The log's conformance suite, and what every Store and ObjectStore has to do. On the fake etcd, or on the
 // store that EZ_TEST_STORE names, with objects in EZ_TEST_BLOBS or else in that store.
 
+#include "base/call_guard.h"
 #include "cluster/log/replicated_log.h"
+#include "cluster/member/guarded_store.h"
 #include "cluster/member/shared_files.h"
 #include "cluster/objects/s3.h"
 #include "cluster/objects/store_objects.h"
@@ -207,6 +209,25 @@ TEST_F(Stores, ADatabaseHasEveryConfirmedChangeAndNoneOfADeposedLeader) {
     must(count.step());
     EXPECT_EQ(count.integer(0), 3);
   }
+}
+
+TEST(StoreGuard, AnOpenBreakerShowsAndCostsNoLease) {
+  log::ManualClock clock;
+  auto owned = std::make_unique<FakeEtcd>(clock);
+  FakeEtcd& etcd = *owned;
+  const auto store = guarded_store(std::move(owned), "etcd", "test", clock);
+  const auto term = must(Term::campaign(*store, clock, {.name = "test"}));
+  clock.advance_ms(1'500);
+  etcd.answers_reads = false;
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(code_of(store->get("a")), "CLUSTER_UNREACHABLE");
+  etcd.answers_reads = true;
+  EXPECT_TRUE(call_guards().at(0).open);
+  EXPECT_EQ(code_of(store->commit({.puts = {{"a", "1"}}})), "CLUSTER_UNREACHABLE");
+  term->renew();
+  clock.advance_ms(1'500);
+  EXPECT_TRUE(term->certain());
+  EXPECT_EQ(must(store->get("a")), "");
+  EXPECT_FALSE(call_guards().at(0).open);
 }
 
 }  // namespace

@@ -19,8 +19,10 @@ from etcd import Etcd  # noqa: E402
 from postgres import Postgres  # noqa: E402
 from processes import Process, Server, Unavailable, free_port  # noqa: E402
 
-__all__ = ["Etcd", "Postgres", "Process", "Member", "Cluster", "insist", "started", "BROKEN"]
+__all__ = ["Etcd", "Postgres", "Process", "Member", "Cluster", "ClusterCase", "insist", "started", "ASKS", "STALE", "BROKEN"]
 
+ASKS = "name: asks\ntasks: [{id: ask, approval: {}}]\n"
+STALE = {"Ez-Max-Staleness-Ms": "60000"}
 BROKEN = (OSError, http.client.HTTPException)
 T = TypeVar("T")
 S = TypeVar("S", bound=Server)
@@ -156,3 +158,17 @@ class Cluster(Sandbox):
         for member in self.members:
             member.reap()
         super().close()
+
+
+class ClusterCase(unittest.TestCase):
+    """One PostgreSQL for the class, an empty cluster for each test."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.postgres = started(lambda: Postgres(durable=True), cls.addClassCleanup)
+
+    def setUp(self) -> None:
+        self.schema = f"s{os.urandom(4).hex()}"
+        self.store = f"{self.postgres.address}?schema={self.schema}&snapshot_kb=16&lease_s=3"
+        self.cluster = Cluster("--cluster", self.store)
+        self.addCleanup(self.cluster.close)

@@ -6,11 +6,10 @@ import signal
 import unittest
 from pathlib import Path
 
-from clusters import Cluster, Etcd, Member, Postgres, Process, started
+from clusters import ASKS, STALE, ClusterCase, Etcd, Member, Process, started
 from harness import EZ, Problem, Server, ez, make_repository, wait_until
 from seaweed import Seaweed
 
-ASKS = "name: asks\ntasks: [{id: ask, approval: {}}]\n"
 WORKS = """name: works
 tasks:
   - id: work
@@ -23,19 +22,9 @@ tasks:
   - {id: ask, dependencies: [first], approval: {}}
   - {id: last, dependencies: [ask], run: grep hello greeting > copy}
 """
-STALE = {"Ez-Max-Staleness-Ms": "60000"}
 
 
-class Clusters(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.postgres = started(lambda: Postgres(durable=True), cls.addClassCleanup)
-
-    def setUp(self) -> None:
-        self.store = f"{self.postgres.address}?schema=s{os.urandom(4).hex()}&snapshot_kb=16&lease_s=3"
-        self.cluster = Cluster("--cluster", self.store)
-        self.addCleanup(self.cluster.close)
-
+class Clusters(ClusterCase):
     def test_a_new_machine_has_everything_on_postgres(self) -> None:
         self.outlive_every_machine()
 
@@ -207,19 +196,23 @@ class Clusters(unittest.TestCase):
         self.assertIn("no member of a cluster", ez("cluster", "status", data=single.data).stdout)
         single.register(ASKS)
         single.start_run("asks")
+        single.call("POST", "/v1/knowledge/lessons", {"texts": ["Brought along."]})
         file = str(self.cluster.root / "all.ezx")
         for command in (("account", "add", "ci", "--service", "--role", "viewer"), ("export", "--all", "--logs", "-o", file)):
             self.assertEqual(ez(*command, data=single.data).returncode, 0)
         single.stop()
         first = self.cluster.add()
         first.data.mkdir()
-        for name in ("token", "identity.db"):
+        for name in ("token", "identity.db", "knowledge.db"):
             (single.data / name).rename(first.data / name)
         first.start().wait()
         second, = self.cluster.start(1)
         run = json.loads(second.ez("import", file, "--json"))["runs"][0]["run"]
+        lessons = first.call("GET", "/v1/knowledge")["items"]
+        self.assertEqual([lesson["text"] for lesson in lessons], ["Brought along."])
         first.stop()
         self.assertIs(self.cluster.leader(), second)
+        self.assertEqual(second.call("GET", "/v1/knowledge")["items"], lessons)
         self.assertIn("ci", second.ez("account", "list"))
         second.ez("approve", run, "ask")
         self.assertEqual(second.wait_for_run(run)["state"], "succeeded")

@@ -158,8 +158,7 @@ class Faults(unittest.TestCase):
         self.etcd.wait()
 
     def crash_postgres(self, _: Member) -> None:
-        self.postgres.nodes[0].signal(signal.SIGQUIT)  # ends all its processes without a checkpoint
-        self.postgres.nodes[0].reap()
+        self.postgres.crash()
         self.postgres.restart()
 
 

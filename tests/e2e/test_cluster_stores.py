@@ -6,12 +6,11 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from clusters import Cluster, Etcd, Member, Postgres, started
+from clusters import ASKS, Cluster, Etcd, Member, Postgres, started
 from harness import EZ, Problem, Server, ez, wait_until
 from seaweed import SECRET, Seaweed
 
 PROOFS = Path(EZ).parents[1] / "tests/cluster/cluster_proofs"
-ASKS = "name: asks\ntasks: [{id: ask, approval: {}}]\n"
 
 
 def encoded(text: str) -> str:

@@ -44,6 +44,10 @@ class Postgres(Server):
     def ready(self, node: int) -> bool:
         return self.query("select 1") == "1"
 
+    def crash(self) -> None:
+        self.nodes[0].signal(signal.SIGQUIT)  # ends all its processes without a checkpoint
+        self.nodes[0].reap()
+
     def stop(self) -> None:
         self.nodes[0].signal(signal.SIGINT)  # does not wait for clients
         super().stop()
