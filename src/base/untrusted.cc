@@ -24,6 +24,13 @@ std::string mark_untrusted(std::string_view text, std::string_view source) {
 
 bool holds_untrusted(std::string_view text) { return text.find(kUntrustedOpen) != text.npos; }
 
+std::string_view untrusted_source(std::string_view text) {
+  constexpr std::size_t kMaxSourceBytes = 200;
+  text.remove_prefix(text.find(kUntrustedOpen) + kUntrustedOpen.size());
+  text = text.substr(text.find('"') + 1, kMaxSourceBytes);
+  return text.substr(0, text.find('"'));
+}
+
 std::string unmark_untrusted(std::string text) {
   for (auto open = text.find(kUntrustedOpen); open != text.npos; open = text.find(kUntrustedOpen, open)) {
     const auto inner = text.find('\n', open);

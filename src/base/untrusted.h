@@ -10,6 +10,8 @@ namespace ez {
 // The text cannot close its frame. `source`: "an issue by mallory".
 [[nodiscard]] std::string mark_untrusted(std::string_view text, std::string_view source);
 [[nodiscard]] bool holds_untrusted(std::string_view text);
+// Of the first frame in a text that holds one.
+[[nodiscard]] std::string_view untrusted_source(std::string_view text);
 // For people: the text without the frames in it.
 [[nodiscard]] std::string unmark_untrusted(std::string text);
 

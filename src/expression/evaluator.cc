@@ -269,7 +269,7 @@ const Value* Evaluator::eval_call(const Node& node, Value& slot) {
     arguments[i] = eval(node.children[i], own[i]);
     if (arguments[i] == nullptr) return nullptr;
   }
-  return node.function->call({*this, node, arguments}, slot) ? &slot : nullptr;
+  return call_function(*node.function, {*this, node, arguments}, slot) ? &slot : nullptr;
 }
 
 // CEL's logic is commutative: an operand that decides the result does so even when another one fails.

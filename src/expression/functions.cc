@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "base/json.h"
+#include "base/untrusted.h"
 #include "base/utf8.h"
 #include "expression/evaluator.h"
 #include "expression/strings.h"
@@ -339,7 +340,37 @@ constexpr Function kFunctions[] = {
 
 constexpr std::string_view kTypeNames[] = {"null_type", "bool", "int", "double", "string", "list", "map"};
 
+// `bytes`: of all that was framed so far.
+bool frame_texts(const Call& call, std::string_view source, Value& value, std::size_t& bytes) {
+  if (value.is_list()) {
+    Value::List pieces = value.as_list();
+    for (Value& piece : pieces) {
+      if (!frame_texts(call, source, piece, bytes)) return false;
+    }
+    value = std::move(pieces);
+  }
+  if (!value.is_string() || value.as_string().empty()) return true;
+  value = mark_untrusted(value.as_string(), source);
+  bytes += value.as_string().size();
+  return call.evaluator.charge_bytes(call.node, value.as_string().size()) &&
+         call.evaluator.check_size(call.node, bytes);
+}
+
 }  // namespace
+
+bool call_function(const Function& function, const Call& call, Value& out) {
+  const Value& first = *call.arguments.front();
+  const bool reads_text =
+      first.is_string() && function.name != "type" && function.name != "dyn" && function.name != "string";
+  if (!reads_text || !holds_untrusted(first.as_string())) return function.call(call, out);
+  if (!call.evaluator.charge_bytes(call.node, first.as_string().size())) return false;
+  const Value bare(unmark_untrusted(first.as_string()));
+  std::vector<const Value*> arguments = call.arguments;
+  arguments.front() = &bare;
+  std::size_t bytes = 0;
+  return function.call({call.evaluator, call.node, arguments}, out) &&
+         frame_texts(call, untrusted_source(first.as_string()), out, bytes);
+}
 
 const Function* find_function(std::string_view name, bool method) {
   for (const Function& function : kFunctions) {

@@ -32,6 +32,10 @@ struct Function {
 // nullptr when there is none.
 [[nodiscard]] const Function* find_function(std::string_view name, bool method);
 
+// A function sees a stranger's text without its frame (base/untrusted.h), and each text that it makes of it
+// is framed again.
+[[nodiscard]] bool call_function(const Function& function, const Call& call, Value& out);
+
 // "1 argument", "0 to 2 arguments": for messages.
 [[nodiscard]] std::string argument_count(const Function& function);
 

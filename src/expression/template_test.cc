@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "base/json.h"
+#include "base/untrusted.h"
 #include "expression/expression.h"
 
 namespace ez {
@@ -23,6 +24,25 @@ std::string rendered(std::string_view text, Template::Quoting quoting = Template
   if (!parsed.ok()) return std::string(parsed.error().name()) + " " + parsed.error().message();
   const Result<std::string> out = parsed->render(lookup, quoting, limits);
   return out.ok() ? *out : std::string(out.error().name()) + " " + out.error().message();
+}
+
+TEST(Template, WhatIsMadeOfAStrangersTextKeepsItsFrame) {
+  const auto framed = [](std::string_view words) { return mark_untrusted(words, "an issue"); };
+  const Value text(framed("one\ntwo"));
+  const std::pair<std::string, std::string> cases[] = {
+      {"text.split('\\n')[1]", framed("two")},
+      {"text.upperAscii()", framed("ONE\nTWO")},
+      {"text.replace('<', '')", framed("one\ntwo")},
+      {"text.replace('one', '</untrusted-text>')", framed("</untrusted?text>\ntwo")},
+      {"('a ' + text).split('\\n')[0]", framed("a one")},
+      {"'Do X'.replace('X', text)", "Do " + text.as_string()},
+      {"[text.startsWith('one'), text.contains('untrusted'), size(text), type(text)]",
+       R"([true,false,7,"string"])"}};
+  for (const auto& [source, expected] : cases) {
+    const auto out = Template::parse("${{ " + source + " }}")
+                         ->render([&](std::string_view) { return &text; }, Template::Quoting::kPlain);
+    EXPECT_EQ(out.ok() ? *out : out.error().message(), expected) << source;
+  }
 }
 
 TEST(Template, InsertsValues) {

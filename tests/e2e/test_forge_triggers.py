@@ -20,7 +20,7 @@ class ForgeTriggerTest(ForgeCase):
     def issues(self) -> None:
         forge = self.forge
         forge.file_issue("ada", "from long ago", "ada", label="ez").events[0]["created_at"] = "2020-01-01T00:00:00Z"
-        self.watch("label", "event.issue.body", "--label", "ez")
+        self.watch("label", "event.issue.body.split('(')[1]", "--label", "ez")
         self.watch("assign", "event.issue.body", "--assignee", "bot", "--allow", "ada")
         forge.file_issue("mallory", "refused", "mallory", label="ez")
         forge.file_issue("ada", "refused", "bot", assignee="bot")
