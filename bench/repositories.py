@@ -10,6 +10,7 @@ import sys
 import time
 from datetime import datetime
 from pathlib import Path
+from typing import Callable
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from far_worker import FarWorker  # noqa: E402
@@ -36,9 +37,9 @@ def fill(repository: Path, megabytes: int, files: int) -> None:
     add_commit(repository, {f"old/{n}": b"" for n in range(32)} | {f"src/{n % 100}/{n}": os.urandom(4096) for n in range(files)})
 
 
-def measure(server: Server, host: GitHost, repository: Path, label: str) -> None:
-    """Each run finds one new commit. Its task says when its first command ran."""
-    after_forge, after_lease = [], []
+def measure(server: Server, host: GitHost, repository: Path, label: str, received: Callable[[], int] = lambda: 0) -> float:
+    """Each run finds one new commit. Its task says when its first command ran. Gives the tenth workspace's milliseconds."""
+    after_forge, after_lease, totals = [], [], []
     for _ in range(RUNS):
         add_commit(repository, {"news": os.urandom(4096)})
         started = ez("run", str(server.data.parent / "work.yaml"), "--json", data=server.data, timeout=3600)
@@ -46,8 +47,11 @@ def measure(server: Server, host: GitHost, repository: Path, label: str) -> None
         [task] = server.wait_for_run(json.loads(started.stdout)["run"], 3600)["tasks"]
         after_forge.append(task["output"] - host.answered_at * 1000)
         after_lease.append(task["output"] - datetime.fromisoformat(task["started_at"]).timestamp() * 1000)
-    print(f"{label}: from the forge's answer to the first command: run 1 {after_forge[0]:.0f} ms, run 2 {after_forge[1]:.0f} ms; "
-          f"from the lease: workspace 10 {after_lease[9]:.0f} ms, median of 6 to {RUNS} {statistics.median(after_lease[5:]):.0f} ms")
+        totals.append(received())
+    print(f"{label}: from the forge's answer to the first command: run 1 {after_forge[0]:.0f} ms, run 2 {after_forge[1]:.0f} ms (aim: 1000); "
+          f"from the lease: workspace 10 {after_lease[9]:.0f} ms, median of 6 to {RUNS} {statistics.median(after_lease[5:]):.0f} ms; "
+          f"sent to the worker: run 1 {totals[0] / MIB:.1f} MiB, run 10 {(totals[9] - totals[8]) / 1024:.1f} KiB", flush=True)
+    return after_lease[9]
 
 
 def main() -> None:
@@ -68,11 +72,11 @@ def main() -> None:
         stack.callback(server.stop)
         local = Worker(server, "local", 2, box.root / "local").start()
         stack.callback(local.stop)
-        measure(server, host, repository, "local worker")
+        beside = measure(server, host, repository, "local worker")
         local.stop()
         far = stack.enter_context(contextlib.closing(FarWorker(server, box.root / "far")))
-        measure(server, host, repository, "remote worker")
-        print(f"the remote worker received {far.received / MIB:.1f} MiB in all")
+        elsewhere = measure(server, host, repository, "remote worker", lambda: far.received)
+        print(f"workspace 10, remote against local: {elsewhere - beside:+.0f} ms")
 
 
 if __name__ == "__main__":
