@@ -14,6 +14,7 @@
 #include "base/sha256.h"
 #include "security/confinement.h"
 #include "security/lease_keys.h"
+#include "telemetry/log.h"
 
 namespace ez::api {
 namespace {
@@ -212,9 +213,7 @@ Status get_large_file(Context& context, Request& request, const DeferredPtr& ans
   EZ_ASSIGN(const std::string id, large_file_of(request));
   const auto step = [&context, answer, id](const RepositoryLease& lease) -> Status {
     EZ_ASSIGN(const auto served, open_leased(context, lease));
-    UniqueFd file(
-        ::open(agents::large_file_path(served.git(), id).c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
-    if (!file.valid()) return Error(Code::BlobNotFound, "the repository has no large file " + id);
+    EZ_ASSIGN(UniqueFd file, served.open_large(id));
     answer_with_file(answer, "application/octet-stream", std::move(file));
     return {};
   };
@@ -263,7 +262,48 @@ Status download_bundle(Context& context, Request& request, const DeferredPtr& an
   return {};
 }
 
+Result<std::vector<agents::RunRepository>> mirrored_live_runs(engine::Engine& engine) {
+  const auto ask = [&engine](auto done) {
+    engine.read([done](const core::State& state) {
+      std::vector<agents::RunRepository> live;
+      state.each_run([&live](const Cow<core::Run>& run) {
+        if (!core::is_terminal(run->state) && orchestration::is_mirrored(run->repository))
+          live.push_back(repository_of_run(*run));
+        return true;
+      });
+      done(std::move(live));
+    });
+  };
+  return future_of<std::vector<agents::RunRepository>>(ask).get();
+}
+
+// In doubt it is.
+bool is_run_kept(engine::Engine& engine, const std::string& name) {
+  const auto id = parse_run_id(name);
+  if (!id) return true;
+  const auto found =
+      future_of<Cow<core::Run>>([&](auto done) { engine.find_run(*id, std::move(done)); }).get();
+  return found.ok() || found.error().code() != Code::RunNotFound;
+}
+
 }  // namespace
+
+void RepositoryServices::keep_house(engine::Engine& engine) {
+  if (!mirrors.keeper().take_turn()) return;
+  [[maybe_unused]] const bool else_next_time = packs.post([this, &engine] {
+    const auto live = mirrored_live_runs(engine);
+    if (!live.ok() || stopping.cancelled()) return;
+    agents::MirrorUsers users;
+    users.is_kept = [&](const std::string& name) {
+      return stopping.cancelled() || is_run_kept(engine, name);
+    };
+    for (const agents::RunRepository& run : *live) {
+      for (const std::string& folder : mirrors.folders_of(run)) users.live.insert(folder);
+    }
+    for (const std::string& folder : mirrors.keeper().sweep(users))
+      EZ_LOG(kInfo, "mirrors", "removed", {"folder", folder});
+  });
+}
 
 void RepositoryServices::stop() {
   stopping.cancel();

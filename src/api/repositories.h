@@ -10,6 +10,8 @@ struct RepositoryServices {
   explicit RepositoryServices(agents::MirrorOptions options) : mirrors(std::move(options)) {}
   // After the server has stopped, and before secrets and engine do.
   void stop();
+  // Begins a sweep of the mirrors when one is due, and does not wait for it.
+  void keep_house(engine::Engine& engine);
 
   static constexpr int kThreads = 4;
   static constexpr std::size_t kWaitingCalls = 1024;

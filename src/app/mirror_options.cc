@@ -65,6 +65,10 @@ Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& 
   agents::MirrorOptions options;
   security::Section section = file.section("git");
   options.own_credentials = section.flag("own_credentials").value_or(!shared);
+  if (const auto keep = section.duration_ms("keep_mirrors"))
+    options.limits.keep = std::chrono::milliseconds(*keep);
+  options.limits.megabytes =
+      section.number("mirror_megabytes", 1, INT32_MAX).value_or(options.limits.megabytes);
   std::vector<RemoteRule> rules;
   for (security::Section& entry : section.list("remotes")) rules.push_back(read_remote_rule(entry));
   EZ_TRY(section.done());

@@ -309,6 +309,7 @@ class Running final : public Role {
   }
   bool keep_house() override {
     learn_rules();
+    repositories_->keep_house(*engine_);
     return housekeeping_->step();
   }
 

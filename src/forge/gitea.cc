@@ -88,11 +88,21 @@ class GiteaProject final : public GitHubStyleProject {
   }
 
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {
-    return combined_status(commit, "status");
+    EZ_ASSIGN(std::vector<CommitStatus> out, combined_status(commit, "status"));
+    for (CommitStatus& status : out) {
+      const auto page = status.url.rfind("/actions/runs/");
+      if (page != std::string::npos) status.job = commit + status.url.substr(page);
+    }
+    return out;
   }
 
-  Result<std::string> job_log(const std::string&) override {
-    return Error(Code::ForgeNotFound, "the statuses of Gitea name no job");
+  // A status names the page of its job, whose numbers are not the ids that the API takes.
+  Result<std::string> job_log(const std::string& job) override {
+    const std::string commit = job.substr(0, job.find('/')), page = job.substr(commit.size());
+    EZ_ASSIGN(const std::string run, id_of_page("/actions/runs?head_sha=" + commit, "workflow_runs",
+                                                page.substr(0, page.find("/jobs/"))));
+    EZ_ASSIGN(const std::string id, id_of_page("/actions/runs/" + run + "/jobs", "jobs", page));
+    return tail("/actions/jobs/" + id + "/logs");
   }
 
   Result<std::vector<Issue>> issues(const IssueFilter& filter) override {
@@ -115,6 +125,15 @@ class GiteaProject final : public GitHubStyleProject {
         last = {item.int_or("id", 0), person_of(item, "user"), time_at(item, "created_at")};
     }
     return last;
+  }
+
+ private:
+  Result<std::string> id_of_page(const std::string& path, std::string_view member, const std::string& page) {
+    EZ_ASSIGN(const Value::List items, list(path, member));
+    for (const Value& item : items) {
+      if (text_at(item, "html_url").ends_with(page)) return std::to_string(item.int_or("id", 0));
+    }
+    return Error(Code::ForgeNotFound, name() + " has no such job");
   }
 };
 

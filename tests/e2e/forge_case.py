@@ -9,7 +9,7 @@ from forge_stand_in import Item, Json, StandIn
 from harness import Sandbox, Server, ez, git
 
 AGENT = r"""
-conflicts=$(grep -ls '^<<<<<<<' * || true)
+conflicts=$(grep -rls '^<<<<<<<' * || true)
 if [ -n "$conflicts" ]; then sed -i '/^[<=>|]\{7\}/d' $conflicts; else sed -n 's/.*DO\[\(.*\)\]$/\1/p' "$0" | bash -e; fi
 printf 'Done by %s.\n/merge\n' "$1"
 """
@@ -90,6 +90,7 @@ class ForgeCase(unittest.TestCase):
         clone = self.forge.clone
         git(clone, "fetch", "-q", str(self.forge.bare), on or branch)
         git(clone, "checkout", "-q", "--detach", "FETCH_HEAD")
+        (clone / name).parent.mkdir(exist_ok=True)
         (clone / name).write_text("by hand\n")
         git(clone, "add", "-A")
         git(clone, "commit", "-qm", "by hand")

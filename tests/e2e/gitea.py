@@ -6,6 +6,7 @@ import subprocess
 import sys
 import urllib.error
 import urllib.request
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +24,7 @@ HTTP_ADDR = 127.0.0.1
 HTTP_PORT = {port}
 ROOT_URL = http://127.0.0.1:{port}/
 DISABLE_SSH = true
+LFS_START_SERVER = true
 OFFLINE_MODE = true
 [database]
 DB_TYPE = sqlite3
@@ -65,6 +67,24 @@ class Gitea:
             self.call("POST", "/admin/users", {"username": name, "email": f"{name}@example.test", "password": PASSWORD, "must_change_password": False})
             self.call("PUT", f"~/collaborators/{name}", {"permission": right})
         self.token = self.call("POST", "/users/bot/tokens", {"name": "ez", "scopes": ["write:repository", "write:issue", "read:user"]}, "bot")["sha1"]
+
+    def fail_job(self, line: str) -> None:
+        """Takes the next job of Gitea Actions by the protocol of its runners, and fails it with that log."""
+        headers = {"Content-Type": "application/json"}
+
+        def ask(name: str, body: Any) -> Any:
+            request = urllib.request.Request(f"{self.url}/api/actions/runner.v1.RunnerService/{name}", json.dumps(body).encode(), headers)
+            with urllib.request.urlopen(request, timeout=90) as answer:
+                return json.load(answer)
+
+        token = self.call("POST", "~/actions/runners/registration-token")["token"]
+        runner = ask("Register", {"name": "runner", "token": token, "labels": ["here"]})["runner"]
+        headers |= {"x-runner-uuid": runner["uuid"], "x-runner-token": runner["token"]}
+        task: dict[str, Any] = {}
+        wait_until(lambda: task.update(ask("FetchTask", {}).get("task", {})) or bool(task), "a job")
+        now = datetime.now(timezone.utc).isoformat()
+        ask("UpdateLog", {"taskId": task["id"], "rows": [{"time": now, "content": line}], "noMore": True})
+        ask("UpdateTask", {"state": {"id": task["id"], "result": "RESULT_FAILURE", "stoppedAt": now}})
 
     def call(self, method: str, path: str, body: Any = None, user: str = "ada") -> Any:
         request = urllib.request.Request(

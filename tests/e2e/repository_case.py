@@ -27,12 +27,15 @@ def large_path(git_dir: Path, text: str) -> Path:
     return git_dir / "lfs/objects" / name[:2] / name[2:4] / name
 
 
-def add_large(repository: Path, name: str) -> None:
-    kept = large_path(repository / ".git", LARGE)
+def pointer(text: str) -> str:
+    return f"version https://git-lfs.github.com/spec/v1\noid sha256:{hashlib.sha256(text.encode()).hexdigest()}\nsize {len(text)}\n"
+
+
+def add_large(repository: Path, name: str, text: str = LARGE) -> None:
+    kept = large_path(repository / ".git", text)
     kept.parent.mkdir(parents=True)
-    kept.write_text(LARGE)
-    commit(repository, {".gitattributes": "*.bin filter=lfs -text\n",
-                        name: f"version https://git-lfs.github.com/spec/v1\noid sha256:{kept.name}\nsize {len(LARGE)}\n"})
+    kept.write_text(text)
+    commit(repository, {".gitattributes": "*.bin filter=lfs -text\n", name: pointer(text)})
 
 
 def add_module(repository: Path, url: str, path: str) -> None:

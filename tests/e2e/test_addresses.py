@@ -7,11 +7,12 @@ import socketserver
 import ssl
 import subprocess
 import threading
+import time
 import unittest
 from pathlib import Path
 
 from harness import Problem, ez, git, wait_until
-from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path
+from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path, pointer
 
 TOKEN = "token-of-the-forge"
 SSHD = "/usr/sbin/sshd"
@@ -152,18 +153,64 @@ class AddressTest(RepositoryCase):
 
     @unittest.skipUnless(shutil.which("git-lfs"), "needs git-lfs")
     def test_large_files_and_nested_submodules(self) -> None:
-        self.host.make("inner")
+        add_large(self.host.make("inner")[0], "deep.bin", "deep")
         add_module(self.host.make("lib")[0], "../inner", "inner")
         add_module(self.app, "../lib", "web/lib")
         add_large(self.app, "web/logo.bin")
         self.host.token = TOKEN
         self.serve(f"FORGE={TOKEN}", git={"remotes": [{"address": self.host.url, "token_env": "FORGE"}]})
-        look = f"test -f lib/inner/README.md; test $(wc -c < logo.bin) = {len(LARGE)}"
+        look = f"grep -x deep lib/inner/deep.bin; test $(wc -c < logo.bin) = {len(LARGE)}"
         self.play(self.url, "cd web; " + look)
         self.play(self.url + "#:web", look + "; printf fresh > new.bin")
         self.assertEqual(large_path(Path(self.ez("fetch", "r1", "--where")), "fresh").read_text(), "fresh")
-        failed = self.play(self.url, "echo x > web/lib/README.md", state="failed")
-        self.assertEqual(failed["tasks"][0]["error"]["code"], "SUBMODULE_CHANGED")
+        for name in ("README.md", "inner/deep.bin"):
+            failed = self.play(self.url, f"echo x > web/lib/{name}", state="failed")
+            self.assertEqual(failed["tasks"][0]["error"]["code"], "SUBMODULE_CHANGED")
+
+    def test_large_files_are_taken_from_the_workspace_alone_and_as_pointers(self) -> None:
+        add_large(self.app, "web/logo.bin")
+        commit(self.app, {"absent.bin": pointer("absent")})
+        (self.near / "logo.bin").write_text("outside")
+        self.serve()
+        self.play(self.app, f"rm -r web; ln -s {self.near} web; printf fresh > absent.bin")
+        self.assertFalse(large_path(self.app / ".git", "outside").exists())
+        self.assertEqual(git(self.app, "show", "ez/r1:absent.bin"), pointer("fresh"))
+
+    def age_mirrors(self, days: int, **settings: object) -> None:
+        self.server.stop()
+        for mirror in self.data.glob("mirrors/*.git"):
+            os.utime(mirror, (time.time() - days * 86400,) * 2)
+        self.serve(git=settings)
+
+    def mirrors_become(self, *names: str) -> None:
+        wait_until(lambda: "removed" in self.server.log.read_text() and list(names) == sorted(
+            one.name.split("-")[0] for one in self.data.glob("mirrors/*.git")), "the sweep")
+
+    def test_unused_mirrors_go_unless_they_are_needed(self) -> None:
+        self.serve()
+        self.play(self.url, "true")
+        self.play(self.host.make("work")[1], "touch made")
+        self.play({"a": self.host.make("lent")[1], "b": self.host.make("path")[0]}, "touch b/made")
+        live = self.start(self.host.make("live")[1], {"wait": {"signal": "go"}}, {"run": "true", "dependencies": ["t0"]})
+        self.age_mirrors(31)
+        self.mirrors_become("joint", "lent", "live", "work")
+        self.ez("signal", live, "go")
+        self.finish(live)
+        self.ez("fetch", "r2", cwd=self.near / "work")
+        self.play(self.url, "test -f README.md")
+
+    def test_mirrors_over_their_limit_make_room_or_refuse_runs(self) -> None:
+        self.serve()
+        self.play(self.url, "head -c 2000000 /dev/urandom > made")
+        other = self.host.make("other")[1]
+        self.play(other, "true")
+        self.age_mirrors(1, mirror_megabytes=1)
+        self.mirrors_become("app")
+        self.refused("DISK_FULL", "mirror_megabytes", other)
+        self.ez("clean", self.url, "--unmerged")
+        self.age_mirrors(1, mirror_megabytes=1)
+        self.mirrors_become()
+        self.play(other, "true")
 
     def test_shallow_and_partial_sources(self) -> None:
         commit(self.app, {"README.md": "second"})

@@ -1,12 +1,13 @@
 """Workers that share no folder and no network with the server."""
 import os
+import shutil
 import subprocess
 import threading
 import unittest
 
 from far_worker import FarWorker
-from harness import Problem, git, wait_until
-from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path
+from harness import Problem, ez, git, wait_until
+from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path, pointer
 from secure_server import SecureServer
 
 
@@ -102,16 +103,28 @@ class FarWorkersTest(RepositoryCase):
 
     def test_large_files_and_submodules_travel(self) -> None:
         for name in ("lib", "absent"):
-            add_module(self.app, str(self.host.make(name)[0]), name)
+            add_large(self.host.make(name)[0], "deep.bin", "deep")
+            add_module(self.app, str(self.near / name), name)
+        shutil.copytree(self.near / "lib/.git/lfs", self.app / ".git/modules/lib/lfs", dirs_exist_ok=True)
         subprocess.run(["rm", "-rf", ".git/modules/absent", "absent/.git"], cwd=self.app, check=True)
         git(self.app, "config", "--remove-section", "submodule.absent")
         add_large(self.app, "logo.bin")
         self.far("east")
         self.far("west")
-        self.play(self.app, on("east", f"test -f lib/README.md; test $(wc -c < logo.bin) = {len(LARGE)}; printf fresh > new.bin",
+        self.play(self.app, on("east", f"grep -x deep lib/deep.bin; test $(wc -c < logo.bin) = {len(LARGE)}; printf fresh > new.bin",
                                verify="grep -x fresh new.bin"), on("west", "grep -x fresh new.bin", dependencies=["t0"]))
         self.assertEqual(large_path(self.app / ".git", "fresh").read_text(), "fresh")
         self.assertIn("absent is empty", self.ez("logs", "r1"))
+
+    def test_a_large_file_that_a_killed_worker_changed_is_kept(self) -> None:
+        add_large(self.app, "logo.bin")
+        worker = self.far("east")
+        run = self.start(self.app, "if [ $EZ_ATTEMPT = 1 ]; then printf half > logo.bin; echo $((6 * 7))done; tail -f /dev/null; fi")
+        wait_until(lambda: "42done" in ez("logs", run, data=self.data).stdout, "the change")
+        worker.kill()
+        worker.start()
+        self.finish(run)
+        self.assertEqual(git(self.app, "show", "ez/r1.tasks/t0.1:logo.bin"), pointer("half"))
 
     def test_repositories_as_people_have_them(self) -> None:
         self.far("east")
@@ -152,6 +165,7 @@ class FarWorkersTest(RepositoryCase):
         branch = self.finish(run)["branch"]
         self.assertEqual(git(self.app, "show", branch + ":made"), "once\n")
         self.assertEqual(git(self.app, "rev-list", "--count", "main.." + branch), "1\n")
+        self.assertRegex(self.ez("proof", run, "--json"), r'"merge_check":\s*\{[^}]*"passed":\s*true')
 
     def test_a_kill_at_any_step_merges_the_work_once(self) -> None:
         worker = self.far("east")

@@ -1,11 +1,16 @@
 """From an issue to a merged request on a real Gitea. Nothing is polled: its webhooks move everything."""
 import base64
+import shutil
 import subprocess
 import unittest
 
 from forge_case import ForgeCase, work
+from git_host import GitHost
 from gitea import Gitea
 from harness import git
+from repository_case import commit, pointer
+
+CI = b"{name: ci, on: [pull_request], jobs: {test: {runs-on: here, steps: [{run: make}]}}}"
 
 
 class GiteaTest(ForgeCase):
@@ -19,6 +24,7 @@ class GiteaTest(ForgeCase):
         self.up(forge, poll="1h", webhook_secret_file="hook", commits={"author": "Bot <bot@example.test>", "signing_key": "signing"})
         forge.call("POST", "~/hooks", {"type": "gitea", "active": True, "events": ["push", "issues", "pull_request", "status"], "config": {
             "url": self.server.url + "/v1/forges/main/webhook", "content_type": "json", "secret": "secret-of-hooks"}})
+        forge.call("POST", "~/contents/.gitea/workflows/ci.yaml", {"content": base64.b64encode(CI).decode()})
         forge.call("POST", "~/labels", {"name": "ez", "color": "#00aabb"})
         forge.call("POST", "~/branch_protections", {"rule_name": "ez/*"})
         self.register([work("one", prompt="${{ inputs.body }}")], inputs={"title": {"type": "string"}, "body": {"type": "string"}}, publish={
@@ -46,8 +52,9 @@ class GiteaTest(ForgeCase):
         self.assertEqual(forge.call("GET", f"~/commits/{request['head']['sha']}/status")["state"], "success")
         self.until(lambda: said(1, request["html_url"]))
 
-        forge.call("POST", f"~/statuses/{request['head']['sha']}", {"context": "ci", "state": "failure", "description": "DO[echo green >> one.txt]"})
+        forge.fail_job("DO[echo green >> one.txt]")
         self.reaches("pr-review-2", "signal")
+        self.assertIn("DO[echo green", self.task("pr-review-1")["output"]["work"]["pr-revise-1"])
         forge.call("POST", "~/issues/2/comments", {"body": "/ez fix DO[echo no >> one.txt]"}, "mallory")
         forge.call("POST", "~/pulls/2/reviews", {"event": "COMMENT", "comments": [{"path": "one.txt", "new_position": 1, "body": "DO[echo reviewed >> one.txt]"}]})
         self.reaches("pr-review-3", "signal")
@@ -66,6 +73,23 @@ class GiteaTest(ForgeCase):
         self.assertEqual(set(commits.splitlines()), {"G bot@example.test Ada <ada@example.test>"})
         self.until(lambda: forge.call("GET", "~/issues/1")["state"] == "closed")
         self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (1, 1))
+
+    @unittest.skipUnless(shutil.which("git-lfs"), "needs git-lfs")
+    def test_large_files_go_to_the_forge_whatever_the_clone_has_checked_out(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        other = GitHost(self.box.root)
+        self.addCleanup(other.close)
+        clone = self.box.root / "clone"
+        git(self.box.root, "clone", "-q", "gitea/data/gitea-repositories/ada/app.git", str(clone))
+        git(clone, "remote", "set-url", "origin", forge.address)
+        commit(clone, {".gitattributes": "*.bin filter=lfs -text\n", ".lfsconfig": f"[lfs]\npushurl = {other.url}/info/lfs\n"})
+        self.up(forge)
+        self.start([{"id": "one", "run": "printf 42 > a.bin"}], repository=str(clone), branch="large")
+        self.until(lambda: other.requests or self.server.run("r1")["state"] == "succeeded")
+        self.assertEqual((other.requests, git(clone, "show", "large:a.bin")), ([], pointer("42")))
+        self.assertEqual(forge.call("GET", "~/media/a.bin?ref=large"), 42)
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from forge_case import ForgeCase, script, work
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
 from harness import ROOT, Problem, git
+from repository_case import pointer
 
 sys.path.append(str(ROOT / "tests/servers"))
 from certificates import Certificates  # noqa: E402
@@ -124,6 +125,46 @@ class PullRequestTest(ForgeCase):
         self.until(lambda: self.answers(api.requests[0]))
         self.assertEqual(self.published(app.requests[0], "a.txt"), ["a"])
         self.assertEqual(git(api.bare, "show", api.requests[0].branch + ":b.txt"), "b\nc\n")
+        untouched = app.tip(app.requests[0].branch)
+        self.forge = api
+        base = self.commit_by_hand("main", "b.txt")
+        self.until(lambda: not api.conflicts(api.requests[0]))
+        self.assertEqual(self.published(api.requests[0], "b.txt"), ["b", "c", "by hand"])
+        self.assertEqual(git(api.bare, "rev-parse", api.requests[0].branch + "^2").strip(), base)
+        self.assertEqual(app.tip(app.requests[0].branch), untouched)
+
+    def test_a_run_on_a_folder_merges_what_others_committed_in_it_and_around_it(self) -> None:
+        self.up(forge := self.stand_in(GitHub), commits={"author": "Bot <bot@example.test>"})
+        self.commit_by_hand("main", "pay/old.txt")
+        self.start([work("one")], repository=forge.address + ".git#:pay")
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        theirs = self.commit_by_hand(request.branch, "theirs.txt")
+        self.commit_by_hand("main", "around.txt")
+        base = self.commit_by_hand("main", "pay/one.txt")
+        self.until(lambda: not forge.conflicts(request))
+        self.assertEqual(self.published(request, "pay/one.txt"), ["one", "by hand"])
+        self.assertEqual(git(forge.bare, "diff", "--name-only", "main", request.branch).split(), ["pay/one.txt", "theirs.txt"])
+        self.assertLessEqual({base, theirs}, set(git(forge.bare, "rev-list", request.branch).split()))
+
+    def test_commits_published_under_another_author_have_not_diverged(self) -> None:
+        self.up(forge := self.stand_in(GitHub), commits={"author": "Bot <bot@example.test>"})
+        for night in range(3):
+            if night == 2:
+                self.commit_by_hand("nightly", "theirs.txt")
+            self.start([script("one")], repository=forge.address + ".git", branch="nightly")
+            self.succeeds()
+        [request] = forge.requests
+        self.assertEqual((self.published(request, "one.txt"), self.published(request, "theirs.txt")), (["one"] * 3, ["by hand"]))
+
+    def test_a_task_does_not_choose_where_the_server_asks_for_large_files(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        other = self.stand_in(GitHub, "second")
+        files = {".lfsconfig": f"[lfs]\nurl = {other.address}.git/info/lfs", ".gitattributes": "*.bin filter=lfs", "a.bin": pointer("absent")}
+        self.start([work("one"), {"id": "two", "run": "; ".join(f"printf '{text}' > {name}" for name, text in files.items())}],
+                   repository=forge.address + ".git", publish={"pull_request": {}, "follow_up": {"for": "1s"}})
+        self.until(lambda: other.calls or self.server.run("r1")["state"] == "succeeded")
+        self.assertEqual((other.calls, len(forge.requests)), ([], 1))
 
     def test_a_named_branch_keeps_its_one_request(self) -> None:
         self.up(forge := self.stand_in(GitHub))

@@ -106,7 +106,7 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
     succeed();
     if (merged->merged) result_.remarks = remarks_on_merge(item_, merged->base);
     log_.note(merged->merged ? "merged " + item_.merge.commit + " into " + into + " as " + merged->head
-                             : item_.merge.commit + " is part of " + into + " already");
+                             : "merged before: " + item_.merge.commit + " is part of " + into + " already");
     return std::move(result_);
   }
   if (merged->check_failed) {

@@ -17,6 +17,9 @@ namespace ez::agents {
 namespace {
 
 constexpr std::string_view kJoinedTrailer = "Ez-Joined: ";
+// Of commits that stand for a foreign one, and have "NAME:COMMIT" as their body. No task chooses its
+// committer.
+constexpr const char* kForeignCommitter = "ez-joint@localhost";
 constexpr const char* kJoinedDate = "@946684800 +0000";  // any, as long as it is always the same
 
 // What is left of a pattern with a slash below that folder; nothing: it matches nothing there.
@@ -83,11 +86,12 @@ Result<std::string> graft_tree(const Git& git, const std::string& outer, const s
   return entries.empty() ? Result<std::string>(entries) : make_tree(git, entries);
 }
 
-Result<std::string> dated_commit(const Git& git, const std::string& tree, const std::string& parent,
-                                 const std::string& date, std::string message) {
+Result<std::string> dated_commit(const Git& git, const std::string& tree,
+                                 const std::vector<std::string>& parents, const std::string& date,
+                                 std::string message) {
   GitCall call;
   call.arguments = {"commit-tree", tree, "-F", "-"};
-  if (!parent.empty()) call.arguments.insert(call.arguments.end(), {"-p", parent});
+  for (const std::string& parent : parents) call.arguments.insert(call.arguments.end(), {"-p", parent});
   call.environment = {"GIT_AUTHOR_DATE=" + date, "GIT_COMMITTER_DATE=" + date};
   call.input = std::move(message);
   return git.text(call);
@@ -105,6 +109,23 @@ Status share_large(const Git& from, const Git& to, const std::set<std::string>& 
   return {};
 }
 
+// Those of a commit of the part, and of its submodules.
+Status borrow_large(const Git& joint, const RepositoryPart& part, const std::string& commit) {
+  if (part.source.is_address() && !keeps_large_files(part.git)) return {};
+  const std::string& folder = part.source.folder;
+  std::vector<KeptModule> holders = kept_modules(part.git, commit);
+  std::erase_if(
+      holders, [&](const KeptModule& one) { return !folder.empty() && !one.path.starts_with(folder + "/"); });
+  holders.push_back({part.git, folder, commit + ":" + folder});
+  for (const KeptModule& holder : holders) {
+    if (!keeps_large_files(holder.git)) continue;
+    EZ_TRY(make_folders(large_files_folder(joint)));
+    EZ_ASSIGN(const LinkedContent linked, find_linked(holder.git, "", holder.commit));
+    EZ_TRY(share_large(holder.git, joint, linked.large));
+  }
+  return {};
+}
+
 // What the joint repository needs of the parts besides their trees.
 Status borrow_from(const Git& joint, const std::vector<RepositoryPart>& parts) {
   const auto known = split_lines(read_git_file(joint, "objects/info/alternates"));
@@ -118,36 +139,82 @@ Status borrow_from(const Git& joint, const std::vector<RepositoryPart>& parts) {
         inherited_patterns(read_git_file(part.git, "info/exclude"), part.source.folder, part.source.name);
     ignored += patterns_above(part, ".gitignore");
     attributes += patterns_above(part, ".gitattributes");
-    if (::access(large_files_folder(part.git).c_str(), F_OK) != 0) continue;
-    EZ_TRY(make_folders(large_files_folder(joint)));
-    EZ_ASSIGN(const LinkedContent linked, find_linked(part.git, "", part.start + ":" + part.source.folder));
-    EZ_TRY(share_large(part.git, joint, linked.large));
+    EZ_TRY(borrow_large(joint, part, part.start));
   }
   EZ_TRY(write_git_file(joint, "info/exclude", ignored));
   EZ_TRY(write_git_file(joint, "info/attributes", attributes));
   return write_git_file(joint, "objects/info/alternates", join_lines({stores.begin(), stores.end()}));
 }
 
-// What a commit of the joint repository makes of `head` of one part.
-Result<std::string> split_commit(const Git& joint, const std::string& commit,
-                                 const orchestration::RepositorySource& source, const std::string& head) {
-  EZ_ASSIGN(const std::string inner, tree_at(joint, commit, source.name));
-  EZ_ASSIGN(const std::string before, tree_at(joint, commit + "^", source.name));
-  if (inner == before) return head;
-  EZ_ASSIGN(std::string tree, graft_tree(joint, head, source.folder, inner));
+// The commit of that repository which a merge of the joint one has brought in; empty: none.
+Result<std::string> foreign_commit(const Git& joint, const std::string& merge, const std::string& name) {
+  EZ_ASSIGN(const std::string bodies,
+            joint.text({"log", "--format=%b", std::string("--committer=<") + kForeignCommitter + ">",
+                        merge + "^.." + merge, "--"}));
+  for (const std::string& line : split_lines(bodies)) {
+    if (line.starts_with(name + ":") && is_object_id(line.substr(name.size() + 1)))
+      return line.substr(name.size() + 1);
+  }
+  return std::string();
+}
+
+// A tree that has the merge of part.head and `foreign` outside the part's folder.
+Result<std::string> merge_around(const Git& joint, const RepositoryPart& part, const std::string& foreign) {
+  if (foreign.empty() || part.source.folder.empty()) return part.head;
+  GitCall call;
+  call.arguments = {"merge-tree", "--write-tree", "--name-only", "--no-messages", "-z", part.head, foreign};
+  call.environment = {"GIT_SHALLOW_FILE=" + part.git.common_dir() + "/shallow"};
+  EZ_ASSIGN(const ProcessOutcome merged, joint.run(call));
+  const std::vector<std::string> said = split_zero(merged.out);  // the tree, then what conflicts
+  if (merged.cut || said.empty() || !is_object_id(said.front()))
+    return Error(Code::GitFailed, "git merge-tree: " + merged.err);
+  for (std::size_t i = 1; i < said.size(); ++i) {
+    if (!said[i].empty() && !said[i].starts_with(part.source.folder + "/"))
+      return Error(Code::PullRequestStuck, foreign + " conflicts outside the run's folder, in " + said[i]);
+  }
+  return said.front();
+}
+
+// The newest commit up to `head` that has `tree` at `name`; empty: none.
+Result<std::string> commit_with_tree(const Git& joint, const std::string& head, const std::string& name,
+                                     const std::string& tree) {
+  EZ_ASSIGN(const std::string listed, joint.text({"rev-list", head, "--"}));
+  GitCall call;
+  call.arguments = {"cat-file", "--batch-check=%(objectname) %(rest)"};
+  for (const std::string& commit : split_lines(listed))
+    call.input += commit + ":" + name + " " + commit + "\n";
+  EZ_ASSIGN(const std::string trees, joint.text(call));
+  for (const std::string& line : split_lines(trees)) {
+    if (line.starts_with(tree + " ")) return line.substr(tree.size() + 1);
+  }
+  return std::string();
+}
+
+// What a commit of the joint repository makes of part.head.
+Result<std::string> split_commit(const Git& joint, const std::string& commit, const RepositoryPart& part,
+                                 const std::string& foreign) {
+  EZ_ASSIGN(const std::string inner, tree_at(joint, commit, part.source.name));
+  EZ_ASSIGN(const std::string before, tree_at(joint, commit + "^", part.source.name));
+  if (inner == before && foreign.empty()) return part.head;
+  std::vector<std::string> parents{part.head};
+  if (!foreign.empty()) parents.push_back(foreign);
+  EZ_ASSIGN(const std::string outer, merge_around(joint, part, foreign));
+  EZ_ASSIGN(std::string tree, graft_tree(joint, outer, part.source.folder, inner));
   if (tree.empty()) {
     EZ_ASSIGN(tree, make_tree(joint, ""));
   }
   EZ_ASSIGN(const std::string said, joint.text({"log", "-1", "--date=raw", "--format=%cd%n%B", commit}));
   const std::size_t end = said.find('\n');
-  return dated_commit(joint, tree, head, said.substr(0, end), said.substr(end + 1));
+  return dated_commit(joint, tree, parents, said.substr(0, end), said.substr(end + 1));
 }
 
-Status hand_over(const Git& joint, const RepositoryPart& part, const std::string& known) {
+Status hand_over(const Git& joint, const RepositoryPart& part, const std::string& known,
+                 const std::vector<std::string>& foreign) {
   EZ_ASSIGN(const std::string there, part.git.commit_of(part.head));
   if (!there.empty()) return {};
   EZ_ASSIGN(const std::string older, part.git.commit_of(known));
-  const std::vector<std::string> revisions{part.head, "^" + (older.empty() ? part.start : older)};
+  std::vector<std::string> revisions{part.head, "^" + (older.empty() ? part.start : older)};
+  for (const std::string& commit : foreign) revisions.push_back("^" + commit);
   EZ_ASSIGN(const auto large, find_new_large(joint, revisions));
   EZ_TRY(share_large(joint, part.git, large));
   EZ_ASSIGN(const UniqueFd pack, open_spool(joint.common_dir()));
@@ -197,7 +264,29 @@ Result<std::string> join_parts(const std::string& folder, const std::vector<Repo
   if (!entries.empty()) {
     EZ_ASSIGN(tree, make_tree(joint, entries));
   }
-  return dated_commit(joint, tree, "", kJoinedDate, message);
+  return dated_commit(joint, tree, {}, kJoinedDate, message);
+}
+
+Result<std::string> join_foreign(const Git& joint, const std::string& head, const RepositoryPart& part,
+                                 const std::string& foreign) {
+  const orchestration::RepositorySource& source = part.source;
+  EZ_ASSIGN(const std::string theirs, tree_at(part.git, foreign, source.folder));
+  if (theirs.empty()) return Error(Code::PullRequestStuck, foreign + " has no folder " + source.folder);
+  EZ_TRY(merge_around(joint, part, foreign));
+  // Its parent becomes the base of the merge, so it has to hold what both sides began with.
+  EZ_ASSIGN(const std::string base, part.git.text({"merge-base", part.head, foreign}));
+  EZ_ASSIGN(const std::string common, tree_at(part.git, base, source.folder));
+  EZ_ASSIGN(const std::string parent, commit_with_tree(joint, head, source.name, common));
+  if (parent.empty())
+    return Error(Code::PullRequestStuck, foreign + " has to be merged by hand: it branches off at " + base +
+                                             ", whose files the run never had");
+  EZ_TRY(borrow_large(joint, part, foreign));
+  EZ_ASSIGN(const std::string tree, graft_tree(joint, parent, source.name, theirs));
+  GitCall call;
+  call.arguments = {
+      "commit-tree", tree, "-p", parent, "-m", "What others committed", "-m", source.name + ":" + foreign};
+  call.environment = {std::string("GIT_COMMITTER_EMAIL=") + kForeignCommitter};
+  return joint.text(call);
 }
 
 std::vector<std::string> joined_commits(const Git& joint, const std::string& commit) {
@@ -232,10 +321,13 @@ Status split_parts(const Git& joint, const std::string& commit, std::vector<Repo
     RepositoryPart& part = parts[i];
     part.start = starts[i];
     part.head = known[i];
+    std::vector<std::string> taken;
     for (auto each = newer.rbegin(); each != newer.rend(); ++each) {
-      EZ_ASSIGN(part.head, split_commit(joint, *each, part.source, part.head));
+      EZ_ASSIGN(const std::string foreign, foreign_commit(joint, *each, part.source.name));
+      if (!foreign.empty()) taken.push_back(foreign);
+      EZ_ASSIGN(part.head, split_commit(joint, *each, part, foreign));
     }
-    EZ_TRY(hand_over(joint, part, known[i]));
+    EZ_TRY(hand_over(joint, part, known[i], taken));
     heads.push_back(part.head);
   }
   return newer.empty() ? Status() : write_git_file(joint, "ez-parts/" + newer.front(), join_lines(heads));

@@ -20,6 +20,11 @@ namespace ez::agents {
 [[nodiscard]] Status split_parts(const Git& joint, const std::string& commit,
                                  std::vector<RepositoryPart>& parts);
 
+// A commit whose merge into `head` of the joint repository is the merge of `foreign` into part.head;
+// split_parts() then makes `foreign` a parent. PULL_REQUEST_STUCK: there can be none.
+[[nodiscard]] Result<std::string> join_foreign(const Git& joint, const std::string& head,
+                                               const RepositoryPart& part, const std::string& foreign);
+
 // The lines of a .gitignore or .gitattributes that hold in `folder` below it, for a tree that has this folder
 // at `name` (empty: at its top).
 [[nodiscard]] std::string inherited_patterns(std::string_view text, const std::string& folder,

@@ -44,10 +44,11 @@ Result<orchestration::RepositorySource> linked_address(const orchestration::Repo
   return source;
 }
 
-Result<Upstream> LinkedTransfer::open_large(const Source& source, const std::string& commit,
+Result<Upstream> LinkedTransfer::open_large(const Source& source, const std::string& commit, bool to_push,
                                             LargeFileSettings& large) const {
   auto settings = committed_settings(git_, commit + ":.lfsconfig");
-  large = {settings["lfs.url"], settings["lfs.fetchexclude"]};
+  large = {settings[to_push && settings.contains("lfs.pushurl") ? "lfs.pushurl" : "lfs.url"],
+           settings["lfs.fetchexclude"]};
   if (large.url.empty()) return Upstream::open(options_, stopping_, name_space_, source);
   const auto host = linked_address(source, large.url);
   if (!host.ok()) return host.error().in(".lfsconfig");
@@ -56,17 +57,21 @@ Result<Upstream> LinkedTransfer::open_large(const Source& source, const std::str
   return Upstream::open(options_, stopping_, name_space_, *host);
 }
 
-Status LinkedTransfer::fetch(const Source& source, const std::string& commit) {
+Status LinkedTransfer::fetch_large(const Source& source, const std::string& start, const std::string& commit,
+                                   const LinkedContent& linked) const {
+  const auto is_here = [this](const std::string& id) { return has_large_file(git_, id); };
+  if (std::ranges::all_of(linked.large, is_here)) return {};
+  LargeFileSettings large;
+  EZ_ASSIGN(Upstream host, open_large(source, start, false, large));
+  EZ_ASSIGN(const FileLock turn, lock_transfers(git_));
+  return host.fetch_large(git_, commit, large);
+}
+
+Status LinkedTransfer::fetch(const Source& source, const std::string& start, const std::string& commit) {
   const std::string complete = read_git_file(git_, "ez-complete");
   if (complete == commit) return {};
   EZ_ASSIGN(const LinkedContent linked, find_linked(git_, is_object_id(complete) ? complete : "", commit));
-  const auto is_here = [this](const std::string& id) { return has_large_file(git_, id); };
-  if (!std::all_of(linked.large.begin(), linked.large.end(), is_here)) {
-    LargeFileSettings large;
-    EZ_ASSIGN(Upstream host, open_large(source, commit, large));
-    EZ_ASSIGN(const FileLock turn, lock_transfers(git_));
-    EZ_TRY(host.fetch_large(git_, commit, large));
-  }
+  EZ_TRY(fetch_large(source, start, commit, linked));
   EZ_TRY(fetch_modules(source, commit, linked, 0));
   EZ_ASSIGN(const FileLock lock, lock_branches(git_));
   return write_git_file(git_, "ez-complete", commit);
@@ -96,6 +101,7 @@ Status LinkedTransfer::fetch_module(const Source& parent, const std::string& url
   EZ_ASSIGN(Upstream upstream, Upstream::open(options_, stopping_, name_space_, source));
   EZ_TRY(upstream.fetch(git_, commit, commit, false));
   EZ_ASSIGN(const LinkedContent linked, find_linked(git_, "", commit));
+  EZ_TRY(fetch_large(source, commit, commit, linked));
   return fetch_modules(source, commit, linked, depth + 1);
 }
 
@@ -104,7 +110,7 @@ Status LinkedTransfer::push(const Source& source, const std::string& start, cons
   if (ids.empty()) return {};
   LargeFileSettings large;
   // Of the start: a task does not say where files are sent.
-  EZ_ASSIGN(Upstream host, open_large(source, start, large));
+  EZ_ASSIGN(Upstream host, open_large(source, start, true, large));
   return host.push_large(git_, ids, large);
 }
 

@@ -19,14 +19,17 @@ class LinkedTransfer {
                  const Git& git)
       : options_(options), stopping_(stopping), name_space_(name_space), git_(git) {}
 
-  // All that a workspace of that commit needs.
-  [[nodiscard]] Status fetch(const Source& source, const std::string& commit);
+  // All that a workspace of that commit needs. `start`: the commit whose .lfsconfig holds; a task does not
+  // say which hosts the server calls.
+  [[nodiscard]] Status fetch(const Source& source, const std::string& start, const std::string& commit);
   // The large files of the commits after `start`.
   [[nodiscard]] Status push(const Source& source, const std::string& start, const std::string& head) const;
 
  private:
-  [[nodiscard]] Result<Upstream> open_large(const Source& source, const std::string& commit,
+  [[nodiscard]] Result<Upstream> open_large(const Source& source, const std::string& commit, bool to_push,
                                             LargeFileSettings& large) const;
+  [[nodiscard]] Status fetch_large(const Source& source, const std::string& start, const std::string& commit,
+                                   const LinkedContent& linked) const;
   [[nodiscard]] Status fetch_modules(const Source& parent, const std::string& commit,
                                      const LinkedContent& linked, int depth);
   [[nodiscard]] Status fetch_module(const Source& parent, const std::string& url, const std::string& commit,

@@ -72,7 +72,7 @@ Result<RepositoryPart> prepare_part(const MirrorOptions& options, const Cancella
     [[maybe_unused]] const auto best_effort =
         git.text({"update-ref", "refs/remotes/origin/" + found.branch, commit});
   }
-  EZ_TRY(LinkedTransfer(options, stopping, name_space, git).fetch(source, commit));
+  EZ_TRY(LinkedTransfer(options, stopping, name_space, git).fetch(source, commit, commit));
   return RepositoryPart{source, git, commit, commit};
 }
 
@@ -90,12 +90,42 @@ Result<bool> fast_forward(const Git& git, const std::string& branch, const std::
   return moved.ok() && *moved;
 }
 
+// Of the published commits that a remote branch has and the mirror's lacks.
+struct NewestTwin {
+  std::string twin;
+  std::string original;  // empty: there is none
+};
+
+Result<NewestTwin> newest_twin(const Git& git, const std::string& theirs, const std::string& ours) {
+  const std::string key(kTwinTrailer);
+  EZ_ASSIGN(const std::string said,
+            git.text({"log", "-1", "--topo-order", "--grep=^" + key + ": ",
+                      "--format=%H%n%T%n%(trailers:valueonly,key=" + key + ")", theirs, "^" + ours, "--"}));
+  const std::vector<std::string> lines = split_lines(said);
+  if (lines.size() != 3 || !is_object_id(lines[2])) return NewestTwin();
+  const auto tree = git.text({"rev-parse", "--verify", lines[2] + "^{tree}"});
+  return tree.ok() && *tree == lines[1] ? NewestTwin{lines[0], lines[2]} : NewestTwin();
+}
+
+// Whether one side has all of the other when twins count as their originals; the branch is then that side.
+Result<bool> follow_twins(const Git& git, const RemoteHead& there) {
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string ours, git.commit_of("refs/heads/" + there.branch));
+  if (ours.empty()) return false;
+  EZ_ASSIGN(const NewestTwin newest, newest_twin(git, there.commit, ours));
+  if (newest.twin == there.commit) return git.is_ancestor(newest.original, ours);
+  if (newest.original != ours) return false;
+  return git.move_branch(there.branch, there.commit, ours, "ez: as it is published", lock);
+}
+
 // The mirror's branch may be ahead, by work that has not been pushed.
 Status follow_remote_branch(const RepositoryPart& part, const RemoteHead& there) {
   EZ_ASSIGN(const bool followed, fast_forward(part.git, there.branch, there.commit));
   if (followed) return {};
   const auto ahead = part.git.is_ancestor(there.commit, "refs/heads/" + there.branch);
   if (ahead.ok() && *ahead) return {};
+  EZ_ASSIGN(const bool same_work, follow_twins(part.git, there));
+  if (same_work) return {};
   return Error(Code::RepositoryInvalid,
                "the branch " + there.branch + " of " + part.source.location +
                    " and that of earlier runs have diverged",
@@ -105,7 +135,21 @@ Status follow_remote_branch(const RepositoryPart& part, const RemoteHead& there)
 
 }  // namespace
 
+std::vector<std::string> Mirrors::folders_of(const RunRepository& run) const {
+  std::vector<std::string> folders;
+  const auto sources = orchestration::parse_repository_sources(run.repository);
+  if (!sources.ok()) return folders;
+  for (const RepositorySource& source : *sources) {
+    if (source.is_address()) folders.push_back(folder_of_part(options_.data, run.name_space, source));
+  }
+  if (orchestration::is_joint(*sources))
+    folders.push_back(orchestration::repository_folder(options_.data, run.name_space, *sources));
+  return folders;
+}
+
 Result<std::string> Mirrors::prepare(const RunRepository& run) const {
+  EZ_TRY(keeper_.check_room());
+  const auto held = keeper_.hold(folders_of(run));
   EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
   std::vector<RepositoryPart> prepared;
   for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
@@ -124,13 +168,18 @@ Result<std::string> Mirrors::prepare(const RunRepository& run) const {
     return join_parts(orchestration::repository_folder(options_.data, run.name_space, sources), prepared);
   if (is_named) {  // the run goes on from what stands there
     EZ_ASSIGN(const RemoteHead there, fetch(run.name_space, first.git, first.source, branch));
-    if (!there.branch.empty()) EZ_TRY(follow_remote_branch(first, there));
+    if (!there.branch.empty()) {
+      EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, first.git)
+                 .fetch(first.source, first.start, there.commit));
+      EZ_TRY(follow_remote_branch(first, there));
+    }
     EZ_TRY(check_start_point({first.git.common_dir(), first.start, branch, true}));
   }
   return first.start;
 }
 
 Result<std::string> Mirrors::start_of(const RunRepository& run) const {
+  const auto held = keeper_.hold(folders_of(run));
   const RunOrigin& origin = run.origin;
   EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
   for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
@@ -202,14 +251,31 @@ Status Mirrors::show_parts(const RunRepository& run) const {
   return Error(Code::RepositoryInvalid, "the branch " + branch.name + " is not free" + in_the_way);
 }
 
+Result<std::string> Mirrors::offer(const RunRepository& run, const RepositoryPart& part,
+                                   const std::string& foreign, const std::string& branch) const {
+  if (part.source.is_address())
+    EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, part.git)
+               .fetch(part.source, part.start, foreign));
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  Git git = part.git;
+  std::string commit = foreign;
+  if (orchestration::is_joint(sources)) {
+    EZ_ASSIGN(git, Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+    EZ_ASSIGN(commit,
+              join_foreign(git, run.origin.head.empty() ? run.origin.base : run.origin.head, part, foreign));
+  }
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
+  EZ_TRY(git.move_branch(branch, commit, before, "ez: to be merged", lock));
+  return commit;
+}
+
 Result<RemoteHead> Mirrors::fetch(const std::string& name_space, const Git& git,
                                   const RepositorySource& remote, const std::string& ref) const {
   EZ_ASSIGN(Upstream upstream, Upstream::open(options_, stopping_, name_space, remote));
   EZ_ASSIGN(const AdvertisedRef found, ask_for_ref(upstream, git, ref));
   if (found.id.empty()) return RemoteHead();
   EZ_ASSIGN(const std::string commit, upstream.fetch(git, found.name, found.id, false));
-  if (git.top().empty() && !commit.empty())
-    EZ_TRY(LinkedTransfer(options_, stopping_, name_space, git).fetch(remote, commit));
   return RemoteHead{found.branch, commit};
 }
 

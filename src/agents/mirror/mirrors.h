@@ -1,8 +1,8 @@
 // Mirrors: the server's bare repositories for runs that name addresses, one for each address and namespace.
 //
 // refs/heads of a mirror holds only what runs made; what was fetched is in refs/remotes/origin and refs/tags.
-// No object is ever removed. A run on several repositories, or on a folder, works in a joint repository
-// (joint.h), and parts() gives its work as commits of each.
+// Objects go only with it (mirror_keeper.h). A run on several repositories, or on a folder, works in a joint
+// repository (joint.h), and parts() gives its work as commits of each.
 //
 // Threads: any; calls block, for as long as a transfer takes. Errors of all: REPOSITORY_INVALID,
 // REMOTE_UNREACHABLE, REMOTE_REFUSED, ADDRESS_REFUSED, REPOSITORY_BUSY, GIT_FAILED, those of secrets.
@@ -12,11 +12,15 @@
 #include <string>
 #include <vector>
 
+#include "agents/mirror/mirror_keeper.h"
 #include "agents/workspace/git_run_branch.h"
 #include "http/address_guard.h"
 #include "orchestration/repository_source.h"
 
 namespace ez::agents {
+
+// By which a published commit, signed or with other authors, names the run's own.
+inline constexpr std::string_view kTwinTrailer = "Ez-Commit";
 
 struct GitLogin {
   std::string user;   // empty: one that the forges take with a token
@@ -35,6 +39,7 @@ struct RemoteAccess {
 struct MirrorOptions {
   std::string data;             // the server's directory
   bool own_credentials = true;  // those of the user who runs the server serve every run
+  MirrorLimits limits;
   http::AddressGuard guard;
   std::function<Status(const orchestration::RepositorySource&)> confine;  // whether runs may use it
   std::function<Result<RemoteAccess>(const std::string& name_space, const orchestration::RepositorySource&)>
@@ -66,9 +71,13 @@ struct RemoteHead {
 
 class Mirrors {
  public:
-  explicit Mirrors(MirrorOptions options) : options_(std::move(options)) {}
+  explicit Mirrors(MirrorOptions options)
+      : options_(std::move(options)), keeper_(options_.data + "/mirrors", options_.limits) {}
   // Breaks off all transfers, now and later, with SHUTTING_DOWN.
   void stop() { stopping_.cancel(); }
+  [[nodiscard]] MirrorKeeper& keeper() { return keeper_; }
+  // The mirrors and the joint repository of a run.
+  [[nodiscard]] std::vector<std::string> folders_of(const RunRepository& run) const;
 
   // Fetches what is new, and gives the commit with which such a run would begin now. For is_mirrored() only.
   [[nodiscard]] Result<std::string> prepare(const RunRepository& run) const;
@@ -79,6 +88,10 @@ class Mirrors {
                                                           const std::string& commit) const;
   // After a merge in a joint repository: the run's branch in each of its repositories that was changed.
   [[nodiscard]] Status show_parts(const RunRepository& run) const;
+  // Puts a fetched commit of others on `branch`, with its large files and submodules, as a commit that the
+  // run can merge; gives that. part.head: as it is published. Also PULL_REQUEST_STUCK.
+  [[nodiscard]] Result<std::string> offer(const RunRepository& run, const RepositoryPart& part,
+                                          const std::string& foreign, const std::string& branch) const;
 
   // Brings a branch, tag or commit (empty: the default branch) of `remote` into `git`.
   [[nodiscard]] Result<RemoteHead> fetch(const std::string& name_space, const Git& git,
@@ -93,6 +106,7 @@ class Mirrors {
 
  private:
   const MirrorOptions options_;
+  mutable MirrorKeeper keeper_;
   Cancellation stopping_;
 };
 

@@ -269,7 +269,14 @@ Status Upstream::run_large(const Git& git, std::vector<std::string> arguments,
                            const LargeFileSettings& large) {
   arguments.insert(arguments.begin(), {"-c", "lfs.storage=" + large_files_folder(git), "-c",
                                        "lfs.locksverify=false", "-c", "lfs.transfer.maxretries=2", "lfs"});
-  if (!large.url.empty()) arguments.insert(arguments.begin(), {"-c", "lfs.url=" + large.url});
+  // Left to itself, git-lfs takes addresses from the .lfsconfig of HEAD, which have passed no guard.
+  std::string url = large.url;
+  if (url.empty() && source_.scheme.starts_with("http")) {
+    url = source_.location;
+    if (url.ends_with('/')) url.pop_back();
+    url += url.ends_with(".git") ? "/info/lfs" : ".git/info/lfs";
+  }
+  if (!url.empty()) arguments.insert(arguments.begin(), {"-c", "lfs.url=" + url, "-c", "lfs.pushurl=" + url});
   EZ_ASSIGN(const ProcessOutcome outcome, run(git, arguments, kLongestTransfer));
   return outcome.exit_code == 0 ? Status() : Status(failure(outcome));
 }

@@ -128,7 +128,7 @@ Result<bool> RepositoryCache::fetch_linked(const std::string& before, const std:
   EZ_ASSIGN(const LinkedContent linked, find_linked(git_, before, commit));
   bool whole = true;
   for (const std::string& id : linked.large) {
-    if (depth > 0 || has_large_file(git_, id)) continue;  // those of submodules stay pointers
+    if (has_large_file(git_, id)) continue;
     EZ_ASSIGN(const UniqueFd file, open_spool(git_.common_dir()));
     const Status got = server_.get_large(id, file);
     if (!got.ok() && got.error().code() != Code::BlobNotFound) return got.error();

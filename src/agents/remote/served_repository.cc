@@ -1,5 +1,6 @@
 #include "agents/remote/served_repository.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -74,7 +75,7 @@ Result<protocol::RepositoryState> ServedRepository::state(bool with_tags) const 
   }
   found.exclude = read_git_file(git_, "info/exclude");
   found.attributes = read_git_file(git_, "info/attributes");
-  found.large_files = ::access(large_files_folder(git_).c_str(), F_OK) == 0;
+  found.large_files = keeps_large_files(git_);
   return found;
 }
 
@@ -93,6 +94,19 @@ Status ServedRepository::upload_pack(std::string request, bool of_modules, int a
   const auto sent = git_.text(call, &stopping_);
   if (stopping_.cancelled()) return Error(Code::ShuttingDown, "the server stops");
   return sent.ok() ? Status() : Status(sent.error());
+}
+
+Result<UniqueFd> ServedRepository::open_large(const std::string& sha256) const {
+  std::string path = large_file_path(git_, sha256);
+  if (!has_large_file(git_, sha256) && !git_.top().empty()) {
+    EZ_ASSIGN(const protocol::RepositoryState now, state(false));
+    for (const KeptModule& one : kept_modules(git_, now.tip)) {
+      if (has_large_file(one.git, sha256)) path = large_file_path(one.git, sha256);
+    }
+  }
+  UniqueFd file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  if (!file.valid()) return Error(Code::BlobNotFound, "the repository has no large file " + sha256);
+  return file;
 }
 
 Status ServedRepository::check_updates(const std::vector<RefUpdate>& updates, const FileLock& lock) const {

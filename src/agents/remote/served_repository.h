@@ -40,6 +40,8 @@ class ServedRepository {
   // PERMISSION_DENIED, BRANCH_CHECKED_OUT.
   [[nodiscard]] Result<std::string> receive_pack(int request_fd,
                                                  const std::function<Status()>& still_leased) const;
+  // Its own or a submodule's. BLOB_NOT_FOUND.
+  [[nodiscard]] Result<UniqueFd> open_large(const std::string& sha256) const;
 
  private:
   [[nodiscard]] Status add_refs(std::vector<std::string> arguments, protocol::RepositoryState& state) const;

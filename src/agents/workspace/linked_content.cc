@@ -41,9 +41,9 @@ Result<std::set<std::string>> pointers_among(const Git& git, std::string ids) {
   return found;
 }
 
-bool keeps_large_files(const Git& git) { return ::access(large_files_folder(git).c_str(), F_OK) == 0; }
-
 }  // namespace
+
+bool keeps_large_files(const Git& git) { return ::access(large_files_folder(git).c_str(), F_OK) == 0; }
 
 Result<LinkedContent> find_linked(const Git& git, const std::string& before, const std::string& after) {
   std::string from = before;

@@ -21,6 +21,7 @@ struct LinkedContent {
   std::map<std::string, std::string> modules;  // path → commit
 };
 
+[[nodiscard]] bool keeps_large_files(const Git& git);
 // What `after` names and `before` (empty: nothing) does not.
 [[nodiscard]] Result<LinkedContent> find_linked(const Git& git, const std::string& before,
                                                 const std::string& after);
@@ -36,7 +37,14 @@ struct LinkedContent {
 // Keeps a copy of an open file, synced. BLOB_MISMATCH when its hash is another.
 [[nodiscard]] Status keep_large_file(const Git& git, const std::string& sha256, int fd);
 
-// workspace_modules.cc. The folders of objects, besides its own, that hold the submodules of a commit.
+struct KeptModule {
+  Git git;  // that has its commit
+  std::string path;
+  std::string commit;
+};
+// workspace_modules.cc. The submodules of a commit, also inner ones, as far as they are on this machine.
+[[nodiscard]] std::vector<KeptModule> kept_modules(const Git& git, const std::string& commit);
+// The folders of objects, besides its own, that hold the submodules of a commit.
 [[nodiscard]] std::set<std::string> module_stores(const Git& git, const std::string& commit);
 
 }  // namespace ez::agents

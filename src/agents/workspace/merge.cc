@@ -174,6 +174,12 @@ Result<std::string> first_base(const Git& git, const MergeRequest& request, cons
   return parent.empty() ? request.commit : parent;
 }
 
+bool was_merged_by_ez(const Git& git, const std::string& commit, const std::string& head) {
+  const auto parents = git.text({"log", "--first-parent", "--merges", "--format=%P.",
+                                 "--committer=<" + std::string(kGitEmail) + ">", head, "^" + commit, "--"});
+  return parents.ok() && parents->find(" " + commit + ".") != std::string::npos;
+}
+
 // Branches of runs whose work has long been taken over would pile up where nobody types `ez clean`.
 void tidy_branches(const Git& git, const std::string& repository) {
   using Clock = std::chrono::steady_clock;
@@ -310,7 +316,14 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
   } else {
     EZ_ASSIGN(const bool already, git.is_ancestor(request.commit, result.base));
     result.head = result.base;
-    if (already) return std::optional(result);
+    if (already) {
+      // The verdict died with the worker that merged. Work that passed then must not be done twice.
+      const Status again = verify ? look_at(request, result.head, verify) : Status();
+      if (again.ok() ||
+          (again.error().code() == Code::VerifyFailed && was_merged_by_ez(git, request.commit, result.head)))
+        return std::optional(result);
+      return again.error();
+    }
     EZ_ASSIGN(const std::string where, git.checked_out_at(branch.name, options_.lock_wait));
     if (!where.empty()) {
       return Error(Code::BranchCheckedOut, "the run's branch " + branch.name + " is checked out at " + where);

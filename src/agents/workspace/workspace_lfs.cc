@@ -28,6 +28,8 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxNamed = 5;
+constexpr std::size_t kMaxLargeListBytes = 256 << 20;
+constexpr const char* kLargePaths = ":(attr:filter=lfs)";
 
 struct Pointer {
   std::string sha256;
@@ -118,8 +120,64 @@ GitCall tree_call(const Workspace& workspace, const std::string& git_dir, std::v
   GitCall call = workspace.git_call(std::move(arguments));
   call.git_dir = git_dir;
   call.input = std::move(input);
-  call.max_output_bytes = 256 * 1024 * 1024;
+  call.max_output_bytes = kMaxLargeListBytes;
   return call;
+}
+
+// A link in the place of a folder would lead to the files of the worker's machine.
+bool is_own_file(const Workspace& workspace, const std::string& path, struct stat& info) {
+  return ::lstat((workspace.tree() + "/" + path).c_str(), &info) == 0 && S_ISREG(info.st_mode) &&
+         !passes_link(workspace.tree(), path);
+}
+
+// In `folder` (empty, or with a slash at its end), on which `list` works. Gives the paths below it.
+Result<std::vector<std::string>> replace_pointers(const Git& git, const Workspace& workspace,
+                                                  const std::string& folder, GitCall list,
+                                                  std::vector<std::string>& notes) {
+  std::vector<std::string> filled;
+  if (!mentions_lfs(git, workspace.tree() + "/" + folder)) return filled;
+  list.arguments = {"ls-files", "-z", "--", kLargePaths};
+  list.max_output_bytes = kMaxLargeListBytes;
+  EZ_ASSIGN(const std::string names, git.text(list));
+  std::vector<std::string> missing;
+  for (const std::string& path : split_zero(names)) {
+    const std::string place = workspace.tree() + "/" + folder + path;
+    struct stat info {};
+    if (!is_own_file(workspace, folder + path, info) || info.st_size > off_t{kMaxPointerBytes}) continue;
+    const auto text = read_file(place, kMaxPointerBytes);
+    const auto pointer = text.ok() ? read_pointer(*text) : std::nullopt;
+    if (!pointer) continue;
+    const std::string object = large_file_path(git, pointer->sha256);
+    struct stat kept {};
+    if (::stat(object.c_str(), &kept) != 0 || static_cast<std::uint64_t>(kept.st_size) != pointer->size) {
+      missing.push_back(folder + path);
+      continue;
+    }
+    EZ_TRY(copy_file(object, place, (info.st_mode & 0111) != 0 ? 0755 : 0644));
+    filled.push_back(path);
+  }
+  if (!missing.empty()) {
+    std::string named;
+    for (std::size_t i = 0; i < missing.size() && i < kMaxNamed; ++i)
+      named += (i == 0 ? "" : ", ") + missing[i];
+    notes.push_back(std::to_string(missing.size()) +
+                    " large files (LFS) are only pointers, the clone does not "
+                    "have them: " +
+                    named + (missing.size() > kMaxNamed ? ", …" : "") + " (`git lfs fetch` gets them)");
+  }
+  return filled;
+}
+
+// What git was told not to look at, with its stamp; none where an earlier commit or worker told it.
+Result<std::map<std::string, std::string>> hidden_large(const Git& git, const Workspace& workspace,
+                                                        const std::string& git_dir) {
+  std::map<std::string, std::string> hidden = workspace.large();
+  EZ_ASSIGN(const std::string listed,
+            git.text(tree_call(workspace, git_dir, {"ls-files", "-v", "-z", "--", kLargePaths})));
+  for (const std::string& entry : split_zero(listed)) {
+    if (entry.starts_with("h ")) hidden.try_emplace(entry.substr(2));
+  }
+  return hidden;
 }
 
 }  // namespace
@@ -174,39 +232,11 @@ Status keep_large_file(const Git& git, const std::string& sha256, int fd) {
 Status WorkspaceManager::fill_large(Workspace& workspace) const {
   const Git& git = *workspace.git_;
   workspace.large_.clear();
-  if (!mentions_lfs(git, workspace.tree())) return {};
-  EZ_ASSIGN(const std::string names, git.text(tree_call(workspace, workspace.git_dir_,
-                                                        {"ls-files", "-z", "--", ":(attr:filter=lfs)"})));
-  std::vector<std::string> filled;
-  std::vector<std::string> missing;
-  for (const std::string& path : split_zero(names)) {
-    const std::string place = workspace.tree() + "/" + path;
-    struct stat info {};
-    if (::lstat(place.c_str(), &info) != 0 || !S_ISREG(info.st_mode) ||
-        info.st_size > off_t{kMaxPointerBytes})
-      continue;
-    const auto text = read_file(place, kMaxPointerBytes);
-    const auto pointer = text.ok() ? read_pointer(*text) : std::nullopt;
-    if (!pointer) continue;
-    const std::string object = large_file_path(git, pointer->sha256);
-    struct stat kept {};
-    if (::stat(object.c_str(), &kept) != 0 || static_cast<std::uint64_t>(kept.st_size) != pointer->size) {
-      missing.push_back(path);
-      continue;
-    }
-    EZ_TRY(copy_file(object, place, (info.st_mode & 0111) != 0 ? 0755 : 0644));
-    if (::lstat(place.c_str(), &info) == 0) workspace.large_[path] = stamp_of(info);
-    filled.push_back(path);
-  }
-  if (!missing.empty()) {
-    std::string named;
-    for (std::size_t i = 0; i < missing.size() && i < kMaxNamed; ++i)
-      named += (i == 0 ? "" : ", ") + missing[i];
-    workspace.notes_.push_back(std::to_string(missing.size()) +
-                               " large files (LFS) are only pointers, the clone does not "
-                               "have them: " +
-                               named + (missing.size() > kMaxNamed ? ", …" : "") +
-                               " (`git lfs fetch` gets them)");
+  EZ_ASSIGN(
+      const auto filled,
+      replace_pointers(git, workspace, "", tree_call(workspace, workspace.git_dir_, {}), workspace.notes_));
+  for (const std::string& path : filled) {
+    if (struct stat info{}; is_own_file(workspace, path, info)) workspace.large_[path] = stamp_of(info);
   }
   if (filled.empty()) return {};
   const auto marked =
@@ -215,11 +245,24 @@ Status WorkspaceManager::fill_large(Workspace& workspace) const {
   return marked.ok() ? Status() : Status(marked.error());
 }
 
+Status fill_module_large(const Workspace& workspace, std::size_t number, std::vector<std::string>& notes) {
+  const WorkspaceModule& inner = workspace.modules()[number];
+  GitCall call = module_call(workspace, number);
+  EZ_ASSIGN(const auto filled, replace_pointers(*inner.git, workspace, inner.path + "/", call, notes));
+  if (filled.empty()) return {};
+  // This index only tells what a task changed, so it may name contents that are not stored.
+  call.arguments = {"update-index", "--info-only", "-z", "--stdin"};
+  call.input = with_zeros(filled);
+  EZ_TRY(inner.git->text(call));
+  return {};
+}
+
 // Before `git add`: the large files that were changed, added or removed.
 Status take_large(const Git& git, const Workspace& workspace, const std::string& git_dir) {
   if (!mentions_lfs(git, workspace.tree())) return {};
   EZ_ASSIGN(const std::string others,
-            git.text(tree_call(workspace, git_dir, {"ls-files", "--others", "--exclude-standard", "-z"})));
+            git.text(tree_call(workspace, git_dir,
+                               {"ls-files", "--modified", "--others", "--exclude-standard", "-z"})));
   std::vector<std::string> paths;
   if (!others.empty()) {
     EZ_ASSIGN(const std::string said,
@@ -230,29 +273,30 @@ Status take_large(const Git& git, const Workspace& workspace, const std::string&
     }
   }
   std::string edits;
-  for (const auto& [path, stamp] : workspace.large()) {
+  std::vector<std::string> marked;
+  EZ_ASSIGN(const auto hidden, hidden_large(git, workspace, git_dir));
+  for (const auto& [path, stamp] : hidden) {
     struct stat info {};
-    if (::lstat((workspace.tree() + "/" + path).c_str(), &info) != 0 || !S_ISREG(info.st_mode)) {
+    if (!is_own_file(workspace, path, info)) {
       edits.append("0 " + std::string(workspace.start().size(), '0') + "\t" + path).push_back('\0');
     } else if (stamp_of(info) != stamp) {
       paths.push_back(path);
+    } else {
+      marked.push_back(path);
     }
   }
-  std::vector<std::string> marked;
-  for (const auto& [path, stamp] : workspace.large()) marked.push_back(path);
   for (const std::string& path : paths) {
     const std::string place = workspace.tree() + "/" + path;
     struct stat info {};
-    if (::lstat(place.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) continue;
+    if (!is_own_file(workspace, path, info)) continue;
     EZ_ASSIGN(const std::string sha256, sha256_of_file(place));
     const auto own = info.st_size <= off_t{kMaxPointerBytes} ? read_file(place, kMaxPointerBytes)
                                                              : Result<std::string>(std::string());
     const Pointer pointer{sha256, static_cast<std::uint64_t>(info.st_size)};
     const bool is_pointer = own.ok() && read_pointer(*own).has_value();
-    if (!is_pointer) {
-      const std::string object = large_file_path(git, sha256);
-      EZ_TRY(make_folders(object.substr(0, object.rfind('/'))));
-      if (::access(object.c_str(), F_OK) != 0) EZ_TRY(copy_file(place, object, 0644));
+    if (!is_pointer && !has_large_file(git, sha256)) {
+      EZ_ASSIGN(const UniqueFd file, open_beneath(workspace.tree(), path));
+      EZ_TRY(keep_large_file(git, sha256, file.get()));
     }
     GitCall store;
     store.arguments = {"hash-object", "-w", "--stdin"};
@@ -260,16 +304,13 @@ Status take_large(const Git& git, const Workspace& workspace, const std::string&
     EZ_ASSIGN(const std::string blob, git.text(store));
     const std::string_view mode = (info.st_mode & 0100) != 0 ? kProgramMode : kRegularMode;
     edits.append(std::string(mode) + " " + blob + "\t" + path).push_back('\0');
-    if (!workspace.large().contains(path)) marked.push_back(path);
+    marked.push_back(path);
   }
   if (!edits.empty()) {
     EZ_ASSIGN(
         [[maybe_unused]] const std::string said,
         git.text(tree_call(workspace, git_dir, {"update-index", "-z", "--index-info"}, std::move(edits))));
   }
-  std::erase_if(marked, [&](const std::string& path) {
-    return ::access((workspace.tree() + "/" + path).c_str(), F_OK) != 0;
-  });
   if (marked.empty()) return {};
   const auto done = git.text(tree_call(
       workspace, git_dir, {"update-index", "--assume-unchanged", "-z", "--stdin"}, with_zeros(marked)));

@@ -95,13 +95,20 @@ void find_modules(const Git& git, const std::string& commit, const std::string& 
 
 }  // namespace
 
-std::set<std::string> module_stores(const Git& git, const std::string& commit) {
+std::vector<KeptModule> kept_modules(const Git& git, const std::string& commit) {
   std::vector<WorkspaceModule> modules;
   find_modules(git, commit, "", 0, modules);
-  std::set<std::string> stores;
+  std::vector<KeptModule> kept;
   for (const WorkspaceModule& one : modules) {
-    if (one.git && one.git->common_dir() != git.common_dir())
-      stores.insert(one.git->common_dir() + "/objects");
+    if (one.git) kept.push_back({*one.git, one.path, one.commit});
+  }
+  return kept;
+}
+
+std::set<std::string> module_stores(const Git& git, const std::string& commit) {
+  std::set<std::string> stores;
+  for (const KeptModule& one : kept_modules(git, commit)) {
+    if (one.git.common_dir() != git.common_dir()) stores.insert(one.git.common_dir() + "/objects");
   }
   return stores;
 }
@@ -131,7 +138,10 @@ Status WorkspaceManager::fill_modules(Workspace& workspace) const {
       EZ_TRY(remove_tree(call.index_file));
       call.arguments = {"read-tree", "--reset", "-u", module.commit};
       const auto filled = module.git->text(call);
-      if (filled.ok()) continue;
+      if (filled.ok()) {
+        EZ_TRY(fill_module_large(workspace, i, workspace.notes_));
+        continue;
+      }
       why = filled.error().message();
       module.git.reset();
       EZ_TRY(remove_tree(folder));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "agents/workspace/workspace.h"
 
@@ -20,6 +21,10 @@ inline constexpr std::uint64_t kMaxMeasuredEntries = 5'000'000;
 
 // A call on the files of the submodule of that number, with the index that tells what was changed in it.
 [[nodiscard]] GitCall module_call(const Workspace& workspace, std::size_t number);
+
+// Puts the large files of that submodule in the place of their pointers; `notes` is told of those that lack.
+[[nodiscard]] Status fill_module_large(const Workspace& workspace, std::size_t number,
+                                       std::vector<std::string>& notes);
 
 // Makes pointers of the large files (LFS) that were changed, before git looks at the tree.
 [[nodiscard]] Status take_large(const Git& git, const Workspace& workspace, const std::string& git_dir);

@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "agents/mirror/mirrors.h"
 #include "base/ascii.h"
 
 namespace ez::teamwork {
@@ -27,8 +28,9 @@ std::string PublishedCommits::known_twin(const std::string& commit) const {
 
 Result<std::string> PublishedCommits::make_twin(const std::string& commit) const {
   EZ_ASSIGN(const std::string original, git_.text({"cat-file", "commit", commit}));
+  const std::string trailer = std::string(agents::kTwinTrailer) + ": ";
   const auto end = original.find("\n\n");
-  if (end == original.npos || original.find("\nEz-Commit: ") != original.npos) return commit;
+  if (end == original.npos || original.find("\n" + trailer) != original.npos) return commit;
   std::string head;
   std::istringstream lines(original.substr(0, end));
   for (std::string line; std::getline(lines, line);) {
@@ -38,7 +40,7 @@ Result<std::string> PublishedCommits::make_twin(const std::string& commit) const
       line = key + settings_.name + " <" + settings_.email + ">" + line.substr(line.rfind('>') + 1);
     head += line + "\n";
   }
-  std::string message = "\n" + std::string(strip(original.substr(end))) + "\nEz-Commit: " + commit + "\n";
+  std::string message = "\n" + std::string(strip(original.substr(end))) + "\n" + trailer + commit + "\n";
   for (const std::string& person : settings_.co_authors) message += "Co-authored-by: " + person + "\n";
   if (!settings_.signing_key.empty()) {
     EZ_ASSIGN(const std::string signed_text, signature(head + message));

@@ -50,7 +50,8 @@ std::vector<CheckResult> check_runs(const core::Run& run, const std::string& las
     if (commit == last) break;
     commit = detail.head;
     const auto evidence = parse_json(detail.merge_evidence);
-    if (evidence.ok() && evidence->bool_or("passed", false)) out.push_back({i, i, commit, true});
+    if (evidence.ok() && evidence->find("passed") != nullptr)
+      out.push_back({i, i, commit, evidence->bool_or("passed", false)});
   }
   return out;
 }

@@ -108,8 +108,8 @@ Result<Value> Review::gather() {
     if (&proposal == &top_of(proposal) && publication_.is_pushed()) EZ_TRY(gather_checks(proposal, output));
   }
   const bool has_work = output.find("work") != nullptr;
-  EZ_ASSIGN(const std::string commit, commit_to_merge(has_work));
-  if (!has_work && commit.empty()) return Value();
+  EZ_ASSIGN(const Foreign foreign, commit_to_merge(has_work));
+  if (!has_work && foreign.commit.empty()) return Value();
   if (run_.find(orchestration::update_task(round_)) == UINT32_MAX) {
     const std::string left = output.find("comments") != nullptr ? "a comment"
                              : has_work                         ? "a red check"
@@ -118,8 +118,8 @@ Result<Value> Review::gather() {
                  left + " is left, and the tries (" + std::to_string(round_ - 1) + ") are used up");
   }
   if (!has_work) output.set("work", Value::Map{});
-  if (commit.empty()) return output;
-  EZ_ASSIGN(const Value merge, offer_for_merge(commit));
+  if (foreign.commit.empty()) return output;
+  EZ_ASSIGN(const Value merge, offer_for_merge(foreign));
   output.set("merge", merge);
   return output;
 }
@@ -185,18 +185,19 @@ Status Review::gather_checks(const Proposal& proposal, Value& output) const {
   return {};
 }
 
-Result<std::string> Review::commit_to_merge(bool has_work) {
-  std::string base;
+Result<Review::Foreign> Review::commit_to_merge(bool has_work) {
+  Foreign base;
   for (const Proposal& proposal : publication_.proposals()) {
-    if (!base.empty() || !proposal.is_open() || &proposal != &top_of(proposal)) continue;
-    EZ_ASSIGN(base, conflicting_base(proposal));
+    if (!base.commit.empty() || !proposal.is_open() || &proposal != &top_of(proposal)) continue;
+    base.top = &proposal;
+    EZ_ASSIGN(base.commit, conflicting_base(proposal));
   }
   // Commits of people on the branch cost a try only when ez has something to put on top of them.
-  if (!has_work && base.empty() && publication_.is_pushed()) return base;
+  if (!has_work && base.commit.empty() && publication_.is_pushed()) return base;
   for (const Proposal& proposal : publication_.proposals()) {
     if (!proposal.is_open() || proposal.tip == proposal.head) continue;
     EZ_ASSIGN(const bool merged, proposal.target->part.git.is_ancestor(proposal.tip, top_of(proposal).head));
-    if (!merged) return proposal.tip;
+    if (!merged) return Foreign{&top_of(proposal), proposal.tip};
   }
   return base;
 }
@@ -217,19 +218,12 @@ Result<std::string> Review::conflicting_base(const Proposal& top) {
   return std::string();
 }
 
-Result<Value> Review::offer_for_merge(const std::string& commit) const {
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run_.repository));
-  if (orchestration::is_joint(sources)) {
-    return Error(Code::PullRequestStuck,
-                 "the commit " + commit +
-                     " has to be merged, which a run on several repositories or on a folder cannot");
-  }
-  const agents::Git& git = publication_.proposals().front().target->part.git;
+Result<Value> Review::offer_for_merge(const Foreign& foreign) const {
+  agents::RepositoryPart part = foreign.top->target->part;
+  part.head = foreign.top->head;
   const std::string branch = run_.branch + ".tasks/" + orchestration::update_task(round_) + ".0";
-  EZ_ASSIGN(const auto lock,
-            agents::FileLock::acquire(git.common_dir() + "/ez.lock", std::chrono::seconds(10)));
-  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
-  EZ_TRY(git.move_branch(branch, commit, before, "ez: to be merged", lock));
+  EZ_ASSIGN(const std::string commit,
+            ports_.mirrors.offer(repository_of(run_), part, foreign.commit, branch));
   return Value(Value::Map{{"branch", branch}, {"commit", commit}});
 }
 

@@ -22,13 +22,18 @@ class Review {
   [[nodiscard]] Result<Value> gather();
 
  private:
+  struct Foreign {
+    const Proposal* top = nullptr;  // of its repository
+    std::string commit;
+  };
+
   [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
   [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
   [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output) const;
   // What has to be merged into the run's branch first; empty: nothing.
-  [[nodiscard]] Result<std::string> commit_to_merge(bool has_work);
+  [[nodiscard]] Result<Foreign> commit_to_merge(bool has_work);
   [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
-  [[nodiscard]] Result<Value> offer_for_merge(const std::string& commit) const;
+  [[nodiscard]] Result<Value> offer_for_merge(const Foreign& foreign) const;
   [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& path) const;
   [[nodiscard]] const Proposal& top_of(const Proposal& proposal) const;
 
