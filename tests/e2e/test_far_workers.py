@@ -4,11 +4,14 @@ import shutil
 import subprocess
 import threading
 import unittest
+from typing import Any
 
 from far_worker import FarWorker
-from harness import Problem, ez, git, wait_until
+from harness import Problem, Server, ez, git, wait_until
 from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path, pointer
 from secure_server import SecureServer
+
+MERGE_PASSED = r'"merge_check":\s*\{[^}]*"passed":\s*true'
 
 
 def on(worker: str, run: str, **more: object) -> dict:
@@ -105,7 +108,8 @@ class FarWorkersTest(RepositoryCase):
         for name in ("lib", "absent"):
             add_large(self.host.make(name)[0], "deep.bin", "deep")
             add_module(self.app, str(self.near / name), name)
-        shutil.copytree(self.near / "lib/.git/lfs", self.app / ".git/modules/lib/lfs", dirs_exist_ok=True)
+        shutil.rmtree(self.app / ".git/modules/lib/lfs", ignore_errors=True)  # there when git-lfs is set up
+        shutil.copytree(self.near / "lib/.git/lfs", self.app / ".git/modules/lib/lfs")
         subprocess.run(["rm", "-rf", ".git/modules/absent", "absent/.git"], cwd=self.app, check=True)
         git(self.app, "config", "--remove-section", "submodule.absent")
         add_large(self.app, "logo.bin")
@@ -145,7 +149,8 @@ class FarWorkersTest(RepositoryCase):
                 view = self.play(self.near / name, "git log --oneline; test -f deep/file; grep -x second README.md > made")
                 self.assertEqual(self.changed(self.near / name, view["branch"]), ["made"])
 
-    def survive(self, worker: FarWorker, victim: str, step: bytes, number: int, after: bool) -> None:
+    def kill_at(self, worker: FarWorker, process: FarWorker | Server, call: tuple[bytes, int, bool], *workflow: Any) -> str:
+        step, number, after = call
         seen, reached, killed = iter(range(1000)), threading.Event(), threading.Event()
 
         def cuts(line: bytes, answered: bool) -> bool:
@@ -156,16 +161,33 @@ class FarWorkersTest(RepositoryCase):
 
         worker.cuts = cuts
         commit(self.app, {"new": os.urandom(8).hex()})
-        run = self.start({"app": self.app}, {"run": "echo once >> app/made", "verify": "test -f app/made"})
+        run = self.start(*workflow)
         self.assertTrue(reached.wait(60))
-        process = worker if victim == "worker" else self.server
         process.kill()
         killed.set()
+        return run
+
+    def test_a_merge_whose_repeated_check_fails_has_not_passed(self) -> None:
+        worker = self.far("east")
+        task = {"run": "echo once >> made", "verify": "test ! -e broken", "retry": {"max_attempts": 3}}
+        run = self.kill_at(worker, worker, (b"receive-pack", 1, True), self.app, task)
+        git(self.app, "checkout", "-q", "ez/r1")
+        commit(self.app, {"broken": ""})
+        git(self.app, "checkout", "-q", "main")
+        worker.start()
+        [shown] = self.finish(run, "failed")["tasks"]
+        self.assertEqual((shown["state"], shown["attempt"], shown["error"]["code"]), ("failed", 1, "VERIFY_FAILED"))
+        self.assertEqual(git(self.app, "show", "ez/r1:made"), "once\n")
+        self.assertIn("merged no work", ez("proof", run, data=self.data).stderr)
+
+    def survive(self, worker: FarWorker, victim: str, call: tuple[bytes, int, bool]) -> None:
+        process = worker if victim == "worker" else self.server
+        run = self.kill_at(worker, process, call, {"app": self.app}, {"run": "echo once >> app/made", "verify": "test -f app/made"})
         process.start()
         branch = self.finish(run)["branch"]
         self.assertEqual(git(self.app, "show", branch + ":made"), "once\n")
         self.assertEqual(git(self.app, "rev-list", "--count", "main.." + branch), "1\n")
-        self.assertRegex(self.ez("proof", run, "--json"), r'"merge_check":\s*\{[^}]*"passed":\s*true')
+        self.assertRegex(self.ez("proof", run, "--json"), MERGE_PASSED)
 
     def test_a_kill_at_any_step_merges_the_work_once(self) -> None:
         worker = self.far("east")
@@ -176,7 +198,7 @@ class FarWorkersTest(RepositoryCase):
         for step in steps:
             for victim in ("worker", "server"):
                 with self.subTest(victim=victim, step=step):
-                    self.survive(worker, victim, *step)
+                    self.survive(worker, victim, step)
         git(self.app, "fsck", "--strict")
 
     def test_a_lease_writes_only_its_own_branches_and_only_while_it_lives(self) -> None:

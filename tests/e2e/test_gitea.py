@@ -49,9 +49,11 @@ class GiteaTest(ForgeCase):
         [request] = forge.call("GET", "~/pulls")
         self.assertEqual((request["title"], request["labels"][0]["name"], request["requested_reviewers"][0]["login"]), ("One is missing", "ez", "ada"))
         self.assertIn("one is 42", request["body"])
-        self.assertEqual(forge.call("GET", f"~/commits/{request['head']['sha']}/status")["state"], "success")
+        statuses = forge.call("GET", f"~/commits/{request['head']['sha']}/status")["statuses"]
+        self.assertEqual([one["status"] for one in statuses if one["context"] == "ez/one"], ["success"])
         self.until(lambda: said(1, request["html_url"]))
 
+        forge.call("PATCH", "/admin/users/bot", {"login_name": "bot", "admin": True})  # only owners may list the runs of Actions
         forge.fail_job("DO[echo green >> one.txt]")
         self.reaches("pr-review-2", "signal")
         self.assertIn("DO[echo green", self.task("pr-review-1")["output"]["work"]["pr-revise-1"])

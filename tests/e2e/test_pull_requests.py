@@ -92,6 +92,13 @@ class PullRequestTest(ForgeCase):
         self.start([work("two")], publish={"pull_request": {}, "follow_up": {"for": "1s"}})
         self.succeeds()
 
+    def test_a_failed_task_is_not_green_by_the_same_check_of_another(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        check = "test ! -e two.txt"
+        self.start([script("one", verify=check), script("two", verify=check, on_failure="continue", retry={"max_attempts": 1})])
+        self.succeeds()
+        self.assertEqual(forge.statuses, [(forge.tip(forge.requests[0].branch), "ez/one", True)])
+
     def test_a_status_is_green_only_where_its_check_passed(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         self.start([script("one", verify="test ! -e two.txt"), script("two", dependencies=["one"])])

@@ -88,6 +88,11 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
   auto merged = cancel_.cancelled()
                     ? Result<MergeResult>(Error(Code::TaskCancelled, "cancelled before the merge"))
                     : ports_.workspaces.merge(request, verify, resolver ? &*resolver : nullptr);
+  if (merged.ok() && merged->check_failed && merged->conflict.empty()) {
+    result_.final = true;  // another attempt would do the work on top of itself
+    merged = Error(Code::VerifyFailed, "the check fails on " + merged->head +
+                                           " of the run's branch, which has the task's work already");
+  }
   if (resolver) resolver->report(merged.ok() && merged->conflict.empty(), result_);
   if (!merged.ok()) {
     fail(merged.error());

@@ -174,12 +174,6 @@ Result<std::string> first_base(const Git& git, const MergeRequest& request, cons
   return parent.empty() ? request.commit : parent;
 }
 
-bool was_merged_by_ez(const Git& git, const std::string& commit, const std::string& head) {
-  const auto parents = git.text({"log", "--first-parent", "--merges", "--format=%P.",
-                                 "--committer=<" + std::string(kGitEmail) + ">", head, "^" + commit, "--"});
-  return parents.ok() && parents->find(" " + commit + ".") != std::string::npos;
-}
-
 // Branches of runs whose work has long been taken over would pile up where nobody types `ez clean`.
 void tidy_branches(const Git& git, const std::string& repository) {
   using Clock = std::chrono::steady_clock;
@@ -317,12 +311,11 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     EZ_ASSIGN(const bool already, git.is_ancestor(request.commit, result.base));
     result.head = result.base;
     if (already) {
-      // The verdict died with the worker that merged. Work that passed then must not be done twice.
+      // Its verdict died with the worker that merged, or a person merged it unchecked.
       const Status again = verify ? look_at(request, result.head, verify) : Status();
-      if (again.ok() ||
-          (again.error().code() == Code::VerifyFailed && was_merged_by_ez(git, request.commit, result.head)))
-        return std::optional(result);
-      return again.error();
+      if (!again.ok() && again.error().code() != Code::VerifyFailed) return again.error();
+      result.check_failed = !again.ok();
+      return std::optional(result);
     }
     EZ_ASSIGN(const std::string where, git.checked_out_at(branch.name, options_.lock_wait));
     if (!where.empty()) {
@@ -357,6 +350,7 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     const Status verdict = verify ? look_at(request, head, verify) : Status();
     if (verdict.ok()) {
       result.conflict.clear();
+      result.check_failed = false;
       return move_run_branch(git, request, branch, std::move(result), tree, head);
     }
     if (resolver == nullptr || verdict.error().code() != Code::VerifyFailed) return verdict.error();

@@ -194,7 +194,7 @@ struct MergeResult {
   std::int64_t changed_files = 0;
   // Not empty: nothing was changed. Files and conflict hunks, at most kMaxConflictBytes.
   std::string conflict;
-  bool check_failed = false;  // with `conflict`: in the end it was the check that failed
+  bool check_failed = false;  // in the end; without `conflict`: on a branch that had the work already
 };
 
 inline constexpr std::size_t kMaxConflictBytes = 16 * 1024;
@@ -260,7 +260,7 @@ class WorkspaceManager {
 
   // Merges and, when `verify` is given, has it check the merged tree before the branch moves (again when the
   // branch moved meanwhile). Its error is returned and nothing has changed. Repeating a merge that happened
-  // gives merged = false. BRANCH_CHECKED_OUT, GIT_FAILED, REPOSITORY_BUSY, REPOSITORY_INVALID,
+  // only checks again. BRANCH_CHECKED_OUT, GIT_FAILED, REPOSITORY_BUSY, REPOSITORY_INVALID,
   // WORKSPACE_BUDGET, and what verify says.
   // `resolver` (may be null) settles conflicts, and merged trees on which verify says VERIFY_FAILED, as long
   // as it may try; what it made is checked like any other merged tree. Afterwards both are a `conflict`.

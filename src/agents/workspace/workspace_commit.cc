@@ -373,7 +373,7 @@ class Taking {
     // In place of the submodule its changed files, which need the index without it.
     EZ_TRY(change_index());
     if (paths.empty()) return {};
-    const auto added = ask({"update-index", "--add", "-z", "--stdin"}, paths);
+    const auto added = ask({"update-index", "--add", "--replace", "-z", "--stdin"}, paths);
     return added.ok() ? Status() : Status(added.error());
   }
 

@@ -50,8 +50,7 @@ std::vector<CheckResult> check_runs(const core::Run& run, const std::string& las
     if (commit == last) break;
     commit = detail.head;
     const auto evidence = parse_json(detail.merge_evidence);
-    if (evidence.ok() && evidence->find("passed") != nullptr)
-      out.push_back({i, i, commit, evidence->bool_or("passed", false)});
+    if (evidence.ok() && evidence->bool_or("passed", false)) out.push_back({i, i, commit, true});
   }
   return out;
 }
@@ -165,7 +164,9 @@ std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer)
       return each.ran_in == i ||
              orchestration::covers_check(run.definition_of(run.tasks[each.ran_in]), definition);
     });
-    if (last != runs.rend()) out.emplace_back(*last).task = i;
+    // The same check, passed by other work, says nothing for a task that failed.
+    if (last != runs.rend() && (!last->passed || run.tasks[i].state == TaskState::kSucceeded))
+      out.emplace_back(*last).task = i;
   }
   if (!runs.empty() && runs.back().commit == layer.commit &&
       std::ranges::count(out, layer.commit, &CheckResult::commit) == 0)
