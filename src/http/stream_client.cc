@@ -314,6 +314,7 @@ struct StreamClient::Impl {
       case CURLE_COULDNT_RESOLVE_HOST:
       case CURLE_COULDNT_CONNECT:
       case CURLE_SSL_CONNECT_ERROR:
+      case CURLE_SSL_CACERT_BADFILE:
       case CURLE_PEER_FAILED_VERIFICATION:
         return CallEnd::kNoConnect;
       case CURLE_OPERATION_TIMEDOUT:  // ours are the others: this is the connection's

@@ -2,6 +2,8 @@
 
 #include <curl/curl.h>
 
+#include "base/authorities.h"
+
 namespace ez::cluster {
 namespace {
 
@@ -93,6 +95,8 @@ Result<StoreHttp::Answer> StoreHttp::send(const Call& call) {
   if (!ca_file_.empty()) {
     curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file_.c_str());
     curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
+  } else if (static const std::string trusted = trusted_authorities_file(); !trusted.empty()) {
+    curl_easy_setopt(easy, CURLOPT_CAINFO, trusted.c_str());
   }
   if (!cert_file_.empty()) curl_easy_setopt(easy, CURLOPT_SSLCERT, cert_file_.c_str());
   if (!key_file_.empty()) curl_easy_setopt(easy, CURLOPT_SSLKEY, key_file_.c_str());
