@@ -382,7 +382,9 @@ class Why {
           {{"error", error()}, {"attempts", number(task_.attempt)}});
     } else if (task_.state == TaskState::kSucceeded) {
       add("succeeded",
-          (task_.agent.valid() ? "Agent " + agent_name() + " did it." : "It succeeded without an agent.") +
+          (task_.agent.valid()
+               ? "Agent " + agent_name() + (task_.get().head.empty() ? " did it." : " merged it.")
+               : "It succeeded without an agent.") +
               who,
           {{"agent", task_.agent.valid() ? text(to_text(task_.agent)) : Value()}});
     } else if (!detail.decided_by.empty()) {

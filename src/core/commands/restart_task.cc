@@ -67,6 +67,7 @@ void reset(Context& context, Run& run, std::uint32_t index) {
   auto detail = std::make_shared<TaskDetail>();
   detail->attempts = task.get().attempts;
   detail->conversation = task.get().conversation;
+  detail->knowledge = task.get().knowledge;
   task.detail = std::move(detail);
 }
 
