@@ -30,9 +30,9 @@ struct TaskPicture {
   std::vector<std::string> artifacts;
 };
 
-[[nodiscard]] bool is_done(std::string_view task_state);           // succeeded, failed, skipped, cancelled
+[[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
 [[nodiscard]] bool waits_for_person(std::string_view task_state);
-[[nodiscard]] bool is_over(std::string_view run_state);            // succeeded, failed, cancelled
+[[nodiscard]] bool is_over(std::string_view run_state);  // succeeded, failed, cancelled
 
 // "CODE: message" of a view with an error; empty otherwise.
 [[nodiscard]] std::string error_text(const Value& view);

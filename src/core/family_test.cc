@@ -186,7 +186,7 @@ TEST_F(FamilyTest, MoneyIsSetAsideForTheChildAndCountedOnce) {
   EXPECT_EQ(world.run(run).reserved_microusd, 90);  // it and `own`
   EXPECT_EQ(world.state_of(run, "late"), kThrottled);
   spend(agent, child, "a", 30);
-  EXPECT_EQ(world.run(child).state, RunState::kPaused);  // 30 are left, b may cost 40
+  EXPECT_EQ(world.run(child).state, RunState::kPaused);              // 30 are left, b may cost 40
   EXPECT_EQ(adjust(child, 20).error->code(), Code::BudgetExceeded);  // the parent has only 10
   EXPECT_FALSE(adjust(child, 10).error.has_value());
   EXPECT_EQ(world.run(run).reserved_microusd, 100);

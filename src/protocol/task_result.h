@@ -81,8 +81,8 @@ struct TaskResult {
   // "agent_rests".
   std::int64_t not_before_ms = 0;
   bool agent_rests = false;
-  std::string findings;  // of a failure: what the next attempt has to know; at most kMaxFindings are kept
-  Question question;     // of a failure, with a text: the task waits for the answer
+  std::string findings;    // of a failure: what the next attempt has to know; at most kMaxFindings are kept
+  Question question;       // of a failure, with a text: the task waits for the answer
   std::int64_t heard = 0;  // number of the last message that reached the agent
   std::int64_t changed_files = 0;
   std::int64_t cost_microusd = 0;

@@ -272,9 +272,8 @@ more: 1
        {"3:13: the workflow has no task `biuld` (did you mean `build`?)", "no task `convert.x`",
         "no task `build.0`", "3:59: an attempt that fails", "the list has 0 entries",
         "4:26: a decision cannot be `aprove` (did you mean", "the action has no time",
-        "`do: restart` names a `task`", "`do: budget` adds", "`do: signal` names",
-        "unknown key `stat`", "cannot be `done`",
-        "no state `finished`", "`at_least` is more", "there is a test `t` already",
+        "`do: restart` names a `task`", "`do: budget` adds", "`do: signal` names", "unknown key `stat`",
+        "cannot be `done`", "no state `finished`", "`at_least` is more", "there is a test `t` already",
         "the test expects nothing", "the test has no `name`", "9:1: unknown key `more`"}) {
     EXPECT_THAT(all, HasSubstr(part));
   }

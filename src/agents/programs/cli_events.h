@@ -77,7 +77,7 @@ class CliEvents {
   void show(std::string_view text);  // as a text of its own
   void show_call(std::string_view name, const Value* input);
   void count_result(std::string_view text);  // of a call
-  void say(std::string_view text);  // its last words so far
+  void say(std::string_view text);           // its last words so far
 
   AttemptLog& log_;
   Transcript& transcript_;

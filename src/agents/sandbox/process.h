@@ -41,7 +41,7 @@ struct ProcessSpec {
   std::string input;                             // standard input; empty means /dev/null
   int input_fd = -1;                             // standard input instead of `input`; stays the caller's
   std::vector<std::pair<int, int>> descriptors;  // {ours, number in the child}; all others are closed
-  PlaceDoor place;                 // entered first: all paths are as they are seen there
+  PlaceDoor place;                               // entered first: all paths are as they are seen there
   std::vector<std::pair<int, rlim_t>> limits;    // setrlimit in the child, soft and hard
   std::chrono::milliseconds timeout{0};          // 0: none
   std::chrono::milliseconds grace{2000};         // between the polite signal and SIGKILL

@@ -19,9 +19,8 @@ TEST(Times, Rfc3339) {
   EXPECT_EQ(parse_provider_time_ms("2024-02-29T23:59:59.5Z"), 1'709'251'199'500);
   EXPECT_EQ(parse_provider_time_ms("2026-11-18T12:06:40+01:00"), kNow);
   EXPECT_EQ(parse_provider_time_ms("2026-11-18t06:36:40.000123-04:30"), kNow);
-  for (const char* bad :
-       {"", "2026", "2026-13-01T00:00:00Z", "2026-02-29T00:00:00Z", "2026-11-18T24:00:00Z",
-        "2026-11-18T11:06:40", "2026-11-18T11:06:40.Z", "2026-11-18T11:06:40Zx"}) {
+  for (const char* bad : {"", "2026", "2026-13-01T00:00:00Z", "2026-02-29T00:00:00Z", "2026-11-18T24:00:00Z",
+                          "2026-11-18T11:06:40", "2026-11-18T11:06:40.Z", "2026-11-18T11:06:40Zx"}) {
     EXPECT_EQ(parse_provider_time_ms(bad), std::nullopt) << bad;
   }
 }
