@@ -1,26 +1,39 @@
 #!/usr/bin/env python3
-"""units_of.py BUILD FILE...: prints what BUILD compiles for these sources, a line each; a header counts as its source.
+"""units_of.py BUILD FILE...: prints what BUILD compiles for these sources; a header counts as its source.
 
+A line is "DIGEST PATH". The digest changes with every file of the tree that the unit includes.
 Linters read a unit of several sources (unity_groups.py) nearly as quickly as one source: their time goes into headers.
 """
+import functools
+import hashlib
 import json
 import re
 import sys
 from pathlib import Path
 
 
-def members(unit: Path) -> set[Path]:
-    if "unity" not in unit.parts:
-        return {unit}
-    return {Path(name).resolve() for name in re.findall(r'#include "(.*)"', unit.read_text(encoding="utf-8"))}
+@functools.cache
+def included(file: Path) -> set[Path]:
+    names = re.findall(r'^#include "(.*)"', file.read_text(encoding="utf-8"), re.MULTILINE)
+    places = (root / name.replace(".pb.h", ".proto") for name in names for root in (file.parent, Path(), Path("src"), Path("tests")))
+    return {place.resolve() for place in places if place.is_file()}
+
+
+def digest(unit: Path) -> str:
+    seen: set[Path] = set()
+    new = {unit}
+    while new:
+        seen |= new
+        new = {header for file in new for header in included(file)} - seen
+    return hashlib.sha256(b"".join(file.read_bytes() for file in sorted(seen))).hexdigest()
 
 
 def main(build: Path, files: list[str]) -> None:
     wanted = {Path(file).with_suffix(".cc").resolve() for file in files}
     commands = json.loads((build / "compile_commands.json").read_text(encoding="utf-8"))
     for unit in sorted({Path(command["file"]).resolve() for command in commands}):
-        if members(unit) & wanted:
-            print(unit)
+        if unit.is_file() and {unit, *included(unit)} & wanted:
+            print(digest(unit), unit)
 
 
 if __name__ == "__main__":
