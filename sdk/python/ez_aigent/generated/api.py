@@ -191,6 +191,10 @@ class Api:
         """Change the level of the server's log."""
         return cast("T.SetLogLevelAnswer", self._transport.call("POST", "/v1/server-log/level", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def add_worker_log(self, body: T.AddWorkerLogBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AddWorkerLogAnswer:
+        """Add a worker's own lines to the server's log."""
+        return cast("T.AddWorkerLogAnswer", self._transport.call("POST", "/v1/work/log", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def get_report(self, *, finished_from: str | None = None, finished_before: str | None = None, limit: int | None = None, namespace: str | None = None, repeatable: bool = False) -> T.GetReportAnswer:
         """Figures over finished runs."""
         return cast("T.GetReportAnswer", self._transport.call("GET", "/v1/report", query={"finished_from": finished_from, "finished_before": finished_before, "limit": limit, "namespace": namespace}, repeatable=repeatable))
@@ -774,6 +778,10 @@ class Api:
     def get_fleet_health(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetFleetHealthAnswer:
         """Show what is unwell and what is done about it."""
         return cast("T.GetFleetHealthAnswer", self._transport.call("GET", "/v1/health", query={"namespace": namespace}, repeatable=repeatable))
+
+    def report_worker_health(self, body: T.ReportWorkerHealthBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReportWorkerHealthAnswer:
+        """Report how a worker's calls to MCP servers fare."""
+        return cast("T.ReportWorkerHealthAnswer", self._transport.call("POST", "/v1/health", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def list_pools(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListPoolsAnswer:
         """List pools of workers with their last decision."""

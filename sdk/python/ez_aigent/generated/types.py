@@ -234,6 +234,14 @@ AddSilenceBody = TypedDict("AddSilenceBody", {
     "duration_s": NotRequired["int"],
     "comment": NotRequired["str"],
 })
+AddWorkerLogAnswer = TypedDict("AddWorkerLogAnswer", {
+    "taken": NotRequired["int"],
+})
+AddWorkerLogBody = TypedDict("AddWorkerLogBody", {
+    "worker": "str",
+    "lines": NotRequired["list[dict[str, Any]]"],
+    "dropped": NotRequired["int"],
+})
 Agent = TypedDict("Agent", {
     "id": "str",
     "name": "str",
@@ -1511,6 +1519,21 @@ ReportPoolsAnswer = TypedDict("ReportPoolsAnswer", {
 })
 ReportPoolsBody = TypedDict("ReportPoolsBody", {
     "pools": NotRequired["list[PoolReport]"],
+})
+ReportWorkerHealthAnswer = TypedDict("ReportWorkerHealthAnswer", {
+    "kept_ms": "int",
+})
+ReportWorkerHealthBody_Mcp_Item = TypedDict("ReportWorkerHealthBody_Mcp_Item", {
+    "name": "str",
+    "open": NotRequired["bool"],
+    "calls": NotRequired["int"],
+    "max_calls": "int",
+    "refused": NotRequired["int"],
+    "last_failure": NotRequired["str"],
+})
+ReportWorkerHealthBody = TypedDict("ReportWorkerHealthBody", {
+    "worker": "str",
+    "mcp": NotRequired["list[ReportWorkerHealthBody_Mcp_Item]"],
 })
 RepositoryState = TypedDict("RepositoryState", {
     "path": NotRequired["str"],

@@ -230,6 +230,11 @@ export class Api {
     return this.transport.call("POST", `/v1/server-log/level`, { body, query, ...options });
   }
 
+  /** Add a worker's own lines to the server's log. */
+  addWorkerLog(body: T.AddWorkerLogBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AddWorkerLogAnswer> {
+    return this.transport.call("POST", `/v1/work/log`, { body, query, ...options });
+  }
+
   /** Figures over finished runs. */
   getReport(query: { finished_from?: string; finished_before?: string; limit?: number; namespace?: string; } = {}, options?: CallOptions): Promise<T.GetReportAnswer> {
     return this.transport.call("GET", `/v1/report`, { query, ...options });
@@ -958,6 +963,11 @@ export class Api {
   /** Show what is unwell and what is done about it. */
   getFleetHealth(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetFleetHealthAnswer> {
     return this.transport.call("GET", `/v1/health`, { query, ...options });
+  }
+
+  /** Report how a worker's calls to MCP servers fare. */
+  reportWorkerHealth(body: T.ReportWorkerHealthBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReportWorkerHealthAnswer> {
+    return this.transport.call("POST", `/v1/health`, { body, query, ...options });
   }
 
   /** List pools of workers with their last decision. */

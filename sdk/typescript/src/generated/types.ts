@@ -245,6 +245,16 @@ export type AddSilenceBody = {
   comment?: string;
 };
 
+export type AddWorkerLogAnswer = {
+  taken?: number;
+};
+
+export type AddWorkerLogBody = {
+  worker: string;
+  lines?: Array<Record<string, unknown>>;
+  dropped?: number;
+};
+
 export type Agent = {
   id: string;
   name: string;
@@ -1875,6 +1885,22 @@ export type ReportPoolsAnswer = {
 
 export type ReportPoolsBody = {
   pools?: Array<PoolReport>;
+};
+
+export type ReportWorkerHealthAnswer = {
+  kept_ms: number;
+};
+
+export type ReportWorkerHealthBody = {
+  worker: string;
+  mcp?: Array<{
+    name: string;
+    open?: boolean;
+    calls?: number;
+    max_calls: number;
+    refused?: number;
+    last_failure?: string;
+  }>;
 };
 
 export type RepositoryState = {
