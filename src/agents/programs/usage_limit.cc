@@ -72,7 +72,7 @@ std::string_view without_prefix(std::string_view line) {
   for (int i = 0; i < 4; ++i) {
     while (!line.empty() && !is_letter(line.front()) && !is_digit(line.front())) line.remove_prefix(1);
     const std::size_t colon = line.find(": ");
-    if (colon == std::string_view::npos || colon > 30) break;
+    if (colon > 30) break;
     line.remove_prefix(colon + 2);
   }
   return line;
@@ -81,7 +81,7 @@ std::string_view without_prefix(std::string_view line) {
 // "5-hour limit reached ∙ resets 3pm".
 bool names_a_limit_reached(std::string_view line) {
   const std::size_t at = line.find("limit reached");
-  return at != std::string_view::npos && at <= 30;
+  return at <= 30;
 }
 
 struct When {
