@@ -184,7 +184,7 @@ class Look {
   [[nodiscard]] std::string unittest_command() const {
     const std::vector<fs::path> tests = files("test_", ".py");
     if (tests.empty()) return {};
-    for (const std::string top : {"", "tests", "test"}) {
+    for (const std::string top : {"", "tests", "test", "src"}) {
       if (std::ranges::all_of(tests, [&](const fs::path& file) { return discovered(file, top); }))
         return "-m unittest discover" + (top.empty() ? "" : " -s " + top);
     }

@@ -116,7 +116,7 @@ class FirstHour(unittest.TestCase):
                          {"test": "succeeded", "guide": "succeeded"}, told)
         guide = git(repository, "show", f"{view['branch']}:AGENTS.md")
         self.assertIn("| src | 1 |", guide)
-        self.assertIn("unittest", guide)
+        self.assertIn("unittest discover -s src", guide)
         merge = re.search(r"(?m)^  git (merge \S+)", told).group(1).split()
         git(repository, *merge)
         self.assertTrue((repository / "AGENTS.md").exists())
