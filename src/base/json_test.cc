@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <bit>
 #include <boost/json.hpp>
 #include <cmath>
 #include <cstring>
@@ -174,7 +175,7 @@ TEST(Json, EveryDoubleReadsBackTheSame) {
     ASSERT_TRUE(back.ok()) << text;
     ASSERT_TRUE(back->is_double()) << text;
     const double again = back->as_double();
-    ASSERT_EQ(std::memcmp(&again, &number, sizeof number), 0) << text;
+    ASSERT_EQ(std::bit_cast<std::uint64_t>(again), std::bit_cast<std::uint64_t>(number)) << text;
   }
 }
 

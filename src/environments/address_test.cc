@@ -74,7 +74,7 @@ TEST(AddressTest, ASilentAddressDoesNotHoldUpTheNext) {
   std::vector<UniqueFd> queue;  // nobody accepts them, so that further ones get no answer
   for (int i = 0; i < 4; ++i) {
     queue.emplace_back(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    ::connect(queue.back().get(), sleeps.get(), sleeps.size);
+    (void)::connect(queue.back().get(), sleeps.get(), sleeps.size);
   }
   const UniqueFd found =
       connect_first({refuses, sleeps, answers}, std::chrono::milliseconds(20'000), never.get());

@@ -32,6 +32,7 @@ TEST(OtlpTest, ReadsWhatItWritesAndRefusesEveryBeginningOfIt) {
                   9,
                   std::string(300, 'n'),
                   SpanKind::kClient,
+                  false,
                   1,
                   2,
                   "BAD",

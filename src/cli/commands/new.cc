@@ -2,6 +2,7 @@
 // before it runs.
 #include <unistd.h>
 
+#include <cmath>
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
@@ -72,7 +73,7 @@ Result<std::int64_t> limit_of(const Arguments& arguments) {
   const double usd = std::strtod(text.c_str(), &end);
   if (text.empty() || *end != '\0' || !(usd > 0) || usd > 1'000)
     return Error(Code::InvalidArgument, "--max-cost: '" + text + "' is not an amount of dollars up to 1000");
-  return static_cast<std::int64_t>(usd * 1e6 + 0.5);
+  return static_cast<std::int64_t>(std::llround(usd * 1e6));
 }
 
 Result<std::unique_ptr<planning::PlannerModel>> open_planner(Session& session, const Arguments& arguments) {

@@ -175,7 +175,7 @@ std::size_t bytes_of(const Value& value, int depth) {
     for (const Value& item : value.as_list()) bytes += bytes_of(item, depth + 1);
   } else if (value.is_map()) {
     for (const auto& [key, item] : value.as_map())
-      bytes += sizeof(key) + key.size() + bytes_of(item, depth + 1);
+      bytes += sizeof(std::string) + key.size() + bytes_of(item, depth + 1);
   }
   return bytes;
 }

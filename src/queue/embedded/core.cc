@@ -120,7 +120,7 @@ void Core::propose(std::string record, bool bounded, Done done) {
     }
   }
   if (refused) {
-    done(*refused);
+    done(*refused);  // NOLINT(bugprone-use-after-move): what is refused was not moved
     return;
   }
   log_->wake();

@@ -197,7 +197,7 @@ void Core::take(ConsumerState& consumer, std::size_t max, std::size_t max_bytes,
     }
   }
   if (refused) {
-    done(*refused);
+    done(*refused);  // NOLINT(bugprone-use-after-move): what is refused was not moved
     return;
   }
   if (!now) {
