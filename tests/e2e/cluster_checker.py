@@ -108,5 +108,5 @@ class Clients:
     def verdict(self, member: Member) -> list[str]:
         views = [member.call("GET", f"/v1/runs/{run['id']}") for run in member.all_runs()]
         outputs = {int(view["id"][1:]): (view["tasks"][0].get("output") or {}).get("fence") for view in views}
-        secrets = {secret["name"] for secret in member.call("GET", "/v1/secrets")["items"]}
+        secrets = {secret["name"] for secret in member.all_items("/v1/secrets")}
         return self.failures + check(self.notes, outputs, secrets)

@@ -118,13 +118,16 @@ class Member(Process):
         wait_until(lambda: self.call("GET", f"/v1/runs/{run}")["finished_at"], f"the end of {run}", 120)
         return self.call("GET", f"/v1/runs/{run}")
 
-    def all_runs(self) -> list[dict]:
-        page = self.call("GET", "/v1/runs?limit=200")
-        runs = page["items"]
+    def all_items(self, path: str) -> list[dict]:
+        page = self.call("GET", f"{path}?limit=200")
+        items = page["items"]
         while page["next_cursor"]:
-            page = self.call("GET", f"/v1/runs?limit=200&cursor={page['next_cursor']}")
-            runs += page["items"]
-        return runs
+            page = self.call("GET", f"{path}?limit=200&cursor={page['next_cursor']}")
+            items += page["items"]
+        return items
+
+    def all_runs(self) -> list[dict]:
+        return self.all_items("/v1/runs")
 
 
 class Cluster(Sandbox):
