@@ -2,6 +2,7 @@
 import json
 import os
 import random
+import re
 import signal
 import threading
 import unittest
@@ -148,7 +149,8 @@ class OperatorTest(unittest.TestCase):
             "enabled": True, "minReplicas": 0, "maxReplicas": 3, "targetQueueDepth": 2, "scaleDownAfterSeconds": 1, "vertical": True}})
         flood = HeldTasks(self.server, self.shown, 8)
         self.until(lambda: len(flood.busy()) == 3, "three at work")
-        self.assertRegex(ez("why", "scale", f"{self.space.name}/pool", data=self.box.data).stdout, r"(?s)queue_depth +4 .*> +maximum +3")
+        why = ("why", "scale", f"{self.space.name}/pool")
+        self.until(lambda: re.search(r"(?s)queue_depth +4 .*> +maximum +3", ez(*why, data=self.box.data).stdout), "the next decision")
         self.operate()
         operator.kill()
         self.until(lambda: '"leading"' in self.operators[1].tail(), "the other operator to take over")
