@@ -90,23 +90,28 @@ std::chrono::milliseconds Member::beat() const {
 
 // A name may pass to another data directory, that of a server that was wiped, once its holder is gone.
 Status Member::enrol() {
-  EZ_ASSIGN(const std::string charter, store_.get(backing_.charter.key));
-  if (charter != backing_.charter.value)
-    return Error(Code::ClusterMismatch, backing_.store_shown + " does not hold this cluster any more");
-  EZ_ASSIGN(const std::string in_use, store_.get(kSemanticsKey));
-  EZ_TRY(check_barrier(in_use, backing_.semantics));
-  EZ_ASSIGN(lease_, store_.grant(backing_.lease));
-  shown_.clear();
-  EZ_ASSIGN(const std::string before, store_.get(listed_.key));
-  EZ_ASSIGN(const std::string alive, store_.get(life_key(options_.name)));
-  if (!alive.empty() && json_or_null(before).string_or("directory", "") != backing_.directory_id) {
-    return Error(Code::ClusterMismatch, "another server runs as the member " + options_.name,
-                 "Give each server its own --node and --advertise.");
+  // The first leader sets the semantics while those that started with it still join.
+  constexpr int kTries = 5;
+  for (int i = 0; i < kTries; ++i) {
+    EZ_ASSIGN(const std::string charter, store_.get(backing_.charter.key));
+    if (charter != backing_.charter.value)
+      return Error(Code::ClusterMismatch, backing_.store_shown + " does not hold this cluster any more");
+    EZ_ASSIGN(const std::string in_use, store_.get(kSemanticsKey));
+    EZ_TRY(check_barrier(in_use, backing_.semantics));
+    EZ_ASSIGN(lease_, store_.grant(backing_.lease));
+    shown_.clear();
+    EZ_ASSIGN(const std::string before, store_.get(listed_.key));
+    EZ_ASSIGN(const std::string alive, store_.get(life_key(options_.name)));
+    if (!alive.empty() && json_or_null(before).string_or("directory", "") != backing_.directory_id) {
+      return Error(Code::ClusterMismatch, "another server runs as the member " + options_.name,
+                   "Give each server its own --node and --advertise.");
+    }
+    EZ_ASSIGN(const bool done,
+              store_.commit({.conditions = {backing_.charter, {kSemanticsKey, in_use}, {listed_.key, before}},
+                             .puts = {listed_}}));
+    if (done) return {};
   }
-  EZ_ASSIGN(const bool done,
-            store_.commit({.conditions = {backing_.charter, {kSemanticsKey, in_use}, {listed_.key, before}},
-                           .puts = {listed_}}));
-  return done ? Status() : Error(Code::ClusterUnreachable, "the cluster changed while this server joined it");
+  return Error(Code::ClusterUnreachable, "the cluster changed while this server joined it");
 }
 
 Status Member::show_life() {
