@@ -25,6 +25,15 @@ bool has_bid(const core::pb::Selection& past, const std::string& agent) {
   });
 }
 
+// All the room when no agent may be chosen.
+double cheapest_choice_usd(const Contest& contest) {
+  double least = contest.terms.room_usd;
+  for (const auto& one : selection::rank_agents(contest.candidates, contest.difficulty, contest.terms)) {
+    if (one.may_be_chosen()) least = std::min(least, contest.candidates[one.candidate].score.cost_usd);
+  }
+  return least;
+}
+
 void add_time(const Survey& survey, const core::Task& task, const Remaining& remaining, Contest& contest) {
   const auto ranked = selection::rank_agents(contest.candidates, contest.difficulty, contest.terms);
   const auto& quickest = *std::min_element(ranked.begin(), ranked.end(), [](const auto& a, const auto& b) {
@@ -106,12 +115,11 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
   if (definition.worth_microusd != 0) terms.worth_usd = to_usd(definition.worth_microusd);
   terms.room_usd = contest.task_room_usd = remaining.room_usd(past.spent_microusd());
   if (run.budget_microusd != 0 && definition.on_failure != orchestration::OnFailure::kContinue) {
-    // The run needs every task: first attempts leave money for later ones, and none is given up for its
-    // share.
-    const double left_usd = to_usd(run.budget_microusd - run.cost_microusd);
-    const auto open = static_cast<double>(remaining.paid_tasks());
-    terms.room_usd = past.refused().empty() ? left_usd / (open + (open - 1) / 2) : left_usd;
-    contest.task_room_usd = left_usd;
+    // The run needs every task: each attempt leaves a share for every other open task and one for bad luck,
+    // and no task is given up for its share.
+    terms.room_usd = contest.task_room_usd = to_usd(run.budget_microusd - run.cost_microusd);
+    const double share_usd = terms.room_usd / static_cast<double>(remaining.paid_tasks() + 1);
+    terms.room_usd = past.refused().empty() ? share_usd : std::max(share_usd, cheapest_choice_usd(contest));
   }
   if (definition.budget_microusd)
     contest.task_room_usd = std::min(contest.task_room_usd, to_usd(*definition.budget_microusd));

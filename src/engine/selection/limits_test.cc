@@ -186,8 +186,7 @@ TEST(SelectorLimits, NoRunOverspendsAndMostThatCanEndInTimeDo) {
               covered, forecasts);
   EXPECT_GT(feasible, 500);
   EXPECT_LT(feasible, 950);
-  // What is reached today; the aim is 95.
-  EXPECT_GE(100 * in_time, 94 * feasible);
+  EXPECT_GE(100 * in_time, 95 * feasible);
   EXPECT_GE(100 * covered, 90 * forecasts);
 }
 
