@@ -137,7 +137,7 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
   models::CallRequest call;
   call.endpoint = endpoint;
   call.id = request.id;
-  trace_call(context, call);
+  trace_call(context, request, call);
   call.body = std::move(request.body);
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
     const auto [name, value] = request.headers.at(i);

@@ -112,11 +112,13 @@ void trace_steps(Context& context, const std::vector<WorkBody::Steps>& steps) {
   }
 }
 
-void trace_call(Context& context, models::CallRequest& call) {
+void trace_call(Context& context, const Request& request, models::CallRequest& call) {
   if (context.services.observer == nullptr) return;
-  call.on_end = [observer = context.services.observer,
-                 endpoint = call.endpoint](const models::CallSummary& end) {
+  const auto caller = parse_traceparent(request.headers.find("traceparent").value_or(""));
+  call.on_end = [observer = context.services.observer, endpoint = call.endpoint,
+                 caller_span = caller ? caller->span : 0](const models::CallSummary& end) {
     observer->model_called({.run = end.lease.run,
+                            .caller_span = caller_span,
                             .task = end.lease.task,
                             .name_space = end.lease.name_space,
                             .agent_type = end.lease.agent_type,

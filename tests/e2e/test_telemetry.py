@@ -8,6 +8,7 @@ import time
 import unittest
 
 from harness import Problem, Worker, ez, wait_until
+from llm_provider import Provider
 from observed import BY_HAND, FAILED, ObservedTest, library, otlp_items
 
 CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0"
@@ -145,6 +146,21 @@ class TraceTest(ObservedTest):
         self.cli("trigger", "set", "jobs", "--topic", "jobs", "--workflow", "by-hand")
         self.cli("queue", "publish", "jobs", "{}", "--header", f"traceparent={CALLER}1")
         self.assertEqual(self.take()["traceparent"][:35], CALLER[:35])
+
+    def test_a_call_of_a_model_hangs_below_the_span_of_the_agent_that_made_it(self) -> None:
+        provider = Provider([("finish", {})])
+        self.addCleanup(provider.close)
+        server = self.up({"traces": {"agents": True}}, wrapper=["env", "EZ_TEST_KEY=key"], extra=["--models", provider.configure(self.box.root)])
+        run = server.start_run("by-hand")
+        item = self.take()
+        headers = {"Authorization": "Bearer " + item["model_gateway"]["key"]}
+        call = {"model": "scripted-1", "max_tokens": 10, "stream": True, "messages": [{"role": "user", "content": "Hello."}]}
+        for span in ("a" * 16, "b" * 16):  # the second is never sent
+            server.call("POST", "/v1/messages", call, headers | {"traceparent": f"{item['traceparent'][:35]}-{span}-01"})
+        server.call("POST", "/v1/traces", agent_spans({"spanId": "a" * 16, "name": "ask", "startTimeUnixNano": str(time.time_ns())}), headers)
+        wait_until(lambda: self.metric("ez_cost_usd_total") > 0.0005, "the end of both calls")
+        self.answer(item)
+        self.assertCountEqual(self.paths(run)[3:], ["task work/attempt/" + name for name in ("ask", "ask/chat scripted-1", "chat scripted-1")])
 
     def test_clocks_that_differ_and_spans_that_make_no_sense(self) -> None:
         server = self.up({"traces": {"agents": True}})

@@ -47,7 +47,12 @@ void fit_into(const Span& lease, std::vector<Span>& spans, bool foreign_clock) {
   }
 }
 
-// Each span once, with an id that no other lease has. A parent that is missing, or in a circle, becomes 0.
+// An id that no other lease, and no other source, has.
+std::uint64_t id_within(const Span& lease, Reported::Source source, std::uint64_t id) {
+  return derive_id(lease.id + static_cast<std::uint64_t>(source), "", id);
+}
+
+// Each span once. A parent that is missing, or in a circle, becomes 0.
 std::vector<Span> forest_of(const Span& lease, const std::vector<const Reported*>& reports,
                             Reported::Source source) {
   std::vector<Span> spans;
@@ -58,16 +63,34 @@ std::vector<Span> forest_of(const Span& lease, const std::vector<const Reported*
       if (span.id != 0 && parents.emplace(span.id, span.parent).second) spans.push_back(span);
     }
   }
-  const std::uint64_t scope = lease.id + static_cast<std::uint64_t>(source);
   for (Span& span : spans) {
     std::size_t depth = 0;
     for (auto at = parents.find(span.parent); at != parents.end() && depth < kMaxForeignDepth; ++depth)
       at = parents.find(at->second);
-    span.parent = depth == 0 || depth == kMaxForeignDepth ? 0 : derive_id(scope, "", span.parent);
-    span.id = derive_id(scope, "", span.id);
+    span.parent = depth == 0 || depth == kMaxForeignDepth ? 0 : id_within(lease, source, span.parent);
+    span.id = id_within(lease, source, span.id);
   }
-  fit_into(lease, spans, source != Reported::Source::kGateway);
+  fit_into(lease, spans, true);
   return spans;
+}
+
+// Each below the span of the agent that its request named; the parent is 0 when the agent sent no such span.
+std::vector<Span> model_calls_of(const Span& lease, const std::vector<const Reported*>& reports,
+                                 const std::vector<Span>& of_agent) {
+  std::unordered_set<std::uint64_t> callers;
+  for (const Span& span : of_agent) callers.insert(span.id);
+  std::vector<Span> calls;
+  for (const Reported* report : reports) {
+    if (report->source != Reported::Source::kGateway) continue;
+    for (Span call : report->spans) {
+      const std::uint64_t caller = id_within(lease, Reported::Source::kAgent, call.parent);
+      call.parent = callers.contains(caller) ? caller : 0;
+      call.id = id_within(lease, report->source, call.id);
+      calls.push_back(std::move(call));
+    }
+  }
+  fit_into(lease, calls, false);
+  return calls;
 }
 
 // The innermost agent, or sandbox of an agent, that was at work during the span.
@@ -91,6 +114,7 @@ Span model_span(const ModelCall& call, std::int64_t now_ms) {
   const std::string asked = foreign_text(call.asked_model);
   Span span;
   span.id = system_random().next();
+  span.parent = call.caller_span;
   span.name = std::string(call.operation) + " " + asked;
   span.kind = SpanKind::kClient;
   span.end_us = now_ms * 1000;
@@ -157,8 +181,10 @@ void hang_below(const Span& lease, const std::vector<const Reported*>& reports, 
     out.push_back(step);
     if (step.parent == 0) out.back().parent = lease.id;
   }
-  for (const auto source : {Reported::Source::kGateway, Reported::Source::kAgent}) {
-    for (Span& span : forest_of(lease, reports, source)) {
+  std::vector<Span> of_agent = forest_of(lease, reports, Reported::Source::kAgent);
+  std::vector<Span> calls = model_calls_of(lease, reports, of_agent);
+  for (std::vector<Span>* spans : {&of_agent, &calls}) {
+    for (Span& span : *spans) {
       if (span.parent == 0) span.parent = caller_of(span, steps, lease);
       out.push_back(std::move(span));
     }

@@ -20,7 +20,8 @@ struct Reported {
 };
 
 struct ModelCall {
-  RunId run;  // invalid: of no task
+  RunId run;                      // invalid: of no task
+  std::uint64_t caller_span = 0;  // of the request's `traceparent`
   std::string_view task, name_space, agent_type;
   std::string_view operation, provider, asked_model, model;
   std::string_view error;  // empty: it was answered
