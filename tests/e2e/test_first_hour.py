@@ -141,6 +141,16 @@ class FirstHour(unittest.TestCase):
         self.ez("examples", "parallel-fix", "--output", str(folder))
         self.assertIn("valid", self.ez("workflow", "validate", str(folder / "workflow.yaml")))
 
+    def test_the_keys_of_a_workflow_explain_themselves(self):
+        schema = json.loads(self.ez("workflow", "fields", "--json"))
+        of_file, of_task = self.ez("workflow", "fields").split("Keys of a task\n")
+        for text, keys in ((of_file, schema["properties"]), (of_task, schema["$defs"]["task"]["properties"])):
+            self.assertEqual(re.findall(r"^([a-z_]+)  +\S", text, re.MULTILINE), sorted(keys))
+        self.assertRegex(self.ez("workflow", "fields", "tasks.retry"), r"(?m)^max_attempts +3 ")
+        self.assertIn("One of: pause fail\nDefault: pause", self.ez("workflow", "fields", "budget.when_exceeded"))
+        self.assertIn("Did you mean backoff?", self.ez("workflow", "fields", "retry.bakoff", status=2))
+        self.assertIn("no key name.x", self.ez("workflow", "fields", "name.x", status=2))
+
     def test_a_long_log_shows_its_end(self):
         self.server()
         file = self.write("long.yaml", "name: long\ntasks:\n  - id: a\n    run: |\n      seq 1 1400000\n      echo END\n")

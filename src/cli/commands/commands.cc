@@ -58,6 +58,7 @@ const std::vector<Command>& all_commands() {
                                              artifacts_command(),
                                              workflow_validate_command(),
                                              workflow_explain_command(),
+                                             workflow_fields_command(),
                                              workflow_register_command(),
                                              workflow_list_command(),
                                              validate_command(),

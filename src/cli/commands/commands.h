@@ -61,6 +61,7 @@ namespace ez::cli {
 [[nodiscard]] Command proof_command();
 [[nodiscard]] Command report_command();
 [[nodiscard]] Command workflow_explain_command();
+[[nodiscard]] Command workflow_fields_command();
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command rollback_command();
 [[nodiscard]] Command clean_command();
