@@ -158,15 +158,14 @@ class FlowLoad {
 
   Status register_agent(Connection& connection, std::int64_t number) {
     std::string body;
-    JsonText(body)
-        .begin('{')
-        .key("name")
-        .text("bench-" + std::to_string(::getpid()) + "-" + std::to_string(number))
-        .key("type")
-        .text("bench")
-        .key("capacity")
-        .number(kCapacity)
-        .end('}');
+    JsonText json(body);
+    json.begin('{').key("name").text("bench-" + std::to_string(::getpid()) + "-" + std::to_string(number));
+    json.key("type").text("bench").key("capacity").number(kCapacity);
+    if (options_.offers_models) {
+      json.key("own_account").boolean(true);
+      json.key("models").begin('[').text("small").text("medium").text("large").end(']');
+    }
+    json.end('}');
     return post(connection, "/v1/agents", body);
   }
 

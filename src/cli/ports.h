@@ -117,6 +117,7 @@ struct BenchFlowOptions {
   std::int64_t agents = 0;
   std::int64_t window = 0;   // runs under way at a time
   std::int64_t wait_ms = 0;  // how long an agent's call waits for work
+  bool offers_models = false;
 };
 struct BenchFlowFigures {
   std::int64_t duration_us = 1;

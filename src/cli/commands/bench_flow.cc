@@ -17,8 +17,9 @@
 namespace ez::cli {
 namespace {
 
-std::string flow_workflow(bool learns) {
-  std::string text = "name: bench-flow\ninputs: {n: {type: int}}\ndefaults: {agent: {type: bench}}\ntasks:\n";
+std::string flow_workflow(bool learns, bool selects) {
+  std::string text = "name: bench-flow\ninputs: {n: {type: int}}\ndefaults: {agent: {type: ";
+  text += selects ? "[bench]}}\ntasks:\n" : "bench}}\ntasks:\n";
   for (const char* task : {"security", "observability", "queues, dependencies: [security]",
                            "orchestration, dependencies: [queues, observability]"})
     text += std::string("  - {id: ") + task + ", prompt: none" + (learns ? ", knowledge: on}\n" : "}\n");
@@ -61,11 +62,13 @@ Result<int> bench_flow(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(plan.window, arguments.number("window", 250, 1, 100'000));
   EZ_ASSIGN(plan.wait_ms, arguments.number("wait", 200, 0, 60'000));
   if (arguments.has("low")) plan.window = 1;
+  plan.offers_models = arguments.has("select");
   EZ_ASSIGN(plan.endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(plan.endpoint));
   const bool learns = arguments.has("knowledge");
   if (learns) EZ_TRY(await_graph(*api));
-  EZ_TRY(api->post("/v1/workflows", Value(Value::Map{{"source", Value(flow_workflow(learns))}})));
+  EZ_TRY(api->post("/v1/workflows",
+                   Value(Value::Map{{"source", Value(flow_workflow(learns, plan.offers_models))}})));
   const double cpu_before = metric(*api, "process_cpu_seconds_total");
   EZ_ASSIGN(BenchFlowFigures flow, session.ports.bench_flow(plan));
   const double cpu = metric(*api, "process_cpu_seconds_total") - cpu_before;
@@ -108,6 +111,7 @@ Command bench_flow_command() {
            {"--wait", "MS", "how long an agent waits for work before it asks again (200)"},
            {"--low", "", "one run at a time"},
            {"--knowledge", "", "the tasks fill the knowledge graph, and stay in it"},
+           {"--select", "", "the selector chooses among three models for each task, and learns"},
            {"--json", "", "one JSON object"}},
           {},
           true,
