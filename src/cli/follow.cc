@@ -37,6 +37,8 @@ constexpr milliseconds kLook{1'000};
 constexpr std::int64_t kReadyPatienceMs = 2'500;  // an agent that is about to come, comes
 constexpr std::int64_t kAskAgainMs = 30'000;
 constexpr int kAskedAtOnce = 3;
+constexpr std::int64_t kFirstForecastMs = 2'000;  // the pause doubles from one forecast to the next
+constexpr std::int64_t kForecastEveryMs = 30'000;
 
 class RunFollower {
  public:
@@ -286,6 +288,7 @@ class RunFollower {
       const auto view = fetch ? api_.get(run_target(run_)) : Result<Value>(Value());
       look_for_agents();
       look_for_people();
+      look_ahead();
       lock.lock();
       if (fetch && view.ok()) take_details(*view);
       const auto pause = milliseconds(kDetailsEveryMs *
@@ -335,6 +338,26 @@ class RunFollower {
     if (!view.ok() || !stands_still(api_, *view)) return;
     std::lock_guard lock(mutex_);
     stands_ = true;
+    signals_.wake();
+  }
+
+  // The forecast again, each time that budget or deadline come into danger.
+  void look_ahead() {
+    const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+    {
+      std::lock_guard lock(mutex_);
+      if (!chooses_ || choice_.show == FollowChoice::Show::kNothing || picture_.state != "running") return;
+    }
+    if (now_ms < forecast_at_ms_) return;
+    forecast_at_ms_ = now_ms + forecast_pause_ms_;
+    forecast_pause_ms_ = std::min(2 * forecast_pause_ms_, kForecastEveryMs);
+    const auto forecast = api_.get(run_target(run_, "/forecast"));
+    if (!forecast.ok() || forecast->bool_or("workers_coming", false)) return;
+    const Dangers before = std::exchange(dangers_, dangers_of(*forecast));
+    if ((!dangers_.budget || before.budget) && (!dangers_.deadline || before.deadline)) return;
+    std::string text = forecast_text(*forecast);
+    text.pop_back();
+    note(stamped(text));
     signals_.wake();
   }
 
@@ -405,12 +428,15 @@ class RunFollower {
   bool stands_ = false;
   bool stopping_ = false;
   bool details_wanted_ = true;
-  bool chooses_ = false;             // of the thread that reads events
+  bool chooses_ = false;             // written by the thread that reads events
   std::set<std::string> told_ends_;  // tasks whose last lines were shown
   Status failure_;
   // Of the thread that looks closer:
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
+  std::int64_t forecast_at_ms_ = 0;
+  std::int64_t forecast_pause_ms_ = kFirstForecastMs;
+  Dangers dangers_ = choice_.told_dangers;
   const orchestration::AgentTypes types_;
   std::optional<Result<LastWords>> last_words_;
 };

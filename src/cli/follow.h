@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "cli/selection_text.h"
 #include "cli/session.h"
 
 namespace ez::cli {
@@ -14,6 +15,7 @@ struct FollowChoice {
   bool approve = false;  // answers approvals with yes (not conflicts and paused tasks), and says so
   // Nobody can be asked here: ends when the run waits for nothing but a person who settles what went wrong.
   bool until_it_stands = false;
+  Dangers told_dangers;  // by the forecast at the start
 };
 
 struct Followed {

@@ -2,7 +2,6 @@
 
 #include <thread>
 
-#include "cli/selection_text.h"
 #include "cli/session.h"
 #include "orchestration/file/text.h"
 
@@ -25,13 +24,15 @@ Status add_run_terms(const Arguments& arguments, Value& body) {
   return {};
 }
 
-void say_forecast(Api& api, const std::string& run, std::ostream& out) {
+Dangers say_forecast(Api& api, const std::string& run, std::ostream& out) {
   auto forecast = api.get(run_target(run, "/forecast"));
   for (int i = 0; i < 20 && forecast.ok() && forecast->bool_or("workers_coming", false); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
     forecast = api.get(run_target(run, "/forecast"));
   }
-  if (forecast.ok()) out << forecast_text(*forecast);
+  if (!forecast.ok()) return {};
+  out << forecast_text(*forecast);
+  return dangers_of(*forecast);
 }
 
 }  // namespace ez::cli

@@ -6,6 +6,7 @@
 
 #include "cli/api_port.h"
 #include "cli/arguments.h"
+#include "cli/selection_text.h"
 
 namespace ez::cli {
 
@@ -15,6 +16,6 @@ namespace ez::cli {
 // Into the body of POST /v1/runs.
 [[nodiscard]] Status add_run_terms(const Arguments& arguments, Value& body);
 // Waits a moment for the workers of a server that has just started. Says nothing when there is no answer.
-void say_forecast(Api& api, const std::string& run, std::ostream& out);
+Dangers say_forecast(Api& api, const std::string& run, std::ostream& out);
 
 }  // namespace ez::cli

@@ -83,6 +83,12 @@ std::string voters_text(const Value& voters) {
   return rows.size() > 1 ? table_text(rows) : "Nobody has voted yet.\n";
 }
 
+Dangers dangers_of(const Value& forecast) {
+  if (list_member(forecast, "rests_on").empty()) return {};
+  return {forecast.int_or("worst_in_ten_microusd", 0) > forecast.int_or("budget_microusd", INT64_MAX),
+          forecast.int_or("worst_in_ten_ms", 0) > forecast.int_or("deadline_in_ms", INT64_MAX)};
+}
+
 std::string forecast_text(const Value& forecast) {
   const std::string run = printable(forecast.string_or("run", ""));
   if (list_member(forecast, "rests_on").empty())
@@ -91,10 +97,11 @@ std::string forecast_text(const Value& forecast) {
                      time_cell(forecast, "likely_ms") + " more; worst in ten " +
                      money_cell(forecast, "worst_in_ten_microusd") + " and " +
                      time_cell(forecast, "worst_in_ten_ms") + ".\n";
-  if (forecast.int_or("worst_in_ten_microusd", 0) > forecast.int_or("budget_microusd", INT64_MAX))
+  const Dangers dangers = dangers_of(forecast);
+  if (dangers.budget)
     text += "The budget of " + money_cell(forecast, "budget_microusd") + " may not suffice: `ez budget " +
             run + " --add USD`.\n";
-  if (forecast.int_or("worst_in_ten_ms", 0) > forecast.int_or("deadline_in_ms", INT64_MAX))
+  if (dangers.deadline)
     text += "The deadline in " + time_cell(forecast, "deadline_in_ms") + " may be missed: `ez budget " + run +
             " --extend TIME`.\n";
   return text;

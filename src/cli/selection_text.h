@@ -16,6 +16,13 @@ namespace ez::cli {
 [[nodiscard]] std::string choices_text(const Value& selection);
 [[nodiscard]] std::string scores_text(const Value& scores);
 [[nodiscard]] std::string voters_text(const Value& voters);
+
+// The limits that a run would pass, in the worst of ten cases.
+struct Dangers {
+  bool budget = false;
+  bool deadline = false;
+};
+[[nodiscard]] Dangers dangers_of(const Value& forecast);
 // The figures, and what to do when a limit is in danger.
 [[nodiscard]] std::string forecast_text(const Value& forecast);
 [[nodiscard]] std::string forecast_basis_text(const Value& forecast);

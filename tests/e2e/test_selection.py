@@ -1,9 +1,10 @@
 """The choice of agents on the real binary: server, gateway, worker, sandbox, merge. Only the provider is a script."""
 import json
+import subprocess
 import unittest
 from typing import Any
 
-from harness import Problem, Sandbox, Server, ez, git, make_repository, wait_until
+from harness import EZ, Problem, Sandbox, Server, ez, git, make_repository, wait_until
 from llm_provider import SECRET, Provider, messages_stream
 
 # By type: the price of a million tokens, and the share of tasks that its model is said to solve.
@@ -111,6 +112,30 @@ class SelectionTest(unittest.TestCase):
         for name, value in (("optimizer", "best"), ("cost_budget", -1), ("cost_budget", "5"), ("deadline", "soon"), ("agent", "exec")):
             with self.assertRaisesRegex(Problem, f"REQUEST_INVALID: {name}"):
                 self.server.call("POST", "/v1/runs", {"workflow": "fix", name: value})
+
+    def test_who_follows_a_run_hears_when_its_deadline_comes_into_danger(self) -> None:
+        self.serve()
+        said, workflow = self.box.root / "said", self.box.root / "many.json"
+        workflow.write_text(json.dumps({"name": "many", "tasks": [
+            {"id": "list", "approval": {"message": "Go on?"}, "run": f"echo '{list(range(100))}' > $EZ_OUTPUT"},
+            {"id": "fix", "dependencies": ["list"], "for_each": "${{ tasks.list.output }}", "max_parallel": 1, "prompt": "ENDLESS",
+             "agent": {"type": ["cheap"]}}]}))
+        with open(said, "w") as out:
+            following = subprocess.Popen([EZ, "run", workflow, "--deadline", "3h", "--follow", "--data", self.server.data],
+                                         stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+        self.addCleanup(following.wait)
+        self.addCleanup(following.terminate)
+        wait_until(lambda: "Go on?" in said.read_text(), "the approval")
+        self.assertNotIn("may be missed", said.read_text())
+        self.ez("approve", "r1", "list")  # a hundred tasks, where the first forecast counted one
+        wait_until(lambda: "may be missed: `ez budget r1 --extend TIME`" in said.read_text(), "the warning")
+        self.assertEqual(said.read_text().count("Forecast: likely"), 2)
+
+    def test_the_benchmark_can_go_through_the_selector(self) -> None:
+        self.server = Server(self.box.data).start()
+        self.addCleanup(self.server.stop)
+        self.ez("bench", "flow", "--workflows", "20", "--agents", "4", "--select")
+        wait_until(lambda: sum(one["accepted"] for one in self.server.call("GET", "/v1/scores")["items"]) == 80, "a verdict for each task")
 
     def test_compare(self) -> None:
         self.serve()

@@ -48,7 +48,7 @@ bool chooses_agents(const orchestration::Workflow& workflow) {
 }
 
 Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
-                              const Arguments& arguments) {
+                              const Arguments& arguments, Dangers& told) {
   EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input")));
   choose_repositories(*file.parsed.workflow, inputs, session.err);
   if (!arguments.has("json") && !arguments.has("with-changes"))
@@ -76,7 +76,7 @@ Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& fi
                 << registered.int_or("version", 0)
                 << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*file.parsed.workflow))
-      say_forecast(api, run, session.out);
+      told = say_forecast(api, run, session.out);
     session.out.flush();
   } else if (!arguments.has("follow")) {
     session.out << to_json(answer) << "\n";
@@ -168,8 +168,9 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::vector<std::string> types, agent_types_of(arguments, file));
   EZ_ASSIGN(const Connection connection, find_or_start(session, arguments, types));
   EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
-  const auto started =
-      file ? start_run(session, *api, *file, arguments) : start_from(session, *api, arguments);
+  FollowChoice choice = follow_choice(arguments);
+  const auto started = file ? start_run(session, *api, *file, arguments, choice.told_dangers)
+                            : start_from(session, *api, arguments);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();
@@ -179,7 +180,6 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
     end_server(session, connection, arguments, true);
     return kExitOk;
   }
-  FollowChoice choice = follow_choice(arguments);
   choice.until_it_stands = !somebody_is_there();
   const auto end = follow_run(session, *api, *started, choice);
   end_server(session, connection, arguments, !end.ok() || end->interrupted,
