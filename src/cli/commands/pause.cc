@@ -23,8 +23,8 @@ Result<Value> target(const Arguments& arguments) {
   } else if (arguments.has("namespace")) {
     body.set("namespace", Value(arguments.text("namespace")));
   } else {
-    return Error(Code::InvalidArgument, "what is meant is not given",
-                 "Give a run, --workflow W, --agent-type T or --namespace N.");
+    return Error(Code::InvalidArgument, "name a run, for example r1",
+                 "Or give --workflow W, --agent-type T or --namespace N.");
   }
   return body;
 }
