@@ -11,8 +11,7 @@ from harness import Sandbox, Server, ez, wait_until
 from sinks import Sink
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "servers"))
-from monitoring import installed  # noqa: E402
-from processes import Unavailable  # noqa: E402
+from processes import Unavailable, installed  # noqa: E402
 
 LIBRARIES = ["opentelemetry-proto==1.45.2", "aiosmtpd==1.4.6"]
 BY_HAND = """

@@ -1,6 +1,8 @@
 """A run over two workers, a model and a broker, as a real Jaeger and a real Prometheus see it."""
+import gzip
 import json
 import math
+import os
 import re
 import subprocess
 import sys
@@ -9,11 +11,11 @@ from pathlib import Path
 
 from harness import ROOT, Worker, ez, make_repository, wait_until
 from llm_provider import SECRET, Provider
-from observed import ObservedTest
+from observed import ObservedTest, library
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "servers"))
 from certificates import Certificates  # noqa: E402
-from monitoring import DEPLOY, Jaeger, Prometheus  # noqa: E402
+from monitoring import DEPLOY, Collector, Jaeger, OtlpJaeger, Prometheus, WebServer  # noqa: E402
 from redis import PASSWORD, USER, Redis  # noqa: E402
 
 WORKFLOW = """
@@ -64,6 +66,28 @@ class StackTest(ObservedTest):
     def test_jaeger_has_one_whole_tree(self) -> None:
         jaeger = self.start(Jaeger)
         self.fleet({"exporters": {"jaeger": {"type": "zipkin", "url": f"http://127.0.0.1:{jaeger.zipkin_port}"}}})
+        self.check_tree(jaeger)
+
+    @unittest.skipUnless(os.environ.get("EZ_BUILD_JAEGER"), "EZ_BUILD_JAEGER=1 runs it: it compiles Jaeger 2")
+    def test_the_shipped_collector_hands_on_traces_and_logs_of_both_encodings(self) -> None:
+        logs_request = library("opentelemetry.proto.collector.logs.v1.logs_service_pb2").ExportLogsServiceRequest
+        for encoding in ("protobuf", "json"):
+            with self.subTest(encoding):
+                self.doCleanups()
+                self.setUp()
+                jaeger, loki = self.start(OtlpJaeger), self.sink()
+                collector = self.start(Collector, jaeger.otlp_url, loki.url)
+                (self.box.data / "telemetry.yaml").write_text((DEPLOY / "telemetry.yaml").read_text().replace(
+                    '"http://127.0.0.1:4318"', f'"{collector.otlp_url}", encoding: {encoding}'))
+                self.fleet(None)
+                self.check_tree(jaeger)
+                wait_until(lambda loki=loki: any(
+                    line.trace_id.hex() == TRACE_ID for body in loki.bodies("/otlp/v1/logs")
+                    for resource in logs_request.FromString(gzip.decompress(body)).resource_logs
+                    for scope in resource.scope_logs for line in scope.log_records), "a line with the trace's id")
+                self.assertEqual(self.metric("ez_telemetry_dropped"), 0)
+
+    def check_tree(self, jaeger: WebServer) -> None:
         at_broker = self.demo("r1")
         paths = self.paths("r1")
         for path in ("assignment", "attempt/workspace", "attempt/invoke_agent tester/chat scripted-1", "attempt/verify/sandbox", "merge",
@@ -81,7 +105,7 @@ class StackTest(ObservedTest):
         tags = [{tag["key"]: tag["value"] for tag in span["tags"]} for span in spans.values()]
         self.assertIn("second", [one.get("ez.agent") for one in tags])  # and only the first worker has the type tester
         calls = [one for one in tags if one["ez.step"] == "model"]
-        self.assertEqual([one["gen_ai.usage.output_tokens"] for one in calls], ["20", "20"])
+        self.assertEqual([int(one["gen_ai.usage.output_tokens"]) for one in calls], [20, 20])
         self.assertEqual(sum(int(one["ez.cost_microusd"]) for one in calls), self.server.run("r1")["cost_microusd"])
         self.assertNotIn(SECRET, json.dumps(spans))
         self.assertRegex(self.cli("trace", "r1", "--spans"), r"MONEY BY MODEL.*\nscripted-1 +\$0.0006 +100%")

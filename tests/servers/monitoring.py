@@ -1,31 +1,15 @@
-"""Prometheus and Alertmanager (Debian) with the files of deploy/observability, and Jaeger (conda-forge)."""
-import fcntl
+"""Prometheus and Alertmanager (Debian) with the files of deploy/observability, Jaeger 1 (conda-forge), Jaeger 2 and a collector (Go)."""
 import json
-import os
 import re
-import subprocess
 import urllib.parse
 import urllib.request
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
-from processes import Process, Server, Unavailable, answers, free_port, program
+from processes import Process, Server, answers, free_port, from_conda_forge, installed, program
 
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy/observability"
-
-
-def installed(name: str, command: Callable[[Path], list]) -> Path:
-    """A folder of the tests' cache, which the command has filled once."""
-    folder = Path(os.environ.get("EZ_TEST_CACHE", Path.home() / ".cache/ez-tests")) / name
-    folder.parent.mkdir(parents=True, exist_ok=True)
-    with open(f"{folder}.lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (folder / ".complete").exists():
-            done = subprocess.run(command(folder), capture_output=True, text=True, timeout=600)
-            if done.returncode != 0:
-                raise Unavailable(f"{name} cannot be installed: {done.stderr[-300:]}")
-            (folder / ".complete").touch()
-    return folder
+JAEGER_SOURCE = "github.com/jaegertracing/jaeger/cmd/jaeger@v1.75.0"  # Jaeger 2.12
 
 
 class WebServer(Server):
@@ -46,8 +30,7 @@ class Jaeger(WebServer):
     """This version has no OTLP; it takes Zipkin's format."""
 
     def __init__(self) -> None:
-        home = installed("jaeger-all-in-one-1.31.0", lambda folder: [
-            program("micromamba"), "create", "-qy", "-p", folder, "-c", "conda-forge", "jaeger-all-in-one=1.31.0"])
+        home = from_conda_forge("jaeger-all-in-one", "1.31.0")
         super().__init__()
         self.zipkin_port = free_port()
         unused = ["admin.http.", "collector.grpc-server.", "collector.http-server.", "http-server.", "query.grpc-server.",
@@ -59,6 +42,49 @@ class Jaeger(WebServer):
 
     def ready(self, node: int) -> bool:
         return answers(self.zipkin_port) and self.get("/api/services") is not None
+
+
+class OpenTelemetryService(WebServer):
+    """Jaeger 2 is a distribution of the OpenTelemetry Collector, so one program plays both. Building it takes minutes."""
+
+    def __init__(self) -> None:
+        self.home = installed("jaeger-2.12", lambda folder: [
+            "sh", "-ec", 'mkdir -p "$0"; cd "$0"; rm -f go.*; "$1" mod init jaeger; "$1" get -tool "$2"; "$1" build "${2%@*}"',
+            folder, program("go"), JAEGER_SOURCE])
+        super().__init__()
+        self.otlp_port = free_port()
+        self.otlp_url = f"http://127.0.0.1:{self.otlp_port}"
+
+    def configure(self, config: str) -> None:
+        (self.folder / "config.yaml").write_text(config)
+        self.nodes.append(Process([str(self.home / "jaeger"), "--config=config.yaml", "--set=service.telemetry.metrics.level=none"],
+                                  self.folder / "log", {"OTEL_TRACES_SAMPLER": "always_off"}, self.folder))
+
+    def ready(self, node: int) -> bool:
+        return answers(self.otlp_port)
+
+
+class OtlpJaeger(OpenTelemetryService):
+    def __init__(self) -> None:
+        super().__init__()
+        self.configure(json.dumps({
+            "receivers": {"otlp": {"protocols": {"http": {"endpoint": f"127.0.0.1:{self.otlp_port}"}}}},
+            "exporters": {"jaeger_storage_exporter": {"trace_storage": "memory"}},
+            "extensions": {"jaeger_storage": {"backends": {"memory": {"memory": {"max_traces": 1000}}}},
+                           "jaeger_query": {"storage": {"traces": "memory"}, "http": {"endpoint": self.address},
+                                            "grpc": {"endpoint": f"127.0.0.1:{free_port()}"}}},
+            "service": {"extensions": ["jaeger_storage", "jaeger_query"],
+                        "pipelines": {"traces": {"receivers": ["otlp"], "exporters": ["jaeger_storage_exporter"]}}}}))
+
+
+class Collector(OpenTelemetryService):
+    """With the shipped configuration, at other addresses."""
+
+    def __init__(self, jaeger: str, loki: str) -> None:
+        super().__init__()
+        shipped = (DEPLOY / "collector.yaml").read_text()
+        self.configure(shipped.replace("http://127.0.0.1:14318", jaeger).replace("http://127.0.0.1:3100", loki)
+                       .replace('"127.0.0.1:4318"', f'"127.0.0.1:{self.otlp_port}"'))
 
 
 class Alertmanager(WebServer):

@@ -10,6 +10,7 @@ import tempfile
 import threading
 import time
 from pathlib import Path
+from typing import Callable
 
 PATIENCE = 300.0
 _taken: dict[int, object] = {}  # port → the open file whose lock keeps it ours
@@ -72,6 +73,25 @@ def program(*names: str) -> str:
         if found:
             return found
     raise Unavailable(f"{names[0]} is not installed")
+
+
+def installed(name: str, command: Callable[[Path], list]) -> Path:
+    """A folder of the tests' cache, which the command has filled once."""
+    folder = Path(os.environ.get("EZ_TEST_CACHE", Path.home() / ".cache/ez-tests")) / name
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with open(f"{folder}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (folder / ".complete").exists():
+            done = subprocess.run(command(folder), capture_output=True, text=True, timeout=1800)
+            if done.returncode != 0:
+                raise Unavailable(f"{name} cannot be installed: {done.stderr[-300:]}")
+            (folder / ".complete").touch()
+    return folder
+
+
+def from_conda_forge(package: str, version: str) -> Path:
+    return installed(f"{package}-{version}", lambda folder: [
+        program("micromamba"), "create", "-qy", "-p", folder, "-c", "conda-forge", f"{package}={version}"])
 
 
 def answers(port: int) -> bool:

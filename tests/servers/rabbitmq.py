@@ -1,4 +1,7 @@
-"""rabbitmq-server: one node with a plain and a TLS port, its own cookie, node name and epmd."""
+"""rabbitmq-server: one node with a plain and a TLS port, its own cookie, node name and epmd.
+
+It is Debian's, or with EZ_RABBITMQ=4.2.5 that version of conda-forge.
+"""
 import base64
 import hashlib
 import json
@@ -7,7 +10,7 @@ import shutil
 import socket
 
 from certificates import Certificates
-from processes import Process, Server, Unavailable, answers, free_port, program, wait_until
+from processes import Process, Server, Unavailable, answers, free_port, from_conda_forge, program, wait_until
 
 USER, PASSWORD = "ez", "rabbit-secret"
 # May not declare or write anything: for the test of a refusal.
@@ -25,7 +28,11 @@ class RabbitMq(Server):
     def __init__(self, certificates: Certificates, disk_mb: int = 0):
         super().__init__(disk_mb)
         self.certificates = certificates
-        if not os.access(SCRIPT, os.X_OK):
+        script, path = SCRIPT, os.environ["PATH"]
+        if version := os.environ.get("EZ_RABBITMQ"):
+            prefix = from_conda_forge("rabbitmq-server", version)
+            script, path = f"{prefix}/lib/rabbitmq/sbin/rabbitmq-server", f"{prefix}/bin{os.pathsep}{path}"
+        if not os.access(script, os.X_OK):
             raise Unavailable("rabbitmq-server is not installed")
         self.port, self.tls_port, self.dist_port, self.epmd_port = (free_port() for _ in range(4))
         self.data = self.folder / "data"
@@ -57,7 +64,7 @@ class RabbitMq(Server):
         (self.folder / "plugins").write_text("[].")
         # Short Unix node name: the part behind @ has to resolve, and localhost does everywhere.
         env = {
-            "HOME": str(home), "ERL_EPMD_PORT": str(self.epmd_port), "ERL_EPMD_ADDRESS": "127.0.0.1",
+            "HOME": str(home), "PATH": path, "ERL_EPMD_PORT": str(self.epmd_port), "ERL_EPMD_ADDRESS": "127.0.0.1",
             "RABBITMQ_NODENAME": f"ez{self.port}@localhost", "RABBITMQ_DIST_PORT": str(self.dist_port),
             "RABBITMQ_CONFIG_FILE": str(self.folder / "rabbitmq.conf"),
             "RABBITMQ_CONF_ENV_FILE": str(self.folder / "absent-env.conf"),
@@ -68,7 +75,7 @@ class RabbitMq(Server):
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none"}
         self.epmd = Process([program("epmd"), "-port", str(self.epmd_port), "-address", "127.0.0.1"],
                             self.folder / "epmd.log", env)
-        self.nodes = [Process([SCRIPT, "-noinput"], self.folder / "node.log", env, self.folder)]
+        self.nodes = [Process([script, "-noinput"], self.folder / "node.log", env, self.folder)]
 
     def start(self) -> "RabbitMq":
         self.epmd.start()
