@@ -41,8 +41,8 @@ lint: setup    ## The rules of the house, and linters over what changed
 bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build release bench/all
 	@scripts/bench
-soak: setup    ## Long runs: thread sanitizer, fuzzing, kill -9 rounds
-	@scripts/soak
+soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; PARTS="kills neo4j" for some
+	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour
 	@scripts/mutate
 clean:         ## Remove build outputs

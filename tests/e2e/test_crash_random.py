@@ -10,10 +10,14 @@ import threading
 import unittest
 
 from chaos import Chaos
-from harness import EZ, Problem, Sandbox, git, make_repository, wait_until
+from harness import EZ, Problem, Sandbox, Server, git, make_repository, wait_until
 from random_workflows import RandomWorkflow
 
 LOST = ("LEASE_EXPIRED", "SHUTTING_DOWN")
+
+
+def live_runs(server: Server) -> int:
+    return server.call("GET", "/v1/status")["runs"]["live"]
 
 
 class CrashRandom(unittest.TestCase):
@@ -71,8 +75,11 @@ class CrashRandom(unittest.TestCase):
         self.assertEqual(failures, [], f"EZ_CRASH_SEED={seed}")
         self.assertEqual(len(acknowledged), wanted, "the client never got all its answers")
         self.assertEqual(len({run for run, _ in acknowledged.values()}), wanted, "two keys share a run")
+        # Under the kills a backlog grows, in which a run of low priority may wait long. A standstill is what must not be.
+        while live := live_runs(server):
+            wait_until(lambda before=live: live_runs(server) < before, f"the end of one of {live} runs, EZ_CRASH_SEED={seed}", 120, 0.2)
         for run, workflow in acknowledged.values():
-            view = server.wait_for_run(run, 600)
+            view = server.wait_for_run(run)
             states = {task["id"]: task["state"] for task in view["tasks"]}
             told = f"{run} of {workflow.name}, EZ_CRASH_SEED={seed}: {view.get('error')}\n{workflow.source}"
             self.assertEqual(view["state"], "succeeded", told)
