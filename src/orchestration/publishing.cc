@@ -39,6 +39,12 @@ Task task_like(const Task& model) {
   return task;
 }
 
+void copy_agent_rules(const Task& from, Task& to) {
+  to.instructions = from.instructions;
+  to.conversation = from.conversation;
+  to.knowledge = from.knowledge;
+}
+
 bool same_surroundings(const Task& one, const Task& other) {
   return to_canonical(task_like(one)) == to_canonical(task_like(other));
 }
@@ -100,8 +106,14 @@ class PublishingTasks {
     if (!task.prompt && !follow_up_.agent) return;
     const AgentNeed& agent = follow_up_.agent ? *follow_up_.agent : task.agent;
     const auto same_agent = [&](const Task& known) { return is_same_agent(known.agent, agent); };
-    if (authors_.size() < kMaxRevisingAgents && std::ranges::none_of(authors_, same_agent))
-      authors_.emplace_back(task).agent = agent;
+    const auto known = std::ranges::find_if(authors_, same_agent);
+    if (known == authors_.end()) {
+      if (authors_.size() < kMaxRevisingAgents) authors_.emplace_back(task).agent = agent;
+    } else if (!known->prompt && task.prompt) {
+      // A script has no rules for the agent of `follow_up`.
+      known->prompt = task.prompt;
+      copy_agent_rules(task, *known);
+    }
   }
 
   // None where the last merge, whichever it is, has run the only check.
@@ -177,6 +189,7 @@ class PublishingTasks {
     task.retry = author.retry;
     task.budget_microusd = author.budget_microusd;
     task.mcp = author.mcp;
+    copy_agent_rules(author, task);
     task.on_failure = OnFailure::kContinue;
     if (task.verify && !author.checks.is_null()) {
       const CheckRules theirs = check_rules_of(author.checks);

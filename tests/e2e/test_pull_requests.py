@@ -92,6 +92,19 @@ class PullRequestTest(ForgeCase):
         self.start([work("two")], publish={"pull_request": {}, "follow_up": {"for": "1s"}})
         self.succeeds()
 
+    def test_a_revision_has_the_rules_of_its_agent(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        rules = {"instructions": {"text": "rule-of-the-task"}, "conversation": {"questions": 0}}
+        for first, follow_up in (([], {}), ([script("zero")], {"agent": {"type": "other"}})):
+            self.start([*first, work("one", **rules), work("two", agent="other")], publish={"pull_request": {}, "follow_up": follow_up})
+            self.reaches("pr-review-1", "signal")
+            forge.say(forge.requests[-1], "ada", "DO[tail -f /dev/null]", path="one.txt")
+            self.reaches("pr-revise-1", "running")
+            [lease] = self.until(lambda: list(self.box.data.glob(f"*/sessions/{self.run_id}-*/lease.json")))
+            item = json.loads(json.loads(lease.read_text())["item"])
+            self.assertEqual({key: item.get(key) for key in rules}, rules)
+            self.ez("cancel", self.run_id)
+
     def test_a_failed_task_is_not_green_by_the_same_check_of_another(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         check = "test ! -e two.txt"
