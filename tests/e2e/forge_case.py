@@ -10,7 +10,8 @@ from harness import Sandbox, Server, ez, git
 
 AGENT = r"""
 conflicts=$(grep -rls '^<<<<<<<' * || true)
-if [ -n "$conflicts" ]; then sed -i '/^[<=>|]\{7\}/d' $conflicts; else sed -n 's/.*DO\[\(.*\)\]$/\1/p' "$0" | bash -e; fi
+if [ -n "$conflicts" ]; then sed -i '/^[<=>|]\{7\}/d' $conflicts; else sed -n '/^How the work came about/q; s/.*DO\[\(.*\)\]$/\1/p' "$0" | bash -e; fi
+sed "s/^/told: /" "$0" >&2
 printf 'Done by %s.\n/merge\n' "$1"
 """
 
@@ -73,6 +74,10 @@ class ForgeCase(unittest.TestCase):
 
     def task(self, name: str) -> Json:
         return self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/{name}")
+
+    def prompt(self, name: str) -> str:
+        """What the agent of a task that has ended was told."""
+        return "\n".join(line.partition("told: ")[2] for line in self.ez("logs", self.run_id, name).splitlines() if "told: " in line)
 
     def reaches(self, name: str, state: str) -> Json:
         return self.until(lambda: (task := self.task(name))["state"] == state and task)

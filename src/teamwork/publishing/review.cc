@@ -7,12 +7,16 @@
 #include "base/untrusted.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/origins.h"
 
 namespace ez::teamwork {
 namespace {
 
 constexpr std::size_t kFeedbackBytes = 4'000;  // of one comment or log
 constexpr std::size_t kRoundBytes = core::kMaxInlineBytes - 512;
+constexpr std::size_t kOriginBytes = 9'000;  // for one agent, where the round has room
+constexpr std::size_t kLeastOriginBytes = 200;
+constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
 
 bool has_line_with(const std::string& text, std::string_view start) {
   return ("\n" + text).find("\n" + std::string(start)) != text.npos;
@@ -36,7 +40,7 @@ void add_feedback(Value& output, const std::string& task, const std::string& tex
     comments.push(comment);
     more.set("comments", comments);
   }
-  if (to_json(more).size() <= kRoundBytes || output.find("work") == nullptr) output = more;
+  if (to_json(more).size() <= kRoundFeedbackBytes || output.find("work") == nullptr) output = more;
 }
 
 // A path of the repository as tasks see it.
@@ -102,6 +106,7 @@ Status Review::answer() {
 Result<Value> Review::gather() {
   Value output = publication_.record();
   output.set("answered", answered_);
+  merges_.clear();
   for (const Proposal& proposal : publication_.proposals()) {
     if (!proposal.is_open() || !top_of(proposal).is_open()) continue;
     EZ_TRY(gather_comments(proposal, output));
@@ -118,6 +123,7 @@ Result<Value> Review::gather() {
                  left + " is left, and the tries (" + std::to_string(round_ - 1) + ") are used up");
   }
   if (!has_work) output.set("work", Value::Map{});
+  add_origins(output);
   if (foreign.commit.empty()) return output;
   EZ_ASSIGN(const Value merge, offer_for_merge(foreign));
   output.set("merge", merge);
@@ -145,7 +151,9 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     }
     const std::string path =
         comment.path.empty() ? "" : workspace_path(proposal.target->part.source, comment.path);
-    const std::string task = reviser_of(proposal, path);
+    const std::string merges = merges_at(proposal, path);
+    const std::string task = reviser_of(proposal, merges.substr(0, merges.find('\n')));
+    merges_[task] += merges + "\n";
     std::string place = path.empty() ? "" : " at " + single_line(path, 300);
     if (!comment.line.empty()) place += ", line " + comment.line;
     add_feedback(output, task,
@@ -227,16 +235,39 @@ Result<Value> Review::offer_for_merge(const Foreign& foreign) const {
   return Value(Value::Map{{"branch", branch}, {"commit", commit}});
 }
 
-// The task of the agent that changed the file last, or else of the one that worked last.
-std::string Review::reviser_of(const Proposal& proposal, const std::string& path) const {
-  std::string merge;
+// In the room that the feedback has left, so that none of it waits for another round.
+void Review::add_origins(Value& output) const {
+  const Value feedback = member_at(output, "work");
+  for (std::size_t bytes = kOriginBytes; bytes >= kLeastOriginBytes; bytes = bytes * 2 / 3) {
+    Value work = feedback;
+    for (const auto& each : feedback.as_map()) {
+      const core::Task& task = run_.tasks[run_.find(each.first)];
+      const auto merges = merges_.find(each.first);
+      work.set(each.first,
+               text_at(each.second, "") + origins_text(run_, run_.definition_of(task).agent,
+                                                       merges == merges_.end() ? "" : merges->second, bytes));
+    }
+    Value more = output;
+    more.set("work", work);
+    if (to_json(more).size() > kRoundBytes) continue;
+    output = more;
+    return;
+  }
+}
+
+std::string Review::merges_at(const Proposal& proposal, const std::string& path) const {
+  if (path.empty()) return "";
   const auto folder =
       orchestration::repository_folder(ports_.data, run_.workflow->namespace_name, run_.repository);
-  if (const auto git = agents::Git::open(folder.ok() ? *folder : ""); git.ok() && !path.empty()) {
-    const auto found =
-        git->text({"rev-list", "-1", "--first-parent", proposal.layer.commit, "--", ":(literal)" + path});
-    if (found.ok()) merge = *found;
-  }
+  const auto git = agents::Git::open(folder.ok() ? *folder : "");
+  if (!git.ok()) return "";
+  const auto found =
+      git->text({"rev-list", "-25", "--first-parent", proposal.layer.commit, "--", ":(literal)" + path});
+  return found.ok() ? *found : "";
+}
+
+// The task of the agent that made that merge, or else of the one that worked last.
+std::string Review::reviser_of(const Proposal& proposal, const std::string& merge) const {
   const orchestration::AgentNeed* agent = nullptr;
   for (const std::uint32_t index : merges_of(run_)) {
     const core::Task& task = run_.tasks[index];

@@ -34,7 +34,10 @@ class Review {
   [[nodiscard]] Result<Foreign> commit_to_merge(bool has_work);
   [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
   [[nodiscard]] Result<Value> offer_for_merge(const Foreign& foreign) const;
-  [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& path) const;
+  void add_origins(Value& output) const;
+  // The newest commits of the run's branch that changed that file, one a line.
+  [[nodiscard]] std::string merges_at(const Proposal& proposal, const std::string& path) const;
+  [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& merge) const;
   [[nodiscard]] const Proposal& top_of(const Proposal& proposal) const;
 
   const Ports& ports_;
@@ -44,6 +47,7 @@ class Review {
   std::int64_t answered_;         // rounds
   std::set<std::string> passed_;  // comments that were taken, or whose authors have no say
   std::map<const Target*, std::string> clean_bases_;
+  std::map<std::string, std::string> merges_;  // by task: merges_at() the files of its comments
 };
 
 }  // namespace ez::teamwork
