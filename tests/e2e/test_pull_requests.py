@@ -123,6 +123,29 @@ class PullRequestTest(ForgeCase):
         self.assertEqual(told.count("<untrusted-text"), told.count("</untrusted-text>"))
         self.assertEqual((told.count("The task "), told.count("the-far-end")), (3, 0))
 
+    def test_a_check_that_stays_red_takes_one_try(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([work("one")])
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        tip = forge.tip(request.branch)
+        self.server.kill()  # so that it finds all of them at once
+        forge.statuses += [(tip, f"matrix/{number}", False) for number in range(4)]
+        forge.jobs["7"] = (tip, "the runner lost its network")
+        self.server.start()
+        [said] = self.until(lambda: self.answers(request))
+        self.assertRegex(said, f"(?s)^Still red on {tip}: `ci`, .*`matrix/3`.*Done by author")
+        self.server.kill()
+        self.server.start()
+        forge.calls.clear()
+        self.until(lambda: sum(call.endswith("/check-runs") for call, _ in forge.calls) > 3)
+        self.assertEqual((self.task("pr-review-2")["state"], self.answers(request)), ("signal", [said]))
+        forge.say(request, "ada", "/ez fix DO[echo retried >> one.txt]")
+        self.until(lambda: "changed in" in self.answers(request)[-1])
+        self.assertIn("the runner lost its network", self.prompt("pr-revise-2"))
+        forge.jobs["8"] = (forge.tip(request.branch), "DO[echo green >> one.txt]")
+        self.until(lambda: self.published(request, "one.txt") == ["one", "retried", "green"])
+
     def test_a_failed_task_is_not_green_by_the_same_check_of_another(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         check = "test ! -e two.txt"

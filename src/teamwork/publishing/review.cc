@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/sha256.h"
 #include "base/untrusted.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
@@ -17,6 +18,8 @@ constexpr std::size_t kRoundBytes = core::kMaxInlineBytes - 512;
 constexpr std::size_t kOriginBytes = 9'000;  // for one agent, where the round has room
 constexpr std::size_t kLeastOriginBytes = 200;
 constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
+constexpr std::size_t kMaxRedChecks = 50;  // of one commit
+constexpr std::size_t kMaxCheckLogs = 3;
 
 bool has_line_with(const std::string& text, std::string_view start) {
   return ("\n" + text).find("\n" + std::string(start)) != text.npos;
@@ -28,19 +31,22 @@ bool is_fix_command(const std::string& text) {
   });
 }
 
-// What does not fit into this round is found again by the next.
-void add_feedback(Value& output, const std::string& task, const std::string& text,
-                  const Value& comment = {}) {
+// `taken` is added to the list of that name. False: it does not fit into this round, and the next finds it
+// again.
+bool add_feedback(Value& output, const std::string& task, const std::string& text, std::string_view list,
+                  const Value& taken) {
   Value more = output;
   Value work = member_at(output, "work");
   work.set(task, text_at(work, task) + text + "\n\n");
   more.set("work", work);
-  if (!comment.is_null()) {
-    Value comments = member_at(output, "comments");
-    comments.push(comment);
-    more.set("comments", comments);
+  if (!taken.is_null()) {
+    Value all = member_at(output, list);
+    all.push(taken);
+    more.set(list, all);
   }
-  if (to_json(more).size() <= kRoundFeedbackBytes || output.find("work") == nullptr) output = more;
+  if (to_json(more).size() > kRoundFeedbackBytes && output.find("work") != nullptr) return false;
+  output = more;
+  return true;
 }
 
 // A path of the repository as tasks see it.
@@ -61,6 +67,9 @@ Review::Review(const Ports& ports, const Publication& publication, std::uint32_t
     const Value output = task_output(run_, orchestration::review_task(earlier));
     for (const Value& taken : list_at(output, "comments"))
       passed_.insert(text_at(taken, "repository") + "/" + text_at(taken, "id"));
+    for (const Value& keys : list_at(output, "checks")) {
+      for (const std::string& key : texts_at(keys, "")) tried_.emplace(key, earlier);
+    }
   }
 }
 
@@ -158,6 +167,7 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     if (!comment.line.empty()) place += ", line " + comment.line;
     add_feedback(output, task,
                  comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
+                 "comments",
                  Value::Map{{"id", comment.id},
                             {"repository", repository},
                             {"request", proposal.request.number},
@@ -169,27 +179,73 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
   return {};
 }
 
-Status Review::gather_checks(const Proposal& proposal, Value& output) const {
-  constexpr int kMaxRedChecks = 3;
-  forge::Project& project = *proposal.target->project;
-  EZ_ASSIGN(const auto statuses, project.statuses(proposal.tip));
+// A check that is red on one commit begins one round: the next would find what that one found.
+Status Review::gather_checks(const Proposal& proposal, Value& output) {
+  EZ_ASSIGN(std::vector<forge::CommitStatus> red, proposal.target->project->statuses(proposal.tip));
   const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
-  int red = 0;
-  for (const forge::CommitStatus& status : statuses) {
-    if (!status.failed || forge::matches_any(ignored, status.name) || ++red > kMaxRedChecks) continue;
-    std::string log;
-    for (const CheckResult& check : check_results(run_, proposal.layer)) {
-      if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
+  std::erase_if(red,
+                [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
+  if (red.empty()) return {};
+  std::ranges::stable_sort(red, {}, &forge::CommitStatus::name);
+  red.resize(std::min(red.size(), kMaxRedChecks));
+  const auto key_of = [&](const forge::CommitStatus& status) {
+    return sha256_hex(proposal.tip + status.name).substr(0, 10);
+  };
+  const auto is_new = [&](const forge::CommitStatus& status) { return !tried_.contains(key_of(status)); };
+  std::stable_partition(red.begin(), red.end(), is_new);
+  const std::string task = reviser_of(proposal, "");
+  if (!is_new(red.front()) && member_at(output, "work").find(task) == nullptr) {
+    std::string names;
+    std::uint32_t round = 0;
+    for (const forge::CommitStatus& status : red) {
+      names += (names.empty() ? "" : ", ") + code_span(status.name);
+      round = std::max(round, tried_.at(key_of(status)));
     }
-    if (log.empty() && !status.job.empty()) {
-      const auto read = project.job_log(status.job);
-      if (!read.ok() && read.error().retry()) return read.error();
-      log = read.ok() ? *read : "Its log cannot be read: " + read.error().message();
-    }
-    const std::string said = text_start(status.name + " " + status.url + "\n" + status.description, 1'000);
-    add_feedback(output, reviser_of(proposal, ""),
-                 "A check is red:\n" + mark_untrusted(said + "\n" + text_end(log, kFeedbackBytes), "CI"));
+    return say_still_red(proposal, names, round);
   }
+  Value keys;
+  for (const forge::CommitStatus& status : red) keys.push(key_of(status));
+  for (std::size_t i = 0; i < std::min(red.size(), kMaxCheckLogs); ++i) {
+    EZ_ASSIGN(const std::string text, check_text(proposal, red[i]));
+    if (add_feedback(output, task, text, "checks", keys)) keys = Value();
+  }
+  return {};
+}
+
+Result<std::string> Review::check_text(const Proposal& proposal, const forge::CommitStatus& status) const {
+  std::string log;
+  for (const CheckResult& check : check_results(run_, proposal.layer)) {
+    if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
+  }
+  if (log.empty() && !status.job.empty()) {
+    const auto read = proposal.target->project->job_log(status.job);
+    if (!read.ok() && read.error().retry()) return read.error();
+    log = read.ok() ? *read : "Its log cannot be read: " + read.error().message();
+  }
+  const std::string said = text_start(status.name + " " + status.url + "\n" + status.description, 1'000);
+  return "A check is red:\n" + mark_untrusted(said + "\n" + text_end(log, kFeedbackBytes), "CI");
+}
+
+Status Review::say_still_red(const Proposal& proposal, const std::string& names, std::uint32_t round) {
+  const std::string key = "red " + proposal.tip + " " + std::to_string(round);
+  if (said_.contains(key)) return {};
+  std::string text = "Still red on " + proposal.tip + ": " + names + ". ";
+  const Value work = member_at(task_output(run_, orchestration::review_task(round)), "work");
+  std::string reasons;
+  for (std::size_t author = 0;; ++author) {
+    const std::string id = orchestration::revise_task(round, author);
+    const std::uint32_t index = run_.find(id);
+    if (index == UINT32_MAX) break;
+    if (work.find(id) == nullptr) continue;
+    const core::Task& task = run_.tasks[index];
+    const bool ended_well = task.state == core::TaskState::kSucceeded;
+    reasons += code_span(id) + (ended_well ? " says:\n\n" : " failed:\n\n") +
+               code_block(text_start(
+                   ended_well ? text_at(task_output(run_, id), "summary") : task.get().error.message, 3'000));
+  }
+  text += "One try has changed nothing here, so ez waits. Run the check again, or write `/ez fix …`.\n\n";
+  EZ_TRY(say_once(*proposal.target->project, proposal.request.number, "", text + reasons, key));
+  said_.insert(key);
   return {};
 }
 

@@ -29,7 +29,10 @@ class Review {
 
   [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
   [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
-  [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output) const;
+  [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output);
+  [[nodiscard]] Result<std::string> check_text(const Proposal& proposal,
+                                               const forge::CommitStatus& status) const;
+  [[nodiscard]] Status say_still_red(const Proposal& proposal, const std::string& names, std::uint32_t round);
   // What has to be merged into the run's branch first; empty: nothing.
   [[nodiscard]] Result<Foreign> commit_to_merge(bool has_work);
   [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
@@ -44,8 +47,10 @@ class Review {
   const Publication& publication_;
   const core::Run& run_;
   const std::uint32_t round_;
-  std::int64_t answered_;         // rounds
-  std::set<std::string> passed_;  // comments that were taken, or whose authors have no say
+  std::int64_t answered_;                       // rounds
+  std::set<std::string> passed_;                // comments that were taken, or whose authors have no say
+  std::map<std::string, std::uint32_t> tried_;  // red checks of a commit, and the round that had them first
+  std::set<std::string> said_;                  // keys of comments about those
   std::map<const Target*, std::string> clean_bases_;
   std::map<std::string, std::string> merges_;  // by task: merges_at() the files of its comments
 };
