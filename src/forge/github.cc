@@ -51,9 +51,11 @@ class GitHubProject final : public GitHubStyleProject {
     for (const Value& item : lines) {
       const std::string review = text_at(item, "pull_request_review_id");
       const std::string first = text_at(item, "in_reply_to_id");
-      if (first.empty() && !review.empty() && !submitted.contains(review)) continue;
+      const bool pending = !review.empty() && !submitted.contains(review);
+      if (first.empty() && pending) continue;
       Comment& comment = out.emplace_back(comment_of(item, "line"));
       comment.asks_for_change = first.empty();
+      comment.is_open_reply = !first.empty() && !pending;
       comment.thread = first.empty() ? text_at(item, "id") : first;
       comment.line = text_at(item, "line");
     }

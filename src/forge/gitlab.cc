@@ -83,8 +83,9 @@ class GitLabProject final : public Project {
         comment.thread = text_at(discussion, "id");
         comment.path = text_at(note, "position.new_path");
         comment.line = text_at(note, "position.new_line");
-        comment.asks_for_change = &note == &notes.front() && text_at(note, "type") == "DiffNote" &&
-                                  !note.bool_or("resolved", false);
+        const bool is_open = !note.bool_or("resolved", false);
+        comment.asks_for_change = is_open && &note == &notes.front() && text_at(note, "type") == "DiffNote";
+        comment.is_open_reply = is_open && &note != &notes.front();
       }
     }
     return out;

@@ -39,6 +39,7 @@ struct Comment {
   Person author;
   std::string text;
   bool asks_for_change = false;  // it stands at a line, or in a review that requests changes
+  bool is_open_reply = false;    // submitted, in a thread that is not known to be resolved
   std::string thread;            // where an answer goes; empty: below the request
   std::string path;
   std::string line;

@@ -36,6 +36,7 @@ class Note:
     text: str
     path: str = ""
     parent: int = 0
+    dormant: bool = False  # of a review that is not submitted (GitHub), or resolved (GitLab)
 
 
 @dataclass

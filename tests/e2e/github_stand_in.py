@@ -110,7 +110,7 @@ class GitHub(StandIn):
 
     @route("GET ~/pulls/{}/reviews")
     def reviews(self, number: str) -> list:
-        return [{**comment(note), "body": "", "state": "COMMENTED"} for note in self.item(number).notes if note.path]
+        return [{**comment(note), "body": "", "state": "PENDING" if note.dormant else "COMMENTED"} for note in self.item(number).notes if note.path]
 
     @route("GET ~/pulls/{}/comments")
     def line_comments(self, number: str) -> list:

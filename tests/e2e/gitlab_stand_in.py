@@ -9,7 +9,7 @@ def user(login: str) -> Json:
 
 
 def shown_note(note: Note) -> Json:
-    place = {"type": "DiffNote", "position": {"new_path": note.path, "new_line": 1}, "resolved": False} if note.path else {"type": None}
+    place = {"type": "DiffNote", "position": {"new_path": note.path, "new_line": 1}, "resolved": note.dormant} if note.path else {"type": None}
     return {"id": note.id, "author": user(note.author), "body": note.text, "system": False, **place}
 
 

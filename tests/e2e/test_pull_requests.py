@@ -146,6 +146,33 @@ class PullRequestTest(ForgeCase):
         forge.jobs["8"] = (forge.tip(request.branch), "DO[echo green >> one.txt]")
         self.until(lambda: self.published(request, "one.txt") == ["one", "retried", "green"])
 
+    def reply_to_an_answer(self) -> None:
+        forge = self.forge
+        self.start([work("one")])
+        self.reaches("pr-review-1", "signal")
+        [request] = forge.requests
+        asked = forge.say(request, "ada", "DO[echo first >> one.txt]", "one.txt")
+        self.until(lambda: self.answers(request))
+        with forge.lock:
+            theirs = forge.say(request, "mallory", "DO[echo no >> one.txt]", "one.txt")
+            forge.say(request, "ada", "DO[echo no >> one.txt]", "one.txt", theirs.id)
+            forge.say(request, "ada", "DO[echo no >> one.txt]", "one.txt", asked.id).dormant = True
+            forge.say(request, "mallory", "of-a-stranger DO[echo no >> one.txt]", "one.txt", asked.id)
+            forge.say(request, "ada", "Not so. DO[echo second >> one.txt]", "one.txt", asked.id)
+        self.until(lambda: len(self.answers(request)) == 2)
+        self.assertEqual((self.published(request, "one.txt"), request.notes[-1].parent), (["one", "first", "second"], asked.id))
+        told = self.prompt("pr-revise-2")
+        self.assertRegex(told, r"(?s)ada wrote .DO.echo first.*ez answered.*Done by author.*In reply, ada writes at one.txt")
+        self.assertNotIn("of-a-stranger", told)
+
+    def test_a_reply_to_an_answer_on_github(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.reply_to_an_answer()
+
+    def test_a_reply_to_an_answer_on_gitlab(self) -> None:
+        self.up(self.stand_in(GitLab))
+        self.reply_to_an_answer()
+
     def test_a_failed_task_is_not_green_by_the_same_check_of_another(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         check = "test ! -e two.txt"

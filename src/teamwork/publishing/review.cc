@@ -20,9 +20,15 @@ constexpr std::size_t kLeastOriginBytes = 200;
 constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
 constexpr std::size_t kMaxRedChecks = 50;  // of one commit
 constexpr std::size_t kMaxCheckLogs = 3;
+constexpr std::size_t kMaxThreadComments = 4;  // before a reply
+constexpr std::size_t kThreadCommentBytes = 600;
 
 bool has_line_with(const std::string& text, std::string_view start) {
   return ("\n" + text).find("\n" + std::string(start)) != text.npos;
+}
+
+bool is_answer(const forge::Comment& comment, const std::string& account) {
+  return comment.author.login == account && has_line_with(comment.text, std::string(kMarkStart) + "answer ");
 }
 
 bool is_fix_command(const std::string& text) {
@@ -144,11 +150,16 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
   EZ_ASSIGN(const std::string account, project.connection().account());
   EZ_ASSIGN(const auto comments, project.request_comments(proposal.request.number));
   const std::string repository = std::to_string(proposal.target->index);
+  std::set<std::string> threads;  // in which ez takes part
+  for (const forge::Comment& comment : comments) {
+    if (is_answer(comment, account)) threads.insert(comment.thread);
+  }
   for (const forge::Comment& comment : comments) {
     // Not by its author: ez may write with the token of the person who reviews.
     const bool is_ours = has_line_with(comment.text, kMarkStart);
-    const bool asks =
-        is_fix_command(comment.text) || (comment.asks_for_change && !strip(comment.text).empty());
+    const bool is_for_ez =
+        comment.asks_for_change || (comment.is_open_reply && threads.contains(comment.thread));
+    const bool asks = is_fix_command(comment.text) || (is_for_ez && !strip(comment.text).empty());
     const std::string key = repository + "/" + comment.id;
     if (is_ours || !asks || passed_.contains(key) || has_mark(comments, account, "answer " + comment.id))
       continue;
@@ -165,18 +176,46 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     merges_[task] += merges + "\n";
     std::string place = path.empty() ? "" : " at " + single_line(path, 300);
     if (!comment.line.empty()) place += ", line " + comment.line;
-    add_feedback(output, task,
-                 comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
-                 "comments",
-                 Value::Map{{"id", comment.id},
-                            {"repository", repository},
-                            {"request", proposal.request.number},
-                            {"thread", comment.thread},
-                            {"by", comment.author.login},
-                            {"excerpt", single_line(comment.text, 60)},
-                            {"task", task}});
+    EZ_ASSIGN(const std::string before, thread_before(comment, comments, project));
+    add_feedback(
+        output, task,
+        before + comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
+        "comments",
+        Value::Map{{"id", comment.id},
+                   {"repository", repository},
+                   {"request", proposal.request.number},
+                   {"thread", comment.thread},
+                   {"by", comment.author.login},
+                   {"excerpt", single_line(comment.text, 60)},
+                   {"task", task}});
   }
   return {};
+}
+
+Result<std::string> Review::thread_before(const forge::Comment& reply,
+                                          const std::vector<forge::Comment>& comments,
+                                          forge::Project& project) const {
+  if (!reply.is_open_reply) return std::string();
+  std::vector<const forge::Comment*> earlier;
+  for (const forge::Comment& comment : comments) {
+    if (&comment == &reply) break;
+    if (comment.thread != reply.thread || (!earlier.empty() && !comment.is_open_reply)) continue;
+    if (earlier.size() == kMaxThreadComments) earlier.erase(earlier.begin() + 1);  // the first one stays
+    earlier.push_back(&comment);
+  }
+  EZ_ASSIGN(const std::string account, project.connection().account());
+  std::string out;
+  for (const forge::Comment* comment : earlier) {
+    const std::string text = single_line(comment->text, kThreadCommentBytes);
+    if (is_answer(*comment, account)) {
+      out += "ez answered:\n" + mark_untrusted(text, "an agent") + "\n";
+      continue;
+    }
+    EZ_ASSIGN(const bool trusted,
+              forge::is_trusted(project, comment->author, texts_at(run_.definition().publish, "allow")));
+    if (trusted) out += comment->author.login + " wrote \"" + text + "\"\n";
+  }
+  return out.empty() ? out : "Earlier in a thread:\n" + out + "In reply, ";
 }
 
 // A check that is red on one commit begins one round: the next would find what that one found.

@@ -29,6 +29,10 @@ class Review {
 
   [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
   [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
+  // What was said before a reply, by ez and by those who have a say.
+  [[nodiscard]] Result<std::string> thread_before(const forge::Comment& reply,
+                                                  const std::vector<forge::Comment>& comments,
+                                                  forge::Project& project) const;
   [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output);
   [[nodiscard]] Result<std::string> check_text(const Proposal& proposal,
                                                const forge::CommitStatus& status) const;
