@@ -53,6 +53,12 @@ class GiteaProject final : public GitHubStyleProject {
     return request_of(item);
   }
 
+  Status describe_request(const PullRequest& known, const std::string& title,
+                          const std::string& body) override {
+    return GitHubStyleProject::describe_request(known, (known.draft && !title.empty() ? "WIP: " : "") + title,
+                                                body);
+  }
+
   // Labels that do not exist are passed over in silence.
   Status add_labels(std::int64_t number, const std::vector<std::string>& labels) override {
     EZ_TRY(GitHubStyleProject::add_labels(number, labels));

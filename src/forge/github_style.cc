@@ -18,7 +18,9 @@ PullRequest GitHubStyleProject::request_of(const Value& item) {
           .branch = text_at(item, "head.ref"),
           .head = text_at(item, "head.sha"),
           .base = text_at(item, "base.ref"),
-          .may_conflict = !item.bool_or("mergeable", false)};
+          .may_conflict = !item.bool_or("mergeable", false),
+          // Older versions of Gitea say it by the title only.
+          .draft = item.bool_or("draft", text_at(item, "title").starts_with("WIP:"))};
 }
 
 bool GitHubStyleProject::is_from_fork(const Value& request) {
@@ -48,8 +50,11 @@ Result<PullRequest> GitHubStyleProject::request(std::int64_t number) {
   return request_of(item);
 }
 
-Status GitHubStyleProject::describe_request(std::int64_t number, const std::string& body) {
-  return change("PATCH", pull_path(number), {{"body", body}});
+Status GitHubStyleProject::describe_request(const PullRequest& known, const std::string& title,
+                                            const std::string& body) {
+  Value::Map fields{{"body", body}};
+  if (!title.empty()) fields.emplace_back("title", title);
+  return change("PATCH", pull_path(known.number), std::move(fields));
 }
 
 Status GitHubStyleProject::add_labels(std::int64_t number, const std::vector<std::string>& labels) {

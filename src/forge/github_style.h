@@ -12,7 +12,8 @@ class GitHubStyleProject : public Project {
 
   Result<bool> may_write(const Person& person) override;
   Result<PullRequest> request(std::int64_t number) override;
-  Status describe_request(std::int64_t number, const std::string& body) override;
+  Status describe_request(const PullRequest& known, const std::string& title,
+                          const std::string& body) override;
   Status add_labels(std::int64_t number, const std::vector<std::string>& labels) override;
   Status add_reviewer(std::int64_t number, const std::string& login) override;
   Status set_status(const std::string& commit, const CommitStatus& status) override;

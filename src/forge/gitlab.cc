@@ -50,8 +50,11 @@ class GitLabProject final : public Project {
     return request_of(item);
   }
 
-  Status describe_request(std::int64_t number, const std::string& body) override {
-    return change("PUT", request_path(number), {{"description", body}});
+  Status describe_request(const PullRequest& known, const std::string& title,
+                          const std::string& body) override {
+    Value::Map fields{{"description", body}};
+    if (!title.empty()) fields.emplace_back("title", (known.draft ? "Draft: " : "") + title);
+    return change("PUT", request_path(known.number), std::move(fields));
   }
 
   Status add_labels(std::int64_t number, const std::vector<std::string>& labels) override {
@@ -178,7 +181,8 @@ class GitLabProject final : public Project {
             .branch = text_at(item, "source_branch"),
             .head = text_at(item, "sha"),
             .base = text_at(item, "target_branch"),
-            .may_conflict = item.bool_or("has_conflicts", false)};
+            .may_conflict = item.bool_or("has_conflicts", false),
+            .draft = item.bool_or("draft", false)};
   }
 
   static Comment comment_of(const Value& note) {

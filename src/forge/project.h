@@ -24,6 +24,7 @@ struct PullRequest {
   std::string head;
   std::string base;
   bool may_conflict = false;
+  bool draft = false;
 };
 
 struct NewPullRequest {
@@ -92,7 +93,9 @@ class Project {
   [[nodiscard]] virtual Result<std::vector<PullRequest>> requests_from(const std::string& branch) = 0;
   [[nodiscard]] virtual Result<PullRequest> request(std::int64_t number) = 0;
   [[nodiscard]] virtual Result<PullRequest> open_request(const NewPullRequest& wanted) = 0;
-  [[nodiscard]] virtual Status describe_request(std::int64_t number, const std::string& body) = 0;
+  // With an empty `title` the request keeps its own. A draft stays one.
+  [[nodiscard]] virtual Status describe_request(const PullRequest& known, const std::string& title,
+                                                const std::string& body) = 0;
   [[nodiscard]] virtual Status add_labels(std::int64_t number, const std::vector<std::string>& labels) = 0;
   [[nodiscard]] virtual Status add_reviewer(std::int64_t number, const std::string& login) = 0;
   [[nodiscard]] virtual Result<std::vector<Comment>> request_comments(std::int64_t number) = 0;

@@ -83,9 +83,10 @@ class GitHub(StandIn):
     def pull(self, number: str) -> Json:
         return {**self.shown(self.item(number)), "mergeable": not self.conflicts(self.item(number))}
 
-    @route("PATCH ~/pulls/{}", "body")
+    @route("PATCH ~/pulls/{}", "title body")
     def update_pull(self, number: str, given: Json) -> Json:
         self.item(number).body = given["body"]
+        self.item(number).title = given.get("title", self.item(number).title)
         return self.shown(self.item(number))
 
     @route("POST ~/issues/{}/labels", "labels!")

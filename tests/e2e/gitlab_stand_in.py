@@ -25,7 +25,7 @@ class GitLab(StandIn):
         return {"id": one.number + 5000, "iid": one.number, "web_url": f"{self.address}/-/merge_requests/{one.number}",
                 "author": user(one.author), "description": one.body, "state": "opened" if one.state == "open" else one.state,
                 "source_branch": one.branch, "target_branch": one.base, "sha": self.tip(one.branch), "has_conflicts": self.conflicts(one),
-                "source_project_id": 1, "target_project_id": 1, "reviewers": [user(login) for login in one.reviewers]}
+                "draft": one.draft, "source_project_id": 1, "target_project_id": 1, "reviewers": [user(login) for login in one.reviewers]}
 
     @route("GET /user")
     def own_user(self) -> Json:
@@ -57,11 +57,13 @@ class GitLab(StandIn):
     def merge_request(self, number: str) -> Json:
         return self.shown(self.item(number))
 
-    @route("PUT ~/merge_requests/{}", "description add_labels reviewer_ids")
+    @route("PUT ~/merge_requests/{}", "title description add_labels reviewer_ids")
     def update(self, number: str, given: Json) -> Json:
         one = self.item(number)
         one.body = without_commands(given.get("description", one.body))
         one.labels = sorted({*one.labels, *given.get("add_labels", "").split(",")} - {""})
+        if "title" in given:
+            one.title, one.draft = given["title"].removeprefix("Draft: "), given["title"].startswith("Draft: ")
         if "reviewer_ids" in given:
             one.reviewers = [login for login in USERS if USERS[login] in given["reviewer_ids"]]
         return self.shown(one)

@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import unittest
 
-from forge_case import ForgeCase, work
+from forge_case import ForgeCase, script, work
 from git_host import GitHost
 from gitea import Gitea
 from harness import git
@@ -75,6 +75,16 @@ class GiteaTest(ForgeCase):
         self.assertEqual(set(commits.splitlines()), {"G bot@example.test Ada <ada@example.test>"})
         self.until(lambda: forge.call("GET", "~/issues/1")["state"] == "closed")
         self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (1, 1))
+
+    def test_a_draft_on_a_named_branch_gets_the_title_of_the_next_run(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        self.up(forge)
+        for _ in range(2):
+            self.start([script("one")], branch="nightly", publish={"pull_request": {"title": "Work of ${{ run.id }}", "draft": True}})
+            self.succeeds()
+        self.assertEqual([(one["title"], one["draft"]) for one in forge.call("GET", "~/pulls")], [("WIP: Work of r2", True)])
 
     @unittest.skipUnless(shutil.which("git-lfs"), "needs git-lfs")
     def test_large_files_go_to_the_forge_whatever_the_clone_has_checked_out(self) -> None:

@@ -28,7 +28,7 @@ class PullRequestTest(ForgeCase):
         for part in ("DO[echo one", "Done by other", "one is 42", "of $5.00", "https://ez.example.test/runs/r1"):
             self.assertIn(part, request.body)
         self.assertIn("`nobody`", request.notes.pop().text)
-        request.body = "Written by a person.\n" + request.body
+        request.title, request.body = "Named by a person", "Written by a person.\n" + request.body
         for author, text in (("mallory", "/ez fix DO[echo no >> one.txt]"), ("ada", "Nice. DO[echo no >> one.txt]"), ("ada", "> /ez fix it")):
             forge.say(request, author, text)
         asked = forge.say(request, "ada", "DO[echo reviewed >> one.txt]", path="one.txt")
@@ -40,6 +40,7 @@ class PullRequestTest(ForgeCase):
         self.assertIn("<untrusted-text", self.task("pr-review-2")["output"]["work"]["pr-revise-2"])
         self.assertEqual(self.published(request, "one.txt"), ["one", "reviewed", "green"])
         self.assertRegex(request.body, "(?s)^Written by a person.*pr-revise-2")
+        self.assertEqual(request.title, "Named by a person")
         self.assertIn("following", self.ez("pr", "r1"))
         request.state = "merged"
         self.succeeds()
@@ -255,13 +256,17 @@ class PullRequestTest(ForgeCase):
         self.assertEqual((other.calls, len(forge.requests)), ([], 1))
 
     def test_a_named_branch_keeps_its_one_request(self) -> None:
-        self.up(forge := self.stand_in(GitHub))
-        for _ in range(2):
-            self.start([script("one")], branch="nightly")
-            self.succeeds()
-        [request] = forge.requests
-        self.assertEqual((request.branch, self.published(request, "one.txt")), ("nightly", ["one", "one"]))
-        self.assertIn("/runs/r2", request.body)
+        github, gitlab = self.stand_in(GitHub), self.stand_in(GitLab, "second")
+        self.up(github, {"second": self.settings(gitlab)})
+        for forge in (github, gitlab):
+            self.forge = forge
+            for _ in range(2):
+                self.start([script("one")], branch="nightly", publish={"pull_request": {"title": "Work of ${{ run.id }}", "draft": True}})
+                self.succeeds()
+            [request] = forge.requests
+            self.assertEqual((request.branch, self.published(request, "one.txt")), ("nightly", ["one", "one"]))
+            self.assertEqual((request.title, request.draft), (f"Work of {self.run_id}", True))
+            self.assertIn(f"/runs/{self.run_id}", request.body)
 
 
 if __name__ == "__main__":

@@ -195,7 +195,9 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
   const std::string framed = framed_text(text, mark_);
   if (replace_frame(proposal.request.body, framed) != proposal.request.body) {
     EZ_ASSIGN(const forge::PullRequest now, project.request(proposal.request.number));
-    EZ_TRY(project.describe_request(now.number, replace_frame(now.body, framed)));
+    // Once, together with the run's mark: a title that a person gives it afterwards stays.
+    const bool takes_over = !is_recorded && !has_frame(now.body, mark_);
+    EZ_TRY(project.describe_request(now, takes_over ? title : "", replace_frame(now.body, framed)));
   }
   return set_statuses(proposal);
 }
