@@ -91,6 +91,7 @@ class StandIn:
         self.hidden = False
         self.limited_until = 0.0
         self.around: Callable[[str, Callable[[], Answer]], Answer] = lambda _, serve: serve()
+        self.current = threading.local()  # .body: of the call that `around` is given
         self.lock = threading.Lock()
         self.routes = [getattr(self, name) for name in dir(type(self)) if hasattr(getattr(type(self), name), "route")]
         forge = self
@@ -99,6 +100,7 @@ class StandIn:
             def do_GET(self) -> None:
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
                 call = f"{self.command} {urlsplit(self.path).path.removeprefix(forge.api).replace(forge.root, '~')}"
+                forge.current.body = body
                 answer = forge.around(call, lambda: forge.serve(call, self, body))
                 forge.calls.append((call, answer.status))
                 data = answer.body if isinstance(answer.body, bytes) else json.dumps(answer.body).encode()

@@ -1,24 +1,36 @@
 """Publishing when the server is killed, and when the forge is slow, limited, down, or changed under ez's hands."""
+import json
+import os
 import threading
 import time
 import unittest
 from typing import Callable
 
 from forge_case import ForgeCase, script, work
-from forge_stand_in import Answer
+from forge_stand_in import Answer, StandIn
 from github_stand_in import GitHub
+from gitlab_stand_in import GitLab
 from harness import git
 
 
 class ForgeFaultTest(ForgeCase):
-    def test_kill_before_and_after_every_write(self) -> None:
-        self.up(forge := self.stand_in(GitHub))
+    def test_kill_before_and_after_every_write_to_github(self) -> None:
+        self.kill_before_and_after_every_write(self.stand_in(GitHub))
+
+    @unittest.skipUnless(os.environ.get("EZ_ALL_KILLS"), "takes half a minute: EZ_ALL_KILLS=1")
+    def test_kill_before_and_after_every_write_to_gitlab(self) -> None:
+        self.kill_before_and_after_every_write(self.stand_in(GitLab))
+
+    def kill_before_and_after_every_write(self, forge: StandIn) -> None:
+        self.up(forge)
         kills: list[tuple[str, int]] = []
         killed = threading.Event()
         starting = threading.Lock()
         phase = 0
 
         def around(call: str, serve: Callable[[], Answer]) -> Answer:
+            if call.startswith("PUT"):  # GitLab has one call for labels, reviewers and the description
+                call += " " + ",".join(json.loads(forge.current.body))
             if call.startswith("GET") or call.endswith("upload-pack") or kills.count((call, phase)) == 2:
                 return serve()
             with starting:
