@@ -20,11 +20,24 @@ constexpr std::chrono::hours kAnswerFileAge{24};
 constexpr std::size_t kMaxWaitingAnswers = 16'384;
 constexpr std::size_t kMaxWaitingAnswerBytes = 64 * 1024 * 1024;
 constexpr std::string_view kAnswerContext = "answer";
+constexpr std::size_t kMaxUnsyncedAnswers = 1'024;
+
+void sync_answer_file(const std::filesystem::path& path) {
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.valid()) return;  // it is not needed any more
+  const Status synced = ::fdatasync(file.get()) == 0 ? storage::sync_folder(path.parent_path())
+                                                     : Status(storage::file_error("fdatasync", path, errno));
+  if (!synced.ok())
+    EZ_LOG(kWarning, "models", "a kept answer is not synced", {"error", synced.error().to_string()});
+}
 
 }  // namespace
 
 AnswerFiles::AnswerFiles(std::filesystem::path folder, const security::Keyring* data_keys)
-    : folder_(std::move(folder)), data_keys_(data_keys), disk_("ez-answers", 1, kMaxWaitingAnswers, 1) {}
+    : folder_(std::move(folder)),
+      data_keys_(data_keys),
+      syncs_("ez-answers-sync", 1, kMaxUnsyncedAnswers, 1),
+      disk_("ez-answers", 1, kMaxWaitingAnswers, 1) {}
 
 std::map<Fence, AnswerFiles::Sealed> AnswerFiles::load(std::size_t room) const {
   std::map<Fence, Sealed> found;
@@ -76,8 +89,11 @@ Status AnswerFiles::write(const std::string& name, const std::string& digest, co
 void AnswerFiles::save(const std::string& name, const std::string& digest, Answer answer) {
   const std::size_t size = answer.body.size();
   auto task = [this, name, digest, kept = std::move(answer)] {
-    if (const Status written = write(name, digest, kept); !written.ok())
+    if (const Status written = write(name, digest, kept); written.ok()) {
+      (void)syncs_.post([path = folder_ / name] { sync_answer_file(path); });
+    } else {
       EZ_LOG(kWarning, "models", "an answer is kept in memory only", {"error", written.error().to_string()});
+    }
     waiting_bytes_ -= kept.body.size();
   };
   if ((waiting_bytes_ += size) > kMaxWaitingAnswerBytes || !disk_.post(std::move(task)))

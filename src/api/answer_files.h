@@ -1,8 +1,8 @@
 // Kept answers of models on the disk, for the server after a crash (docs/formats/session.md). An answer may
 // repeat a task's secret, so each is encrypted under the digest of its request, which is stored nowhere.
 //
-// Thread-safe. Files are written and removed in order by a thread of its own, and not synced. Whatever fails
-// or finds no room costs one more call of a model.
+// Thread-safe. Files are written and removed in order by a thread of its own, and synced by another, so that
+// a slow disk holds up no write. Whatever fails or finds no room costs one more call of a model.
 #pragma once
 
 #include <atomic>
@@ -44,7 +44,8 @@ class AnswerFiles {
   const std::filesystem::path folder_;
   const security::Keyring* const data_keys_;
   std::atomic<std::size_t> waiting_bytes_{0};
-  Background disk_;
+  Background syncs_;
+  Background disk_;  // posts to syncs_, so it ends first
 };
 
 }  // namespace ez::api

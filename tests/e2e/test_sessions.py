@@ -2,8 +2,12 @@
 import base64
 import json
 import os
+import re
+import shutil
+import subprocess
 import threading
 import unittest
+from collections.abc import Callable
 
 from harness import git, wait_until
 from talking import Step, Talking
@@ -56,6 +60,42 @@ class BuiltIn(Talking):
             self.assert_done(1, steps)
             self.assert_whole()
             wait_until(lambda: not os.listdir(answers), "the answers to be removed")
+
+    def watch_syncs(self, process: subprocess.Popen) -> Callable[[], list[str]]:
+        """Gives the paths that it has synced since."""
+        trace = self.box.root / f"syncs-{process.pid}"
+        tracer = self.enterContext(subprocess.Popen(["strace", "-f", "-y", "-o", trace, "--trace=fsync,fdatasync", "-p", str(process.pid)],
+                                                    stderr=subprocess.PIPE, text=True))
+        self.addCleanup(tracer.kill)
+        if "attached" not in tracer.stderr.readline():
+            self.skipTest("strace may not attach here")
+        return lambda: re.findall(r"sync\(\d+<([^>]*)>", trace.read_text())
+
+    @unittest.skipUnless(shutil.which("strace"), "strace is not installed")
+    def test_what_a_session_needs_is_synced_and_nothing_of_a_script(self) -> None:
+        self.start()
+        of_worker, of_server = self.watch_syncs(self.worker), self.watch_syncs(self.server.process)
+        self.server.register(json.dumps({"name": "script", "tasks": [{"id": "t", "run": "true"}]}))
+        self.assertEqual(self.server.wait_for_run(self.server.start_run("script"))["state"], "succeeded")
+        self.assertEqual(of_worker(), [])
+        gate = self.begin_and_stand()
+        self.addCleanup(gate.set)
+        # The first reply and its command are the last two of the transcript.
+        self.assertRegex(" ".join(of_worker()), r"lease.json.*/sessions .*/transcript.jsonl.*/ez .*state.json.*(/transcript.jsonl.*){2}")
+        self.assertEqual({file.stat().st_mode & 0o777 for file in self.box.root.glob("one/sessions/*/*")}, {0o600})
+        wait_until(lambda: re.search(r"/answers/\S+ .*/answers( |$)", " ".join(of_server())), "the answer to be synced")
+
+    def test_after_a_restart_of_the_machine_it_is_told_to_check_its_files(self) -> None:
+        self.start()
+        gate = self.begin_and_stand(timeout={"heartbeat": "2m"})
+        self.worker.kill()
+        self.worker.wait()
+        [state] = self.box.root.glob("one/sessions/*/state.json")
+        state.write_text(json.dumps({**json.loads(state.read_text()), "boot": "an earlier one"}))
+        gate.set()
+        self.start_worker()
+        self.assert_done(1, [0, 1, 1, 2])
+        self.assertIn("The machine was restarted", self.provider.bill[2].request)
 
     def test_it_works_on_while_the_server_is_upgraded(self) -> None:
         self.play_upgrade()

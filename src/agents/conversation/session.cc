@@ -35,6 +35,12 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
              : "spoiled";
 }
 
+// Another one after each start of the machine.
+std::string boot_of_machine() {
+  const auto id = read_file("/proc/sys/kernel/random/boot_id", 100);
+  return id.ok() ? *id : "";
+}
+
 class SessionBody final : public Attempt::Body {
  public:
   SessionBody(Attempt& attempt, Attempt::Body& inner)
@@ -56,6 +62,8 @@ class SessionBody final : public Attempt::Body {
                         {"prompt", sha256_hex(item_.prompt)},
                         {"base", attempt.workspace().start()},
                         {"end", "interrupted"}};
+    if (store_ != nullptr)
+      note_failure(store_->make_durable(item_.fence, attempt.workspace().root(), talk_->transcript()));
     save_in_workspace(nullptr);
     EZ_TRY(talk_->wait_for_server());
     return inner_.work(attempt);
@@ -101,6 +109,7 @@ class SessionBody final : public Attempt::Body {
     Value state = state_;
     state.set("repository", item_.workspace.repository);
     state.set("branch", attempt_.workspace().branch());
+    state.set("boot", boot_of_machine());
     if (files == nullptr) state.set("root", attempt_.workspace().root());
     note_failure(store_->save(item_.fence, state, files));
   }
@@ -168,6 +177,12 @@ class SessionBody final : public Attempt::Body {
              diff_of_work(workspace, kept.state);
     if (kept.state.string_or("base", "") != workspace.start())
       words += "Work of other tasks was merged meanwhile. ";
+    // The transcript is synced and the workspace is not, so it may tell of changes that are gone.
+    if (const std::string boot = boot_of_machine(); kept.state.string_or("boot", boot) != boot) {
+      words +=
+          "The machine was restarted: files that were written shortly before may be missing, empty or old. "
+          "Check them (git status, git diff). ";
+    }
     // Another word would make it another request, whose answer the gateway does not have.
     if (is_this_attempt(kept.state)) return words;
     if (workspace.request().mode != WorkspaceMode::kWrite)

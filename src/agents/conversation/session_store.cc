@@ -5,13 +5,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
 
 #include "agents/conversation/session_files.h"
+#include "agents/llm/transcript.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/output_file.h"
 #include "base/sha256.h"
 
 namespace ez::agents {
@@ -32,8 +35,27 @@ Value read_session_record(const std::string& path) {
   return value.ok() && value->is_map() ? *value : Value();
 }
 
+Status sync_session_folder(const std::string& path) {
+  const UniqueFd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.valid() && ::fsync(folder.get()) == 0) return {};
+  return system_error(Code::IoFailed, Code::DiskFull, "sync of " + path, errno);
+}
+
+// Durable on return; after a crash the file is the old one or the new one. The folder keeps it private while
+// it is written.
+Status write_session_file(const std::string& folder, const std::string& name, std::string_view bytes) {
+  const std::string path = folder + "/" + name;
+  if (::chmod(folder.c_str(), 0700) != 0)
+    return system_error(Code::IoFailed, Code::DiskFull, "mode of " + folder, errno);
+  EZ_ASSIGN(const std::unique_ptr<OutputFile> file, OutputFile::create(path));
+  EZ_TRY(file->write(bytes));
+  EZ_TRY(file->finish());
+  (void)::chmod(path.c_str(), 0600);
+  return sync_session_folder(folder);
+}
+
 Status write_session_state(const std::string& folder, const Value& state) {
-  return write_file(folder + "/state.json", to_json(state), 0600);
+  return write_session_file(folder, "state.json", to_json(state));
 }
 
 UniqueFd lock_session(const std::string& folder) {
@@ -46,7 +68,7 @@ Status salvage_files(const std::string& folder) {
   Value state = read_session_record(folder + "/state.json");
   const std::string root(state.string_or("root", ""));
   if (root.empty()) return {};
-  EZ_TRY(write_file(folder + "/files.jsonl", pack_session_files(root + "/ez", {}), 0600));
+  EZ_TRY(write_session_file(folder, "files.jsonl", pack_session_files(root + "/ez", {})));
   state.set("root", "");
   return write_session_state(folder, state);
 }
@@ -116,17 +138,19 @@ std::vector<protocol::WorkItem> SessionStore::interrupted(const std::string& age
 }
 
 Status SessionStore::open(const protocol::WorkItem& item) {
-  const std::lock_guard salvaged(salvage_mutex_);
+  std::unique_lock salvaged(salvage_mutex_);
   Held held{root_ + "/" + session_prefix(item) + std::to_string(item.fence.value), {}};
   EZ_TRY(make_folders(held.folder));
   held.lock = lock_session(held.folder);
   if (!held.lock.valid()) return Error(Code::IoFailed, "another process holds " + held.folder);
+  salvaged.unlock();
   const std::string path = held.folder + "/lease.json";
   const Value lease(Value::Map{{"worker", worker_},
                                {"server", server_},
                                {"lives", read_session_record(path).int_or("lives", 0) + 1},
                                {"item", to_json(item)}});
-  EZ_TRY(write_file(path, to_json(lease), 0600));
+  EZ_TRY(write_session_file(held.folder, "lease.json", to_json(lease)));
+  EZ_TRY(sync_session_folder(root_));
   const std::lock_guard lock(mutex_);
   held_[item.fence] = std::move(held);
   return {};
@@ -145,6 +169,13 @@ std::string SessionStore::folder_of(Fence fence) {
   const std::lock_guard lock(mutex_);
   const auto found = held_.find(fence);
   return found == held_.end() ? "" : found->second.folder;
+}
+
+Status SessionStore::make_durable(Fence fence, const std::string& workspace, Transcript& transcript) {
+  if (folder_of(fence).empty()) return {};
+  EZ_TRY(transcript.make_durable());
+  for (const char* folder : {"/ez", "", "/.."}) EZ_TRY(sync_session_folder(workspace + folder));
+  return {};
 }
 
 std::optional<KeptSession> SessionStore::find(const protocol::WorkItem& item, bool of_lost_leases) {
@@ -166,7 +197,7 @@ std::optional<KeptSession> SessionStore::find(const protocol::WorkItem& item, bo
 Status SessionStore::save(Fence fence, const Value& state, const std::string* files) {
   const std::string folder = folder_of(fence);
   if (folder.empty()) return {};
-  if (files != nullptr) EZ_TRY(write_file(folder + "/files.jsonl", *files, 0600));
+  if (files != nullptr) EZ_TRY(write_session_file(folder, "files.jsonl", *files));
   return write_session_state(folder, state);
 }
 

@@ -2,7 +2,7 @@
 // beginning of its work until the server has its result (docs/formats/session.md).
 //
 // Thread-safe; several processes may share the root. A folder is locked by whoever works on it. Those that
-// nobody comes back for go after a day.
+// nobody comes back for go after a day. What is written is on the disk when the call returns.
 #pragma once
 
 #include <functional>
@@ -14,6 +14,8 @@
 #include "protocol/work_item.h"
 
 namespace ez::agents {
+
+class Transcript;
 
 struct KeptSession {
   Value state;
@@ -34,6 +36,9 @@ class SessionStore {
   // Around the work on an item, as the server gave it. IO_FAILED, DISK_FULL: nothing is kept then.
   [[nodiscard]] Status open(const protocol::WorkItem& item);
   void close(Fence fence, bool delivered);
+
+  // The transcript in the workspace with that root, from now on; nothing for a lease that was not opened.
+  [[nodiscard]] Status make_durable(Fence fence, const std::string& workspace, Transcript& transcript);
 
   // Of this lease; with `of_lost_leases` otherwise that of an earlier one of its task.
   [[nodiscard]] std::optional<KeptSession> find(const protocol::WorkItem& item, bool of_lost_leases);

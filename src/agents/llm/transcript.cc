@@ -29,6 +29,16 @@ void Transcript::add(std::string_view type, Value line) {
     text = "{\"type\":\"cut\"}\n";
   }
   write(text);
+  // Not the lines of a program's output, which may come word by word.
+  if (durable_ && (type == "reply" || type == "tool" || type == "said" || type == "heard" || type == "done"))
+    (void)::fdatasync(file_.get());
+}
+
+Status Transcript::make_durable() {
+  const std::lock_guard lock(mutex_);
+  durable_ = true;
+  if (!file_.valid() || ::fdatasync(file_.get()) == 0) return {};
+  return system_error(Code::IoFailed, Code::DiskFull, "sync of the transcript", errno);
 }
 
 void Transcript::write(std::string_view text) {

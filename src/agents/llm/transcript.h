@@ -23,6 +23,9 @@ class Transcript {
   // Creates the file, or goes on at its end. Without one (open() failed) add() does nothing.
   explicit Transcript(const std::string& path);
   void add(std::string_view type, Value line);
+  // Syncs it, and from now on after each line without which something would be paid or done twice. IO_FAILED,
+  // DISK_FULL.
+  [[nodiscard]] Status make_durable();
   [[nodiscard]] bool written() const { return bytes_ > 0; }
 
  private:
@@ -32,6 +35,7 @@ class Transcript {
   UniqueFd file_;
   std::size_t bytes_ = 0;
   bool cut_ = false;
+  bool durable_ = false;
 };
 
 // Each line that is whole, in order.
