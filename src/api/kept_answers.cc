@@ -60,6 +60,17 @@ class KeptAnswers::Recording final : public models::CallClient {
     if (ended_) answer_heir();
     return true;
   }
+  // Whether `next`, a call of a later lease that is not made yet, has been given this answer.
+  [[nodiscard]] bool bequeath_to(Recording& next) {
+    std::unique_lock lock(mutex_);
+    if (next.digest_ != digest_ || !ended_ || !good_ || !whole_) return false;
+    http::HeaderList headers = headers_;
+    std::string body = body_;
+    lock.unlock();
+    next.succeed();
+    next.answer(200, std::move(headers), std::move(body));
+    return true;
+  }
   void orphan() {
     const std::lock_guard lock(mutex_);
     missed_ = true;
@@ -145,7 +156,8 @@ KeptAnswers::Client KeptAnswers::begin(models::CallRequest& request, Client clie
   const std::lock_guard lock(mutex_);
   const std::int64_t now = clock_.now_ms();
   if (now - swept_ms_ > kKeptSweepMs) sweep(now);
-  Calls& calls = leases_[request.account->info.fence];
+  const models::LeaseInfo& lease = request.account->info;
+  Calls& calls = leases_[lease.fence];
   calls.last_ms = now;
   auto& kept = calls.recordings;
   auto replaced =
@@ -160,6 +172,10 @@ KeptAnswers::Client KeptAnswers::begin(models::CallRequest& request, Client clie
     kept.erase(replaced);
   }
   kept.push_back(next);
+  if (calls.task.empty()) {
+    calls.task = to_text(lease.run) + "/" + lease.task;
+    if (take_over(calls.task, lease.fence, *next)) return nullptr;
+  }
   const auto inherited = calls.inherited.extract(next->name());
   if (!inherited.empty() && next->answer_from(std::move(inherited.mapped()))) return nullptr;
   request.on_end = [next, also = std::move(request.on_end)](const models::CallSummary& call) {
@@ -169,12 +185,25 @@ KeptAnswers::Client KeptAnswers::begin(models::CallRequest& request, Client clie
   return next;
 }
 
+bool KeptAnswers::take_over(const std::string& task, Fence fence, Recording& first) {
+  Fence& newest = newest_[task];
+  if (!(newest < fence)) return false;
+  const auto last = leases_.extract(std::exchange(newest, fence));
+  if (last.empty()) return false;
+  const bool answered = std::ranges::any_of(last.mapped().recordings,
+                                            [&](const auto& each) { return each->bequeath_to(first); });
+  drop(last.key(), last.mapped());
+  return answered;
+}
+
 void KeptAnswers::drop_inherited(Calls& calls) {
   for (const auto& each : calls.inherited) files_->remove(each.first);
   calls.inherited.clear();
 }
 
-void KeptAnswers::drop(Calls& calls) {
+void KeptAnswers::drop(Fence fence, Calls& calls) {
+  if (const auto newest = newest_.find(calls.task); newest != newest_.end() && newest->second == fence)
+    newest_.erase(newest);
   drop_inherited(calls);
   for (const auto& recording : calls.recordings) recording->drop();
 }
@@ -183,7 +212,7 @@ void KeptAnswers::sweep(std::int64_t now_ms) {
   swept_ms_ = now_ms;
   for (auto each = leases_.begin(); each != leases_.end();) {
     const bool old = now_ms - each->second.last_ms > kKeptAnswerMs;
-    if (old) drop(each->second);
+    if (old) drop(each->first, each->second);
     each = old ? leases_.erase(each) : std::next(each);
   }
 }
@@ -202,7 +231,7 @@ void KeptAnswers::orphan(Fence fence) {
 
 void KeptAnswers::forget(Fence fence) {
   const std::lock_guard lock(mutex_);
-  if (const auto calls = leases_.extract(fence); !calls.empty()) drop(calls.mapped());
+  if (const auto calls = leases_.extract(fence); !calls.empty()) drop(fence, calls.mapped());
 }
 
 }  // namespace ez::api

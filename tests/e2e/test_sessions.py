@@ -129,14 +129,42 @@ class BuiltIn(Talking):
             self.assert_done(attempt, [0, 1, 1, 2])
             self.assert_whole()
 
+    def lose_the_lease_after_an_answer(self) -> None:
+        gate = self.begin_and_stand()
+        self.worker.kill()
+        self.worker.wait()
+        gate.set()
+        wait_until(lambda: len(list(self.box.data.glob("answers/*"))) == 2, "both answers on the disk")
+        self.server.call("DELETE", "/v1/agents/" + self.task()["agent"])
+
     def test_a_worker_that_comes_back_after_its_lease_has_ended(self) -> None:
+        self.start()
+        self.lose_the_lease_after_an_answer()
+        self.start_worker()
+        self.assert_done(2, [0, 1, 2])
+        self.assert_whole()
+        self.assert_billed_as_counted()
+        wait_until(lambda: not os.listdir(self.box.data / "answers"), "the answers to be removed")
+
+    def test_another_run_gets_no_answer_of_such_a_lease(self) -> None:
+        self.start()
+        self.lose_the_lease_after_an_answer()
+        self.ez("cancel", self.run_id)
+        first = self.provider.bill[0].request
+        self.start_worker()
+        self.begin([Step("touch a.txt")])
+        self.assert_done(1, [0, 1])
+        self.assertEqual(self.provider.bill[0].request, first)
+
+    def test_a_call_that_is_under_way_ends_with_its_lease(self) -> None:
         self.start()
         gate = self.begin_and_stand()
         self.worker.kill()
         self.worker.wait()
         self.server.call("DELETE", "/v1/agents/" + self.task()["agent"])
-        gate.set()
         self.start_worker()
+        self.wait(lambda: len(self.steps()) == 3, "the request to be made again")
+        gate.set()
         self.assert_done(2, [0, 1, 1, 2])
         self.assert_whole()
 

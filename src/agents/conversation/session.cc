@@ -161,6 +161,14 @@ class SessionBody final : public Attempt::Body {
     return item_.conversation.bool_or("recorded", false) ? "" : diff_of_work(attempt_.workspace(), work);
   }
 
+  // Of the built-in agent, whose next request is that one again.
+  [[nodiscard]] bool died_while_asking() const {
+    bool asking = false;
+    read_transcript(attempt_.ez_dir() + "/" + std::string(kTranscriptName),
+                    [&](std::string_view type, const Value&) { asking = type == "request"; });
+    return asking;
+  }
+
   // What the agent has to know of it; empty: all is as it was.
   std::string restore(const KeptSession& kept) {
     const Workspace& workspace = attempt_.workspace();
@@ -187,6 +195,7 @@ class SessionBody final : public Attempt::Body {
     if (is_this_attempt(kept.state)) return words;
     if (workspace.request().mode != WorkspaceMode::kWrite)
       return words + "What was written in /workspace is gone.";
+    if (died_while_asking()) return words;  // likewise
     return words +
            "The changes so far are in the workspace (git status); ignored files and processes are gone.";
   }
