@@ -4,18 +4,31 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/sha256.h"
 #include "base/untrusted.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/origins.h"
 
 namespace ez::teamwork {
 namespace {
 
 constexpr std::size_t kFeedbackBytes = 4'000;  // of one comment or log
 constexpr std::size_t kRoundBytes = core::kMaxInlineBytes - 512;
+constexpr std::size_t kOriginBytes = 9'000;  // for one agent, where the round has room
+constexpr std::size_t kLeastOriginBytes = 200;
+constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
+constexpr std::size_t kMaxRedChecks = 50;  // of one commit
+constexpr std::size_t kMaxCheckLogs = 3;
+constexpr std::size_t kMaxThreadComments = 4;  // before a reply
+constexpr std::size_t kThreadCommentBytes = 600;
 
 bool has_line_with(const std::string& text, std::string_view start) {
   return ("\n" + text).find("\n" + std::string(start)) != text.npos;
+}
+
+bool is_answer(const forge::Comment& comment, const std::string& account) {
+  return comment.author.login == account && has_line_with(comment.text, std::string(kMarkStart) + "answer ");
 }
 
 bool is_fix_command(const std::string& text) {
@@ -24,19 +37,22 @@ bool is_fix_command(const std::string& text) {
   });
 }
 
-// What does not fit into this round is found again by the next.
-void add_feedback(Value& output, const std::string& task, const std::string& text,
-                  const Value& comment = {}) {
+// `taken` is added to the list of that name. False: it does not fit into this round, and the next finds it
+// again.
+bool add_feedback(Value& output, const std::string& task, const std::string& text, std::string_view list,
+                  const Value& taken) {
   Value more = output;
   Value work = member_at(output, "work");
   work.set(task, text_at(work, task) + text + "\n\n");
   more.set("work", work);
-  if (!comment.is_null()) {
-    Value comments = member_at(output, "comments");
-    comments.push(comment);
-    more.set("comments", comments);
+  if (!taken.is_null()) {
+    Value all = member_at(output, list);
+    all.push(taken);
+    more.set(list, all);
   }
-  if (to_json(more).size() <= kRoundBytes || output.find("work") == nullptr) output = more;
+  if (to_json(more).size() > kRoundFeedbackBytes && output.find("work") != nullptr) return false;
+  output = more;
+  return true;
 }
 
 // A path of the repository as tasks see it.
@@ -57,6 +73,9 @@ Review::Review(const Ports& ports, const Publication& publication, std::uint32_t
     const Value output = task_output(run_, orchestration::review_task(earlier));
     for (const Value& taken : list_at(output, "comments"))
       passed_.insert(text_at(taken, "repository") + "/" + text_at(taken, "id"));
+    for (const Value& keys : list_at(output, "checks")) {
+      for (const std::string& key : texts_at(keys, "")) tried_.emplace(key, earlier);
+    }
   }
 }
 
@@ -102,6 +121,7 @@ Status Review::answer() {
 Result<Value> Review::gather() {
   Value output = publication_.record();
   output.set("answered", answered_);
+  merges_.clear();
   for (const Proposal& proposal : publication_.proposals()) {
     if (!proposal.is_open() || !top_of(proposal).is_open()) continue;
     EZ_TRY(gather_comments(proposal, output));
@@ -118,6 +138,7 @@ Result<Value> Review::gather() {
                  left + " is left, and the tries (" + std::to_string(round_ - 1) + ") are used up");
   }
   if (!has_work) output.set("work", Value::Map{});
+  add_origins(output);
   if (foreign.commit.empty()) return output;
   EZ_ASSIGN(const Value merge, offer_for_merge(foreign));
   output.set("merge", merge);
@@ -129,11 +150,16 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
   EZ_ASSIGN(const std::string account, project.connection().account());
   EZ_ASSIGN(const auto comments, project.request_comments(proposal.request.number));
   const std::string repository = std::to_string(proposal.target->index);
+  std::set<std::string> threads;  // in which ez takes part
+  for (const forge::Comment& comment : comments) {
+    if (is_answer(comment, account)) threads.insert(comment.thread);
+  }
   for (const forge::Comment& comment : comments) {
     // Not by its author: ez may write with the token of the person who reviews.
     const bool is_ours = has_line_with(comment.text, kMarkStart);
-    const bool asks =
-        is_fix_command(comment.text) || (comment.asks_for_change && !strip(comment.text).empty());
+    const bool is_for_ez =
+        comment.asks_for_change || (comment.is_open_reply && threads.contains(comment.thread));
+    const bool asks = is_fix_command(comment.text) || (is_for_ez && !strip(comment.text).empty());
     const std::string key = repository + "/" + comment.id;
     if (is_ours || !asks || passed_.contains(key) || has_mark(comments, account, "answer " + comment.id))
       continue;
@@ -145,43 +171,120 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     }
     const std::string path =
         comment.path.empty() ? "" : workspace_path(proposal.target->part.source, comment.path);
-    const std::string task = reviser_of(proposal, path);
+    const std::string merges = merges_at(proposal, path);
+    const std::string task = reviser_of(proposal, merges.substr(0, merges.find('\n')));
+    merges_[task] += merges + "\n";
     std::string place = path.empty() ? "" : " at " + single_line(path, 300);
     if (!comment.line.empty()) place += ", line " + comment.line;
-    add_feedback(output, task,
-                 comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
-                 Value::Map{{"id", comment.id},
-                            {"repository", repository},
-                            {"request", proposal.request.number},
-                            {"thread", comment.thread},
-                            {"by", comment.author.login},
-                            {"excerpt", single_line(comment.text, 60)},
-                            {"task", task}});
+    EZ_ASSIGN(const std::string before, thread_before(comment, comments, project));
+    add_feedback(
+        output, task,
+        before + comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
+        "comments",
+        Value::Map{{"id", comment.id},
+                   {"repository", repository},
+                   {"request", proposal.request.number},
+                   {"thread", comment.thread},
+                   {"by", comment.author.login},
+                   {"excerpt", single_line(comment.text, 60)},
+                   {"task", task}});
   }
   return {};
 }
 
-Status Review::gather_checks(const Proposal& proposal, Value& output) const {
-  constexpr int kMaxRedChecks = 3;
-  forge::Project& project = *proposal.target->project;
-  EZ_ASSIGN(const auto statuses, project.statuses(proposal.tip));
-  const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
-  int red = 0;
-  for (const forge::CommitStatus& status : statuses) {
-    if (!status.failed || forge::matches_any(ignored, status.name) || ++red > kMaxRedChecks) continue;
-    std::string log;
-    for (const CheckResult& check : check_results(run_, proposal.layer)) {
-      if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
-    }
-    if (log.empty() && !status.job.empty()) {
-      const auto read = project.job_log(status.job);
-      if (!read.ok() && read.error().retry()) return read.error();
-      log = read.ok() ? *read : "Its log cannot be read: " + read.error().message();
-    }
-    const std::string said = text_start(status.name + " " + status.url + "\n" + status.description, 1'000);
-    add_feedback(output, reviser_of(proposal, ""),
-                 "A check is red:\n" + mark_untrusted(said + "\n" + text_end(log, kFeedbackBytes), "CI"));
+Result<std::string> Review::thread_before(const forge::Comment& reply,
+                                          const std::vector<forge::Comment>& comments,
+                                          forge::Project& project) const {
+  if (!reply.is_open_reply) return std::string();
+  std::vector<const forge::Comment*> earlier;
+  for (const forge::Comment& comment : comments) {
+    if (&comment == &reply) break;
+    if (comment.thread != reply.thread || (!earlier.empty() && !comment.is_open_reply)) continue;
+    if (earlier.size() == kMaxThreadComments) earlier.erase(earlier.begin() + 1);  // the first one stays
+    earlier.push_back(&comment);
   }
+  EZ_ASSIGN(const std::string account, project.connection().account());
+  std::string out;
+  for (const forge::Comment* comment : earlier) {
+    const std::string text = single_line(comment->text, kThreadCommentBytes);
+    if (is_answer(*comment, account)) {
+      out += "ez answered:\n" + mark_untrusted(text, "an agent") + "\n";
+      continue;
+    }
+    EZ_ASSIGN(const bool trusted,
+              forge::is_trusted(project, comment->author, texts_at(run_.definition().publish, "allow")));
+    if (trusted) out += comment->author.login + " wrote \"" + text + "\"\n";
+  }
+  return out.empty() ? out : "Earlier in a thread:\n" + out + "In reply, ";
+}
+
+// A check that is red on one commit begins one round: the next would find what that one found.
+Status Review::gather_checks(const Proposal& proposal, Value& output) {
+  EZ_ASSIGN(std::vector<forge::CommitStatus> red, proposal.target->project->statuses(proposal.tip));
+  const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  std::erase_if(red,
+                [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
+  if (red.empty()) return {};
+  std::ranges::stable_sort(red, {}, &forge::CommitStatus::name);
+  red.resize(std::min(red.size(), kMaxRedChecks));
+  const auto key_of = [&](const forge::CommitStatus& status) {
+    return sha256_hex(proposal.tip + status.name).substr(0, 10);
+  };
+  const auto is_new = [&](const forge::CommitStatus& status) { return !tried_.contains(key_of(status)); };
+  std::stable_partition(red.begin(), red.end(), is_new);
+  const std::string task = reviser_of(proposal, "");
+  if (!is_new(red.front()) && member_at(output, "work").find(task) == nullptr) {
+    std::string names;
+    std::uint32_t round = 0;
+    for (const forge::CommitStatus& status : red) {
+      names += (names.empty() ? "" : ", ") + code_span(status.name);
+      round = std::max(round, tried_.at(key_of(status)));
+    }
+    return say_still_red(proposal, names, round);
+  }
+  Value keys;
+  for (const forge::CommitStatus& status : red) keys.push(key_of(status));
+  for (std::size_t i = 0; i < std::min(red.size(), kMaxCheckLogs); ++i) {
+    EZ_ASSIGN(const std::string text, check_text(proposal, red[i]));
+    if (add_feedback(output, task, text, "checks", keys)) keys = Value();
+  }
+  return {};
+}
+
+Result<std::string> Review::check_text(const Proposal& proposal, const forge::CommitStatus& status) const {
+  std::string log;
+  for (const CheckResult& check : check_results(run_, proposal.layer)) {
+    if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
+  }
+  if (log.empty() && !status.job.empty()) {
+    const auto read = proposal.target->project->job_log(status.job);
+    if (!read.ok() && read.error().retry()) return read.error();
+    log = read.ok() ? *read : "Its log cannot be read: " + read.error().message();
+  }
+  const std::string said = text_start(status.name + " " + status.url + "\n" + status.description, 1'000);
+  return "A check is red:\n" + mark_untrusted(said + "\n" + text_end(log, kFeedbackBytes), "CI");
+}
+
+Status Review::say_still_red(const Proposal& proposal, const std::string& names, std::uint32_t round) {
+  const std::string key = "red " + proposal.tip + " " + std::to_string(round);
+  if (said_.contains(key)) return {};
+  std::string text = "Still red on " + proposal.tip + ": " + names + ". ";
+  const Value work = member_at(task_output(run_, orchestration::review_task(round)), "work");
+  std::string reasons;
+  for (std::size_t author = 0;; ++author) {
+    const std::string id = orchestration::revise_task(round, author);
+    const std::uint32_t index = run_.find(id);
+    if (index == UINT32_MAX) break;
+    if (work.find(id) == nullptr) continue;
+    const core::Task& task = run_.tasks[index];
+    const bool ended_well = task.state == core::TaskState::kSucceeded;
+    reasons += code_span(id) + (ended_well ? " says:\n\n" : " failed:\n\n") +
+               code_block(text_start(
+                   ended_well ? text_at(task_output(run_, id), "summary") : task.get().error.message, 3'000));
+  }
+  text += "One try has changed nothing here, so ez waits. Run the check again, or write `/ez fix …`.\n\n";
+  EZ_TRY(say_once(*proposal.target->project, proposal.request.number, "", text + reasons, key));
+  said_.insert(key);
   return {};
 }
 
@@ -227,16 +330,39 @@ Result<Value> Review::offer_for_merge(const Foreign& foreign) const {
   return Value(Value::Map{{"branch", branch}, {"commit", commit}});
 }
 
-// The task of the agent that changed the file last, or else of the one that worked last.
-std::string Review::reviser_of(const Proposal& proposal, const std::string& path) const {
-  std::string merge;
+// In the room that the feedback has left, so that none of it waits for another round.
+void Review::add_origins(Value& output) const {
+  const Value feedback = member_at(output, "work");
+  for (std::size_t bytes = kOriginBytes; bytes >= kLeastOriginBytes; bytes = bytes * 2 / 3) {
+    Value work = feedback;
+    for (const auto& each : feedback.as_map()) {
+      const core::Task& task = run_.tasks[run_.find(each.first)];
+      const auto merges = merges_.find(each.first);
+      work.set(each.first,
+               text_at(each.second, "") + origins_text(run_, run_.definition_of(task).agent,
+                                                       merges == merges_.end() ? "" : merges->second, bytes));
+    }
+    Value more = output;
+    more.set("work", work);
+    if (to_json(more).size() > kRoundBytes) continue;
+    output = more;
+    return;
+  }
+}
+
+std::string Review::merges_at(const Proposal& proposal, const std::string& path) const {
+  if (path.empty()) return "";
   const auto folder =
       orchestration::repository_folder(ports_.data, run_.workflow->namespace_name, run_.repository);
-  if (const auto git = agents::Git::open(folder.ok() ? *folder : ""); git.ok() && !path.empty()) {
-    const auto found =
-        git->text({"rev-list", "-1", "--first-parent", proposal.layer.commit, "--", ":(literal)" + path});
-    if (found.ok()) merge = *found;
-  }
+  const auto git = agents::Git::open(folder.ok() ? *folder : "");
+  if (!git.ok()) return "";
+  const auto found =
+      git->text({"rev-list", "-25", "--first-parent", proposal.layer.commit, "--", ":(literal)" + path});
+  return found.ok() ? *found : "";
+}
+
+// The task of the agent that made that merge, or else of the one that worked last.
+std::string Review::reviser_of(const Proposal& proposal, const std::string& merge) const {
   const orchestration::AgentNeed* agent = nullptr;
   for (const std::uint32_t index : merges_of(run_)) {
     const core::Task& task = run_.tasks[index];

@@ -29,21 +29,34 @@ class Review {
 
   [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
   [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
-  [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output) const;
+  // What was said before a reply, by ez and by those who have a say.
+  [[nodiscard]] Result<std::string> thread_before(const forge::Comment& reply,
+                                                  const std::vector<forge::Comment>& comments,
+                                                  forge::Project& project) const;
+  [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output);
+  [[nodiscard]] Result<std::string> check_text(const Proposal& proposal,
+                                               const forge::CommitStatus& status) const;
+  [[nodiscard]] Status say_still_red(const Proposal& proposal, const std::string& names, std::uint32_t round);
   // What has to be merged into the run's branch first; empty: nothing.
   [[nodiscard]] Result<Foreign> commit_to_merge(bool has_work);
   [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
   [[nodiscard]] Result<Value> offer_for_merge(const Foreign& foreign) const;
-  [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& path) const;
+  void add_origins(Value& output) const;
+  // The newest commits of the run's branch that changed that file, one a line.
+  [[nodiscard]] std::string merges_at(const Proposal& proposal, const std::string& path) const;
+  [[nodiscard]] std::string reviser_of(const Proposal& proposal, const std::string& merge) const;
   [[nodiscard]] const Proposal& top_of(const Proposal& proposal) const;
 
   const Ports& ports_;
   const Publication& publication_;
   const core::Run& run_;
   const std::uint32_t round_;
-  std::int64_t answered_;         // rounds
-  std::set<std::string> passed_;  // comments that were taken, or whose authors have no say
+  std::int64_t answered_;                       // rounds
+  std::set<std::string> passed_;                // comments that were taken, or whose authors have no say
+  std::map<std::string, std::uint32_t> tried_;  // red checks of a commit, and the round that had them first
+  std::set<std::string> said_;                  // keys of comments about those
   std::map<const Target*, std::string> clean_bases_;
+  std::map<std::string, std::string> merges_;  // by task: merges_at() the files of its comments
 };
 
 }  // namespace ez::teamwork
