@@ -145,7 +145,9 @@ class Cluster(Sandbox):
         return [member.wait() for member in [self.add().start() for _ in range(count)]]
 
     def status(self) -> dict:
-        return next(member for member in self.members if member.running()).call("GET", "/v1/cluster")
+        """As soon as one leads."""
+        asked = next(member for member in self.members if member.running())
+        return wait_until(lambda: (view := asked.call("GET", "/v1/cluster"))["leader"] and view, "a leader", 120)
 
     def leader(self) -> Member:
         name = self.status()["leader"]

@@ -97,7 +97,7 @@ class Faults(unittest.TestCase):
 
     def another_leads(self, leader: Member) -> None:
         other = next(member for member in self.cluster.members if member is not leader)
-        wait_until(lambda: other.call("GET", "/v1/cluster")["leader"] != leader.name, "another leader")
+        wait_until(lambda: other.call("GET", "/v1/cluster")["leader"] not in ("", leader.name), "another leader")
         self.work_goes_on()
 
     def kill(self, leader: Member) -> None:

@@ -137,6 +137,42 @@ class Stores(unittest.TestCase):
         etcd.call("/v3/maintenance/alarm", {**alarm, "action": "DEACTIVATE"})
         self.assertEqual(member.start_run(ASKS), "r2")
 
+    def test_a_full_etcd_elects_nobody_and_the_status_says_so(self) -> None:
+        etcd = started(Etcd, self.addCleanup)
+        leader, follower = (self.member(etcd.address + "?lease_s=4", self.s3.address("vacant")).start().wait() for _ in range(2))
+        keys = {}
+        for role in ("admin", "viewer"):
+            leader.ez("account", "add", role, "--service", "--role", role)
+            keys[role] = {"Authorization": "Bearer " + leader.ez("key", "create", role).strip()}
+        epoch = self.cluster.status()["epoch"]
+        alarm = {"memberID": etcd.call("/v3/maintenance/status", {})["header"]["member_id"], "alarm": "NOSPACE"}
+        etcd.call("/v3/maintenance/alarm", {**alarm, "action": "ACTIVATE"})
+        leader.kill()
+        wait_until(lambda: follower.call("GET", "/v1/cluster")["members"][0]["role"] == "away", "the end of the old leader")
+        said = ez("cluster", "status", data=follower.data)
+        self.assertEqual(said.returncode, 1, said)
+        self.assertRegex(said.stdout, r"(?s)m0 +away.*m1 +follower.*No member leads.*m1 could not take over: .*(full|space)")
+        view = follower.call("GET", "/v1/cluster", None, keys["admin"])
+        self.assertEqual((view["leader"], view["epoch"]), ("", epoch))
+        for headers in (keys["viewer"], {"Authorization": "Bearer wrong"}, {"Host": "other.example"}, {"Ez-Relayed-For": "AAAA"}):
+            with self.subTest(list(headers)), self.assertRaisesRegex(Problem, "NOT_LEADER.*does not answer itself"):
+                follower.exchange("GET", "/v1/cluster", None, headers)
+        etcd.call("/v3/maintenance/alarm", {**alarm, "action": "DEACTIVATE"})
+        self.assertIs(self.cluster.leader(), follower)
+        self.assertNotIn("take over", follower.ez("cluster", "status"))
+
+    def test_without_the_bucket_nobody_takes_over_and_the_status_says_so(self) -> None:
+        s3 = started(Seaweed, self.addCleanup)
+        store = self.postgres.address + "?schema=headless&snapshot_kb=16&lease_s=4"
+        leader, *followers = (self.member(store, s3.address("headless")).start().wait() for _ in range(3))
+        while leader.call("GET", "/v1/status")["log"]["snapshots"] < 1:
+            leader.ez("bench", "flow", "--workflows", "10", "--agents", "2", "--low")
+        s3.kill()
+        leader.kill()
+        for member in followers:
+            wait_until(lambda: f"{member.name} could not take over" in ez("cluster", "status", data=member.data).stdout, "the reason", 120)
+            self.assertRegex(ez("cluster", "status", data=member.data).stdout, r"m0 +away")
+
     def test_without_the_bucket_no_artifact_is_acknowledged_and_a_changed_one_is_not_served(self) -> None:
         s3 = started(Seaweed, self.addCleanup)
         member = self.member(self.postgres.address + "?schema=bucket&lease_s=20", s3.address("away")).start().wait()

@@ -172,25 +172,40 @@ class MemberNode {
     if (!member_->leader().vacant) {
       // One that has trouble leads only when no other does.
       if (!disk_trouble_.empty() || !trouble_.empty()) campaign_at_ = NodeTime::now() + backing_.lease;
-      if (standby_) (void)standby_->refresh();  // its answers say how old they are
+      if (standby_) (void)reception_->refresh();  // its answers say how old they are
       return {};
     }
     if (NodeTime::now() < campaign_at_) return {};
     auto won = member_->campaign();
+    if (!won.ok()) member_->set_obstacle(won.error().message());
     if (!won.ok() || !*won) return {};
     term_ = std::move(*won);
     const Status started = start_leading();
+    member_->set_obstacle(started.ok() ? "" : started.error().message());
     return started.ok() ? started : lose_lead(started.error());
   }
 
   Status start_standby() {
-    EZ_TRY(files_->restore());
+    if (reception_ && reception_->outdated()) replace_reception(nullptr);
+    EZ_TRY(reception_ ? reception_->refresh() : files_->restore());
     if (!files_->has("token")) return {};  // the first leader has yet to make the cluster's keys
     if (!relaying_) EZ_TRY(open_relay());
-    EZ_ASSIGN(auto standby, Standby::start(options_, backing_, *member_, *files_));
+    if (!reception_) EZ_TRY(open_reception());
+    EZ_ASSIGN(auto standby, Standby::start(options_, backing_, *member_, *files_, *reception_));
     replace_standby(std::move(standby));
     EZ_LOG(kInfo, "cluster", "follows");
     return {};
+  }
+
+  Status open_reception() {
+    EZ_ASSIGN(auto reception, Reception::open(options_, backing_.secret, *files_));
+    replace_reception(std::move(reception));
+    return {};
+  }
+
+  void replace_reception(std::unique_ptr<Reception> next) {
+    const std::unique_lock lock(standby_mutex_);
+    reception_.swap(next);
   }
 
   void replace_standby(std::unique_ptr<Standby> next) {
@@ -235,6 +250,12 @@ class MemberNode {
       const std::shared_lock lock(standby_mutex_);
       return standby_ ? standby_->answer(head, caller) : std::optional<http::ClientAnswer>();
     };
+    settings.answer_status = [this](const http::Head& head, const std::string& caller) -> cluster::OwnAnswer {
+      if (!member_->leader().stuck) return std::optional<http::ClientAnswer>();
+      const std::shared_lock lock(standby_mutex_);
+      if (!reception_) return std::optional<http::ClientAnswer>();
+      return reception_->answer_status(*member_, head, caller);
+    };
     relay_->open(std::move(settings));
     relaying_ = true;
     return {};
@@ -247,6 +268,7 @@ class MemberNode {
     relaying_ = false;
     tls_.reset();
     replace_standby(nullptr);
+    replace_reception(nullptr);
     EZ_TRY(cluster::SharedFiles::lead(files_, term_));
     first_environment_.restore();
     leadership_.emplace(backing_, *member_, term_, listener_->fd());
@@ -270,7 +292,10 @@ class MemberNode {
     if (!passing) return why;
     campaign_at_ = NodeTime::now() + backing_.lease;  // the others first
     first_environment_.restore();
-    if (ready_) (void)open_relay();  // with the files that are here, since the store may be away
+    if (!ready_) return {};
+    // With the files that are here, since the store may be away.
+    (void)open_reception();
+    (void)open_relay();
     return {};
   }
 
@@ -300,7 +325,8 @@ class MemberNode {
   std::optional<ChildAgent> agent_;
   // While it follows:
   std::unique_ptr<ServerTls> tls_;
-  std::shared_mutex standby_mutex_;  // the relay's threads read standby_
+  std::shared_mutex standby_mutex_;  // the relay's threads read the next two
+  std::unique_ptr<Reception> reception_;
   std::unique_ptr<Standby> standby_;
   std::optional<cluster::Relay> relay_;
   // While it leads:

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "app/cluster/reception.h"
 #include "app/cluster/role.h"
 #include "cli/ports.h"
 #include "cluster/member/member.h"
@@ -19,11 +20,9 @@ class Standby : public Role {
   [[nodiscard]] static Result<std::unique_ptr<Standby>> start(const cli::ServeOptions& options,
                                                               cluster::Backing& backing,
                                                               cluster::Member& member,
-                                                              cluster::SharedFiles& files);
+                                                              cluster::SharedFiles& files,
+                                                              Reception& reception);
 
-  // Takes over the leader's changes of accounts and keys: all that were confirmed before the call.
-  // Any thread.
-  [[nodiscard]] virtual Status refresh() = 0;
   // As RelaySettings::answer_here. Any thread.
   [[nodiscard]] virtual cluster::OwnAnswer answer(const http::Head& head, const std::string& caller) = 0;
 };

@@ -12,12 +12,16 @@ namespace {
 constexpr std::chrono::seconds kSuccessorPatience{60};
 constexpr std::chrono::milliseconds kSuccessorLook{100};
 
+bool lacks_leader(const Value& view) {
+  return view.bool_or("enabled", false) && view.string_or("leader", "").empty();
+}
+
 std::string cluster_text(const Value& view) {
   if (!view.bool_or("enabled", false))
     return "This server is no member of a cluster; `ez up --cluster URL` is.\n";
   std::vector<std::vector<std::string>> rows{
       {"MEMBER", "ROLE", "ADDRESS", "VERSION", "SEMANTICS", "APPLIED"}};
-  std::string notes;
+  std::string notes = lacks_leader(view) ? "No member leads.\n" : "";
   for (const Value& member : view_items(view, "members")) {
     auto& row = rows.emplace_back();
     for (const char* field : {"name", "role", "url", "version"})
@@ -39,7 +43,7 @@ Result<int> cluster_status(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get("/v1/cluster"));
   session.out << (arguments.has("json") ? to_json(view) + "\n" : cluster_text(view));
-  return kExitOk;
+  return lacks_leader(view) ? kExitNegative : kExitOk;
 }
 
 Result<int> cluster_step_down(Session& session, const Arguments& arguments) {
@@ -50,7 +54,7 @@ Result<int> cluster_step_down(Session& session, const Arguments& arguments) {
     std::this_thread::sleep_for(kSuccessorLook);
     const auto now = api->get("/v1/cluster");
     if (!now.ok() && !now.error().retry()) return now.error();
-    if (!now.ok() || now->int_or("epoch", 0) == before.int_or("epoch", 0)) continue;
+    if (!now.ok() || lacks_leader(*now) || now->int_or("epoch", 0) == before.int_or("epoch", 0)) continue;
     session.out << (arguments.has("json") ? to_json(*now)
                                           : printable(now->string_or("leader", "")) + " leads now.")
                 << "\n";

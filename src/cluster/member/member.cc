@@ -14,6 +14,7 @@ constexpr int kBeatsPerLease = 4;
 constexpr int kBeatsForAName =
     4 * kBeatsPerLease;  // the sign of life of a server that died has ended by then
 constexpr std::int64_t kCompactionUs = 300'000'000;
+constexpr std::int64_t kObstacleUs = 30'000'000;  // the others try in between
 constexpr char kSemanticsKey[] = "semantics";
 
 std::string member_key(std::string_view name) { return "member/" + std::string(name); }
@@ -137,11 +138,12 @@ void Member::read_leader() {
   if (!holder.ok() || asked_us < leader_read_us_) return;
   leader_read_us_ = asked_us;
   const Value before = std::exchange(leader_, json_or_null(*holder));
+  if (before != leader_ || leader_since_us_ == 0) leader_since_us_ = asked_us;
   if (before != leader_) options_.wake();
 }
 
 void Member::look_after_term() {
-  const auto all = members();
+  const auto all = members(options_.name);
   const std::lock_guard lock(mutex_);
   if (!all.ok() || semantics_ == 0) return;
   if (common_semantics(*all, backing_.semantics) > semantics_ || (!trouble_.empty() && has_successor(*all)))
@@ -183,7 +185,14 @@ LeaderView Member::leader() const {
   if (term_ && !term_->ended()) return {options_.url, true, false, true};
   const bool in_touch = system_clock().monotonic_us() - leader_read_us_ < backing_.lease.count() * 2'000'000;
   const std::string url(leader_.string_or("url", ""));
-  return {url == options_.url ? "" : url, false, url.empty(), in_touch};
+  const bool long_vacant =
+      url.empty() && leader_read_us_ - leader_since_us_ > backing_.lease.count() * 1'000'000;
+  return {url == options_.url ? "" : url, false, url.empty(), in_touch,
+          in_touch && (long_vacant || has_obstacle())};
+}
+
+bool Member::has_obstacle() const {
+  return !obstacle_.empty() && system_clock().monotonic_us() < obstacle_until_us_;
 }
 
 std::optional<Error> Member::failure() const {
@@ -199,6 +208,12 @@ void Member::observe(ReplicatedLog* log) {
 void Member::set_trouble(std::string trouble) {
   const std::lock_guard lock(mutex_);
   trouble_ = std::move(trouble);
+}
+
+void Member::set_obstacle(std::string obstacle) {
+  const std::lock_guard lock(mutex_);
+  obstacle_ = std::move(obstacle);
+  obstacle_until_us_ = system_clock().monotonic_us() + kObstacleUs;
 }
 
 Result<std::shared_ptr<Term>> Member::campaign() {
@@ -231,7 +246,7 @@ void Member::resign() {
 Result<std::uint32_t> Member::settle_semantics(Term& term) {
   EZ_ASSIGN(const std::string in_use, store_.get(kSemanticsKey));
   EZ_TRY(check_barrier(in_use, backing_.semantics));
-  EZ_ASSIGN(const Value::List all, members());
+  EZ_ASSIGN(const Value::List all, members(options_.name));
   const auto before = static_cast<std::uint32_t>(leading_number(in_use));
   const std::uint32_t settled = std::max(before, common_semantics(all, backing_.semantics));
   if (settled > before) EZ_TRY(term.advance(kSemanticsKey, in_use, std::to_string(settled)));
@@ -239,8 +254,7 @@ Result<std::uint32_t> Member::settle_semantics(Term& term) {
   return settled;
 }
 
-// Asked of the leader.
-Result<Value::List> Member::members() const {
+Result<Value::List> Member::members(std::string_view leader) const {
   EZ_ASSIGN(const auto listed, store_.list(member_key("")));
   EZ_ASSIGN(const auto alive, store_.list(life_key("")));
   Value::List all;
@@ -254,30 +268,48 @@ Result<Value::List> Member::members() const {
                                 {"url", member.string_or("url", "")},
                                 {"version", member.string_or("version", "")},
                                 {"semantics", member.int_or("semantics", 0)},
-                                {"role", name == options_.name ? "leader" : others_role},
+                                {"role", name == leader ? "leader" : others_role},
                                 {"applied", sign.int_or("applied", 0)},
                                 {"trouble", sign.string_or("trouble", "")}});
   }
   return all;
 }
 
-Result<Value> Member::status() const {
-  EZ_ASSIGN(Value::List all, members());
+Result<Value> Member::describe(std::string_view leader, std::uint64_t epoch, std::uint64_t semantics) const {
+  EZ_ASSIGN(Value::List all, members(leader));
+  Value::List warnings(backing_.warnings.begin(), backing_.warnings.end());
   const std::lock_guard lock(mutex_);
-  if (!term_) return Error(Code::NotLeader, "this server does not lead any more");
+  if (has_obstacle()) warnings.emplace_back(options_.name + " could not take over: " + obstacle_);
   return Value(Value::Map{{"enabled", true},
                           {"id", backing_.cluster_id},
                           {"store", backing_.store_shown},
                           {"blobs", backing_.blobs_shown},
-                          {"leader", options_.name},
-                          {"epoch", static_cast<std::int64_t>(term_->epoch().value)},
-                          {"semantics", std::int64_t{semantics_}},
+                          {"leader", leader},
+                          {"epoch", static_cast<std::int64_t>(epoch)},
+                          {"semantics", static_cast<std::int64_t>(semantics)},
                           {"members", std::move(all)},
-                          {"warnings", Value::List(backing_.warnings.begin(), backing_.warnings.end())}});
+                          {"warnings", std::move(warnings)}});
+}
+
+Result<Value> Member::status() const {
+  std::unique_lock lock(mutex_);
+  if (!term_) return Error(Code::NotLeader, "this server does not lead any more");
+  const Epoch epoch = term_->epoch();
+  lock.unlock();
+  return describe(options_.name, epoch.value, semantics_);
+}
+
+// In this order, so that a new epoch never comes with the vacancy before it.
+Result<Value> Member::status_in_store() const {
+  EZ_ASSIGN(const std::string epoch, store_.get("epoch"));
+  EZ_ASSIGN(const std::string semantics, store_.get(kSemanticsKey));
+  EZ_ASSIGN(const std::string holder, store_.get(kLeaderKey));
+  const Value leader = json_or_null(holder);
+  return describe(leader.string_or("name", ""), leading_number(epoch), leading_number(semantics));
 }
 
 Status Member::step_down() {
-  EZ_ASSIGN(const Value::List all, members());
+  EZ_ASSIGN(const Value::List all, members(options_.name));
   if (!has_successor(all))
     return Error(Code::WrongState, "no other member could lead now",
                  "`ez cluster status` shows the members.");

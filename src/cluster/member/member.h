@@ -25,6 +25,7 @@ struct LeaderView {
   bool self = false;
   bool vacant = false;    // a campaign may win
   bool in_touch = false;  // the store has said so within the last two leases
+  bool stuck = false;     // vacant for longer than a lease, or this one has lately failed to take over
 };
 
 class Member {
@@ -40,6 +41,8 @@ class Member {
   void observe(ReplicatedLog* log);
   // Why it should not lead; empty: it may.
   void set_trouble(std::string trouble);
+  // Why it has just failed to take over; empty: it has not.
+  void set_obstacle(std::string obstacle);
 
   // Null: another one leads. The term is renewed until resign().
   [[nodiscard]] Result<std::shared_ptr<Term>> campaign();
@@ -49,7 +52,10 @@ class Member {
   // It was asked to, or has trouble that another has not, or a new term would write newer semantics.
   [[nodiscard]] bool should_resign() const { return should_resign_; }
 
+  // NOT_LEADER.
   [[nodiscard]] Result<Value> status() const;
+  // The same without a term. Its leader is empty while there is none, and its epoch the last one's.
+  [[nodiscard]] Result<Value> status_in_store() const;
   // WRONG_STATE: nobody else could lead.
   [[nodiscard]] Status step_down();
   // MEMBER_NOT_FOUND; WRONG_STATE: it runs.
@@ -63,7 +69,10 @@ class Member {
   void look_after_term();
   void keep_up();
   void keep_watching(const char* key, const std::function<void()>& changed);
-  [[nodiscard]] Result<Value::List> members() const;
+  [[nodiscard]] Result<Value::List> members(std::string_view leader) const;
+  [[nodiscard]] Result<Value> describe(std::string_view leader, std::uint64_t epoch,
+                                       std::uint64_t semantics) const;
+  [[nodiscard]] bool has_obstacle() const;  // under the mutex
   [[nodiscard]] std::chrono::milliseconds beat() const;
 
   Backing& backing_;
@@ -77,10 +86,10 @@ class Member {
 
   mutable std::mutex mutex_;
   Value leader_;
-  std::int64_t leader_read_us_ = 0;
+  std::int64_t leader_read_us_ = 0, leader_since_us_ = 0, obstacle_until_us_ = 0;
   std::shared_ptr<Term> term_;
   ReplicatedLog* log_ = nullptr;
-  std::string trouble_;
+  std::string trouble_, obstacle_;
   std::optional<Error> failure_;
 
   Cancellation stop_;

@@ -128,9 +128,11 @@ class RelayedConnection {
     const bool only_reads = request().method == http::Method::kGet && client_.parser.done();
     if (only_reads && (target.path == "/healthz" || target.path == "/readyz"))
       return answer_probe(target.path);
-    if (request().headers.count(kHopHeader) >= kMaxHops) return no_leader();
-    if (!request().headers.find(kCallerHeader)) {
-      const std::string caller = describe_caller(target);
+    const auto relayed_for = request().headers.find(kCallerHeader);
+    const std::string caller = relayed_for ? std::string(*relayed_for) : describe_caller(target);
+    const bool asks_status = only_reads && target.path == kStatusPath;
+    const bool may_hop = request().headers.count(kHopHeader) < kMaxHops;
+    if (!relayed_for && may_hop) {
       if (only_reads && caller_.host_checked) {
         EZ_ASSIGN(const auto own, settings_.answer_here(request(), caller));
         if (own) return answer(*own);
@@ -141,6 +143,11 @@ class RelayedConnection {
     const std::string head = std::exchange(client_.parsed, {});
     const auto until = within(settings_.hold);
     do {
+      if (asks_status) {
+        EZ_ASSIGN(const auto own, settings_.answer_status(request(), caller));
+        if (own) return answer(*own);
+      }
+      if (!may_hop) break;
       const LeaderView view = settings_.leader();
       if (connect(view)) {
         Status passed = pass_on(head);

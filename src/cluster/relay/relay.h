@@ -16,6 +16,7 @@
 namespace ez::cluster {
 
 inline constexpr std::size_t kMaxRelayed = 4096;
+inline constexpr std::string_view kStatusPath = "/v1/cluster";
 
 // Empty: the leader is asked. An error is told to the caller.
 using OwnAnswer = Result<std::optional<http::ClientAnswer>>;
@@ -30,6 +31,8 @@ struct RelaySettings {
   std::function<LeaderView()> leader;
   // The member's own answer to a GET, if it has one. `caller`: the value of kCallerHeader. May block.
   std::function<OwnAnswer(const http::Head&, const std::string& caller)> answer_here;
+  // The same for kStatusPath, also when another member has passed it on; asked anew while it waits.
+  std::function<OwnAnswer(const http::Head&, const std::string& caller)> answer_status;
 };
 
 class Relay {

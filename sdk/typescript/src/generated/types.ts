@@ -534,6 +534,7 @@ export type Cluster = {
   store?: string;
   /** The bucket, or `tables`. */
   blobs?: string;
+  /** Empty while no member leads. */
   leader?: string;
   /** Grows with every change of leader. */
   epoch?: number;
