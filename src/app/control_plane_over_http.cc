@@ -185,15 +185,15 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
  private:
-  // Work does not fail because the server is being started again.
+  // Work does not fail because the server is being started again, or its cluster elects a leader.
   Status outlast_outage(const std::function<Status()>& transfer) {
     const auto until = std::chrono::steady_clock::now() + kOutagePatience;
     while (true) {
       const Status done = transfer();
       if (done.ok()) return done;
       const Code code = done.error().code();
-      const bool away =
-          code == Code::ServerUnreachable || code == Code::OutcomeUnknown || code == Code::ShuttingDown;
+      const bool away = code == Code::ServerUnreachable || code == Code::OutcomeUnknown ||
+                        code == Code::ShuttingDown || code == Code::NotLeader;
       if (!away || std::chrono::steady_clock::now() > until || transfers_.wait_for(kOutagePause)) return done;
     }
   }
