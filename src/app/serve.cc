@@ -214,8 +214,10 @@ class Running final : public Role {
     services.queue_manager = queue_manager_.get();
     services.triggers = triggers_.get();
     services.teamwork = &forges_.team();
+    std::function<Value::List()> members;
+    if (leadership_) members = [member = &leadership_->member()] { return member->seen_members(); };
     EZ_ASSIGN(healer_, make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_, system_clock(),
-                                    options.data},
+                                    options.data, std::move(members)},
                                    events_.get()));
     services.healer = healer_.get();
     services.observer = observer_.get();

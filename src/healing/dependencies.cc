@@ -100,6 +100,24 @@ void look_at_brokers(queue::Manager& brokers, std::vector<Finding>& findings) {
   }
 }
 
+void look_at_members(const Value::List& members, std::vector<Finding>& findings) {
+  for (const Value& member : members) {
+    const std::string name(member.string_or("name", "")), trouble(member.string_or("trouble", ""));
+    const std::string_view role = member.string_or("role", "");
+    const bool leads = role == "leader";
+    if (role == "away") {
+      findings.push_back({"member", name, Level::kDown,
+                          "it shows no sign of life; start it, or `ez cluster remove` it",
+                          Remedy::kSetAside});
+    } else if (!trouble.empty()) {
+      findings.push_back(
+          {"member", name, Level::kAlive, trouble, leads ? Remedy::kFailOver : Remedy::kSetAside});
+    } else {
+      findings.push_back({"member", name, leads ? Level::kUseful : Level::kReady});
+    }
+  }
+}
+
 void look_at_guards(const std::vector<CallGuardFigures>& guards, std::vector<Finding>& findings) {
   for (const CallGuardFigures& guard : guards) {
     Finding finding = guard_finding(guard);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/call_guard.h"
+#include "base/value.h"
 #include "healing/sight.h"
 
 namespace ez::models {
@@ -19,6 +20,8 @@ namespace ez::healing {
 // Findings of providers and keys, and the tokens that each agent type has used and may use.
 void look_at_models(const models::Gateway& gateway, std::int64_t wall_ms, StateSight& seen);
 void look_at_brokers(queue::Manager& brokers, std::vector<fleet::Finding>& findings);
+// `members`: as GET /v1/cluster lists them.
+void look_at_members(const Value::List& members, std::vector<fleet::Finding>& findings);
 // Where something has a finding already, its guard only adds a problem that this lacks.
 void look_at_guards(const std::vector<CallGuardFigures>& guards, std::vector<fleet::Finding>& findings);
 [[nodiscard]] fleet::Finding look_at_disk(const std::string& folder, fleet::Depletion& trend,

@@ -95,6 +95,7 @@ std::optional<fleet::Sight> Healer::see() {
   fleet::Sight& sight = seen->sight;
   look_at_models(ports_.gateway, wall_ms, *seen);
   look_at_brokers(ports_.brokers, sight.findings);
+  if (ports_.members) look_at_members(ports_.members(), sight.findings);
   look_at_guards(guards(), sight.findings);
   sight.findings.push_back(look_at_disk(ports_.data, disk_, now_ms()));
   const std::lock_guard lock(inbox_mutex_);

@@ -31,6 +31,7 @@ class Healer {
     telemetry::Registry& metrics;
     Clock& clock;
     std::string data;
+    std::function<Value::List()> members{};  // of the cluster; must not block. Empty: a single server
     std::function<void(const std::string& type, const std::string& subject, const Value& data)> publish{};
   };
 

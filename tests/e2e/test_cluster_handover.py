@@ -26,6 +26,10 @@ def solve_task(member: Member, lesson: str) -> str:
     return f"{run}/fix"
 
 
+def health_of_members(member: Member, part: str = "findings") -> list[tuple[str, str, str]]:
+    return [(one["name"], one["level"], one["remedy"]) for one in member.call("GET", "/v1/health")[part] if one["kind"] == "member"]
+
+
 class Handover(ClusterCase):
     def leader_and_follower(self) -> tuple[Member, Member]:
         return self.cluster.add().start().wait(), self.cluster.add().start().wait()
@@ -111,6 +115,15 @@ class Handover(ClusterCase):
         member.stop()
         self.assertEqual(names & {*secrets, "HARMLESS"}, {"HARMLESS"})
 
+    def test_health_tells_of_a_member_that_dies_and_comes_back(self) -> None:
+        leader, follower = self.leader_and_follower()
+        wait_until(lambda: health_of_members(leader) == [("m0", "useful", "none"), ("m1", "ready", "none")], "both members", pause_s=0.2)
+        follower.kill()
+        wait_until(lambda: ("m1", "down", "set_aside") in health_of_members(leader, "events"), "the news", pause_s=0.2)
+        self.assertRegex(leader.ez("health"), r"member +m1 +down .*no sign of life")
+        follower.start().wait()
+        wait_until(lambda: health_of_members(leader, "events")[-1] == ("m1", "ready", "none"), "the good news", pause_s=0.2)
+
     def test_a_member_with_another_volume_says_so_and_takes_no_commits(self) -> None:
         first, second = self.leader_and_follower()
         for member in (first, second):
@@ -120,6 +133,7 @@ class Handover(ClusterCase):
         first.start_run(source)
         wait_until(lambda: [each["trouble"] for each in self.cluster.status()["members"]] == ["", "its mirrors/ is not the cluster's volume"],
                    "the second member's trouble", pause_s=0.2)
+        wait_until(lambda: ("m1", "alive", "set_aside") in health_of_members(first), "the finding", pause_s=0.2)
         self.assertIn("no other member", ez("cluster", "step-down", data=first.data).stderr)
         first.stop()
         with self.assertRaisesRegex(Problem, "is not the volume"):

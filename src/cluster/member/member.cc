@@ -146,6 +146,7 @@ void Member::look_after_term() {
   const auto all = members(options_.name);
   const std::lock_guard lock(mutex_);
   if (!all.ok() || semantics_ == 0) return;
+  seen_members_ = *all;
   if (common_semantics(*all, backing_.semantics) > semantics_ || (!trouble_.empty() && has_successor(*all)))
     should_resign_ = true;
 }
@@ -238,6 +239,7 @@ void Member::resign() {
   std::unique_lock lock(mutex_);
   const std::shared_ptr<Term> term = std::move(term_);
   semantics_ = 0;
+  seen_members_.clear();
   lock.unlock();
   if (term) term->resign();
   renewer_ = {};
@@ -306,6 +308,11 @@ Result<Value> Member::status_in_store() const {
   EZ_ASSIGN(const std::string holder, store_.get(kLeaderKey));
   const Value leader = json_or_null(holder);
   return describe(leader.string_or("name", ""), leading_number(epoch), leading_number(semantics));
+}
+
+Value::List Member::seen_members() const {
+  const std::lock_guard lock(mutex_);
+  return seen_members_;
 }
 
 Status Member::step_down() {

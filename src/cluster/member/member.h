@@ -56,6 +56,8 @@ class Member {
   [[nodiscard]] Result<Value> status() const;
   // The same without a term. Its leader is empty while there is none, and its epoch the last one's.
   [[nodiscard]] Result<Value> status_in_store() const;
+  // The members of status(), as the leader last read them: twice a lease.
+  [[nodiscard]] Value::List seen_members() const;
   // WRONG_STATE: nobody else could lead.
   [[nodiscard]] Status step_down();
   // MEMBER_NOT_FOUND; WRONG_STATE: it runs.
@@ -86,6 +88,7 @@ class Member {
 
   mutable std::mutex mutex_;
   Value leader_;
+  Value::List seen_members_;
   std::int64_t leader_read_us_ = 0, leader_since_us_ = 0, obstacle_until_us_ = 0;
   std::shared_ptr<Term> term_;
   ReplicatedLog* log_ = nullptr;
