@@ -24,6 +24,11 @@ std::string first_trouble(const std::map<std::string, std::string>& sites) {
   return "";
 }
 
+const char* degraded_reason(const std::string& trouble) {
+  if (trouble.empty()) return "NoRestartLoop";
+  return trouble.find(kNoSandbox) == std::string::npos ? "RestartLoop" : "NoSandbox";
+}
+
 Value agent_status(const Blueprint& plan, const std::vector<fleet::Member>& members,
                    const fleet::Advice& advice, std::int64_t ready, const std::string& trouble,
                    const std::string& server_error) {
@@ -38,8 +43,7 @@ Value agent_status(const Blueprint& plan, const std::vector<fleet::Member>& memb
   Value::List conditions{
       make_condition(agent, "Ready", complete, complete ? "WorkersReady" : "Progressing",
                      std::to_string(ready) + " of " + std::to_string(advice.workers) + " workers are ready"),
-      make_condition(agent, "Degraded", !trouble.empty(), trouble.empty() ? "NoRestartLoop" : "RestartLoop",
-                     trouble),
+      make_condition(agent, "Degraded", !trouble.empty(), degraded_reason(trouble), trouble),
       make_condition(agent, "ServerReachable", advice.of_server, advice.of_server ? "Answered" : "NoAnswer",
                      server_error)};
   if (plan.spec.warm_replicas > 0)
@@ -66,7 +70,7 @@ Status publish_agent_status(Subject& agent, const Value& status, const std::stri
   EZ_TRY(agent.set_status(status));
   if (const std::int64_t now = status.int_or("desiredReplicas", 0); now != before)
     agent.event("Scaled", "from " + std::to_string(before) + " to " + std::to_string(now) + " workers");
-  if (!trouble.empty() && !was_degraded) agent.event("RestartLoop", trouble, true);
+  if (!trouble.empty() && !was_degraded) agent.event(degraded_reason(trouble), trouble, true);
   return {};
 }
 

@@ -98,6 +98,8 @@ Value worker_container(const Blueprint& plan, std::size_t site, const fleet::Res
   set_at(container, "securityContext.allowPrivilegeEscalation", false);
   set_at(container, "securityContext.readOnlyRootFilesystem", true);
   set_at(container, "securityContext.capabilities.drop", List{"ALL"});
+  // The kernel gives a sandbox no /proc of its own while parts of the container's are covered.
+  if (spec.nested_sandbox) set_at(container, "securityContext.procMount", "Unmasked");
   if (plan.warm) return container;  // nothing listens while it waits
   const auto probe = [](const char* path, int period_s, int failures) {
     return Map{{"httpGet", Map{{"path", path}, {"port", kProbePort}}},
@@ -108,6 +110,22 @@ Value worker_container(const Blueprint& plan, std::size_t site, const fleet::Res
   container.set("readinessProbe", probe("/readyz", 5, 3));
   container.set("livenessProbe", probe("/healthz", 20, 6));
   return container;
+}
+
+// The runtimes' default profiles refuse the namespaces and mounts of a sandbox.
+Value pod_security(const AgentSpec& spec) {
+  Value context = Map{{"runAsNonRoot", true}, {"runAsUser", kWorkerUser}, {"runAsGroup", kWorkerUser}};
+  set_at(context, "seccompProfile.type", "RuntimeDefault");
+  const auto choose = [&](const char* field, const std::string& own) {
+    if (!own.empty()) {
+      context.set(field, Map{{"type", "Localhost"}, {"localhostProfile", own}});
+    } else if (spec.nested_sandbox) {
+      context.set(field, Map{{"type", "Unconfined"}});
+    }
+  };
+  choose("seccompProfile", spec.seccomp_profile);
+  choose("appArmorProfile", spec.apparmor_profile);
+  return context;
 }
 
 Value worker_pod_spec(const Blueprint& plan, std::size_t site, const fleet::Resources& needed) {
@@ -137,12 +155,8 @@ Value worker_pod_spec(const Blueprint& plan, std::size_t site, const fleet::Reso
   pod.set("automountServiceAccountToken", false);
   pod.set("enableServiceLinks", false);
   pod.set("shareProcessNamespace", true);  // so that the pause container reaps what sandboxes leave
-  pod.set("securityContext",
-          Map{{"runAsNonRoot", true}, {"runAsUser", kWorkerUser}, {"runAsGroup", kWorkerUser}});
-  set_at(pod, "securityContext.seccompProfile.type",
-         spec.seccomp_profile.empty() ? "RuntimeDefault" : "Localhost");
-  if (!spec.seccomp_profile.empty())
-    set_at(pod, "securityContext.seccompProfile.localhostProfile", spec.seccomp_profile);
+  pod.set("securityContext", pod_security(spec));
+  if (spec.nested_sandbox) pod.set("hostUsers", false);  // Kubernetes unmasks /proc only then
   if (!spec.runtime_class.empty()) pod.set("runtimeClassName", spec.runtime_class);
   if (!spec.pull_secrets.empty()) pod.set("imagePullSecrets", spec.pull_secrets);
   return pod;
@@ -154,6 +168,10 @@ std::string worker_failure(const Value& worker, bool has_alternative, std::int64
     const Value& end = at(container, "state.terminated");
     if (end.is_null() || text_at(container, "name") != "agent") continue;
     const std::string words = text_at(end, "message");
+    if (const std::size_t said = words.rfind(kNoSandbox); said != std::string::npos) {
+      return words.substr(said, std::min<std::size_t>(words.find('\n', said) - said, 300)) +
+             "; see spec.nestedSandbox in docs/operate/kubernetes.md";
+    }
     return "it ended with status " + std::to_string(end.int_or("exitCode", 0)) + " (" +
            text_at(end, "reason") + ") " +
            words.substr(words.size() - std::min<std::size_t>(words.size(), 400));

@@ -5,6 +5,9 @@
 
 namespace ez::kube {
 
+// Begins the failure of a worker that could not make a sandbox.
+inline constexpr std::string_view kNoSandbox = "SANDBOX_UNAVAILABLE";
+
 struct WorkerDefaults {
   std::string image;
   std::string server;

@@ -85,7 +85,9 @@ void read_pod_fields(Fields& fields, AgentSpec& spec) {
   if (spec.token_secret.empty()) spec.token_secret = "ez-agent";
   spec.config_map = fields.line("configMap", 253);
   spec.runtime_class = fields.line("runtimeClassName", 253);
+  spec.nested_sandbox = fields.flag("nestedSandbox", false);
   spec.seccomp_profile = fields.line("seccompProfile", 253);
+  spec.apparmor_profile = fields.line("appArmorProfile", 253);
   spec.arguments = fields.lines("args", 64, 4'096);
   for (const std::string& argument : spec.arguments) {
     for (const std::string own :

@@ -22,7 +22,9 @@ struct AgentSpec {
   std::string token_secret;
   std::string config_map;
   std::string runtime_class;
+  bool nested_sandbox = false;
   std::string seccomp_profile;
+  std::string apparmor_profile;
   std::vector<std::string> arguments;
   Value::List env;
   Value::List pull_secrets;

@@ -1,5 +1,6 @@
 """Plays scheduler and kubelet for the pods of one namespace. A container is a process with a free port for its probes; a volume is a
-folder. A hollow pod only registers at the server. The image `broken` ends at once."""
+folder. A hollow pod only registers at the server. The image `broken` ends at once. With the image `confined` the process gets the
+user and the /proc that its pod asks for."""
 import base64
 import os
 import re
@@ -21,6 +22,14 @@ class Container:
     port: int = 0
     process: Process | None = None
     terminated_at: float = 0
+
+
+def confinement(pod: dict) -> list[str]:
+    """Of what a runtime does, the part that needs no profiles: it covers /proc/sys, and takes the capabilities away."""
+    masked = pod["containers"][0]["securityContext"].get("procMount") != "Unmasked"
+    mask = ["unshare", "--map-root-user", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh"]
+    user = pod["securityContext"]
+    return [*(mask if masked else []), "unshare", f"--map-user={user['runAsUser']}", f"--map-group={user['runAsGroup']}", "setpriv", "--no-new-privs"]
 
 
 class Kubelet:
@@ -112,7 +121,7 @@ class Kubelet:
             else:
                 env[variable["name"]] = fields[source["fieldRef"]["fieldPath"]] if source else expanded(variable["value"])
         container.port = free_port()
-        container.process = Process([expanded(word).replace(f":{PROBE_PORT}", f":{container.port}") for word in spec["command"] + spec["args"]],
-                                    folder / "log", env)
+        command = [expanded(word).replace(f":{PROBE_PORT}", f":{container.port}") for word in spec["command"] + spec["args"]]
+        container.process = Process([*(confinement(pod["spec"]) if spec["image"] == "confined" else []), *command], folder / "log", env)
         container.process.start()
         return container

@@ -165,6 +165,33 @@ class OperatorTest(unittest.TestCase):
         self.space.change("agents/pool", autoscaling={"minReplicas": 1})
         self.assertEqual(self.pods(1)[0]["spec"]["containers"][0]["resources"]["requests"]["memory"], recommended["memory"])
 
+    def test_a_pod_without_a_sandbox_says_so_and_one_with_a_nested_sandbox_works(self) -> None:
+        self.operate()
+        self.play_pods()
+        self.server.register("name: one\ntasks: [{id: a, run: 'test ! -e /var/lib'}]\n")
+        run = self.server.start_run("one")
+        self.space.create("Agent", "pool", {"type": "exec", "image": "confined"})
+        agent = self.says("agents/pool", "Degraded", "NoSandbox")
+        self.assertRegex(condition(agent, "Degraded")["message"], "SANDBOX_UNAVAILABLE.*proc.*spec.nestedSandbox")
+        self.assertEqual((condition(agent, "Ready")["status"], self.server.call("GET", "/v1/agents")["items"]), ("False", []))
+
+        self.space.change("agents/pool", nestedSandbox=True)
+        self.assertRegex(condition(self.says("agents/pool", "Ready", "Refused"), "Ready")["message"], "PodSecurity.*procMount")
+        self.cluster.kubectl("label", "namespace", self.space.name, "pod-security.kubernetes.io/enforce=privileged", "--overwrite")
+        self.says("agents/pool", "Ready", "WorkersReady")
+        self.assertEqual(self.server.wait_for_run(run)["state"], "succeeded")
+        pod = self.pods(1)[0]["spec"]
+        self.assertIs(pod["hostUsers"], False)
+        self.assertEqual(pod["containers"][0]["securityContext"], {
+            "procMount": "Unmasked", "allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}})
+
+        def profiles() -> list[list[dict]]:
+            return [[one["spec"]["securityContext"][kind] for kind in ("seccompProfile", "appArmorProfile")] for one in self.space.all("pods")]
+
+        self.assertEqual(profiles(), [[{"type": "Unconfined"}] * 2])
+        self.space.change("agents/pool", seccompProfile="ez.json", appArmorProfile="ez")
+        self.until(lambda: [{"type": "Localhost", "localhostProfile": name} for name in ("ez.json", "ez")] in profiles(), "a pod with profiles")
+
     def test_node_groups_fill_by_cost_even_without_the_server(self) -> None:
         self.operate()
         self.server.stop()

@@ -66,7 +66,9 @@ spec:
                       value: {type: string}
                       valueFrom: {type: object, x-kubernetes-preserve-unknown-fields: true}
                 runtimeClassName: {type: string}
+                nestedSandbox: {type: boolean, description: Lets pods make sandboxes. They get a user namespace and leave the restricted standard.}
                 seccompProfile: {type: string, description: A profile on the node in place of the runtime's default.}
+                appArmorProfile: {type: string, description: A profile on the node in place of the runtime's default.}
                 nodeSelector: {type: object, additionalProperties: {type: string}}
                 tolerations: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
                 nodeGroups:
