@@ -59,6 +59,16 @@ class OverlapTest(ScriptedAgents):
         self.assertEqual(self.server.call("GET", "/v1/artifacts/" + stored["conflict/proposal/style"]), b"box(red, wide)\n")
         self.assertEqual(self.get("overlaps"), [])
 
+    def test_unless_it_is_asked_for_nobody_is_told_and_no_program_runs_twice(self) -> None:
+        self.begin()
+        for task in EDITS:
+            wait_until(lambda: "changes the same lines of style" in self.ez("logs", self.run_id, task), "the note in the log", 120)
+        for task in EDITS:
+            self.let_go(task)
+        self.in_state("conflict")
+        for task in EDITS:
+            self.assertEqual(self.get(f"tasks/{task}/conversation"), [])
+
     def test_the_younger_begins_again_on_the_work_of_the_older(self) -> None:
         self.begin(defaults={"overlap": "order"})
         younger = self.in_state("backoff")["id"]
