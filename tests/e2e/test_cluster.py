@@ -198,9 +198,9 @@ class Clusters(ClusterCase):
         single.start_run("asks")
         single.call("POST", "/v1/knowledge/lessons", {"texts": ["Brought along."]})
         file = str(self.cluster.root / "all.ezx")
-        for command in (("account", "add", "ci", "--service", "--role", "viewer"), ("export", "--all", "--logs", "-o", file)):
-            self.assertEqual(ez(*command, data=single.data).returncode, 0)
+        self.assertEqual(ez("account", "add", "ci", "--service", "--role", "viewer", data=single.data).returncode, 0)
         single.stop()
+        self.assertEqual(ez("export", "--all", "--logs", "-o", file, data=single.data).returncode, 0)
         first = self.cluster.add()
         first.data.mkdir()
         for name in ("token", "identity.db", "knowledge.db"):
@@ -216,6 +216,33 @@ class Clusters(ClusterCase):
         self.assertIn("ci", second.ez("account", "list"))
         second.ez("approve", run, "ask")
         self.assertEqual(second.wait_for_run(run)["state"], "succeeded")
+
+    def test_what_ends_while_a_single_server_moves_in_is_kept_and_what_is_cut_off_begins_again(self) -> None:
+        gates, file = self.cluster.root / "gates", str(self.cluster.root / "all.ezx")
+        gates.mkdir()
+        single = Server(self.cluster.data, agents=2, extra=["--show", str(gates)]).start()
+        self.addCleanup(single.stop)
+        tasks = [{"id": name, "run": f"until [ -e {gates}/{name} ]; do sleep 0.2; done; cp {gates}/place $EZ_OUTPUT"} for name in ("ends", "cut")]
+        single.register(json.dumps({"name": "moves", "tasks": [*tasks, {**tasks[0], "id": "next", "dependencies": ["ends"]}]}))
+        run = single.start_run("moves")
+
+        def states() -> dict[str, str]:
+            return {task["id"]: task["state"] for task in single.run(run)["tasks"]}
+
+        wait_until(lambda: states()["ends"] == states()["cut"] == "running", "two attempts")
+        ez("pause", "--namespace", "default", data=single.data).check_returncode()
+        (gates / "place").write_text('"single"')
+        (gates / "ends").touch()
+        wait_until(lambda: states()["ends"] == "succeeded", "the end of one")
+        single.stop()
+        done = ez("export", "--all", "--logs", "--namespace", "default", "-o", file, data=single.data)
+        self.assertEqual(done.returncode, 0, done)
+
+        (gates / "place").write_text('"cluster"')
+        (gates / "cut").touch()
+        member = self.cluster.add("--agents", "1", "--agent-types", "exec", "--show", str(gates)).start().wait()
+        view = member.wait_for_run(json.loads(member.ez("import", file, "--json"))["runs"][0]["run"])
+        self.assertEqual({task["id"]: task.get("output") for task in view["tasks"]}, {"ends": "single", "cut": "cluster", "next": "cluster"}, view)
 
 
 if __name__ == "__main__":

@@ -225,7 +225,8 @@ Command export_command() {
                               {"--json", "", "as JSON"}}),
           {{"RUN", "one run", false}},
           true,
-          run_export};
+          run_export,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli
