@@ -1,4 +1,5 @@
 """Clients that write down what a cluster told them, and a checker that knows nothing but those notes."""
+import bisect
 import itertools
 import random
 import threading
@@ -15,6 +16,7 @@ WORKFLOW = """name: noted
 defaults: {agent: {type: noting}, timeout: {heartbeat: 3s}, retry: {max_attempts: 100}}
 tasks: [{id: only, prompt: none}]
 """
+MAX_STALENESS_MS = 1000  # less than an election takes
 
 
 @dataclass
@@ -23,6 +25,7 @@ class Notes:
     results: list[tuple[int, int, str]] = field(default_factory=list)  # run, fence, verdict
     reads: list[tuple[float, float, int]] = field(default_factory=list)  # asked, answered, the newest run
     secrets: list[str] = field(default_factory=list)
+    own_reads: list[tuple[float, float, int, int]] = field(default_factory=list)  # of followers; also the staleness that they stated
 
 
 def check(notes: Notes, outputs: dict[int, int | None], secrets: set[str]) -> list[str]:
@@ -36,19 +39,28 @@ def check(notes: Notes, outputs: dict[int, int | None], secrets: set[str]) -> li
     wrong += [f"r{run} accepted {count} results" for run, count in accepted.items() if count > 1]
     wrong += [f"r{run} has not the result of lease {fence}" for run, fence, verdict in notes.results
               if verdict != "stale" and outputs.get(run) != fence]
-    # No read is behind what any client had been told when it was asked.
-    events = [(at, False, run) for at, _, run in notes.starts] + [(at, False, run) for _, at, run in notes.reads]
-    known = 0
-    for _, is_read, run in sorted(events + [(at, True, run) for at, _, run in notes.reads]):
-        if not is_read:
-            known = max(known, run)
-        elif run < known:
-            wrong.append(f"a read went back from r{known} to r{run}")
+    return wrong + check_reads(notes, set(outputs))
+
+
+def check_reads(notes: Notes, runs: set[int]) -> list[str]:
+    """No read is behind what any client had been told when it was asked, or as long before as its answer says."""
+    reads = [(*read, 0) for read in notes.reads] + notes.own_reads
+    told = sorted([(at, run) for at, _, run in notes.starts] + [(at, run) for _, at, run, _ in reads])
+    newest = [0, *itertools.accumulate((run for _, run in told), max)]
+    wrong = []
+    for asked, _, run, staleness_ms in reads:
+        known = newest[bisect.bisect_right(told, asked - staleness_ms / 1000, key=lambda event: event[0])]
+        if run < known:
+            wrong.append(f"a read that was {staleness_ms} ms old at most went back from r{known} to r{run}")
+        if staleness_ms > MAX_STALENESS_MS:
+            wrong.append(f"a read was {staleness_ms} ms old")
+        if run and run not in runs:
+            wrong.append(f"r{run} was read and is gone")
     return wrong
 
 
 class Clients:
-    """Each call goes to any member, and again to any until it is answered. Each member has a reader of its own."""
+    """Each call goes to any member, and again to any until it is answered. Each member has two readers: one allows old answers."""
 
     def __init__(self, members: list[Member]) -> None:
         self.members, self.notes, self.failures = members, Notes(), []
@@ -59,6 +71,7 @@ class Clients:
         jobs = [(self.start_run, 0.15), (self.start_run, 0.15), (self.set_secret, 0.5)]
         jobs += [(lambda agent=agent: self.work(agent), 0.05) for agent in agents]
         jobs += [(lambda member=member: self.read(member), 0.15) for member in members]
+        jobs += [(lambda member=member: self.read(member, {"Ez-Max-Staleness-Ms": str(MAX_STALENESS_MS)}), 0.15) for member in members]
         self.threads = [threading.Thread(target=self.repeat, args=job, daemon=True) for job in jobs]
         for thread in self.threads:
             thread.start()
@@ -92,13 +105,17 @@ class Clients:
         for answer in self.call("POST", "/v1/work", {"agent": agent, "want": 0, "results": results})["accepted"]:
             self.notes.results.append((runs[answer["fence"]], answer["fence"], answer["status"]))
 
-    def read(self, member: Member) -> None:
+    def read(self, member: Member, headers: dict | None = None) -> None:
         asked = time.monotonic()
         try:
-            runs = member.exchange("GET", "/v1/runs?limit=1", timeout=1)[0]["items"]
+            page, said = member.exchange("GET", "/v1/runs?limit=1", None, headers, timeout=1)
         except (Problem, *BROKEN):
             return
-        self.notes.reads.append((asked, time.monotonic(), int(runs[0]["id"][1:]) if runs else 0))
+        read = (asked, time.monotonic(), int(page["items"][0]["id"][1:]) if page["items"] else 0)
+        if headers and "Ez-Staleness-Ms" in said:
+            self.notes.own_reads.append((*read, int(said["Ez-Staleness-Ms"])))
+        else:
+            self.notes.reads.append(read)
 
     def stop(self) -> None:
         self.stopped.set()

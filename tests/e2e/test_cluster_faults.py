@@ -24,6 +24,9 @@ class Checker(unittest.TestCase):
     def test_it_finds_each_kind_of_wrong_history(self) -> None:
         start = [(1.0, "a", 1)]
         self.assertEqual(check(Notes(start, [(1, 6, "stale"), (1, 7, "accepted")], [(0.5, 1.5, 0), (2, 3, 1)]), {1: 7}, set()), [])
+        self.assertEqual(check(Notes(start, own_reads=[(1.5, 2, 0, 600)]), {1: 7}, set()), [])
+        for read in ((1.5, 2, 0, 400), (1.5, 2, 1, 1001), (1.5, 2, 2, 400)):
+            self.assertEqual(len(check(Notes(start, own_reads=[read]), {1: 7}, set())), 1, read)
         for notes in (Notes(), Notes(start + [(2, "b", 2)]), Notes(start + [(2, "b", 1)]), Notes(start, [(1, 6, "accepted")]),
                       Notes(start, [(1, 7, "accepted")] * 2), Notes(start, reads=[(2, 3, 0)]), Notes(start, secrets=["s"])):
             self.assertEqual(len(check(notes, {1: 7}, set())), 1, notes)
@@ -77,6 +80,7 @@ class Faults(unittest.TestCase):
             member.kill()
         newcomer = self.add_member(clock).wait()
         self.assertEqual(self.clients.verdict(newcomer), [])
+        self.assertTrue(self.clients.notes.own_reads, "no follower has answered by itself")
         print(f"{count} faults, epoch {self.cluster.status()['epoch']},", {kind: len(noted) for kind, noted in vars(self.clients.notes).items()})
 
     def add_member(self, clock: Path) -> Member:
