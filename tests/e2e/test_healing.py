@@ -240,6 +240,16 @@ class HealingTest(unittest.TestCase):
         self.assertEqual((result["harmed"], result["needless_asks"], result["rightful_asks"]), (0, 0, 1))
         self.assertLess(result["futile_starts"], 80 + 3 * hours, "three rounds of twenty, then one in ten minutes")
 
+    def test_at_the_cost_of_keda_tasks_wait_less(self) -> None:
+        rows = json.loads(ez("bench", "scaling", "--hours=6", "--json").stdout)
+        self.assertEqual([row["scaler"] for row in rows], ["ez", "keda-model"] * 3)
+        for ours, keda in zip(rows[::2], rows[1::2]):
+            with self.subTest(keda["down_after_s"]):
+                self.assertLessEqual(ours["worker_hours"], keda["worker_hours"])
+                self.assertGreater(ours["worker_hours"], 0.99 * keda["worker_hours"])
+                self.assertLess(ours["mean_wait_s"], keda["mean_wait_s"])
+                self.assertLess(ours["p95_wait_s"], keda["p95_wait_s"])
+
     def test_the_simulator_replays_a_recorded_load(self) -> None:
         file = self.box.root / "load.csv"
         file.write_text("arrival,duration\n" + "1700000000, 90.5\n" * 20, encoding="utf-8-sig", newline="\r\n")

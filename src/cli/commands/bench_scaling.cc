@@ -1,5 +1,6 @@
 // ez bench scaling: the simulator of pools, against a model of KEDA or under faults.
 #include <cmath>
+#include <optional>
 
 #include "base/json.h"
 #include "cli/commands/commands.h"
@@ -10,10 +11,19 @@
 namespace ez::cli {
 namespace {
 
-Value simulated_row(const std::string& name, const fleet::Load& load, const fleet::Scenario& scenario) {
-  const fleet::SimulationResult result = fleet::simulate(load, scenario);
+struct SimulatedPool {
+  SimulatedPool(const fleet::Load& load, const fleet::Scenario& played)
+      : scenario(played), result(fleet::simulate(load, played)) {}
+
+  fleet::Scenario scenario;
+  fleet::SimulationResult result;
+};
+
+Value simulated_row(const fleet::Load& load, const SimulatedPool& pool) {
+  const fleet::Scenario& scenario = pool.scenario;
+  const fleet::SimulationResult& result = pool.result;
   const auto tenths = [](double number) { return std::round(number * 10) / 10; };
-  return Value::Map{{"scaler", name},
+  return Value::Map{{"scaler", scenario.keda ? "keda-model" : "ez"},
                     {"down_after_s", scenario.policy.down_after_ms / 1000},
                     {"tasks", std::int64_t{std::ssize(load)}},
                     {"completed", result.completed},
@@ -27,15 +37,38 @@ Value simulated_row(const std::string& name, const fleet::Load& load, const flee
                     {"futile_starts", result.futile_starts}};
 }
 
-Value::List compare_with_keda(const fleet::Load& load, fleet::Scenario scenario) {
-  Value::List rows;
-  for (const std::int64_t down_after_ms : {300'000, 60'000}) {
-    for (const bool keda : {false, true}) {
-      scenario.keda = keda;
-      scenario.policy.down_after_ms = down_after_ms;
-      scenario.policy.target_queue_depth = keda ? 1 : 0;
-      rows.push_back(simulated_row(keda ? "keda-model" : "ez", load, scenario));
+// ez with about the longest hold that costs no more than `budget`, or else with the shortest.
+SimulatedPool at_equal_cost(const fleet::Load& load, fleet::Scenario scenario, const SimulatedPool& budget) {
+  constexpr double kNearEnough = 0.997;
+  const double hours = budget.result.worker_hours;
+  std::optional<SimulatedPool> best;
+  std::int64_t low_s = 1, high_s = 2 * budget.scenario.policy.down_after_ms / 1000;
+  while (low_s <= high_s) {
+    const std::int64_t hold_s = (low_s + high_s) / 2;
+    scenario.policy.down_after_ms = hold_s * 1000;
+    const SimulatedPool tried(load, scenario);
+    const bool affordable = tried.result.worker_hours <= hours;
+    if (affordable || hold_s == 1) best = tried;
+    if (affordable && tried.result.worker_hours >= hours * kNearEnough) break;
+    if (affordable) {
+      low_s = hold_s + 1;
+    } else {
+      high_s = hold_s - 1;
     }
+  }
+  return *best;
+}
+
+Value::List compare_with_keda(const fleet::Load& load, const fleet::Scenario& scenario) {
+  Value::List rows;
+  for (const std::int64_t down_after_ms : {300'000, 60'000, 15'000}) {
+    fleet::Scenario theirs = scenario;
+    theirs.keda = true;
+    theirs.policy.down_after_ms = down_after_ms;
+    theirs.policy.target_queue_depth = 1;
+    const SimulatedPool keda(load, theirs);
+    rows.push_back(simulated_row(load, at_equal_cost(load, scenario, keda)));
+    rows.push_back(simulated_row(load, keda));
   }
   return rows;
 }
@@ -73,7 +106,7 @@ Result<int> run_bench_scaling(Session& session, const Arguments& arguments) {
   if (scenario.faults) {
     scenario.policy.min_workers = workers;
     scenario.step_ms = 10'000;
-    results.push_back(simulated_row("ez", load, scenario));
+    results.push_back(simulated_row(load, SimulatedPool(load, scenario)));
   } else {
     results = compare_with_keda(load, scenario);
   }
