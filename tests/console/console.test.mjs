@@ -1,6 +1,7 @@
 // A person at the console, in a real browser, over a real server with real runs. They share one tab, in this order.
 import "./pages.mjs";
 import "./actions.mjs";
+import "./commands.mjs";
 import "./review.mjs";
 import "./log.mjs";
 import "./live.mjs";

@@ -1,5 +1,7 @@
 // The tab that the tests share, and what a person does in it. A test also fails by a fault of a script or a request to elsewhere.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { dirname } from "node:path";
 import { after, test as nodeTest } from "node:test";
 import { api, open, signedIn, visit, world } from "./browser.mjs";
 
@@ -43,6 +45,18 @@ export async function confirm(name, answer = name, within = page) {
   await press(name, within);
   await press(answer, dialog);
   await dialog.waitFor({ state: "detached" });
+}
+
+export async function copied(within = dialog) {
+  await press("Copy the command", within);
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+// What a shell on the server's machine prints for it.
+export function typed(script) {
+  const who = { GIT_AUTHOR_NAME: "Ada", GIT_AUTHOR_EMAIL: "ada@example.com", GIT_COMMITTER_NAME: "Ada", GIT_COMMITTER_EMAIL: "ada@example.com" };
+  const env = { ...process.env, ...who, PATH: `${dirname(world.ez)}:${process.env.PATH}`, EZ_DATA: world.data };
+  return execFileSync("sh", ["-ec", script], { env, cwd: world.folder, encoding: "utf8", stdio: "pipe", timeout: 60_000 });
 }
 
 export async function start(workflow, namespace = "default") {

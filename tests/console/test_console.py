@@ -9,12 +9,15 @@ from pathlib import Path
 from tools import node_packages
 from world import LOUD, World, chromium, hostile
 
+from harness import EZ  # isort: skip  (world puts its folder on the path)
+
 HERE = Path(__file__).resolve().parent
 
 
 def environment(world: World, runs: dict) -> dict:
     told = {"url": world.server.url, "token": world.token, "runs": runs, "repository": str(world.repository),
-            "packages": str(node_packages()), "chromium": chromium(), "pid": world.server.process.pid}
+            "packages": str(node_packages()), "chromium": chromium(), "pid": world.server.process.pid,
+            "ez": EZ, "data": str(world.server.data), "folder": str(world.sandbox.root)}
     return {**os.environ, "EZ_CONSOLE": json.dumps(told)}
 
 

@@ -23,7 +23,7 @@ export function AuthenticatorSetup({ offer }: { offer: TotpOffer }) {
     setRecovery((await post<{ recovery_codes: string[] }>("/v1/me/totp", { ticket: offer.ticket, code })).recovery_codes);
   };
   return (
-    <Form confirm="Confirm" act={(value) => confirm(value("code"))}>
+    <Form confirm="Confirm" command={() => "ez account totp"} act={(value) => confirm(value("code"))}>
       <QrCode text={offer.uri} />
       <ShownOnce what="the key" text={offer.secret}>Scan the picture with the app, or type this key.</ShownOnce>
       <Field label="The code that the app shows" name="code" autocomplete="one-time-code" />

@@ -1,6 +1,7 @@
 // What the server warns of, and what it was told to keep quiet about.
 import { get, path, post, remove } from "../api/client";
 import type { Alert, Alerts } from "../api/types";
+import { option } from "../lib/command";
 import { useLive } from "../lib/live";
 import { line, plain, shell } from "../lib/text";
 import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
@@ -21,7 +22,7 @@ function silence(alert: Alert): void {
   ask({
     title: `Silence ${alert.name}?`, text: "Nobody is told of it while it has these labels.", confirm: "Silence", comment: "Why",
     choice: { label: "For", required: true, options: () => Promise.resolve(Object.keys(SILENCES)) },
-    command: (_, time) => `ez alerts --silence ${shell(alert.name)}${pairs(alert.labels).map((pair) => ` --label ${shell(pair)}`).join("")} --for ${time}`,
+    command: (_, time) => `ez alerts --silence ${shell(alert.name)}${option("--label", ...pairs(alert.labels))} --for ${time}`,
     act: async (comment, time) => {
       await post("/v1/silences", { labels: { ...alert.labels, alertname: alert.name }, duration_s: SILENCES[time], comment });
       return `${alert.name} is silenced for ${time}`;

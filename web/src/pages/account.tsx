@@ -36,7 +36,7 @@ function Factors({ me }: { me: Me }) {
           {factors.includes("totp") && (
             <tr>
               <td>Authenticator app</td><td>{me.recovery_codes_left} recovery codes left</td>
-              <td class="right"><AskFirst verb="Remove" what="the app" act={() => remove("/v1/me/totp")} /></td>
+              <td class="right"><AskFirst verb="Remove" what="the app" command="ez account totp --remove" act={() => remove("/v1/me/totp")} /></td>
             </tr>
           )}
           {me.passkeys?.map((passkey) => (
@@ -77,7 +77,7 @@ export function AccountPage() {
     say("The password is changed; your other sessions have ended");
   };
   const askPassword = (): void => modal.open("Change the password",
-    <Form confirm="Change it" act={change}><Field label="Current password" name="current" autocomplete="current-password" /><NewPasswordFields /></Form>);
+    <Form confirm="Change it" command={() => "ez account password"} act={change}><Field label="Current password" name="current" autocomplete="current-password" /><NewPasswordFields /></Form>);
   return (
     <>
       <header class="of-page">

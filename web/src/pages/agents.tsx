@@ -1,6 +1,7 @@
 // Who works, on what, and for whom.
 import { get, path, post } from "../api/client";
 import type { Agent, Namespace, Page, Pause, Run, Task } from "../api/types";
+import { option } from "../lib/command";
 import { useLive } from "../lib/live";
 import { line, plain, shell } from "../lib/text";
 import { useTitle } from "../lib/title";
@@ -37,7 +38,7 @@ function pauseType(agent: Agent): void {
     title: paused ? `Give work to ${agent.type} again?` : `Pause all agents of type ${agent.type}?`,
     text: paused ? "" : "What runs is left to finish; nothing new is given to them.", confirm: paused ? "Resume" : "Pause",
     ...(paused ? {} : { comment: "Why" }),
-    command: (comment) => `ez ${verb} --agent-type ${shell(agent.type)}${comment === "" ? "" : ` -m ${shell(comment)}`}`,
+    command: (comment) => `ez ${verb} --agent-type ${shell(agent.type)}${option("-m", comment)}`,
     act: async (comment) => {
       await post(`/v1/${verb}`, { agent_type: agent.type, ...(comment === "" ? {} : { comment }) });
       return paused ? `${agent.type} gets work again` : `${agent.type} is paused`;

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { currentNamespace, get, path, post } from "../api/client";
 import type { Plan, Workflow } from "../api/types";
+import { literal } from "../lib/command";
 import { useLive } from "../lib/live";
 import { go } from "../lib/router";
 import { money, plain, shell } from "../lib/text";
@@ -77,7 +78,7 @@ export function PlanPage() {
   };
   return (
     <div class="plan">
-      <header class="of-page"><h1>Plan from a description</h1><Command text={`ez new ${description.length > 60 || description === "" ? "@description.md" : shell(description)}`} /></header>
+      <header class="of-page"><h1>Plan from a description</h1><Command text={`ez new ${shell(literal(description || "DESCRIPTION"))}`} /></header>
       <Form confirm={plan ? "Plan anew" : "Make a plan"} quiet={plan !== null} act={make}>
         <label>
           What is wanted

@@ -1,6 +1,7 @@
 // Topics of the queue and what died in them.
 import { get, path, post } from "../api/client";
 import type { DeadLetter, Page, Topic } from "../api/types";
+import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { bytes, count, line, plain, shell } from "../lib/text";
 import { useTitle } from "../lib/title";
@@ -45,7 +46,7 @@ export function Queues() {
     <>
       <header class="of-page"><h1>Queues</h1><Command text="ez queue list" /></header>
       <Trouble problem={topics.problem} />
-      {topics.data?.items.length === 0 && <Empty>There is no topic yet; the first message makes one: <code>ez queue publish orders.new '{"{}"}'</code></Empty>}
+      {topics.data?.items.length === 0 && <Empty>There is no topic yet; the first message makes one: <code>{inNamespace("ez queue publish orders.new '{}'")}</code></Empty>}
       {topics.data && topics.data.items.length > 0 && (
         <div class="scroll">
           <table class="rows" aria-label="Topics">

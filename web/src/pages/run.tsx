@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { get, path } from "../api/client";
 import type { Costs, FullRun, Page, RunArtifact } from "../api/types";
+import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { line, plain, shell } from "../lib/text";
 import { exact } from "../lib/time";
@@ -35,7 +36,7 @@ function RunFiles({ run }: { run: FullRun }) {
       {tasks.map((task) => (
         <section key={task} class="of-files"><h2><a href={path`/runs/${run.id}/tasks/${task}`}>{plain(task)}</a></h2><Artifacts items={files.data?.items.filter((item) => item.task === task) ?? []} /></section>
       ))}
-      {files.data?.next_cursor && <p class="soft">The first 500 are shown; <code>ez artifacts {run.id}</code> lists all.</p>}
+      {files.data?.next_cursor && <p class="soft">The first 500 are shown; <code>{inNamespace(`ez artifacts ${run.id}`)}</code> lists all.</p>}
     </>
   );
 }

@@ -2,9 +2,10 @@
 import { get, path, post } from "../api/client";
 import type { Page, Schedule } from "../api/types";
 import { newKey } from "../lib/browser";
+import { inNamespace, option } from "../lib/command";
 import { useLive } from "../lib/live";
 import { go } from "../lib/router";
-import { line, plain, shell } from "../lib/text";
+import { line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
@@ -16,7 +17,7 @@ function switchSchedule(schedule: Schedule): void {
   ask({
     title: paused ? `Let ${schedule.name} start runs again?` : `Pause ${schedule.name}?`,
     text: paused ? "" : "Times that pass meanwhile are not made up for.", confirm: paused ? "Resume" : "Pause", ...(paused ? {} : { comment: "Why" }),
-    command: (comment) => `ez schedule ${verb} ${schedule.name}${comment === "" ? "" : ` -m ${shell(comment)}`}`,
+    command: (comment) => `ez schedule ${verb} ${schedule.name}${option("-m", comment)}`,
     act: async (comment) => {
       await post(path`/v1/schedules/${schedule.name}/${verb}`, comment === "" ? {} : { comment });
       return paused ? `${schedule.name} goes on` : `${schedule.name} is paused`;
@@ -43,7 +44,7 @@ export function Schedules() {
     <>
       <header class="of-page"><h1>Schedules</h1><Command text="ez schedule list" /></header>
       <Trouble problem={found.problem} />
-      {found.data?.items.length === 0 && <Empty>Nothing starts by the calendar. <code>ez schedule set nightly --workflow checkup --cron '0 3 * * *'</code> makes a schedule.</Empty>}
+      {found.data?.items.length === 0 && <Empty>Nothing starts by the calendar. <code>{inNamespace("ez schedule set nightly --workflow checkup --cron '0 3 * * *'")}</code> makes a schedule.</Empty>}
       {found.data && found.data.items.length > 0 && (
         <div class="scroll">
           <table class="rows" aria-label="Schedules">

@@ -3,9 +3,10 @@ import { useState } from "preact/hooks";
 import { get, path, post, Problem } from "../api/client";
 import type { FullRun, Json, Page, Workflow, WorkflowInput } from "../api/types";
 import { newKey } from "../lib/browser";
+import { literal, option } from "../lib/command";
 import { useLive } from "../lib/live";
 import { go, usePlace } from "../lib/router";
-import { count, line, plain, shell } from "../lib/text";
+import { count, line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { say } from "../ui/dialog";
@@ -96,7 +97,7 @@ function Form({ workflow, first }: { workflow: Workflow; first: Record<string, s
       setBusy(false);
     }
   };
-  const words = Object.entries(given(inputs, values)).map(([name, value]) => ` --input ${shell(`${name}=${value}`)}`).join("");
+  const pairs = Object.entries(given(inputs, values)).map(([name, value]) => `${name}=${literal(value)}`);
   return (
     <form class="start" onSubmit={(event) => { event.preventDefault(); void start(); }}>
       {inputs.map((input) => (
@@ -112,7 +113,11 @@ function Form({ workflow, first }: { workflow: Workflow; first: Record<string, s
         </select>
       </div>
       <Trouble problem={problem} />
-      <footer><button type="submit" class="main" disabled={busy}>Start the run</button><Command text={`ez run ${workflow.name}.yaml${words}`} /></footer>
+      <footer><button type="submit" class="main" disabled={busy}>Start the run</button></footer>
+      <div class="same">
+        <Command text={`ez run FILE${option("--input", ...pairs)}${option("--priority", priority)}`} />
+        <p class="soft">does the same, with your file of this workflow as <code>FILE</code>.</p>
+      </div>
     </form>
   );
 }

@@ -2,6 +2,7 @@
 import { get, path, post, Problem } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
 import { copyText } from "../lib/browser";
+import { option } from "../lib/command";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import type { IconName } from "../ui/icons";
@@ -19,7 +20,7 @@ export function isOver(state: string): boolean {
   return state === "succeeded" || state === "failed" || state === "cancelled";
 }
 
-const withComment = (command: string) => (comment: string) => (comment === "" ? command : `${command} --comment ${shell(comment)}`);
+const withComment = (command: string) => (comment: string) => command + option("--comment", comment);
 const bodyOf = (comment: string): object => (comment === "" ? {} : { comment });
 
 function runAction(run: string, verb: string, said: string) {

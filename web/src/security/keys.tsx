@@ -1,9 +1,10 @@
 // API keys, for administrators.
 import { get, path, post, Problem, remove } from "../api/client";
 import type { Page } from "../api/types";
+import { option } from "../lib/command";
 import { useLive } from "../lib/live";
-import { plain } from "../lib/text";
-import { Button, Empty, Section, Time, Trouble } from "../ui/basics";
+import { plain, shell } from "../lib/text";
+import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
 import { AskFirst, Field, Form, ShownOnce, useModal, words, type FieldValues } from "../ui/form";
 import { Table } from "../ui/table";
 
@@ -15,6 +16,10 @@ interface ApiKey {
   state: string;
   expires_at: string;
   replaced_by?: string;
+}
+
+function createCommand(value: FieldValues): string {
+  return `ez key create ${shell(value("account") || "ACCOUNT")}${option("--label", value("label"))}${option("--scope", ...words(value("scopes")))}${option("--ttl", `${value("days").trim()}d`)}`;
 }
 
 export function ApiKeys() {
@@ -30,14 +35,14 @@ export function ApiKeys() {
     await issue("/v1/keys", { account: value("account"), label: value("label"), scopes: words(value("scopes")), ttl_s: days * 86_400 });
   };
   const askForKey = (): void => modal.open("A new API key",
-    <Form confirm="Make it" act={create}>
+    <Form confirm="Make it" command={createCommand} act={create}>
       <Field label="Account" name="account" />
       <Field label="What it is for" name="label" optional />
       <Field label="Scopes, like run.read or run.*; none: no limit" name="scopes" optional />
       <Field label="Days until it expires" name="days" given="90" />
     </Form>);
   return (
-    <Section title="API keys" aside={data && <Button kind="main" onClick={askForKey}>Make a key</Button>}>
+    <Section title="API keys" aside={data && <span class="offers"><Command text="ez key list" /><Button kind="main" onClick={askForKey}>Make a key</Button></span>}>
       <Trouble problem={problem} />
       {data?.items.length === 0 && <Empty>No API keys yet. A key acts as its account.</Empty>}
       {data && data.items.length > 0 && (
@@ -47,8 +52,8 @@ export function ApiKeys() {
               <td><code>{key.id}</code> <span class="soft">{plain(key.label)}</span></td>
               <td>{key.account}</td><td>{key.scopes.join(", ") || "all"}</td><td>{key.state}</td><td><Time at={key.expires_at} /></td>
               <td class="right">
-                {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
-                <AskFirst verb="Revoke" what={key.id} act={() => remove(path`/v1/keys/${key.id}`)} />
+                {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." command={`ez key rotate ${key.id}`} act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
+                <AskFirst verb="Revoke" what={key.id} command={`ez key revoke ${key.id}`} act={() => remove(path`/v1/keys/${key.id}`)} />
               </td>
             </tr>
           ))}

@@ -1,6 +1,7 @@
 // The secrets of the namespace by name. Their values never come to a browser.
 import { get } from "../api/client";
 import type { Page } from "../api/types";
+import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { usePlace, withQuery } from "../lib/router";
 import { plain } from "../lib/text";
@@ -19,7 +20,7 @@ export function Secrets() {
   return (
     <Section title="Secrets" aside={<Command text="ez secrets list" />}>
       <Trouble problem={problem} />
-      {data?.items.length === 0 && <Empty>This namespace has no secrets. <code>ez secrets set NAME</code> stores one.</Empty>}
+      {data?.items.length === 0 && <Empty>This namespace has no secrets. <code>{inNamespace("ez secrets set NAME")}</code> stores one.</Empty>}
       {data && data.items.length > 0 && (
         <Table label="Secrets" columns={["Name", "Version", "Changed"]}>
           {data.items.map((secret) => <tr key={secret.name}><td><b>{plain(secret.name)}</b></td><td class="number">{secret.version}</td><td><Time at={secret.updated_at} /></td></tr>)}

@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Problem } from "../api/client";
 import { copyText } from "../lib/browser";
+import { inNamespace } from "../lib/command";
 import { useNow } from "../lib/live";
 import { money, plain } from "../lib/text";
 import { ago, duration, exact } from "../lib/time";
@@ -38,10 +39,11 @@ export function Copy({ text, what }: { text: string; what: string }) {
 
 // What to type for the same.
 export function Command({ text }: { text: string }) {
+  const whole = inNamespace(text);
   return (
     <span class="command">
-      <code>{plain(text)}</code>
-      <Copy text={text} what="the command" />
+      <code>{plain(whole)}</code>
+      <Copy text={whole} what="the command" />
     </span>
   );
 }

@@ -1,10 +1,10 @@
 // Forms that send something and show why it was refused, alone or in a dialog.
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { asProblem, Problem } from "../api/client";
 import { refresh } from "../lib/refresh";
 import { plain } from "../lib/text";
-import { Button, Copy } from "./basics";
+import { Button, Command, Copy } from "./basics";
 import { ask } from "./dialog";
 
 export type FieldValues = (name: string) => string;
@@ -39,23 +39,34 @@ export function newPassword(value: FieldValues): string {
 
 export const words = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
 
-export function Form({ confirm, act, quiet = false, children }: {
+function valuesOf(form: HTMLFormElement): FieldValues {
+  const data = new FormData(form);
+  return (name) => (data.get(name) as string | null) ?? "";
+}
+
+export function Form({ confirm, command, act, quiet = false, children }: {
   confirm: string;
+  command?: (value: FieldValues) => string; // the same in a terminal
   act: (value: FieldValues) => Promise<void>;
   quiet?: boolean;
   children?: ComponentChildren;
 }) {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
-  const send = (data: FormData): void => {
+  const form = useRef<HTMLFormElement>(null);
+  const [same, setSame] = useState("");
+  const changed = (): void => { if (command && form.current) setSame(command(valuesOf(form.current))); };
+  useLayoutEffect(changed, []);
+  const send = (value: FieldValues): void => {
     setBusy(true);
     setProblem(undefined);
-    act((name) => (data.get(name) as string | null) ?? "").catch((error: unknown) => setProblem(asProblem(error))).finally(() => setBusy(false));
+    act(value).catch((error: unknown) => setProblem(asProblem(error))).finally(() => setBusy(false));
   };
   return (
-    <form onSubmit={(event) => { event.preventDefault(); send(new FormData(event.currentTarget)); }}>
+    <form ref={form} onInput={changed} onSubmit={(event) => { event.preventDefault(); send(valuesOf(event.currentTarget)); }}>
       {children}
       {problem && <div role="alert"><p class="wrong">{plain(problem.message)}</p><p class="soft">{plain(problem.hint)}</p></div>}
+      {same !== "" && <Command text={same} />}
       <button type="submit" class={quiet ? "plain" : "main"} disabled={busy}>{confirm}</button>
     </form>
   );
@@ -91,6 +102,7 @@ export function ShownOnce({ what, text, children }: { what: string; text: string
 }
 
 // A button that asks before it takes something away.
-export function AskFirst({ verb, what, text = "", act }: { verb: string; what: string; text?: string; act: () => Promise<unknown> }) {
-  return <Button kind="bare" onClick={() => ask({ title: `${verb} ${what}?`, text, confirm: verb, danger: true, act: () => act().then(() => "Done") })}>{verb}</Button>;
+export function AskFirst({ verb, what, text = "", command, act }: { verb: string; what: string; text?: string; command?: string; act: () => Promise<unknown> }) {
+  const question = { title: `${verb} ${what}?`, text, confirm: verb, danger: true, act: () => act().then(() => "Done") };
+  return <Button kind="bare" onClick={() => ask(command === undefined ? question : { ...question, command: () => command })}>{verb}</Button>;
 }
