@@ -52,6 +52,29 @@ test("an agent shows its work, its type is paused and resumed, and the task is c
   assert.equal((await api("GET", `/v1/runs/${run}/tasks/work`)).state, "cancelled");
 });
 
+test("all dead letters are counted, given back and discarded, also more than are shown", async () => {
+  const buryAll = async () => {
+    for (let left = 130; left > 0;) {
+      const { deliveries } = await api("POST", "/v1/queues/mails/take", { group: "post", max: 100, wait_ms: 30_000 });
+      assert.notEqual(deliveries.length, 0, `${left} messages do not come`);
+      await api("POST", "/v1/deliveries/settle", { bury: deliveries.map(({ tag }) => ({ tag, reason: "no such address" })) });
+      left -= deliveries.length;
+    }
+  };
+  await api("POST", "/v1/queues/mails/messages", { messages: Array.from({ length: 130 }, (_, number) => ({ payload: `mail ${number}` })) });
+  for (const [button, answer, verb, said] of [["Give all back", "Give back", "redrive", "given back"], ["Discard all", "Discard", "discard", "discarded"]]) {
+    await go("/start");
+    await buryAll();
+    await go("/queues");
+    await page.getByRole("heading", { name: /Dead letters\s*130/ }).waitFor();
+    await press(button);
+    await see(`ez dlq ${verb} --all`, dialog);
+    await press(answer, dialog);
+    await see(`130 dead letters ${said}`);
+    assert.deepEqual((await api("GET", "/v1/dead-letters")).items, []);
+  }
+});
+
 test("a conversation has the words of model and person as text, and its calls folded", async () => {
   const lines = Buffer.from([
     { type: "reply", content: [{ type: "text", text: "<script>alert(1)</script>\u001b[2J\u202e" }] },

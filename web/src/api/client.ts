@@ -23,7 +23,7 @@ export function asProblem(error: unknown): Problem {
 
 export const UNREACHABLE = "UNREACHABLE";
 
-type Query = Record<string, string | number | undefined>;
+export type Query = Record<string, string | number | undefined>;
 
 let namespace = "default";
 export function currentNamespace(): string {

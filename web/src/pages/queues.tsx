@@ -1,6 +1,7 @@
 // Topics of the queue and what died in them.
-import { get, path, post } from "../api/client";
-import type { DeadLetter, Page, Topic } from "../api/types";
+import { path, post } from "../api/client";
+import { getPages } from "../api/pages";
+import type { DeadLetter, Topic } from "../api/types";
 import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { bytes, count, line, plain, shell } from "../lib/text";
@@ -23,36 +24,66 @@ function switchTopic(topic: Topic): void {
   });
 }
 
-function settle(verb: "redrive" | "discard", letters: DeadLetter[]): void {
-  const numbers = letters.map((letter) => letter.number);
-  const what = letters.length === 1 ? `dead letter ${numbers[0] ?? ""}` : count(letters.length, "dead letter");
+const SHOWN_TOPICS = 500;
+const SHOWN_LETTERS = 100;
+const AT_ONCE = 10_000; // dead letters that the server settles for one request
+
+type Verb = "redrive" | "discard";
+
+async function send(verb: Verb, which: object): Promise<number> {
+  const answer = await post<{ redriven?: number; discarded?: number }>(`/v1/dead-letters/${verb}`, which);
+  return answer.redriven ?? answer.discarded ?? 0;
+}
+
+// `act` gives how many it settled.
+function settle(verb: Verb, what: string, operand: string, act: () => Promise<number>): void {
   const discards = verb === "discard";
   ask({
     title: discards ? `Discard ${what}?` : `Give ${what} back?`, text: discards ? "For good." : "They come again at the end of their topic, with new attempts.",
-    confirm: discards ? "Discard" : "Give back", danger: discards, command: () => `ez dlq ${verb} ${numbers.slice(0, 10).join(" ")}${numbers.length > 10 ? " …" : ""}`,
-    act: async () => {
-      await post(`/v1/dead-letters/${verb}`, { numbers });
-      return discards ? `${what} discarded` : `${what} given back`;
-    },
+    confirm: discards ? "Discard" : "Give back", danger: discards, command: () => `ez dlq ${verb} ${operand}`,
+    act: async () => `${count(await act(), "dead letter")} ${discards ? "discarded" : "given back"}`,
   });
+}
+
+function settleOne(verb: Verb, { number }: DeadLetter): void {
+  settle(verb, `dead letter ${number}`, String(number), () => send(verb, { numbers: [number] }));
+}
+
+function settleAll(verb: Verb, total: number): void {
+  settle(verb, `all ${count(total, "dead letter")}`, "--all", async () => {
+    let done = 0;
+    for (;;) {
+      const more = await send(verb, { all: true, limit: AT_ONCE });
+      done += more;
+      if (more < AT_ONCE || done >= total) return done; // what is given back may die again at once
+    }
+  });
+}
+
+// The list of dead letters does not say how long it is; the topics do.
+async function readQueues(signal: AbortSignal): Promise<{ topics: Topic[]; letters: DeadLetter[]; total: number }> {
+  const [topics, dead] = await Promise.all([
+    getPages<Topic>("/v1/queues", {}, Infinity, signal), getPages<DeadLetter>("/v1/dead-letters", {}, SHOWN_LETTERS, signal),
+  ]);
+  const counted = dead.next_cursor === null ? 0 : topics.items.reduce((sum, topic) => sum + topic.dead, 0);
+  return { topics: topics.items, letters: dead.items, total: Math.max(counted, dead.items.length) };
 }
 
 export function Queues() {
   useTitle("Queues");
-  const topics = useLive("topics", (signal) => get<Page<Topic>>("/v1/queues", { limit: 500 }, signal), EVERY_MS);
-  const dead = useLive("dead", (signal) => get<Page<DeadLetter>>("/v1/dead-letters", { limit: 100 }, signal), EVERY_MS);
-  const letters = dead.data?.items ?? [];
+  const { data, problem } = useLive("queues", readQueues, EVERY_MS);
+  const { topics = [], letters = [], total = 0 } = data ?? {};
   return (
     <>
       <header class="of-page"><h1>Queues</h1><Command text="ez queue list" /></header>
-      <Trouble problem={topics.problem} />
-      {topics.data?.items.length === 0 && <Empty>There is no topic yet; the first message makes one: <code>{inNamespace("ez queue publish orders.new '{}'")}</code></Empty>}
-      {topics.data && topics.data.items.length > 0 && (
+      <Trouble problem={problem} />
+      {data && topics.length === 0 && <Empty>There is no topic yet; the first message makes one: <code>{inNamespace("ez queue publish orders.new '{}'")}</code></Empty>}
+      {topics.length > 0 && (
         <div class="scroll">
           <table class="rows" aria-label="Topics">
             <thead><tr><th>Topic</th><th class="right">Wait</th><th class="right">Out</th><th class="right wide">Delayed</th><th class="right wide">Published</th><th class="right wide">Size</th><th class="right">Dead</th><th class="wide">At</th><th><span class="unseen">Actions</span></th></tr></thead>
             <tbody>
-              {topics.data.items.map((topic) => (
+              {topics.slice(0, SHOWN_TOPICS).map((topic) => (
                 <tr key={topic.topic}>
                   <td><span class="state"><Mark tone={topic.paused ? "hold" : topic.in_flight > 0 ? "run" : "idle"} /> <b>{line(topic.topic, 80)}</b></span></td>
                   <td class="right number">{topic.ready.toLocaleString("en")}</td>
@@ -69,14 +100,14 @@ export function Queues() {
           </table>
         </div>
       )}
-      <Section title="Dead letters" count={letters.length} aside={letters.length > 1 ? (
+      {topics.length > SHOWN_TOPICS && <p class="soft further">These are the first {SHOWN_TOPICS} of {count(topics.length, "topic")}.</p>}
+      <Section title="Dead letters" count={total} aside={total > 1 ? (
         <span class="buttons">
-          <Button icon="again" onClick={() => settle("redrive", letters)}>Give all back</Button>
-          <Button kind="danger" onClick={() => settle("discard", letters)}>Discard all</Button>
+          <Button icon="again" onClick={() => settleAll("redrive", total)}>Give all back</Button>
+          <Button kind="danger" onClick={() => settleAll("discard", total)}>Discard all</Button>
         </span>
       ) : <Command text="ez dlq list" />}>
-        <Trouble problem={dead.problem} />
-        {dead.data && letters.length === 0 && <Empty>No message has died.</Empty>}
+        {data && letters.length === 0 && <Empty>No message has died.</Empty>}
         <div class="decisions">{letters.map((letter) => (
           <article class="decision" key={letter.number}>
             <Mark tone="bad" />
@@ -86,11 +117,12 @@ export function Queues() {
               <details><summary>The message {shell(letter.message.id)}</summary><pre>{plain(letter.message.payload ?? letter.message.payload_base64 ?? "")}</pre></details>
             </div>
             <div class="buttons">
-              <Button icon="again" onClick={() => settle("redrive", [letter])}>Give back</Button>
-              <Button kind="danger" onClick={() => settle("discard", [letter])}>Discard</Button>
+              <Button icon="again" onClick={() => settleOne("redrive", letter)}>Give back</Button>
+              <Button kind="danger" onClick={() => settleOne("discard", letter)}>Discard</Button>
             </div>
           </article>
         ))}</div>
+        {total > letters.length && <p class="soft further">These are the oldest {letters.length}; <code>{inNamespace("ez dlq list")}</code> has all.</p>}
       </Section>
     </>
   );
