@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Arrival } from "./account/arrival";
 import { SecondFactor } from "./account/second-factor";
 import { get, Problem } from "./api/client";
+import { followRuns } from "./api/run-feed";
 import { currentToken, signOut } from "./api/session";
 import type { Status } from "./api/types";
 import { useLive } from "./lib/live";
@@ -21,7 +22,7 @@ import { Schedules } from "./pages/schedules";
 import { SecurityPage } from "./pages/security";
 import { SignIn } from "./pages/sign-in";
 import { StartForm, Workflows } from "./pages/start";
-import { useWaiting, Waiting } from "./pages/waiting";
+import { useWaiting, Waiting, type Waits } from "./pages/waiting";
 import { Empty } from "./ui/basics";
 import { Dialogs } from "./ui/dialog";
 import { Icon } from "./ui/icons";
@@ -31,10 +32,10 @@ import { useNotices } from "./ui/notify";
 import { openPalette, Palette, PLACES } from "./ui/palette";
 import { ThemeButton } from "./ui/theme";
 
-function View({ place }: { place: Place }) {
+function View({ place, waiting }: { place: Place; waiting: Waits }) {
   const [first = "", second = "", third = "", fourth = ""] = place.parts;
-  if (first === "") return <Home />;
-  if (first === "waiting") return <Waiting />;
+  if (first === "") return <Home waiting={waiting} />;
+  if (first === "waiting") return <Waiting waiting={waiting} />;
   if (first === "runs") return second === "" ? <Runs /> : <RunPage key={second} id={second} view={third} task={fourth} />;
   if (first === "start") return second === "" ? <Workflows /> : <StartForm key={second} name={second} />;
   if (first === "plan") return <PlanPage />;
@@ -48,8 +49,7 @@ function View({ place }: { place: Place }) {
   return <Empty>There is no such page. <a href="/">Go home</a></Empty>;
 }
 
-function Rail({ first }: { first: string }) {
-  const waiting = useWaiting();
+function Rail({ first, waiting }: { first: string; waiting: Waits }) {
   const asked = waiting.data?.items.length ?? 0;
   useNotices(waiting.data?.items);
   useEffect(() => countWaiting(asked), [asked]);
@@ -72,6 +72,9 @@ function Rail({ first }: { first: string }) {
 
 function Signed({ refuse }: { refuse: () => void }) {
   const place = usePlace();
+  const waiting = useWaiting();
+  const ofOneRun = place.parts[0] === "runs" && place.parts.length > 1; // has streams of its own, and connections are few
+  useEffect(() => (ofOneRun ? undefined : followRuns()), [ofOneRun]);
   const status = useLive("status", (signal) => get<Status>("/v1/status", {}, signal), 15_000);
   const problem = status.problem;
   useEffect(() => {
@@ -81,10 +84,10 @@ function Signed({ refuse }: { refuse: () => void }) {
   return (
     <>
       <a class="skip" href="#content">Skip to the content</a>
-      <Rail first={place.parts[0] ?? ""} />
+      <Rail first={place.parts[0] ?? ""} waiting={waiting} />
       <main id="content" tabIndex={-1}>
         {trouble && <p class="banner" role="alert">{trouble} This page goes on by itself.</p>}
-        <View place={place} />
+        <View place={place} waiting={waiting} />
       </main>
       <Dialogs />
       <SecondFactor />

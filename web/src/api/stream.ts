@@ -1,7 +1,7 @@
 // Server-sent events over fetch, which can send a token. Comes back by itself with the id of the last event, so that
 // nothing is lost and nothing comes twice.
 import { onRefresh } from "../lib/refresh";
-import { asProblem, request } from "./client";
+import { asProblem, request, type Problem } from "./client";
 
 export interface StreamEvent {
   id: string;
@@ -76,7 +76,7 @@ async function rest(ms: number): Promise<void> {
 }
 
 // Until `end`, or until the returned function is called. `lost` hears of breaks.
-export function follow(target: string, query: Record<string, string | number>, seen: (event: StreamEvent) => void, lost: () => void): () => void {
+export function follow(target: string, query: Record<string, string | number>, seen: (event: StreamEvent) => void, lost: (problem: Problem) => void): () => void {
   const stop = new AbortController();
   const stopped = (): boolean => stop.signal.aborted;
   const go = async (): Promise<void> => {
@@ -92,8 +92,9 @@ export function follow(target: string, query: Record<string, string | number>, s
         if (over) return;
       } catch (error) {
         if (stopped()) return;
-        lost();
-        if (!asProblem(error).passes) return;
+        const problem = asProblem(error);
+        lost(problem);
+        if (!problem.passes) return;
       }
       await rest(pause);
       pause = Math.min(pause * 2, MOST_PAUSE_MS);

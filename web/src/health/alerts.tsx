@@ -2,7 +2,7 @@
 import { get, path, post, remove } from "../api/client";
 import type { Alert, Alerts } from "../api/types";
 import { option } from "../lib/command";
-import { useLive } from "../lib/live";
+import { POLL_MS, useLive } from "../lib/live";
 import { line, plain, shell } from "../lib/text";
 import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
@@ -37,8 +37,8 @@ function unsilence(id: number): void {
   });
 }
 
-export function AlertsView({ every }: { every: number }) {
-  const { data, problem } = useLive("alerts", (signal) => get<Alerts>("/v1/alerts", {}, signal), every);
+export function AlertsView() {
+  const { data, problem } = useLive("alerts", (signal) => get<Alerts>("/v1/alerts", {}, signal), POLL_MS);
   return (
     <>
       <Section title="Alerts" count={data?.alerts.length} aside={<Command text="ez alerts" />}>

@@ -9,11 +9,12 @@ export interface Live<T> {
   again: () => void;
 }
 
+export const POLL_MS = 5000; // for what changes without an event
 const RETRY_MS = 2000;
 
 // `load` runs anew when `key` changes (null: not now), every `every` ms while the page is visible (`unseen`: also while it
 // is not), at each refresh and on again(). One runs at a time, so an older answer never replaces a newer one.
-export function useLive<T>(key: string | null, load: (signal: AbortSignal) => Promise<T>, every = 0, unseen = false): Live<T> {
+export function useLive<T>(key: string | null, load: (signal: AbortSignal) => Promise<T>, every: number | (() => number) = 0, unseen = false): Live<T> {
   const [state, setState] = useState<{ key: string | null; data?: T; problem?: Problem }>({ key });
   const given = useRef({ load, every });
   given.current = { load, every };
@@ -34,7 +35,8 @@ export function useLive<T>(key: string | null, load: (signal: AbortSignal) => Pr
         if (!stop.signal.aborted) setState((before) => (before.key === key ? { ...before, problem } : { key, problem }));
         if (problem.passes) return RETRY_MS;
       }
-      return given.current.every;
+      const pause = given.current.every;
+      return typeof pause === "number" ? pause : pause();
     };
     const run = (): void => {
       if (stop.signal.aborted || (document.hidden && !unseen) || ++asked > 1) return;

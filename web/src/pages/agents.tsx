@@ -2,13 +2,13 @@
 import { get, path, post } from "../api/client";
 import type { Agent, Namespace, Page, Pause, Run, Task } from "../api/types";
 import { option } from "../lib/command";
-import { useLive } from "../lib/live";
+import { useFollowed } from "../lib/followed";
+import { POLL_MS, useLive } from "../lib/live";
 import { line, plain, shell } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
 import { Mark } from "../ui/state";
-import { EVERY_MS } from "./waiting";
 
 const MOST_RUNS = 20; // whose running tasks are asked for
 
@@ -48,8 +48,8 @@ function pauseType(agent: Agent): void {
 
 export function Agents() {
   useTitle("Agents");
-  const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), EVERY_MS);
-  const work = useLive("work", workByAgent, EVERY_MS);
+  const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), POLL_MS);
+  const work = useFollowed("work", workByAgent, () => true);
   const shares = useLive("namespaces", (signal) => get<Page<Namespace>>("/v1/namespaces", { namespace: "*", limit: 200 }, signal), 10_000);
   const pauses = useLive("pauses", (signal) => get<Page<Pause>>("/v1/pauses", {}, signal), 10_000);
   return (

@@ -1,16 +1,17 @@
 // What all runs cost, by model and key, and the budgets that are in force.
 import { get } from "../api/client";
 import type { Costs, Page, Run } from "../api/types";
+import { useFollowed } from "../lib/followed";
 import { useLive } from "../lib/live";
 import { useTitle } from "../lib/title";
 import { Command, Section, Trouble } from "../ui/basics";
 import { CostTable } from "../ui/costs";
-import { RunRows } from "./rows";
+import { anyLive, RunRows } from "./rows";
 
 export function CostsPage() {
   useTitle("Costs");
   const costs = useLive("costs", (signal) => get<Costs>("/v1/costs", {}, signal), 10_000);
-  const live = useLive("budgets", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 200 }, signal), 5000);
+  const live = useFollowed("budgets", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 200 }, signal), anyLive);
   const with_budget = (live.data?.items ?? []).filter((run) => run.budget_microusd)
     .sort((a, b) => (b.cost_microusd ?? 0) / (b.budget_microusd ?? 1) - (a.cost_microusd ?? 0) / (a.budget_microusd ?? 1));
   return (

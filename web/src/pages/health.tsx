@@ -2,13 +2,12 @@
 import { get } from "../api/client";
 import type { Finding } from "../api/types";
 import { AlertsView } from "../health/alerts";
-import { useLive } from "../lib/live";
+import { POLL_MS, useLive } from "../lib/live";
 import { line, plain, words } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Command, Section, Time, Trouble } from "../ui/basics";
 import { Mark, type Tone } from "../ui/state";
 import { Table } from "../ui/table";
-import { EVERY_MS } from "./waiting";
 
 const MOST_SHOWN = 200;
 
@@ -19,12 +18,12 @@ function toneOf(finding: Finding): Tone {
 
 export function HealthPage() {
   useTitle("Health");
-  const { data, problem } = useLive("health", (signal) => get<{ findings: Finding[] }>("/v1/health", {}, signal), EVERY_MS);
+  const { data, problem } = useLive("health", (signal) => get<{ findings: Finding[] }>("/v1/health", {}, signal), POLL_MS);
   const findings = [...(data?.findings ?? [])].sort((one, other) => Number(one.problem === null) - Number(other.problem === null));
   return (
     <>
       <header class="of-page"><h1>Health</h1></header>
-      <AlertsView every={EVERY_MS} />
+      <AlertsView />
       <Section title="Checks" count={findings.length} aside={<Command text="ez health" />}>
         <Trouble problem={problem} />
         {findings.length > 0 && (

@@ -1,17 +1,18 @@
 // What a person wants to know first: what waits for me, what runs, what went wrong, what does it cost.
+import { useEffect } from "preact/hooks";
 import { get } from "../api/client";
+import { getPages } from "../api/pages";
 import type { Agent, Page, Run } from "../api/types";
-import { useLive } from "../lib/live";
+import { useFollowed } from "../lib/followed";
 import { count, money } from "../lib/text";
 import { startOfToday } from "../lib/time";
 import { useTitle } from "../lib/title";
 import { Empty, Section, Trouble } from "../ui/basics";
-import { RunRows } from "./rows";
-import { Decision, EVERY_MS, useWaiting } from "./waiting";
+import { anyLive, RunRows } from "./rows";
+import { Decision, useFresh, type Waits } from "./waiting";
 
 const SHOWN = 8;
-const SLOW_MS = 10_000;
-const MOST_PAGES = 4;
+const MOST_ADDED = 2000; // runs of today
 
 interface Today {
   cost: number;
@@ -20,16 +21,8 @@ interface Today {
 }
 
 async function today(signal: AbortSignal): Promise<Today> {
-  const sum: Today = { cost: 0, runs: 0, more: false };
-  let cursor: string | undefined;
-  for (let page = 0; page < MOST_PAGES; page++) {
-    const found: Page<Run> = await get<Page<Run>>("/v1/runs", { created_from: startOfToday(), limit: 500, cursor }, signal);
-    for (const run of found.items) sum.cost += run.cost_microusd ?? 0;
-    sum.runs += found.items.length;
-    if (!found.next_cursor) return sum;
-    cursor = found.next_cursor;
-  }
-  return { ...sum, more: true };
+  const { items, next_cursor } = await getPages<Run>("/v1/runs", { created_from: startOfToday() }, MOST_ADDED, signal);
+  return { cost: items.reduce((sum, run) => sum + (run.cost_microusd ?? 0), 0), runs: items.length, more: next_cursor !== null };
 }
 
 function Figure({ name, value, href, note, tone }: { name: string; value: string; href: string; note?: string | undefined; tone?: string | undefined }) {
@@ -42,13 +35,15 @@ function Figure({ name, value, href, note, tone }: { name: string; value: string
   );
 }
 
-export function Home() {
+export function Home({ waiting }: { waiting: Waits }) {
   useTitle("");
-  const waiting = useWaiting();
-  const live = useLive("live", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 50 }, signal), EVERY_MS);
-  const failed = useLive("failed", (signal) => get<Page<Run>>("/v1/runs", { state: "failed", finished_from: startOfToday(), limit: 50 }, signal), SLOW_MS);
-  const money_today = useLive(live.data ? "today" : null, today, SLOW_MS); // the heaviest comes last
-  const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), EVERY_MS);
+  useFresh(waiting);
+  const live = useFollowed("live", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 50 }, signal), anyLive);
+  const failed = useFollowed("failed", (signal) => get<Page<Run>>("/v1/runs", { state: "failed", finished_from: startOfToday(), limit: 50 }, signal));
+  const money_today = useFollowed(live.data ? "today" : null, today); // the heaviest comes last
+  const busy = live.data !== undefined && anyLive(live.data);
+  const agents = useFollowed("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), () => busy);
+  useEffect(() => { if (busy) agents.again(); }, [busy]);
   const asked = waiting.data?.items ?? [];
   const runs = live.data?.items ?? [];
   const broken = failed.data?.items ?? [];

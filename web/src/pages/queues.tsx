@@ -3,13 +3,12 @@ import { path, post } from "../api/client";
 import { getPages } from "../api/pages";
 import type { DeadLetter, Topic } from "../api/types";
 import { inNamespace } from "../lib/command";
-import { useLive } from "../lib/live";
+import { POLL_MS, useLive } from "../lib/live";
 import { bytes, count, line, plain, shell } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
 import { Mark } from "../ui/state";
-import { EVERY_MS } from "./waiting";
 
 function switchTopic(topic: Topic): void {
   const verb = topic.paused ? "resume" : "pause";
@@ -71,7 +70,7 @@ async function readQueues(signal: AbortSignal): Promise<{ topics: Topic[]; lette
 
 export function Queues() {
   useTitle("Queues");
-  const { data, problem } = useLive("queues", readQueues, EVERY_MS);
+  const { data, problem } = useLive("queues", readQueues, POLL_MS);
   const { topics = [], letters = [], total = 0 } = data ?? {};
   return (
     <>

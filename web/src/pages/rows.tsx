@@ -1,12 +1,15 @@
 // Runs as rows, the same in every list.
 import { path } from "../api/client";
-import type { Run } from "../api/types";
+import type { Page, Run } from "../api/types";
 import { count, line, words } from "../lib/text";
+import { isOver } from "../run/actions";
 import { Lasted, Spent, Time } from "../ui/basics";
 import { State, toneOf, type Tone } from "../ui/state";
 
 const ORDER: Tone[] = ["good", "run", "ask", "bad", "hold", "idle"];
 const NO_STATE = new Set(["total", "open"]);
+
+export const anyLive = (runs: Page<Run>): boolean => runs.items.some((run) => !isOver(run.state));
 
 // How far a run is: its tasks by what became of them.
 export function Progress({ counts }: { counts: Record<string, number> | undefined }) {

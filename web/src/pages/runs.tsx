@@ -1,14 +1,13 @@
 // All runs, live and finished, with the filters of `ez ps`. The filters are the query of the address.
 import { useEffect, useState } from "preact/hooks";
-import { get } from "../api/client";
-import type { Page, Run } from "../api/types";
-import { useLive } from "../lib/live";
+import { getPages } from "../api/pages";
+import type { Run } from "../api/types";
+import { useFollowed } from "../lib/followed";
 import { go, usePlace, withQuery } from "../lib/router";
 import { shell } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Trouble } from "../ui/basics";
-import { RunRows } from "./rows";
-import { EVERY_MS } from "./waiting";
+import { anyLive, RunRows } from "./rows";
 
 const STATES = ["", "live", "succeeded", "failed", "paused", "cancelled"];
 const FIELDS: { name: string; option: string; label: string; hint: string }[] = [
@@ -28,17 +27,8 @@ function queryOf(filter: Record<string, string>): Record<string, string> {
   return label && equals > 0 ? { ...others, [`label[${label.slice(0, equals)}]`]: label.slice(equals + 1) } : others;
 }
 
-// All are read anew each time: new runs push older ones from one page into the next.
-async function firstPages(filter: Record<string, string>, pages: number, signal: AbortSignal): Promise<Page<Run>> {
-  const all: Page<Run> = { items: [], next_cursor: "" };
-  for (let page = 0; page < pages && all.next_cursor !== null; page++) {
-    const found = await get<Page<Run>>("/v1/runs", { ...queryOf(filter), limit: page === 0 ? 50 : 100, cursor: all.next_cursor }, signal);
-    all.items.push(...found.items);
-    all.next_cursor = found.next_cursor;
-  }
-  return all;
-}
-
+const FIRST = 50; // runs
+const MORE = 100;
 const WAIT_MS = 250; // after the last key
 
 function Field({ name, label, hint, wide = false }: { name: string; label: string; hint: string; wide?: boolean }) {
@@ -69,10 +59,11 @@ export function Runs() {
     if (value) filter[name] = value;
   }
   const key = JSON.stringify(filter);
-  const [more, setMore] = useState({ key, pages: 1 });
-  const pages = more.key === key ? more.pages : 1;
-  const { data, problem, again } = useLive(key, (signal) => firstPages(filter, pages, signal), EVERY_MS * pages);
-  useEffect(() => { if (pages > 1) again(); }, [pages]);
+  const [more, setMore] = useState({ key, most: FIRST });
+  const most = more.key === key ? more.most : FIRST;
+  // All are read anew each time: new runs push older ones from one page into the next.
+  const { data, problem, again } = useFollowed(key, (signal) => getPages<Run>("/v1/runs", queryOf(filter), most, signal), anyLive);
+  useEffect(() => { if (most > FIRST) again(); }, [most]);
   const runs = data?.items ?? [];
   const extra = FIELDS.filter((field) => filter[field.name]);
   const command = ["ez ps", ...(filter["state"] ? [`--state ${filter["state"]}`] : ["--all"]), ...(filter["text"] ? [`--text ${shell(filter["text"])}`] : []),
@@ -95,7 +86,7 @@ export function Runs() {
       <Trouble problem={problem} />
       {runs.length > 0 && <RunRows runs={runs} label="Runs" />}
       {data && runs.length === 0 && <Empty>No run is like this. {key !== "{}" && <a href="/runs">Show all</a>}</Empty>}
-      {data?.next_cursor && <p class="center"><Button onClick={() => setMore({ key, pages: pages + 1 })}>Show more</Button></p>}
+      {data?.next_cursor && <p class="center"><Button onClick={() => setMore({ key, most: most + MORE })}>Show more</Button></p>}
     </>
   );
 }

@@ -3,7 +3,7 @@ import { get, path, post } from "../api/client";
 import type { Page, Schedule } from "../api/types";
 import { newKey } from "../lib/browser";
 import { inNamespace, option } from "../lib/command";
-import { useLive } from "../lib/live";
+import { useFollowed } from "../lib/followed";
 import { go } from "../lib/router";
 import { line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
@@ -39,7 +39,7 @@ function trigger(schedule: Schedule): void {
 
 export function Schedules() {
   useTitle("Schedules");
-  const found = useLive("schedules", (signal) => get<Page<Schedule>>("/v1/schedules", { limit: 500 }, signal), 5000);
+  const found = useFollowed("schedules", (signal) => get<Page<Schedule>>("/v1/schedules", { limit: 500 }, signal));
   return (
     <>
       <header class="of-page"><h1>Schedules</h1><Command text="ez schedule list" /></header>

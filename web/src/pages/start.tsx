@@ -4,7 +4,7 @@ import { get, path, post, Problem } from "../api/client";
 import type { FullRun, Json, Page, Workflow, WorkflowInput } from "../api/types";
 import { newKey } from "../lib/browser";
 import { literal, option } from "../lib/command";
-import { useLive } from "../lib/live";
+import { POLL_MS, useLive } from "../lib/live";
 import { go, usePlace } from "../lib/router";
 import { count, line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
@@ -15,7 +15,7 @@ const HINTS: Record<string, string> = { list: '["a", "b"]', map: '{"name": "valu
 
 export function Workflows() {
   useTitle("Start");
-  const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal), 5000);
+  const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal), POLL_MS);
   return (
     <>
       <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>

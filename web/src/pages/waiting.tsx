@@ -1,7 +1,9 @@
 // What waits for a person, and the decision where it is read.
+import { useEffect } from "preact/hooks";
 import { get, path } from "../api/client";
-import type { AgentQuestion, Approval, Page } from "../api/types";
-import { useLive } from "../lib/live";
+import type { AgentQuestion, Approval, Page, Run } from "../api/types";
+import { useFollowed } from "../lib/followed";
+import type { Live } from "../lib/live";
 import { line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Conflict } from "../review/conflict";
@@ -11,24 +13,33 @@ import { ask } from "../ui/dialog";
 import { NotifyButton, notifies } from "../ui/notify";
 import { Mark } from "../ui/state";
 
-export const EVERY_MS = 3000;
 const KINDS = { approval: "Approval", conflict: "Does not merge", review: "Work needs a review", test: "Test needs a review", failure: "Out of attempts" } as const;
 const DETAILS = { conflict: "What conflicts", review: "What is in doubt", test: "The test and how it fails" } as const;
 
 type Asked = AgentQuestion & { kind: "question"; message: string };
 
-async function allWaiting(signal: AbortSignal): Promise<Page<Approval | Asked>> {
+type AllWaiting = Page<Approval | Asked> & { any_live: boolean }; // a task of a live run may begin to wait at any time
+export type Waits = Live<AllWaiting>;
+
+async function allWaiting(signal: AbortSignal): Promise<AllWaiting> {
   const [approvals, questions] = await Promise.all([
     get<Page<Approval>>("/v1/approvals", { limit: 200 }, signal), get<Page<AgentQuestion>>("/v1/questions", { limit: 200 }, signal),
   ]);
   const asked = questions.items.map((one): Asked => ({ ...one, kind: "question", message: one.text }));
   // A task that has paused on its question is in both lists.
   const others = approvals.items.filter((item) => !asked.some((one) => one.run === item.run && one.task === item.task));
-  return { items: [...asked, ...others], next_cursor: approvals.next_cursor ?? questions.next_cursor };
+  const items = [...asked, ...others];
+  const any_live = items.length > 0 || (await get<Page<Run>>("/v1/runs", { state: "live", limit: 1 }, signal)).items.length > 0;
+  return { items, next_cursor: approvals.next_cursor ?? questions.next_cursor, any_live };
 }
 
-export function useWaiting() {
-  return useLive("waiting", allWaiting, EVERY_MS, notifies());
+export function useWaiting(): Waits {
+  return useFollowed("waiting", allWaiting, (found) => found.any_live, notifies());
+}
+
+// For a page that shows the list: the frame's may be some seconds old.
+export function useFresh(waiting: Waits): void {
+  useEffect(() => { if (waiting.data) waiting.again(); }, []);
 }
 
 function Origin({ item, kind }: { item: Approval | Asked; kind: string }) {
@@ -91,9 +102,9 @@ export function Decision({ item }: { item: Approval | Asked }) {
   );
 }
 
-export function Waiting() {
+export function Waiting({ waiting }: { waiting: Waits }) {
   useTitle("Waiting");
-  const waiting = useWaiting();
+  useFresh(waiting);
   return (
     <>
       <header class="of-page"><h1>Waits for a decision</h1><span class="grow" /><NotifyButton /><Command text="ez approvals" /></header>
