@@ -2,6 +2,7 @@
 import "./pages.mjs";
 import "./actions.mjs";
 import "./commands.mjs";
+import "./by-hand.mjs";
 import "./review.mjs";
 import "./log.mjs";
 import "./live.mjs";

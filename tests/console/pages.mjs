@@ -85,8 +85,9 @@ test("a merge that does not fit shows its lines, and the branch to take over", a
   await item.getByText("numbers.txt").first().waitFor();
   assert.deepEqual((await item.locator("figure pre").allInnerTexts()).slice(0, 3), ["ten", "10", "TEN"]);
   await item.getByRole("link", { name: "Review" }).click();
-  await confirm("Take over", "Copy it");
-  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `git switch ez/${runs.clash}.tasks/capitals.1`);
+  await page.waitForURL(/capitals/);
+  await confirm("Take over", "Copy the first");
+  assert.ok((await page.evaluate(() => navigator.clipboard.readText())).includes(` ez/${runs.clash}.tasks/capitals.1 `));
 });
 
 test("a task is retried by another agent, which is told something while it works", async () => {
@@ -98,6 +99,9 @@ test("a task is retried by another agent, which is told something while it works
   await page.getByRole("button", { name: "Try again" }).click();
   const work = await api("POST", "/v1/work", { agent, want: 1, wait_ms: 30_000 });
   assert.equal(work.tasks[0].task, "capitals");
+  await page.getByRole("button", { name: "Tell" }).waitFor();
+  await confirm("Take over", "Copy it");
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `ez attach ${runs.clash} capitals`);
   await page.getByRole("button", { name: "Tell" }).click();
   await page.getByLabel("Your words").fill("Keep the word.");
   await page.getByRole("dialog").getByRole("button", { name: "Tell" }).click();

@@ -4,11 +4,12 @@ import { get, path } from "../api/client";
 import type { Costs, FullRun, Page, RunArtifact } from "../api/types";
 import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
-import { line, plain, shell } from "../lib/text";
+import { line, plain } from "../lib/text";
 import { exact } from "../lib/time";
 import { useTitle } from "../lib/title";
 import { isOver, perform, runActions } from "../run/actions";
 import { Artifacts } from "../run/artifacts";
+import { getRunBranch } from "../run/branches";
 import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
 import { TaskView } from "../run/task";
@@ -82,7 +83,7 @@ function Head({ run }: { run: FullRun }) {
         <span>started <Time at={run.created_at} /></span>
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
         <Spent cost={run.cost_microusd} budget={run.budget_microusd} />
-        {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={`git switch ${shell(run.branch)}`} what="the command that checks it out" /></span>}
+        {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
       {run.error && <p class="wrong"><code>{plain(run.error.code)}</code> {plain(run.error.message)}</p>}

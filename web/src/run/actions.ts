@@ -1,12 +1,13 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
 import { get, path, post, Problem } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
-import { copyText } from "../lib/browser";
 import { option } from "../lib/command";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
+import { conflictKind } from "../review/conflict-kind";
 import type { IconName } from "../ui/icons";
 import { ask, type Question } from "../ui/dialog";
+import { takeOver } from "./take-over";
 
 export interface Action {
   name: string;
@@ -14,6 +15,7 @@ export interface Action {
   kind: "main" | "plain" | "danger";
   question?: Question; // what is asked before it is done
   go?: string; // or where it leads
+  open?: () => void; // or what it shows
 }
 
 export function isOver(state: string): boolean {
@@ -125,12 +127,6 @@ const APPROVED = {
   test: "The work begins, and has to pass the test as it stands on the task's branch.",
 };
 
-// Work that is held for a person has the state of a conflict; its error tells them apart.
-export function conflictKind(error: Task["error"]): "conflict" | "review" | "test" {
-  if (error?.code === "REVIEW_NEEDED") return "review";
-  return error?.code === "TEST_REVIEW_NEEDED" ? "test" : "conflict";
-}
-
 const AS_BEFORE = "as before";
 const isOther = (agent: string): boolean => agent !== "" && agent !== AS_BEFORE;
 const takesPrompts = (type: string | null): boolean => type !== null && type !== "exec";
@@ -152,10 +148,12 @@ export function speak(run: string, task: string, verb: "answer" | "tell", about:
   };
 }
 
+const byHand = (run: string, task: string): Action => ({ name: "Take over", icon: "branch", kind: "plain", open: () => takeOver(run, task) });
+
 function talkActions(run: string, task: Task): Action[] {
   if (task.state === "question") return [{ name: "Answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "") }];
   if (task.state !== "running" || !takesPrompts(task.agent_type)) return [];
-  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.") }];
+  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.") }, byHand(run, task.id)];
 }
 
 export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure"): Action[] {
@@ -186,28 +184,17 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
       act: taskAction(run, task, "approve", `${task} is approved`),
     },
   };
-  return kind === "approval" ? [approve, reject] : [approve, retry, reject];
-}
-
-function takeOver(run: Run, task: Task): Action[] {
-  if (task.branch === null) return [];
-  const command = `git switch ${shell(task.branch)}`;
-  return [{
-    name: "Take over", icon: "branch", kind: "plain",
-    question: {
-      title: `Finish ${task.id} by hand`, confirm: "Copy it", command: () => command, act: () => copyText(command).then(() => "Copied"),
-      text: `Commit your changes on the task's branch, then approve the task. It has to merge into ${run.branch ?? "the run's branch"}.`,
-    },
-  }];
+  return kind === "approval" ? [approve, reject] : [approve, retry, reject, byHand(run, task)];
 }
 
 const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded", "question"]);
 
 export function taskActions(run: Run, task: Task): Action[] {
+  const left = run.repository && task.attempt > 0 && ["paused", "failed", "cancelled"].includes(task.state) ? [byHand(run.id, task.id)] : [];
   if (!isOver(run.state)) {
     if (task.state === "approval") return decisions(run.id, task.id, "approval");
-    if (task.state === "conflict") return [...decisions(run.id, task.id, conflictKind(task.error)), ...takeOver(run, task)];
-    if (task.state === "paused") return decisions(run.id, task.id, "failure");
+    if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error));
+    if (task.state === "paused") return [...decisions(run.id, task.id, "failure"), ...left];
     if (ACTIVE.has(task.state)) {
       return [...talkActions(run.id, task), {
         name: "Cancel task", icon: "stop", kind: "danger",
@@ -220,10 +207,11 @@ export function taskActions(run: Run, task: Task): Action[] {
   }
   const ended = ["succeeded", "failed", "skipped", "cancelled"].includes(task.state);
   if (!ended || task.instances !== null) return [];
-  return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id) }];
+  return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id) }, ...left];
 }
 
 export function perform(action: Action): void {
   if (action.question) ask(action.question);
   if (action.go) go(action.go);
+  action.open?.();
 }

@@ -3,7 +3,7 @@ import { get, path } from "../api/client";
 import type { Attempt, FullRun, Page, Task, Why } from "../api/types";
 import { useLive } from "../lib/live";
 import { usePlace, withQuery } from "../lib/router";
-import { line, plain, shell } from "../lib/text";
+import { line, plain } from "../lib/text";
 import { duration } from "../lib/time";
 import { Conflict } from "../review/conflict";
 import { RunReview, TaskReview } from "../review/review";
@@ -13,6 +13,7 @@ import { useOffer } from "../ui/offers";
 import { Mark, State, toneOf } from "../ui/state";
 import { isOver, perform, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
+import { checkOut } from "./branches";
 import { Log } from "./log";
 import { Transcript } from "./transcript";
 
@@ -92,7 +93,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         {task.agent_type && <span>by <b>{plain(task.agent_type)}</b>{task.agent && ` on ${task.agent}`}</span>}
         {task.started_at && <span>started <Time at={task.started_at} /></span>}
         {task.decided_by && <span>decided by {plain(task.decided_by)}{task.comment && `: “${line(task.comment, 200)}”`}</span>}
-        {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={`git switch ${shell(task.branch)}`} what="the command that checks it out" /></span>}
+        {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={checkOut(run, task.id, task.branch)} what="the command that checks it out" /></span>}
         {task.child && <a href={path`/runs/${task.child}`}>{task.child}</a>}
         <Command text={`ez why ${run.id} ${task.id}`} />
       </p>

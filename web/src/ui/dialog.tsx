@@ -6,6 +6,11 @@ import { refresh } from "../lib/refresh";
 import { plain } from "../lib/text";
 import { Command, Trouble } from "./basics";
 
+export interface Step {
+  text: string;
+  command: string;
+}
+
 export interface Question {
   title: string;
   text?: string;
@@ -16,6 +21,7 @@ export interface Question {
   given?: string; // what the field holds at first
   choice?: { label: string; required?: boolean; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
   command?: (comment: string, chosen: string) => string; // the same in a terminal
+  steps?: Step[]; // what only a terminal can do
   act: (comment: string, chosen: string) => Promise<string>; // gives what to say afterwards
 }
 
@@ -78,6 +84,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
         <Trouble problem={unlisted} />
         {problem && <p class="wrong" role="alert">{plain(problem.message)} {plain(problem.hint)}</p>}
         {question.command && <Command text={question.command(comment.trim(), chosen)} />}
+        {question.steps && <ol class="steps">{question.steps.map((step) => <li key={step.command}>{step.text}<Command text={step.command} /></li>)}</ol>}
         <footer>
           <button type="button" class="plain" onClick={close}>Leave it</button>
           <button type="submit" class={question.danger ? "danger" : "main"} disabled={busy || missing}>{question.confirm}</button>
