@@ -25,6 +25,30 @@ test("commands name the namespace that is shown, and that of a start has its inp
   await page.goto(`${world.url}/?namespace=default`);
 });
 
+test("the list of runs has the states and labels of ez ps", async () => {
+  await api("POST", "/v1/workflows", { source: JSON.stringify({ name: "sorted", concurrency: { key: "sorted", limit: 2 }, tasks: [{ id: "ask", approval: { message: "Go?" } }] }) });
+  const begin = async (labels) => (await api("POST", "/v1/runs", { workflow: "sorted", labels })).run;
+  const over = await begin({ team: "a b", env: "prod" });
+  await api("POST", `/v1/runs/${over}/cancel`, {});
+  const [both, one, third] = [await begin({ team: "a b", env: "prod" }), await begin({ team: "a b" }), await begin({})];
+  const shows = async (...runs) => {
+    await page.waitForFunction((ids) => [...document.querySelectorAll("table.runs .id")].map((id) => id.textContent).join() === ids, runs.join());
+    assert.deepEqual(JSON.parse(typed(`${await copied(page)} --json`)).items.map(({ id }) => id), runs);
+  };
+  await go("/runs?workflow=sorted");
+  for (const [state, ...runs] of [["running", one, both], ["queued", third], ["finished", over], ["all", third, one, both, over]]) {
+    await page.getByRole("link", { name: state, exact: true }).click();
+    await shows(...runs);
+  }
+  await page.getByLabel("Label", { exact: true }).fill("team=a b");
+  await shows(one, both, over);
+  await page.getByLabel("And label 2").fill("env=prod");
+  await shows(both, over);
+  await page.getByLabel("Label", { exact: true }).fill("");
+  await page.waitForURL(/sorted&label=env%3Dprod$/);
+  for (const run of [third, one, both]) await api("POST", `/v1/runs/${run}/cancel`, {});
+});
+
 test("accounts and keys have their commands", async () => {
   const inShell = async () => {
     typed(await copied());

@@ -34,12 +34,12 @@ export function go(to: string, options: { replace?: boolean } = {}): void {
   dispatchEvent(new Event(CHANGED));
 }
 
-// The present address with other values in its query; "" takes one away.
-export function withQuery(changes: Record<string, string>): string {
+// The present address with other values in its query; "" takes one away, a list gives the name several times.
+export function withQuery(changes: Record<string, string | string[]>): string {
   const query = new URLSearchParams(location.search);
   for (const [name, value] of Object.entries(changes)) {
-    if (value === "") query.delete(name);
-    else query.set(name, value);
+    query.delete(name);
+    for (const one of [value].flat()) if (one !== "") query.append(name, one);
   }
   const text = query.toString();
   return location.pathname + (text === "" ? "" : `?${text}`);

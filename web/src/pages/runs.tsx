@@ -2,17 +2,16 @@
 import { useEffect, useState } from "preact/hooks";
 import { getPages } from "../api/pages";
 import type { Run } from "../api/types";
+import { option } from "../lib/command";
 import { useFollowed } from "../lib/followed";
 import { go, usePlace, withQuery } from "../lib/router";
-import { shell } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Trouble } from "../ui/basics";
 import { anyLive, RunRows } from "./rows";
 
-const STATES = ["", "live", "succeeded", "failed", "paused", "cancelled"];
+const STATES = ["", "live", "running", "queued", "paused", "finished", "succeeded", "failed", "cancelled"];
 const FIELDS: { name: string; option: string; label: string; hint: string }[] = [
   { name: "workflow", option: "--workflow", label: "Workflow", hint: "nightly" },
-  { name: "label", option: "--label", label: "Label", hint: "team=storage" },
   { name: "started_by", option: "--started-by", label: "Started by", hint: "person:ada" },
   { name: "error", option: "--error", label: "Error", hint: "VERIFY_FAILED" },
   { name: "created_from", option: "--created-from", label: "Started from", hint: "2026-11-22" },
@@ -20,25 +19,30 @@ const FIELDS: { name: string; option: string; label: string; hint: string }[] = 
   { name: "finished_from", option: "--finished-from", label: "Ended from", hint: "2026-11-22" },
   { name: "finished_before", option: "--finished-before", label: "Ended before", hint: "2026-11-23" },
 ];
-// As the API wants it: a label is a parameter of its own.
-function queryOf(filter: Record<string, string>): Record<string, string> {
-  const { label, ...others } = filter;
-  const equals = label?.indexOf("=") ?? -1;
-  return label && equals > 0 ? { ...others, [`label[${label.slice(0, equals)}]`]: label.slice(equals + 1) } : others;
+
+// Those that are typed to their end, by name.
+function labelsOf(typed: string[]): [string, string][] {
+  const whole = typed.filter((text) => /^[^=]+=./.test(text));
+  return [...new Map(whole.map((text) => [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)]))];
 }
 
 const FIRST = 50; // runs
 const MORE = 100;
 const WAIT_MS = 250; // after the last key
 
-function Field({ name, label, hint, wide = false }: { name: string; label: string; hint: string; wide?: boolean }) {
+// `place`: among the values of a name that the address has several times.
+function Field({ name, label, hint, place = 0, wide = false }: { name: string; label: string; hint: string; place?: number; wide?: boolean }) {
   const { query } = usePlace();
-  const given = query.get(name) ?? "";
+  const given = query.getAll(name)[place] ?? "";
   const [text, setText] = useState(given);
-  useEffect(() => setText(given), [given]);
+  useEffect(() => { if (text.trim() !== given) setText(given); }, [given]);
   useEffect(() => {
-    if (text === given) return;
-    const timer = setTimeout(() => go(withQuery({ [name]: text.trim() }), { replace: true }), WAIT_MS);
+    if (text.trim() === given) return;
+    const timer = setTimeout(() => {
+      const values = new URLSearchParams(location.search).getAll(name);
+      values[place] = text.trim();
+      go(withQuery({ [name]: values }), { replace: true });
+    }, WAIT_MS);
     return () => clearTimeout(timer);
   }, [text]);
   return (
@@ -58,16 +62,19 @@ export function Runs() {
     const value = query.get(name);
     if (value) filter[name] = value;
   }
+  const typed = query.getAll("label");
+  const labels = labelsOf(typed);
+  for (const [name, value] of labels) filter[`label[${name}]`] = value;
   const key = JSON.stringify(filter);
   const [more, setMore] = useState({ key, most: FIRST });
   const most = more.key === key ? more.most : FIRST;
   // All are read anew each time: new runs push older ones from one page into the next.
-  const { data, problem, again } = useFollowed(key, (signal) => getPages<Run>("/v1/runs", queryOf(filter), most, signal), anyLive);
+  const { data, problem, again } = useFollowed(key, (signal) => getPages<Run>("/v1/runs", filter, most, signal), anyLive);
   useEffect(() => { if (most > FIRST) again(); }, [most]);
   const runs = data?.items ?? [];
-  const extra = FIELDS.filter((field) => filter[field.name]);
-  const command = ["ez ps", ...(filter["state"] ? [`--state ${filter["state"]}`] : ["--all"]), ...(filter["text"] ? [`--text ${shell(filter["text"])}`] : []),
-    ...extra.map((field) => `${field.option} ${shell(filter[field.name] ?? "")}`)].join(" ");
+  const extra = FIELDS.filter((field) => filter[field.name]).length + typed.length;
+  const command = `ez ps${option("--state", filter["state"] ?? "") || " --all"}${option("--text", filter["text"] ?? "")}`
+    + FIELDS.map((field) => option(field.option, filter[field.name] ?? "")).join("") + option("--label", ...labels.map((pair) => pair.join("=")));
   return (
     <>
       <header class="of-page"><h1>Runs</h1><Command text={command} /></header>
@@ -78,9 +85,12 @@ export function Runs() {
           ))}
         </nav>
         <Field name="text" label="Search runs" hint="Search: run, workflow, starter, error" wide />
-        <details class="more" open={extra.length > 0}>
-          <summary>Filters{extra.length > 0 && <span class="count">{extra.length}</span>}</summary>
-          <div class="fields">{FIELDS.map((field) => <Field key={field.name} {...field} />)}</div>
+        <details class="more" open={extra > 0}>
+          <summary>Filters{extra > 0 && <span class="count">{extra}</span>}</summary>
+          <div class="fields">
+            {FIELDS.map((field) => <Field key={field.name} {...field} />)}
+            {[...typed, ""].map((_, place) => <Field key={place} name="label" place={place} label={place === 0 ? "Label" : `And label ${place + 1}`} hint="team=storage" />)}
+          </div>
         </details>
       </div>
       <Trouble problem={problem} />
