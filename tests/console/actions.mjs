@@ -52,6 +52,21 @@ test("an agent shows its work, its type is paused and resumed, and the task is c
   assert.equal((await api("GET", `/v1/runs/${run}/tasks/work`)).state, "cancelled");
 });
 
+test("an agent shows its work in 25 runs", async () => {
+  const oldest = await start({ name: "crowd", tasks: [{ id: "work", agent: { type: "juggler" }, prompt: "Work." }] });
+  await Promise.all(Array.from({ length: 24 }, () => api("POST", "/v1/runs", { workflow: "crowd" })));
+  const { agent } = await api("POST", "/v1/agents", { name: "juggler", type: "juggler", capacity: 25 });
+  const { tasks } = await api("POST", "/v1/work", { agent, want: 25, wait_ms: 30_000 });
+  assert.equal(tasks.length, 25);
+  await go("/start");
+  await go("/agents");
+  const row = page.getByRole("row", { name: /juggler/ });
+  await row.getByText("21 more").click();
+  await row.getByRole("link", { name: `${oldest} / work` }).waitFor();
+  assert.equal(await row.getByRole("link").count(), 25);
+  await api("POST", "/v1/work", { agent, want: 0, results: tasks.map(({ run, task, attempt, fence, kind }) => ({ run, task, attempt, fence, kind, outcome: "succeeded" })) });
+});
+
 test("all dead letters are counted, given back and discarded, also more than are shown", async () => {
   const buryAll = async () => {
     for (let left = 130; left > 0;) {

@@ -1,5 +1,6 @@
 // Who works, on what, and for whom.
 import { get, path, post } from "../api/client";
+import { getPages } from "../api/pages";
 import type { Agent, Namespace, Page, Pause, Run, Task } from "../api/types";
 import { option } from "../lib/command";
 import { useFollowed } from "../lib/followed";
@@ -10,25 +11,48 @@ import { Button, Command, Empty, Section, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
 import { Mark } from "../ui/state";
 
-const MOST_RUNS = 20; // whose running tasks are asked for
+// The server has no list of running tasks: each run is asked for its own.
+const MOST_LIVE = 2000; // runs that are looked at
+const MOST_ASKED = 200; // of them, for their tasks
+const MOST_TASKS = 2000; // of one run
+const AT_ONCE = 3;
+const UNFOLDED = 4; // tasks of one agent
 
 interface Work {
   run: string;
-  task: Task;
+  task: string;
 }
 
-async function workByAgent(signal: AbortSignal): Promise<Map<string, Work[]>> {
-  const runs = (await get<Page<Run>>("/v1/runs", { state: "live", limit: 100 }, signal)).items.filter((run) => run.counts?.["running"] ?? run.counts?.["merging"]);
-  const work = new Map<string, Work[]>();
-  await Promise.all(runs.slice(0, MOST_RUNS).map(async (run) => {
-    for (const state of ["running", "merging"]) {
-      if (!run.counts?.[state]) continue;
-      for (const task of (await get<Page<Task>>(path`/v1/runs/${run.id}/tasks`, { state, limit: 200 }, signal)).items) {
-        if (task.agent) work.set(task.agent, [...(work.get(task.agent) ?? []), { run: run.id, task }]);
-      }
+interface AllWork {
+  by_agent: Map<string, Work[]>;
+  whole: boolean;
+  any_live: boolean;
+}
+
+async function workByAgent(signal: AbortSignal): Promise<AllWork> {
+  const live = await getPages<Run>("/v1/runs", { state: "live" }, MOST_LIVE, signal);
+  const busy = live.items.flatMap((run) => ["running", "merging"].filter((state) => run.counts?.[state]).map((state) => ({ run: run.id, state })));
+  const all: AllWork = { by_agent: new Map(), whole: live.next_cursor === null && busy.length <= MOST_ASKED, any_live: live.items.length > 0 };
+  const left = busy.slice(0, MOST_ASKED);
+  while (left.length > 0) {
+    const some = await Promise.all(left.splice(0, AT_ONCE).map(async ({ run, state }) => ({ run, tasks: await getPages<Task>(path`/v1/runs/${run}/tasks`, { state }, MOST_TASKS, signal) })));
+    for (const { run, tasks } of some) {
+      if (tasks.next_cursor !== null) all.whole = false;
+      for (const { id, agent } of tasks.items) if (agent) all.by_agent.set(agent, [...(all.by_agent.get(agent) ?? []), { run, task: id }]);
     }
-  }));
-  return work;
+  }
+  return all;
+}
+
+function WorksOn({ agent, work }: { agent: Agent; work: Work[] }) {
+  const links = work.map(({ run, task }) => <a key={`${run} ${task}`} class="label" href={path`/runs/${run}/tasks/${task}`}>{run} / {line(task, 30)}</a>);
+  return (
+    <div class="works-on">
+      {links.slice(0, UNFOLDED)}
+      <span class="soft number">{agent.running} of {agent.capacity}</span>
+      {links.length > UNFOLDED && <details><summary>{links.length - UNFOLDED} more</summary><div class="works-on">{links.slice(UNFOLDED)}</div></details>}
+    </div>
+  );
 }
 
 function pauseType(agent: Agent): void {
@@ -49,13 +73,13 @@ function pauseType(agent: Agent): void {
 export function Agents() {
   useTitle("Agents");
   const agents = useLive("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), POLL_MS);
-  const work = useFollowed("work", workByAgent, () => true);
+  const work = useFollowed("work", workByAgent, (found) => found.any_live);
   const shares = useLive("namespaces", (signal) => get<Page<Namespace>>("/v1/namespaces", { namespace: "*", limit: 200 }, signal), 10_000);
   const pauses = useLive("pauses", (signal) => get<Page<Pause>>("/v1/pauses", {}, signal), 10_000);
   return (
     <>
       <header class="of-page"><h1>Agents</h1><Command text="ez agents" /></header>
-      <Trouble problem={agents.problem} />
+      <Trouble problem={agents.problem ?? work.problem} />
       {agents.data?.items.length === 0 && <Empty>No agent is registered. <code>ez agent --server …</code> brings one.</Empty>}
       {agents.data && agents.data.items.length > 0 && (
         <div class="scroll">
@@ -66,12 +90,7 @@ export function Agents() {
                 <tr key={agent.id}>
                   <td><span class="state"><Mark tone={agent.held_by ? "hold" : agent.running > 0 ? "run" : "idle"} /> <b>{line(agent.name, 60)}</b> <span class="id">{agent.id}</span></span></td>
                   <td class="soft wide">{plain(agent.type)}</td>
-                  <td>
-                    {(work.data?.get(agent.id) ?? []).slice(0, 6).map((one) => (
-                      <a key={`${one.run} ${one.task.id}`} class="label" href={path`/runs/${one.run}/tasks/${one.task.id}`}>{one.run} / {line(one.task.id, 30)}</a>
-                    ))}
-                    <span class="soft number"> {agent.running} of {agent.capacity}</span>
-                  </td>
+                  <td><WorksOn agent={agent} work={work.data?.by_agent.get(agent.id) ?? []} /></td>
                   <td class="right number wide">{agent.completed}</td>
                   <td class="right number wide">{agent.failed}</td>
                   <td class="right soft wide"><Time at={agent.registered_at} /></td>
@@ -82,6 +101,7 @@ export function Agents() {
           </table>
         </div>
       )}
+      {work.data?.whole === false && <p class="soft further">There is more work than this page looks up: it names tasks of the newest runs only. The numbers count all.</p>}
       {pauses.data && pauses.data.items.length > 0 && (
         <Section title="Paused" count={pauses.data.items.length}>
           <ul class="plain-list">
