@@ -1,4 +1,5 @@
 // A person at the console, in a real browser, over a real server with real runs. They share one tab, in this order.
+import "./access.mjs";
 import "./pages.mjs";
 import "./actions.mjs";
 import "./commands.mjs";

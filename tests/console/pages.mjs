@@ -1,7 +1,7 @@
 // The pages over the runs of world.py.
 import assert from "node:assert/strict";
 import { availableParallelism, loadavg } from "node:os";
-import { api, axe, firstViews, settled, signedIn, world } from "./browser.mjs";
+import { api, firstViews, settled, signedIn, world } from "./browser.mjs";
 import { browser, confirm, context, go, page, runIs, see, test } from "./person.mjs";
 
 const BOUND_MS = Number(process.env.EZ_FIRST_VIEW_MS ?? 3000 * Math.max(1, loadavg()[0] / availableParallelism()));
@@ -248,13 +248,17 @@ test("keys and the palette do what buttons do", async () => {
 test("hostile texts stay texts", async () => {
   await page.evaluate(() => { window.alert = () => { document.title = "owned"; }; });
   const places = ["", "/tasks/write", "/tasks/write?tab=changes", "/tasks/write?tab=result", "/tasks/ask", "/changes", "/files", "/about", "/costs"].map((view) => `/runs/${runs.hostile}${view}`);
+  places.push(...["", "?tab=changes", "?tab=result"].map((tab) => `/runs/${runs.commit}/tasks/capitals${tab}`), `/runs/${runs.commit}/changes`);
   for (const path of [...places, "/waiting", "/", "/runs?text=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E", "/start", "/start/hostile", "/runs/%3Cscript%3E"]) {
     await go(path);
     await settled(page);
     const seen = await page.evaluate(() => ({ title: document.title, strange: document.querySelectorAll("#page script, #page iframe, #page [onerror], #page [onload], #page img:not([src='/console/icon.svg'])").length }));
     assert.doesNotMatch(seen.title, /owned/, path);
     assert.equal(seen.strange, 0, path);
+    assert.doesNotMatch(await page.locator("#page").textContent(), /[\u0007\u001b\u202e]/, path);
   }
+  await go(`/runs/${runs.commit}/tasks/capitals`);
+  await see("<script>document.title='owned'</script>", page.locator("figure"));
   await go(`/runs/${runs.hostile}/tasks/write`);
   await page.getByRole("log").getByText("<script>document.title='owned'</script>").first().waitFor();
 });
@@ -268,31 +272,6 @@ test("the page comes back by itself when the server was away", async () => {
   await page.getByText("The server does not answer").first().waitFor();
   await context.setOffline(false);
   await page.getByRole("table", { name: "Agents" }).waitFor();
-});
-
-test("axe finds nothing, in both themes and at the width of a phone", async () => {
-  const places = ["/", "/waiting", "/runs", `/runs/${runs.done}`, `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, `/runs/${runs.done}/changes`, `/runs/${runs.done}/about`,
-    `/runs/${runs.done}/files`, "/start", "/start/ship", "/agents", "/queues", "/schedules", "/costs", "/plan", "/health", `/runs/${runs.loud}/tasks/print`];
-  await page.evaluate(axe);
-  // Numbers of lines are as high as their lines; "Send back" takes the same comment (WCAG 2.5.8, equivalent control).
-  const all = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-  const some = ["/", "/waiting", "/runs", `/runs/${runs.done}/tasks/api?tab=changes`, `/runs/${runs.broken}/tasks/check`, "/start/ship", "/queues"];
-  const wrong = [];
-  for (const [theme, width, rules, shown] of [["light", 1360, all, places], ["dark", 1360, ["color-contrast"], some], ["light", 390, ["target-size", "scrollable-region-focusable"], some]]) {
-    await page.emulateMedia({ colorScheme: theme, reducedMotion: "reduce" });
-    await page.setViewportSize({ width, height: 860 });
-    for (const path of shown) {
-      await go(path);
-      await settled(page);
-      const found = await page.evaluate((runOnly) => window.axe.run({ exclude: [".diff .ln button"] }, { runOnly, resultTypes: ["violations"] }), rules);
-      wrong.push(...found.violations.map((one) => `${path} ${theme} ${width} ${one.id}: ${one.nodes.slice(0, 3).map((node) => node.html.slice(0, 160)).join(" | ")}`));
-      const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      if (wide > 0) wrong.push(`${path} at ${width}: ${wide} px too wide`);
-    }
-  }
-  await page.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
-  await page.setViewportSize({ width: 1360, height: 860 });
-  assert.deepEqual(wrong, []);
 });
 
 // The bound grows with the load of the machine; EZ_FIRST_VIEW_MS=300 is the aim on a free one.

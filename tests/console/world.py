@@ -2,10 +2,12 @@
 
 `World` is used by the tests and by screenshots.py.
 """
+import hashlib
 import json
 import shutil
 import sys
 from pathlib import Path
+from urllib.request import Request, urlopen
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/e2e"))
@@ -111,6 +113,21 @@ name: storage
 tasks:
   - {id: store, agent: {type: asker}, prompt: Store the boards.}
 """
+
+TALK = """
+name: explain
+tasks:
+  - {id: look, agent: {type: reader}, prompt: Say why archived boards are shown.}
+"""
+
+TRANSCRIPT = [
+    {"type": "start", "prompt": "Say why archived boards are shown.\n## The place\nA worktree of boards."},
+    {"type": "reply", "content": [{"type": "text", "text": "I read the module first."}]},
+    {"type": "tool", "name": "read", "input": {"path": "boards.py"}, "text": "def visible(boards):\n    return boards"},
+    {"type": "tool", "name": "shell", "input": {"command": "make test"}, "text": "make: no rule for test", "is_error": True},
+    {"type": "said", "kind": "tell", "text": "There are no tests yet."},
+    {"type": "reply", "content": [{"type": "text", "text": "`visible` returns every board: nothing looks at `archived`."}]},
+]
 
 RULES = """
 groups:
@@ -219,7 +236,7 @@ class World:
         result |= {name: item[name] for name in ("run", "task", "attempt", "fence", "kind")}
         self.server.call("POST", "/v1/work", {"agent": agent, "want": 0, "results": [result]})
 
-    def work_as_robot(self, file: str, text: str) -> None:
+    def work_as_robot(self, file: str, text: str, message: str = "") -> None:
         """Does the next task for the agent type `robot`: one commit on top of main, wherever the run is."""
         agent, item = self.take("robot")
         branch = f"ez/{item['run']}.tasks/{item['task']}.{item['attempt']}"  # the run's own branch is ez/RUN
@@ -229,10 +246,29 @@ class World:
         git(self.repository, "worktree", "add", "-q", "-b", branch, str(folder), "main")
         (folder / file).write_text(text)
         git(folder, "add", "-A")
-        git(folder, "commit", "-qm", item["prompt"])
+        git(folder, "commit", "-qm", message or item["prompt"])
         commit = git(folder, "rev-parse", "HEAD").strip()
         git(self.repository, "worktree", "remove", str(folder))
         self.report(agent, item, outcome="succeeded", branch=branch, commit=commit, changed_files=1, cost_microusd=1_250_000)
+
+    def talk(self) -> str:
+        """A finished run whose task `look` has a conversation."""
+        run = self.run(TALK)
+        lines = "".join(json.dumps(line) + "\n" for line in TRANSCRIPT).encode()
+        sha256 = hashlib.sha256(lines).hexdigest()
+        lease = self.take("reader")
+        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/octet-stream"}
+        urlopen(Request(f"{self.server.url}/v1/artifacts/{sha256}", lines, headers, method="PUT"), timeout=60).close()
+        self.report(*lease, outcome="succeeded", artifacts=[{"name": "transcript.jsonl", "sha256": sha256, "size": len(lines)}])
+        return run
+
+    def hostile_commit(self) -> str:
+        """A run whose task `capitals` does not merge; its commit's message and the line that conflicts want to be markup."""
+        run = self.run(CLASH.replace("reformat", "hostile-commit"), repository=True)
+        message = f"{HOSTILE}\x1b]0;owned\x07 \u202eturned\n\n{HOSTILE}"
+        self.work_as_robot("numbers.txt", "".join(f"{n}\n" for n in range(20)).replace("10", HOSTILE), message)
+        self.waiting(run)
+        return run
 
     def waiting(self, run: str) -> dict:
         """The run, once a person is asked."""
@@ -257,6 +293,7 @@ class World:
         self.waiting(runs["asked"])
         self.server.call("POST", f"/v1/runs/{runs['done']}/tasks/release/approve", {"comment": "go"})
         self.server.wait_for_run(runs["done"])
+        runs["talk"] = self.talk()
         runs["question"] = self.run(QUESTION)
         self.report(*self.take("asker"), outcome="failed", question={
             "text": "Which database shall hold the boards?", "choices": ["PostgreSQL", "SQLite"], "default": "SQLite"})
