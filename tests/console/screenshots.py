@@ -7,14 +7,22 @@ from pathlib import Path
 from test_console import add_messages, environment
 from world import World
 
+PASSWORD = "four plain words here"  # of ada
+
 
 def main() -> int:
     folder = Path(sys.argv[1] if len(sys.argv) > 1 else "build/screenshots").resolve()
     with World() as world:
         runs = world.fill()
         add_messages(world)
+        call = world.server.call
+        call("POST", "/v1/accounts", {"kind": "service", "name": "deployer", "roles": ["operator"]})
+        call("POST", "/v1/keys", {"account": "deployer", "label": "the nightly build", "scopes": ["run.*"]})
+        call("POST", "/v1/secrets/npm-token", {"value": "not for a browser"})
+        invited = call("POST", "/v1/accounts", {"kind": "person", "name": "ada", "roles": ["admin"]})
+        call("POST", "/v1/signin/invitation", {"invitation": invited["invitation"], "password": PASSWORD})
         command = ["node", str(Path(__file__).with_name("shots.mjs")), str(folder), *sys.argv[2:3]]
-        done = subprocess.run(command, env=environment(world, runs), timeout=300)
+        done = subprocess.run(command, env=environment(world, runs) | {"EZ_SHOTS_PASSWORD": PASSWORD}, timeout=300)
     print(folder)
     return done.returncode
 
