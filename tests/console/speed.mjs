@@ -5,12 +5,23 @@ const LIVE_MS = Number(process.argv[2]) * 1000;
 const PARTS = 5;
 const UPDATES = 5000; // tasks that are done meanwhile, evenly
 const AT_ONCE = 20;
+const FIRST_VIEW_MS = 300; // of the median
+const FRAME_MS = 50; // of 95 frames in 100
+const HEAP_GROWTH = 1.25; // from the first part to the last; the record of the run itself grows with its finished tasks
 const { browser, context, page } = await open();
 
-function report(what, times) {
+function hold(what, figure, bound, unit) {
+  if (figure < bound) return;
+  console.log(`MISSED ${what}: ${figure.toFixed(1)} ${unit}, the bound is ${bound.toFixed(1)} ${unit}`);
+  process.exitCode = 1;
+}
+
+// `share` of the times have to be below `bound`.
+function report(what, times, share, bound) {
   times.sort((a, b) => a - b);
-  const at = (share) => times[Math.floor(share * (times.length - 1))].toFixed(0);
-  console.log(`${what}: p50 ${at(0.5)} ms, p95 ${at(0.95)} ms, most ${at(1)} ms (${times.length})`);
+  const at = (part) => times[Math.floor(part * (times.length - 1))] ?? NaN;
+  console.log(`${what}: p50 ${at(0.5).toFixed(0)} ms, p95 ${at(0.95).toFixed(0)} ms, most ${at(1).toFixed(0)} ms (${times.length})`);
+  hold(what, at(share), bound, "ms");
 }
 
 async function frames(what, act) {
@@ -21,10 +32,10 @@ async function frames(what, act) {
   });
   await act();
   const times = await page.evaluate(() => { const all = window.frame_times; window.frame_times = null; return all; });
-  report(`a frame, ${what}`, times.slice(1).map((time, index) => time - times[index]));
+  report(`a frame, ${what}`, times.slice(1).map((time, index) => time - times[index]), 0.95, FRAME_MS);
 }
 
-report("first view", await firstViews(browser, 7));
+report("first view", await firstViews(browser, 7), 0.5, FIRST_VIEW_MS);
 
 await page.goto(signedIn(`/runs/${world.runs.loud}/tasks/print`));
 await page.getByRole("log").getByText("line").first().waitFor();
@@ -48,6 +59,7 @@ await page.keyboard.up("Control");
 
 const { agent } = await api("POST", "/v1/agents", { name: "robot", type: "robot", capacity: AT_ONCE });
 const tools = await context.newCDPSession(page);
+const heaps = [];
 for (let part = 0; part < PARTS; part++) {
   await frames("graph updated", async () => {
     for (let done = 0; done < UPDATES / PARTS;) {
@@ -60,6 +72,8 @@ for (let part = 0; part < PARTS; part++) {
     }
   });
   await tools.send("HeapProfiler.collectGarbage");
-  console.log(`heap: ${((await tools.send("Runtime.getHeapUsage")).usedSize / 1e6).toFixed(1)} MB`);
+  heaps.push((await tools.send("Runtime.getHeapUsage")).usedSize / 1e6);
+  console.log(`heap: ${heaps.at(-1).toFixed(1)} MB`);
 }
+hold("heap", heaps.at(-1), heaps[0] * HEAP_GROWTH, "MB");
 await browser.close();

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES]]."""
+"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES]].
+
+The status is 1 when a figure misses its bound; speed.mjs has the bounds.
+"""
 import subprocess
 import sys
 from pathlib import Path
