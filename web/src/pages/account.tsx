@@ -56,7 +56,7 @@ function Sessions({ me }: { me: Me }) {
   return (
     <Section title="Sessions" aside={<Button onClick={() => void leave(true).catch(complain)}>Sign out everywhere</Button>}>
       <Table label="Sessions" columns={["Began", "With", "From"]} actions>
-        {me.sessions?.map((session) => (
+        {me.sessions?.toSorted((one, other) => other.created_at.localeCompare(one.created_at)).map((session) => (
           <tr key={session.id}>
             <td><Time at={session.created_at} /></td><td>{session.method}</td><td><code>{session.address}</code></td>
             <td class="right">{session.current ? <span class="label">this one</span> : <AskFirst verb="End" what="that session" act={() => remove(path`/v1/me/sessions/${session.id}`)} />}</td>

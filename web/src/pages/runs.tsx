@@ -12,7 +12,7 @@ import { anyLive, RunRows } from "./rows";
 const STATES = ["", "live", "running", "queued", "paused", "finished", "succeeded", "failed", "cancelled"];
 const FIELDS: { name: string; option: string; label: string; hint: string }[] = [
   { name: "workflow", option: "--workflow", label: "Workflow", hint: "nightly" },
-  { name: "started_by", option: "--started-by", label: "Started by", hint: "person:ada" },
+  { name: "started_by", option: "--started-by", label: "Started by", hint: "user:ada" },
   { name: "error", option: "--error", label: "Error", hint: "VERIFY_FAILED" },
   { name: "created_from", option: "--created-from", label: "Started from", hint: "2026-11-22" },
   { name: "created_before", option: "--created-before", label: "Started before", hint: "2026-11-23" },

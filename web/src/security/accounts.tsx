@@ -39,7 +39,7 @@ export function Accounts() {
     return (
       <tr key={account.name}>
         <td><b>{plain(account.name)}</b> <span class="soft">{account.kind}</span></td>
-        <td>{account.state}</td><td>{account.effective_roles.join(", ")}</td><td>{account.second_factors.join(", ")}</td>
+        <td>{account.state}</td><td>{account.effective_roles.join(", ")}</td><td class="wide">{account.second_factors.join(", ")}</td>
         <td class="right">
           {account.kind === "person" && <AskFirst verb="Reset" what={account.name} text="Password, second factors and sessions are forgotten." command={command("reset")} act={() => send(`${target}/reset`)} />}
           <Button kind="bare" onClick={setRoles}>Roles</Button>
@@ -53,7 +53,7 @@ export function Accounts() {
     <Section title="People and services" aside={data && <span class="offers"><Command text="ez account list" /><Button onClick={() => add("service")}>Add a service</Button><Button kind="main" onClick={() => add("person")}>Invite a person</Button></span>}>
       <Trouble problem={problem} />
       {data?.items.length === 0 && <Empty>No accounts yet: only the token file opens this server.</Empty>}
-      {data && data.items.length > 0 && <Table label="Accounts" columns={["Account", "State", "Roles", "Second factors"]} actions>{data.items.map(row)}</Table>}
+      {data && data.items.length > 0 && <Table label="Accounts" columns={["Account", "State", "Roles", "Second factors"]} wide={["Second factors"]} actions>{data.items.map(row)}</Table>}
       {modal.element}
     </Section>
   );

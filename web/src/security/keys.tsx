@@ -46,11 +46,11 @@ export function ApiKeys() {
       <Trouble problem={problem} />
       {data?.items.length === 0 && <Empty>No API keys yet. A key acts as its account.</Empty>}
       {data && data.items.length > 0 && (
-        <Table label="API keys" columns={["Key", "Account", "Scopes", "State", "Expires"]} actions>
+        <Table label="API keys" columns={["Key", "Account", "Scopes", "State", "Expires"]} wide={["Scopes", "Expires"]} actions>
           {data.items.map((key) => (
             <tr key={key.id}>
               <td><code>{key.id}</code> <span class="soft">{plain(key.label)}</span></td>
-              <td>{key.account}</td><td>{key.scopes.join(", ") || "all"}</td><td>{key.state}</td><td><Time at={key.expires_at} /></td>
+              <td>{key.account}</td><td class="wide">{key.scopes.join(", ") || "all"}</td><td>{key.state}</td><td class="wide"><Time at={key.expires_at} /></td>
               <td class="right">
                 {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." command={`ez key rotate ${key.id}`} act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
                 <AskFirst verb="Revoke" what={key.id} command={`ez key revoke ${key.id}`} act={() => remove(path`/v1/keys/${key.id}`)} />
