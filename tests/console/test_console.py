@@ -9,12 +9,15 @@ from pathlib import Path
 from tools import node_packages
 from world import LOUD, World, chromium, hostile
 
+from harness import EZ  # isort: skip  (world puts its folder on the path)
+
 HERE = Path(__file__).resolve().parent
 
 
 def environment(world: World, runs: dict) -> dict:
     told = {"url": world.server.url, "token": world.token, "runs": runs, "repository": str(world.repository),
-            "packages": str(node_packages()), "chromium": chromium(), "pid": world.server.process.pid}
+            "packages": str(node_packages()), "chromium": chromium(), "pid": world.server.process.pid,
+            "ez": EZ, "data": str(world.server.data), "folder": str(world.sandbox.root)}
     return {**os.environ, "EZ_CONSOLE": json.dumps(told)}
 
 
@@ -51,6 +54,7 @@ class Console(unittest.TestCase):
             runs = world.fill()
             runs["hostile"] = world.run(hostile(), repository=True)
             world.waiting(runs["hostile"])
+            runs["commit"] = world.hostile_commit()
             runs["loud"] = world.run(LOUD)
             add_messages(world)
             world.server.wait_for_run(runs["loud"], 300)

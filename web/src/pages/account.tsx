@@ -36,7 +36,7 @@ function Factors({ me }: { me: Me }) {
           {factors.includes("totp") && (
             <tr>
               <td>Authenticator app</td><td>{me.recovery_codes_left} recovery codes left</td>
-              <td class="right"><AskFirst verb="Remove" what="the app" act={() => remove("/v1/me/totp")} /></td>
+              <td class="right"><AskFirst verb="Remove" what="the app" command="ez account totp --remove" act={() => remove("/v1/me/totp")} /></td>
             </tr>
           )}
           {me.passkeys?.map((passkey) => (
@@ -56,7 +56,7 @@ function Sessions({ me }: { me: Me }) {
   return (
     <Section title="Sessions" aside={<Button onClick={() => void leave(true).catch(complain)}>Sign out everywhere</Button>}>
       <Table label="Sessions" columns={["Began", "With", "From"]} actions>
-        {me.sessions?.map((session) => (
+        {me.sessions?.toSorted((one, other) => other.created_at.localeCompare(one.created_at)).map((session) => (
           <tr key={session.id}>
             <td><Time at={session.created_at} /></td><td>{session.method}</td><td><code>{session.address}</code></td>
             <td class="right">{session.current ? <span class="label">this one</span> : <AskFirst verb="End" what="that session" act={() => remove(path`/v1/me/sessions/${session.id}`)} />}</td>
@@ -77,7 +77,7 @@ export function AccountPage() {
     say("The password is changed; your other sessions have ended");
   };
   const askPassword = (): void => modal.open("Change the password",
-    <Form confirm="Change it" act={change}><Field label="Current password" name="current" autocomplete="current-password" /><NewPasswordFields /></Form>);
+    <Form confirm="Change it" command={() => "ez account password"} act={change}><Field label="Current password" name="current" autocomplete="current-password" /><NewPasswordFields /></Form>);
   return (
     <>
       <header class="of-page">
