@@ -154,11 +154,11 @@ class TraceTest(ObservedTest):
         run = server.start_run("by-hand")
         item = self.take()
         headers = {"Authorization": "Bearer " + item["model_gateway"]["key"]}
-        call = {"model": "scripted-1", "max_tokens": 10, "stream": True, "messages": [{"role": "user", "content": "Hello."}]}
         for span in ("a" * 16, "b" * 16):  # the second is never sent
+            call = {"model": "scripted-1", "max_tokens": 100, "stream": True, "messages": [{"role": "user", "content": span}]}
             server.call("POST", "/v1/messages", call, headers | {"traceparent": f"{item['traceparent'][:35]}-{span}-01"})
         server.call("POST", "/v1/traces", agent_spans({"spanId": "a" * 16, "name": "ask", "startTimeUnixNano": str(time.time_ns())}), headers)
-        wait_until(lambda: self.metric("ez_cost_usd_total") > 0.0005, "the end of both calls")
+        wait_until(lambda: sum(span["name"] == "chat scripted-1" for span in self.trace(run)["spans"]) == 2, "the end of both calls")
         self.answer(item)
         self.assertCountEqual(self.paths(run)[3:], ["task work/attempt/" + name for name in ("ask", "ask/chat scripted-1", "chat scripted-1")])
 
