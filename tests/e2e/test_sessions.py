@@ -135,6 +135,8 @@ class BuiltIn(Talking):
         self.worker.wait()
         gate.set()
         wait_until(lambda: len(list(self.box.data.glob("answers/*"))) == 2, "both answers on the disk")
+        # As after a heartbeat's time. What the log lacks when a lease ends is charged as a sum, without tokens.
+        wait_until(lambda: self.server.call("GET", f"/v1/runs/{self.run_id}/costs")["calls"] == 2, "both calls in the log")
         self.server.call("DELETE", "/v1/agents/" + self.task()["agent"])
 
     def test_a_worker_that_comes_back_after_its_lease_has_ended(self) -> None:
