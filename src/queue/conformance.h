@@ -25,7 +25,12 @@ TEST_P(BusConformance, AMessageComesBackAsItWasPublished) {
   EXPECT_EQ(got[0].message.topic, sent.topic);
   EXPECT_EQ(got[0].message.key, sent.key);
   EXPECT_EQ(got[0].message.payload, sent.payload);
-  EXPECT_EQ(got[0].message.headers, sent.headers);
+  Headers headers = got[0].message.headers;
+  if (!harness_->keeps_order_of_headers()) {
+    std::ranges::sort(headers);
+    std::ranges::sort(sent.headers);
+  }
+  EXPECT_EQ(headers, sent.headers);
   EXPECT_EQ(got[0].message.priority, Priority::kHigh);
   EXPECT_EQ(got[0].message.ttl_ms, sent.ttl_ms);
   EXPECT_EQ(got[0].attempt, 1U);

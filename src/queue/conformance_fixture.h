@@ -41,6 +41,7 @@ class BusHarness {
   virtual Result<std::unique_ptr<Bus>> open() = 0;
   // Only one handle at a time: the broker lives inside it.
   [[nodiscard]] virtual bool single_handle() const { return false; }
+  [[nodiscard]] virtual bool keeps_order_of_headers() const { return true; }
 };
 
 struct HarnessFactory {

@@ -12,6 +12,8 @@ class Harness final : public BusHarness {
   using Open = Result<std::unique_ptr<Bus>> (*)(test::Variant);
   Harness(Open open, test::Variant variant) : open_(open), variant_(variant) {}
   Result<std::unique_ptr<Bus>> open() override { return open_(variant_); }
+  // RabbitMQ 4 sorts them by name.
+  [[nodiscard]] bool keeps_order_of_headers() const override { return open_ != test::open_rabbitmq; }
 
  private:
   const Open open_;
