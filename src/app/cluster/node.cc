@@ -74,6 +74,7 @@ class MemberNode {
         return joined;
     }
     const cluster::MirrorVolumeWatch volume(options_.data);
+    int signal = 0;
     do {
       if (const auto failure = member_->failure()) return *failure;
       check_disks(volume);
@@ -84,7 +85,8 @@ class MemberNode {
       if (!ready_) EZ_TRY(announce());
       if (NodeTime::now() >= keep_house_at_)
         keep_house_at_ = NodeTime::now() + (role->keep_house() ? kFirstHousekeeping : kHousekeeping);
-    } while (signals_.wait_for(kNodeTurn) == 0);
+    } while ((signal = signals_.wait_for(kNodeTurn)) == 0);
+    EZ_LOG(kInfo, "up", "stopping", {"signal", signal});
     return {};
   }
 
