@@ -116,8 +116,8 @@ Result<int> show_fields(Session& session, const Arguments& arguments) {
     return kExitOk;
   }
   EZ_ASSIGN(Value schema, parse_json(orchestration::workflow_json_schema()));
-  EZ_ASSIGN(const std::string text,
-            FieldHelp(std::move(schema)).text(arguments.has("KEY") ? arguments.text("KEY") : ""));
+  const FieldHelp help(std::move(schema));
+  EZ_ASSIGN(const std::string text, help.text(arguments.has("KEY") ? arguments.text("KEY") : ""));
   session.out << text;
   return kExitOk;
 }
