@@ -21,21 +21,29 @@ Error table_error(std::string what) {
   return Error(Code::InvalidArgument, std::move(what), "`ez select replay --help` names the columns.");
 }
 
-Result<CsvRow> take_csv_row(std::string_view& text, std::size_t& line) {
+// The one that the first line has most of.
+char csv_separator(std::string_view text) {
+  const std::string_view head = text.substr(0, text.find_first_of("\r\n"));
+  return std::ranges::max(std::string_view(",;\t"), {},
+                          [head](char c) { return std::ranges::count(head, c); });
+}
+
+Result<CsvRow> take_csv_row(std::string_view& text, char separator, std::size_t& line) {
   CsvRow row(1);
   bool in_quotes = false;
   while (!text.empty()) {
     const char c = text.front();
     text.remove_prefix(1);
-    if (c == '\n') ++line;
+    const bool line_ends = c == '\n' || (c == '\r' && !text.starts_with('\n'));
+    if (line_ends) ++line;
     if (c == '"' && in_quotes && text.starts_with('"')) {
       row.back() += c;
       text.remove_prefix(1);
     } else if (c == '"' && (in_quotes || row.back().empty())) {
       in_quotes = !in_quotes;
-    } else if (c == '\n' && !in_quotes) {
+    } else if (line_ends && !in_quotes) {
       break;
-    } else if (c == ',' && !in_quotes) {
+    } else if (c == separator && !in_quotes) {
       if (row.size() == kMaxTableColumns) return table_error("too many columns");
       row.emplace_back();
     } else {
@@ -51,15 +59,18 @@ Result<CsvRow> take_csv_row(std::string_view& text, std::size_t& line) {
 Status read_csv(std::string_view text, const CsvRow& columns, const std::function<Status(CsvRow&)>& take) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   std::size_t line = 1;
-  EZ_ASSIGN(const CsvRow head, take_csv_row(text, line));
+  const char separator = csv_separator(text);
+  EZ_ASSIGN(CsvRow head, take_csv_row(text, separator, line));
+  for (std::string& name : head) name = lower(name);
   std::vector<std::size_t> places;
   for (const std::string& name : columns) {
     places.push_back(static_cast<std::size_t>(std::find(head.begin(), head.end(), name) - head.begin()));
-    if (places.back() == head.size()) return table_error("line 1: there is no column " + name);
+    if (places.back() == head.size())
+      return table_error("line 1: there is no column " + name + "; the first line has to name the columns");
   }
   const auto next = [&]() -> Status {
-    EZ_ASSIGN(CsvRow row, take_csv_row(text, line));
-    if (row.size() == 1 && row[0].empty()) return {};
+    EZ_ASSIGN(CsvRow row, take_csv_row(text, separator, line));
+    if (std::ranges::all_of(row, [](const std::string& cell) { return cell.empty(); })) return {};
     if (row.size() != head.size())
       return table_error(std::to_string(row.size()) + " cells instead of " + std::to_string(head.size()));
     CsvRow cells;

@@ -121,6 +121,13 @@ TEST(SelectionOutcomes, ReadsWhatItWritesAndWhatSpreadsheetsSave) {
       parse_outcomes("\xEF\xBB\xBFresolved,x,agent,cost_usd,instance_id\r\nTRUE,,a,1e-2,t\r\n\r\n");
   ASSERT_TRUE(saved.ok());
   EXPECT_EQ(saved->tasks[0][0]->cost_usd, 0.01);
+  for (const char* text : {"Instance_ID;Agent;Resolved;Cost_USD\n;;;\nt;a, b;1;0.5\n",
+                           "instance_id\tagent\tresolved\tcost_usd\rt\ta, b\t1\t0.5\r"}) {
+    const auto read = parse_outcomes(text);
+    ASSERT_TRUE(read.ok()) << read.error().message();
+    EXPECT_EQ(read->agents, std::vector<std::string>{"a, b"});
+    EXPECT_EQ(read->tasks[0][0]->cost_usd, 0.5);
+  }
   for (const char* wrong : {"t,a,1,1", "u,a,2,1", "u,a,1,nan", "u,a,1,-1", "u,a,1", "\"u,a,1,1", ",a,1,1"}) {
     const auto read = parse_outcomes(std::string(kOutcomesHead) + "t,a,1,1\n" + wrong);
     ASSERT_FALSE(read.ok()) << wrong;
