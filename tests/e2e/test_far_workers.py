@@ -106,7 +106,9 @@ class FarWorkersTest(RepositoryCase):
 
     def test_large_files_and_submodules_travel(self) -> None:
         for name in ("lib", "absent"):
-            add_large(self.host.make(name)[0], "deep.bin", "deep")
+            module = self.host.make(name)[0]
+            commit(module, {"name": name})  # made within one second, the two would have the same commits
+            add_large(module, "deep.bin", "deep")
             add_module(self.app, str(self.near / name), name)
         shutil.rmtree(self.app / ".git/modules/lib/lfs", ignore_errors=True)  # there when git-lfs is set up
         shutil.copytree(self.near / "lib/.git/lfs", self.app / ".git/modules/lib/lfs")
