@@ -1,9 +1,9 @@
 // Talking to agents: their questions, answers, messages, and the call with which workers fetch these.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/kept_answers.h"
 #include "api/live_agents.h"
 #include "api/task_control.h"
+#include "base/fields.h"
 #include "core/conversation.h"
 #include "security/lease_keys.h"
 
@@ -37,7 +37,7 @@ void send_questions(Deferred& answer, const std::vector<Cow<core::Run>>& runs, s
         return;
       }
       if (!answer.may(Permission::kRunRead, run->workflow->namespace_name, object_of(*run))) break;
-      const std::string& owner = run->definition_of(run->tasks[i]).owner;
+      const std::string_view owner = run->definition_of(run->tasks[i]).texts.string_or("owner", "");
       item.set("run", to_text(run->id));
       item.set("workflow", run->definition().name);
       item.set("task", run->key_of(run->tasks[i]));

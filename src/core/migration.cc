@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/file/schema.h"
 
 namespace ez::core {
 namespace {
@@ -17,9 +18,9 @@ std::string source_of(const std::optional<Expression>& text) { return text ? tex
 
 // Members of a task's canonical form that may change under work that has begun: how it is named, tried again
 // and limited. When it begins is checked apart.
-constexpr std::string_view kFree[] = {"id",         "name",  "dependencies",   "when",        "on_failure",
-                                      "checkpoint", "retry", "timeout",        "sandbox",     "priority",
-                                      "compensate", "owner", "worth_microusd", "conversation"};
+constexpr std::string_view kFree[] = {"id",         "name",           "dependencies", "when",    "on_failure",
+                                      "checkpoint", "retry",          "timeout",      "sandbox", "priority",
+                                      "compensate", "worth_microusd", "conversation"};
 // Those that records of MigrateRun without `compare_all` do not look at either.
 constexpr std::string_view kFreeBefore[] = {"output_schema",
                                             "mcp",
@@ -38,6 +39,12 @@ std::string named_for_people(const std::string& member) {
   return member.substr(0, member.find('.'));
 }
 
+bool is_free_text(std::string_view key) {
+  const auto texts = orchestration::plain_texts();
+  return std::any_of(texts.begin(), texts.end(),
+                     [key](const auto& text) { return text.free && text.key == key; });
+}
+
 // The first member that is different, "agent.model" for one of a map.
 std::string first_difference(const Value& a, const Value& b, const std::string& prefix, bool compare_all) {
   std::set<std::string> members;
@@ -49,7 +56,7 @@ std::string first_difference(const Value& a, const Value& b, const std::string& 
   };
   for (const std::string& name : members) {
     const std::string whole = prefix + name;
-    if (is_in(kFree, whole) || (!compare_all && is_in(kFreeBefore, whole))) continue;
+    if (is_in(kFree, whole) || is_free_text(whole) || (!compare_all && is_in(kFreeBefore, whole))) continue;
     const Value* x = a.find(name);
     const Value* y = b.find(name);
     const bool is_map = prefix.empty() && x != nullptr && y != nullptr && x->is_map() && y->is_map();

@@ -8,12 +8,22 @@
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
+#include "orchestration/file/schema.h"
 
 namespace ez::core {
 namespace {
 
 Value time_view(std::int64_t unix_ms) { return unix_ms == 0 ? Value() : Value(format_time(unix_ms)); }
 Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); }
+
+// Each that the schema declares; null where the task has none.
+Value with_plain_texts(Value view, const orchestration::Task& definition) {
+  for (const orchestration::PlainText& declared : orchestration::plain_texts()) {
+    const Value* text = definition.texts.find(declared.key);
+    view.set(declared.key, text == nullptr ? Value() : *text);
+  }
+  return view;
+}
 
 Value artifact_list(const Task& task) {
   Value::List out;
@@ -230,7 +240,6 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"artifacts", artifact_list(task)},
                  {"error", error_view(detail.error)},
                  {"checkpoint", Value(definition.checkpoint)},
-                 {"owner", definition.owner.empty() ? Value() : Value(definition.owner)},
                  {"seeded", Value(task.seeded)},
                  {"branch", detail.branch.empty() ? Value() : Value(detail.branch)},
                  {"commit", detail.commit.empty() ? Value() : Value(detail.commit)},
@@ -259,7 +268,7 @@ Value task_view(const Run& run, std::uint32_t index) {
     map.emplace_back("child", detail.child.valid() ? Value(to_text(detail.child)) : Value());
   if (definition.wait && !definition.wait->signal.empty())
     map.emplace_back("signal", Value(definition.wait->signal));
-  return Value(std::move(map));
+  return with_plain_texts(std::move(map), definition);
 }
 
 Value attempts_view(const Run& run, std::uint32_t index) {
@@ -355,11 +364,11 @@ Value::List approvals_view(const Run& run) {
                          {"kind", Value(approval_kind(task.state))},
                          {"message", Value(approval_message(run, task))},
                          {"role", definition.approval ? Value(definition.approval->role) : Value("")},
-                         {"owner", definition.owner.empty() ? Value() : Value(definition.owner)},
                          {"workflow", Value(run.definition().name)},
                          {"conflict", task.get().conflict.empty() ? Value() : Value(task.get().conflict)},
                          {"resolver", resolution_view(task)},
                          {"error", error_view(task.get().error)}}));
+    out.back() = with_plain_texts(std::move(out.back()), definition);
   }
   return out;
 }

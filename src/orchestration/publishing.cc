@@ -139,7 +139,7 @@ class PublishingTasks {
   [[nodiscard]] Task checked_like(const Task& author) const {
     Task task = task_like(author);
     task.timeout = author.timeout;
-    task.owner = author.owner;
+    task.texts = author.texts;
     task.repositories.assign(repositories_.begin(), repositories_.end());
     // It gets the secrets and the network for which a person was asked.
     if (author.approval) task.approval = Approval{author.approval->role, {}};

@@ -8,6 +8,7 @@
 #include "orchestration/dag.h"
 #include "orchestration/file/canonical_io.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/file/schema.h"
 #include "orchestration/file/text.h"
 #include "orchestration/resolver.h"
 
@@ -227,8 +228,13 @@ void describe_task(Io& io, T& task, Tables& tables) {
   bool has_resolver = task.resolver != nullptr;
   if constexpr (Io::kReads) has_resolver = io.find("resolver") != nullptr;
   if (has_resolver) setting(io, "resolver", task.resolver, tables.resolvers);
-  each_text_setting(task,
-                    [&](const TextSetting& declared, auto& value) { io.text_if_set(declared.key, value); });
+  for (const PlainText& declared : plain_texts()) {
+    std::string text(task.texts.string_or(declared.key, ""));
+    io.text_if_set(declared.key, text);
+    if constexpr (Io::kReads) {
+      if (!text.empty()) task.texts.set(declared.key, std::move(text));
+    }
+  }
 }
 
 // Whatever stands before the tasks.

@@ -150,9 +150,11 @@ class TaskReader {
       decoder_.error(fields_.node(), "the task has no `id`", "Write `- id: build`.");
     task.name = task.id;
     fields_.read_text("name", task.name, 200);
-    each_text_setting(task, [this](const TextSetting& setting, std::string& value) {
-      fields_.read_text(setting.key, value, setting.max_bytes);
-    });
+    for (const PlainText& declared : plain_texts()) {
+      std::string text;
+      fields_.read_text(declared.key, text, declared.max_bytes);
+      if (!text.empty()) task.texts.set(declared.key, std::move(text));
+    }
     const bool has_item = fields_.get("for_each").has_value();
     if (const auto node = fields_.get("when"))
       task.when = decoder_.read_expression(*node, scope("`when`", false));

@@ -209,7 +209,7 @@ struct Task {
   std::optional<std::uint32_t> compensates;
   // Of a task that `publish` adds: {branch, commit} of the repository, merged in the place of its own work.
   std::optional<Expression> merges;
-  std::string owner;  // who is asked when the task needs a decision; empty: nobody in particular
+  Value texts;  // those of plain_texts() (schema.h) that the file gives, such as `owner`; null: none
 
   // Only waits for a person: no agent is needed.
   [[nodiscard]] bool is_approval_only() const { return approval.has_value() && !run && !prompt && !workflow; }
@@ -221,17 +221,6 @@ struct Task {
   // Something has to be done by an agent.
   [[nodiscard]] bool needs_agent() const { return run.has_value() || prompt.has_value(); }
 };
-
-// Settings of a task that are a text and nothing else: read from the file, kept in the canonical form and
-// compared by this declaration. `visit(const TextSetting&, std::string&)`.
-struct TextSetting {
-  std::string_view key;
-  std::size_t max_bytes;
-};
-template <typename T, typename Visit>
-void each_text_setting(T& task, const Visit& visit) {
-  visit(TextSetting{"owner", 200}, task.owner);
-}
 
 // How long finished runs of a workflow stay; 0: no limit of that kind. All 0: the server's rule.
 struct Retain {

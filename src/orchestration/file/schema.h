@@ -14,4 +14,14 @@ namespace ez::orchestration {
 // within one ("task.budget"). A place without keys is a bug of ours and aborts.
 [[nodiscard]] std::span<const std::string_view> schema_keys(std::string_view place);
 
+// A key of a task that is a text and nothing else. `"x-plain-text"` in the schema is all that it takes to
+// have it read, kept in the canonical form, compared when a run moves, and shown with the task (Task::texts).
+struct PlainText {
+  std::string_view key;
+  std::size_t max_bytes = 0;  // "maxLength"
+  bool free =
+      false;  // "free", not "fixed": it may differ when a task that has begun moves to another version
+};
+[[nodiscard]] std::span<const PlainText> plain_texts();
+
 }  // namespace ez::orchestration

@@ -52,7 +52,7 @@ std::vector<Notice> notices_of(const core::Run& run) {
         kind + " " + to_text(run.id) + " " + std::to_string(run.created_ms) + " " + std::to_string(which);
     if (task != nullptr) {
       notice.task = run.key_of(*task);
-      notice.owner = run.definition_of(*task).owner;
+      notice.owner = run.definition_of(*task).texts.string_or("owner", "");
       identity += " " + notice.task + " " + std::to_string(task->attempt);
     }
     notice.key = sha256_hex(identity).substr(0, 32);
