@@ -216,9 +216,8 @@ def python(document: Schema, schemas: dict[str, Schema], calls: list[Operation],
     }
 
 
-def sources(root: Path) -> dict[str, str]:
+def sources(root: Path, document: Schema) -> dict[str, str]:
     """Texts by their path below `root`."""
-    document = json.loads((root / "src/api/openapi.json").read_text(encoding="utf-8"))
     codes = sorted(re.findall(r'(?m)^EZ_ERROR\(\w+, "(\w+)"', (root / "src/base/error_catalog.def").read_text(encoding="utf-8")))
     schemas, calls = named_schemas(document, list(operations(document)))
     return {**{f"sdk/typescript/src/generated/{name}": text for name, text in typescript(schemas, calls, codes).items()},

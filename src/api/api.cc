@@ -29,6 +29,7 @@ Api::~Api() {
 
 void Api::add_routes(Router& router) {
   Context& context = *context_;
+  const std::size_t first_route = router.routes().size();
   add_status_routes(router, context);
   add_tls_routes(router, context);
   add_cluster_routes(router, context);
@@ -79,7 +80,7 @@ void Api::add_routes(Router& router) {
   add_forge_routes(router, context);
   add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
-  add_openapi_routes(router, context);
+  add_openapi_routes(router, context, first_route);
   context.http_metrics = std::make_unique<HttpMetrics>(context.services.metrics, router);
 }
 

@@ -140,7 +140,4 @@ class Api {
   std::unique_ptr<Context> context_;
 };
 
-// The text of /openapi.json.
-[[nodiscard]] std::string_view openapi_text();
-
 }  // namespace ez::api

@@ -132,8 +132,8 @@ using Endpoint = std::function<Status(Request&, const DeferredPtr&)>;
 // The body limit of routes whose body is a few fields.
 inline constexpr std::uint64_t kSmallBody = 64 * 1024;
 
-// An endpoint as it is declared: what it is called with, who may, and what answers. openapi.json describes
-// the same ones; a test compares the two.
+// An endpoint as it is declared: what it is called with, who may, and what answers. Its route, the check of
+// its permission and its part of the OpenAPI document (openapi.h) follow from it.
 struct EndpointSpec {
   Method method;
   std::string_view path;
@@ -224,7 +224,8 @@ void add_tls_routes(Router& router, Context& context);
 void add_cluster_routes(Router& router, Context& context);
 void add_encryption_routes(Router& router, Context& context);
 void add_status_routes(Router& router, Context& context);
-void add_openapi_routes(Router& router, Context& context);
+// Last: it describes the routes from that number on.
+void add_openapi_routes(Router& router, Context& context, std::size_t first_route);
 void add_queue_routes(Router& router, Context& context);
 void add_queue_consumer_routes(Router& router, Context& context);
 void add_queue_tail_routes(Router& router, Context& context);

@@ -1,6 +1,7 @@
-// The document and the routes say the same.
-#include <cstdlib>
-#include <map>
+// The document that is made from the routes is whole.
+#include "api/openapi.h"
+
+#include <cstdio>
 #include <set>
 
 #include "api/testing.h"
@@ -8,7 +9,7 @@
 namespace ez::api {
 namespace {
 
-Value document() { return must(parse_json(openapi_text())); }
+Value document() { return must(parse_json(World().get("/openapi.json").text)); }
 
 void each_reference(const Value& value, const std::function<void(const std::string&)>& visit) {
   if (value.is_list()) {
@@ -33,30 +34,35 @@ const Value* resolve(const Value& document, std::string_view reference) {
   return at;
 }
 
-TEST(ApiOpenapi, PathsAndMethodsAreTheRoutes) {
+TEST(ApiOpenapi, TheFilesDescribeEachRouteOnce) {
   World world;
-  std::map<std::string, std::string> routes;  // "GET /v1/runs" → permission
-  for (const Route* route : world.router().routes()) {
-    const std::string key = std::string(http::method_name(route->method)) + " " + route->pattern;
-    routes[key] = route->permission ? std::string(security::permission_name(*route->permission)) : "";
-    EXPECT_FALSE(route->summary.empty()) << key;
+  std::multiset<std::string> routes, described;
+  for (const Route* route : world.router().routes())
+    routes.insert(std::string(http::method_name(route->method)) + " " + route->pattern);
+  for (const EmbeddedFile& file : openapi_files()) {
+    const Value content = must(parse_json(file.bytes));
+    const Value* endpoints = content.find("endpoints");
+    if (endpoints == nullptr) continue;
+    for (const auto& [key, endpoint] : endpoints->as_map()) described.insert(key);
   }
-  std::map<std::string, std::string> documented;
-  const Value text = document();
-  for (const auto& [path, methods] : text.find("paths")->as_map()) {
-    for (const auto& [method, operation] : methods.as_map()) {
-      std::string name = method;
-      for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-      documented[name + " " + path] = operation.string_or("x-permission", "");
-    }
-  }
-  EXPECT_EQ(documented, routes);
-  for (const Route* route : world.router().routes()) {
-    std::string method(http::method_name(route->method));
-    for (char& c : method) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    const Value* operation = text.find("paths")->find(route->pattern)->find(method);
-    EXPECT_EQ(operation->string_or("summary", ""), route->summary);
-  }
+  EXPECT_EQ(described, routes);
+}
+
+TEST(ApiOpenapi, WhatARouteDeclaresFollowsFromIt) {
+  Route route;
+  route.method = Method::kPost;
+  route.pattern = "/v1/runs/{run}/new";
+  route.permission = security::Permission::kRunControl;
+  route.summary = "Something new";
+  const std::vector<const Route*> routes{&route};
+  const Value made = openapi_document(routes);
+  EXPECT_EQ(*made.find("paths"), must(parse_json(R"({"/v1/runs/{run}/new": {"post": {
+    "summary": "Something new", "x-permission": "run.control",
+    "parameters": [{"$ref": "#/components/parameters/run"}, {"$ref": "#/components/parameters/namespace"}],
+    "responses": {"400": {"$ref": "#/components/responses/BadRequest"},
+                  "401": {"$ref": "#/components/responses/Unauthenticated"},
+                  "403": {"$ref": "#/components/responses/PermissionDenied"},
+                  "503": {"$ref": "#/components/responses/Unavailable"}}}}})")));
 }
 
 TEST(ApiOpenapi, EveryOperationIsWhole) {
@@ -111,14 +117,11 @@ TEST(ApiOpenapi, CodesAndPermissionsExist) {
 }
 
 TEST(ApiOpenapi, PassesTheLint) {
-  EXPECT_EQ(std::system("python3 tests/tidy/openapi_lint.py"), 0) << "run from the top of the source tree";
-}
-
-TEST(ApiOpenapi, IsServed) {
-  World world;
-  const Answer answer = world.get("/openapi.json");
-  EXPECT_EQ(answer.status, 200);
-  EXPECT_EQ(answer.text, openapi_text());
+  const std::string text = to_json(document());
+  FILE* lint = ::popen("python3 tests/tidy/openapi_lint.py /dev/stdin", "w");
+  ASSERT_NE(lint, nullptr);
+  EXPECT_EQ(std::fwrite(text.data(), 1, text.size(), lint), text.size());
+  EXPECT_EQ(::pclose(lint), 0) << "run from the top of the source tree";
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ class Team(unittest.TestCase):
 
 class EveryEndpoint(Team):
     def operations(self) -> Iterator[tuple[str, str, dict]]:
-        """Those that ask for a permission. A unit test keeps the document equal to the routes."""
+        """Those that ask for a permission. The document is made from the routes."""
         for path, methods in self.server.call("GET", "/openapi.json")["paths"].items():
             for method, operation in methods.items():
                 if "x-permission" in operation or not OPEN.fullmatch(path):

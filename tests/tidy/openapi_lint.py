@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Lints an OpenAPI 3.1 document with the standard library only: openapi_lint.py [FILE]. Exit status 1 with findings."""
+"""Lints an OpenAPI 3.1 document with the standard library only: openapi_lint.py FILE. Exit status 1 with findings."""
 import json
 import re
 import sys
@@ -165,8 +165,7 @@ def check_operation(document, path, method, operation, ids):
 
 
 def main():
-    file = sys.argv[1] if len(sys.argv) > 1 else "src/api/openapi.json"
-    with open(file, encoding="utf-8") as stream:
+    with open(sys.argv[1], encoding="utf-8") as stream:
         document = json.load(stream, object_pairs_hook=unique)
     if not str(document.get("openapi", "")).startswith("3.1."):
         say("document", "openapi must be 3.1.x")

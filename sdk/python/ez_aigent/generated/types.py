@@ -113,6 +113,7 @@ ErrorCode = Literal[
     "MODEL_UNAVAILABLE",
     "MODEL_UNKNOWN",
     "NAMESPACE_NOT_FOUND",
+    "NEEDS_LINUX",
     "NOTHING_TO_CHECK",
     "NOT_LEADER",
     "ORIGIN_REFUSED",
@@ -191,21 +192,21 @@ ErrorCode = Literal[
     "WRONG_STATE",
 ]
 Account = TypedDict("Account", {
-    "name": "str",
-    "principal": "str",
-    "kind": "Literal['person', 'service']",
-    "state": "Literal['active', 'invited', 'disabled']",
-    "roles": "list[str]",
-    "effective_roles": "list[str]",
-    "second_factors": "list[Literal['totp', 'passkey']]",
     "created_at": "str",
-    "provider": NotRequired["str"],
+    "effective_roles": "list[str]",
     "groups": NotRequired["list[str]"],
     "invitation": NotRequired["str"],
+    "kind": "Literal['person', 'service']",
+    "name": "str",
+    "principal": "str",
+    "provider": NotRequired["str"],
+    "roles": "list[str]",
+    "second_factors": "list[Literal['totp', 'passkey']]",
+    "state": "Literal['active', 'invited', 'disabled']",
 })
 AddAccountBody = TypedDict("AddAccountBody", {
-    "name": "str",
     "kind": NotRequired["Literal['person', 'service']"],
+    "name": "str",
     "roles": NotRequired["list[str]"],
 })
 AddLessonsAnswer = TypedDict("AddLessonsAnswer", {
@@ -217,76 +218,76 @@ AddLessonsBody = TypedDict("AddLessonsBody", {
     "texts": "list[str]",
 })
 AddPasskeyBody = TypedDict("AddPasskeyBody", {
-    "id": "str",
-    "client_data": "str",
     "authenticator_data": "str",
+    "client_data": "str",
+    "id": "str",
     "label": NotRequired["str"],
 })
 AddSilenceAnswer = TypedDict("AddSilenceAnswer", {
+    "by": NotRequired["str"],
+    "comment": NotRequired["str"],
     "id": NotRequired["int"],
     "labels": NotRequired["dict[str, Any]"],
     "until": NotRequired["str"],
-    "by": NotRequired["str"],
-    "comment": NotRequired["str"],
 })
 AddSilenceBody = TypedDict("AddSilenceBody", {
-    "labels": "dict[str, str]",
-    "duration_s": NotRequired["int"],
     "comment": NotRequired["str"],
+    "duration_s": NotRequired["int"],
+    "labels": "dict[str, str]",
 })
 AddWorkerLogAnswer = TypedDict("AddWorkerLogAnswer", {
     "taken": NotRequired["int"],
 })
 AddWorkerLogBody = TypedDict("AddWorkerLogBody", {
-    "worker": "str",
-    "lines": NotRequired["list[dict[str, Any]]"],
     "dropped": NotRequired["int"],
+    "lines": NotRequired["list[dict[str, Any]]"],
+    "worker": "str",
 })
 Agent = TypedDict("Agent", {
-    "id": "str",
-    "name": "str",
-    "type": "str",
     "capabilities": NotRequired["list[str]"],
     "capacity": "int",
-    "running": "int",
     "completed": NotRequired["int"],
     "failed": NotRequired["int"],
+    "held_by": NotRequired["Pause | None"],
+    "id": "str",
+    "name": "str",
     "registered_at": NotRequired["str | None"],
     "rests_until": NotRequired["str | None"],
+    "running": "int",
     "state": "Literal['idle', 'working', 'full']",
-    "held_by": NotRequired["Pause | None"],
+    "type": "str",
 })
 AgentQuestion = TypedDict("AgentQuestion", {
-    "number": "int",
-    "text": "str",
+    "asked_at": "str",
     "choices": "list[str]",
     "default": "str | None",
-    "asked_at": "str",
     "due_at": "str | None",
-    "run": NotRequired["str"],
-    "workflow": NotRequired["str"],
-    "task": NotRequired["str"],
+    "number": "int",
     "owner": NotRequired["str | None"],
+    "run": NotRequired["str"],
+    "task": NotRequired["str"],
+    "text": "str",
+    "workflow": NotRequired["str"],
 })
 AnswerQuestionAnswer = TypedDict("AnswerQuestionAnswer", {
+    "number": "int",
     "run": "str",
     "task": "str",
-    "number": "int",
 })
 AnswerQuestionBody = TypedDict("AnswerQuestionBody", {
-    "text": "str",
     "question": NotRequired["int"],
+    "text": "str",
 })
 ApiKey = TypedDict("ApiKey", {
-    "id": "str",
     "account": "str",
-    "label": "str",
-    "scopes": "list[str]",
-    "state": "Literal['active', 'replaced', 'expired']",
     "created_at": "str",
     "expires_at": "str",
-    "replaced_by": NotRequired["str"],
+    "id": "str",
     "key": NotRequired["str"],
+    "label": "str",
+    "replaced_by": NotRequired["str"],
+    "scopes": "list[str]",
+    "state": "Literal['active', 'replaced', 'expired']",
 })
 AppendLogAnswer = TypedDict("AppendLogAnswer", {
     "size": "int",
@@ -297,16 +298,16 @@ Approval_Error_1 = TypedDict("Approval_Error_1", {
     "message": NotRequired["str"],
 })
 Approval = TypedDict("Approval", {
-    "run": "str",
-    "task": "str",
+    "conflict": NotRequired["str | None"],
+    "error": NotRequired["Approval_Error_1 | None"],
     "kind": "Literal['approval', 'conflict', 'failure']",
     "message": "str",
-    "role": "str",
     "owner": NotRequired["str | None"],
-    "workflow": "str",
-    "conflict": NotRequired["str | None"],
     "resolver": NotRequired["Resolution | None"],
-    "error": NotRequired["Approval_Error_1 | None"],
+    "role": "str",
+    "run": "str",
+    "task": "str",
+    "workflow": "str",
 })
 ApproveTaskBody = TypedDict("ApproveTaskBody", {
     "comment": NotRequired["str"],
@@ -321,67 +322,67 @@ Attempt_Error_1 = TypedDict("Attempt_Error_1", {
     "message": NotRequired["str"],
 })
 Attempt = TypedDict("Attempt", {
-    "number": "int",
     "agent": NotRequired["str | None"],
-    "started_at": NotRequired["str | None"],
-    "finished_at": NotRequired["str | None"],
-    "state": "str",
-    "exit_code": NotRequired["int | None"],
     "error": NotRequired["Attempt_Error_1 | None"],
+    "exit_code": NotRequired["int | None"],
+    "finished_at": NotRequired["str | None"],
+    "number": "int",
+    "started_at": NotRequired["str | None"],
+    "state": "str",
 })
 BackfillScheduleAnswer = TypedDict("BackfillScheduleAnswer", {
-    "name": "str",
+    "at_once": "bool",
     "count": "int",
     "instants": "list[str]",
-    "at_once": "bool",
+    "name": "str",
     "preview": "bool",
 })
 BackfillScheduleBody = TypedDict("BackfillScheduleBody", {
-    "from": "str",
-    "to": "str",
     "at_once": NotRequired["bool"],
+    "from": "str",
     "preview": NotRequired["bool"],
+    "to": "str",
 })
 Batch_Error_1 = TypedDict("Batch_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
 Batch = TypedDict("Batch", {
-    "batch": NotRequired["str"],
     "action": "str",
-    "filter": "str",
-    "where": NotRequired["dict[str, Any]"],
-    "namespace": NotRequired["str"],
-    "state": NotRequired["Literal['running', 'done', 'ended_early']"],
-    "examined": "int",
-    "matched": "int",
-    "not_evaluated": NotRequired["int"],
+    "batch": NotRequired["str"],
     "done": NotRequired["int"],
-    "refused": NotRequired["int"],
-    "started_by": NotRequired["str"],
-    "started_at": NotRequired["str"],
-    "finished_at": NotRequired["str | None"],
     "error": NotRequired["Batch_Error_1 | None"],
-    "runs": NotRequired["list[dict[str, Any]]"],
+    "examined": "int",
     "failures": NotRequired["list[dict[str, Any]]"],
+    "filter": "str",
+    "finished_at": NotRequired["str | None"],
+    "matched": "int",
+    "namespace": NotRequired["str"],
+    "not_evaluated": NotRequired["int"],
+    "refused": NotRequired["int"],
+    "runs": NotRequired["list[dict[str, Any]]"],
+    "started_at": NotRequired["str"],
+    "started_by": NotRequired["str"],
+    "state": NotRequired["Literal['running', 'done', 'ended_early']"],
+    "where": NotRequired["dict[str, Any]"],
 })
 BeginAtProviderAnswer = TypedDict("BeginAtProviderAnswer", {
-    "url": "str",
     "ticket": "str",
+    "url": "str",
 })
 BeginAtProviderBody = TypedDict("BeginAtProviderBody", {
-    "provider": "str",
     "mfa": NotRequired["bool"],
+    "provider": "str",
 })
 BeginForDeviceAnswer = TypedDict("BeginForDeviceAnswer", {
-    "url": "str",
-    "ticket": "str",
-    "user_code": "str",
     "interval_s": "int",
+    "ticket": "str",
+    "url": "str",
+    "user_code": "str",
 })
 BeginForDeviceBody = TypedDict("BeginForDeviceBody", {
-    "provider": "str",
     "mfa": NotRequired["bool"],
+    "provider": "str",
 })
 CancelRunBody = TypedDict("CancelRunBody", {
     "comment": NotRequired["str"],
@@ -390,11 +391,11 @@ CancelTaskBody = TypedDict("CancelTaskBody", {
     "comment": NotRequired["str"],
 })
 Cancelled = TypedDict("Cancelled", {
-    "run": "str",
-    "task": "str",
     "attempt": "int",
     "fence": "int",
     "reason": "str",
+    "run": "str",
+    "task": "str",
 })
 ChallengePasskeyAnswer = TypedDict("ChallengePasskeyAnswer", {
     "challenge": "str",
@@ -404,28 +405,28 @@ ChangeOwnPasswordBody = TypedDict("ChangeOwnPasswordBody", {
     "password": "str",
 })
 Changes_Files_Item = TypedDict("Changes_Files_Item", {
-    "path": "str",
-    "old_path": "str | None",
-    "status": "Literal['A', 'M', 'D', 'R', 'C', 'T']",
-    "binary": "bool",
     "added": "int",
-    "removed": "int",
+    "binary": "bool",
+    "old_path": "str | None",
     "patch": "str | None",
+    "path": "str",
+    "removed": "int",
+    "status": "Literal['A', 'M', 'D', 'R', 'C', 'T']",
 })
 Changes = TypedDict("Changes", {
+    "added": "int",
+    "files": "list[Changes_Files_Item]",
+    "from": "str | None",
+    "merged": "bool",
+    "more_files": "int",
+    "removed": "int",
     "run": "str",
     "task": "str | None",
-    "from": "str | None",
     "to": "str | None",
-    "merged": "bool",
-    "added": "int",
-    "removed": "int",
-    "more_files": "int",
-    "files": "list[Changes_Files_Item]",
 })
 CheckModelsAnswer_Items_Item = TypedDict("CheckModelsAnswer_Items_Item", {
-    "text": NotRequired["str"],
     "advice": NotRequired["str"],
+    "text": NotRequired["str"],
 })
 CheckModelsAnswer = TypedDict("CheckModelsAnswer", {
     "items": NotRequired["list[CheckModelsAnswer_Items_Item]"],
@@ -435,49 +436,49 @@ CheckModelsBody = TypedDict("CheckModelsBody", {
     "models": NotRequired["list[str]"],
 })
 CheckPolicyAnswer_Changes_Item = TypedDict("CheckPolicyAnswer_Changes_Item", {
-    "principal": "str",
     "action": "str",
-    "namespace": "str",
-    "resource": "str",
     "allowed": "bool",
-    "reason": "str",
     "count": "int",
+    "namespace": "str",
+    "principal": "str",
+    "reason": "str",
+    "resource": "str",
 })
 CheckPolicyAnswer = TypedDict("CheckPolicyAnswer", {
-    "requests": "int",
+    "changes": "list[CheckPolicyAnswer_Changes_Item]",
     "newly_allowed": "int",
     "newly_denied": "int",
-    "changes": "list[CheckPolicyAnswer_Changes_Item]",
+    "requests": "int",
 })
 CheckPolicyBody = TypedDict("CheckPolicyBody", {
     "source": NotRequired["str"],
 })
 Cluster_Members_Item = TypedDict("Cluster_Members_Item", {
+    "applied": "int",
     "name": "str",
+    "role": "Literal['leader', 'follower', 'away']",
+    "semantics": "int",
+    "trouble": "str",
     "url": "str",
     "version": "str",
-    "semantics": "int",
-    "role": "Literal['leader', 'follower', 'away']",
-    "applied": "int",
-    "trouble": "str",
 })
 Cluster = TypedDict("Cluster", {
-    "enabled": "bool",
-    "id": NotRequired["str"],
-    "store": NotRequired["str"],
     "blobs": NotRequired["str"],
-    "leader": NotRequired["str"],
+    "enabled": "bool",
     "epoch": NotRequired["int"],
-    "semantics": NotRequired["int"],
-    "warnings": NotRequired["list[str]"],
+    "id": NotRequired["str"],
+    "leader": NotRequired["str"],
     "members": "list[Cluster_Members_Item]",
+    "semantics": NotRequired["int"],
+    "store": NotRequired["str"],
+    "warnings": NotRequired["list[str]"],
 })
 ConfirmTotpAnswer = TypedDict("ConfirmTotpAnswer", {
     "recovery_codes": "list[str]",
 })
 ConfirmTotpBody = TypedDict("ConfirmTotpBody", {
-    "ticket": "str",
     "code": "str",
+    "ticket": "str",
 })
 CreateApiKeyBody = TypedDict("CreateApiKeyBody", {
     "account": "str",
@@ -486,17 +487,17 @@ CreateApiKeyBody = TypedDict("CreateApiKeyBody", {
     "ttl_s": NotRequired["int"],
 })
 CreatePlanAnswer = TypedDict("CreatePlanAnswer", {
+    "answers": "int",
+    "estimate": "dict[str, Any]",
     "name": "str",
+    "planner": "str",
+    "planning_cost_microusd": "int",
     "source": "str",
     "summary": "str",
-    "planner": "str",
-    "answers": "int",
-    "planning_cost_microusd": "int",
-    "estimate": "dict[str, Any]",
 })
 CreatePlanBody = TypedDict("CreatePlanBody", {
-    "description": "str",
     "agent": NotRequired["str"],
+    "description": "str",
     "template": NotRequired["Literal['saas']"],
 })
 DeadLetter_History_Item = TypedDict("DeadLetter_History_Item", {
@@ -504,45 +505,45 @@ DeadLetter_History_Item = TypedDict("DeadLetter_History_Item", {
     "reason": "str",
 })
 DeadLetter = TypedDict("DeadLetter", {
-    "number": "int",
-    "topic": "str",
-    "namespace": "str",
-    "group": "str",
     "attempts": "int",
     "died_at": "str",
-    "reason": "str",
+    "group": "str",
     "history": "list[DeadLetter_History_Item]",
     "message": "Message",
+    "namespace": "str",
+    "number": "int",
+    "reason": "str",
+    "topic": "str",
 })
 DeleteScheduleAnswer = TypedDict("DeleteScheduleAnswer", {
-    "name": NotRequired["str"],
     "deleted": NotRequired["bool"],
+    "name": NotRequired["str"],
 })
 Delivery = TypedDict("Delivery", {
+    "attempt": "int",
+    "delay_ms": NotRequired["int"],
+    "headers": NotRequired["dict[str, str]"],
     "id": "str",
-    "topic": "str",
-    "namespace": "str",
     "key": NotRequired["str"],
-    "priority": "Literal['critical', 'high', 'normal', 'low', 'deferred']",
-    "published_at": "str",
+    "namespace": "str",
     "payload": NotRequired["str"],
     "payload_base64": NotRequired["str"],
-    "headers": NotRequired["dict[str, str]"],
-    "delay_ms": NotRequired["int"],
-    "ttl_ms": NotRequired["int"],
+    "priority": "Literal['critical', 'high', 'normal', 'low', 'deferred']",
+    "published_at": "str",
     "tag": "str",
-    "attempt": "int",
+    "topic": "str",
+    "ttl_ms": NotRequired["int"],
 })
 DiscardDeadLettersAnswer = TypedDict("DiscardDeadLettersAnswer", {
     "discarded": "int",
 })
 DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
-    "numbers": NotRequired["list[int]"],
-    "topic": NotRequired["str"],
-    "group": NotRequired["str"],
-    "reason": NotRequired["str"],
     "all": NotRequired["bool"],
+    "group": NotRequired["str"],
     "limit": NotRequired["int"],
+    "numbers": NotRequired["list[int]"],
+    "reason": NotRequired["str"],
+    "topic": NotRequired["str"],
 })
 EditLessonBody = TypedDict("EditLessonBody", {
     "text": "str",
@@ -554,64 +555,64 @@ ExplainDecisionAnswer = TypedDict("ExplainDecisionAnswer", {
 })
 ExplainDecisionBody = TypedDict("ExplainDecisionBody", {
     "action": "str",
+    "address": NotRequired["str"],
+    "groups": NotRequired["list[str]"],
     "principal": NotRequired["str"],
     "roles": NotRequired["list[str]"],
-    "groups": NotRequired["list[str]"],
-    "workflow": NotRequired["str"],
     "started_by": NotRequired["str"],
-    "address": NotRequired["str"],
+    "workflow": NotRequired["str"],
 })
 ExportedRun = TypedDict("ExportedRun", {
-    "run": "str",
-    "origin": "str",
-    "live": "bool",
-    "state": NotRequired["str"],
-    "namespace": NotRequired["str"],
-    "workflow": "str",
-    "version": "int",
-    "blobs": NotRequired["list[str]"],
     "attempts": NotRequired["list[dict[str, Any]]"],
+    "blobs": NotRequired["list[str]"],
+    "live": "bool",
+    "namespace": NotRequired["str"],
+    "origin": "str",
     "record": "str",
+    "run": "str",
+    "state": NotRequired["str"],
+    "version": "int",
+    "workflow": "str",
 })
 FetchMessagesAnswer = TypedDict("FetchMessagesAnswer", {
-    "said": "list[Said]",
-    "held": "bool",
     "calls": "int",
-    "under_way": "int",
+    "held": "bool",
+    "said": "list[Said]",
     "server": "int",
+    "under_way": "int",
 })
 FetchMessagesBody = TypedDict("FetchMessagesBody", {
-    "key": "str",
-    "heard": NotRequired["int"],
     "guest": NotRequired["bool"],
-    "steerable": NotRequired["bool"],
+    "heard": NotRequired["int"],
     "hold": NotRequired["bool"],
+    "key": "str",
     "silence": NotRequired["str"],
+    "steerable": NotRequired["bool"],
     "taken_by": NotRequired["str"],
 })
 File = TypedDict("File", {
+    "mode": NotRequired["int"],
     "path": "str",
     "sha256": "str",
-    "mode": NotRequired["int"],
 })
 FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
-    "ticket": "str",
-    "provider": "str",
-    "state": "str",
     "code": "str",
     "iss": NotRequired["str"],
+    "provider": "str",
+    "state": "str",
+    "ticket": "str",
 })
 FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
     "ticket": "str",
 })
 ForgeSource = TypedDict("ForgeSource", {
-    "repository": "str",
-    "on": "Literal['label', 'assignment', 'push', 'schedule']",
-    "label": NotRequired["str"],
+    "allow": NotRequired["list[str]"],
     "assignee": NotRequired["str"],
     "branch": NotRequired["str"],
     "cron": NotRequired["str"],
-    "allow": NotRequired["list[str]"],
+    "label": NotRequired["str"],
+    "on": "Literal['label', 'assignment', 'push', 'schedule']",
+    "repository": "str",
     "since": NotRequired["str"],
 })
 ForgetKnowledgeAnswer = TypedDict("ForgetKnowledgeAnswer", {
@@ -622,25 +623,25 @@ ForgetKnowledgeBody = TypedDict("ForgetKnowledgeBody", {
     "repository": NotRequired["str"],
 })
 GatewayKey = TypedDict("GatewayKey", {
-    "id": "str",
-    "namespace": "str",
-    "provider": "str",
-    "models": "list[str]",
+    "budget_microusd": "int",
     "created_by": "str",
     "expires_at": "str",
-    "budget_microusd": "int",
-    "used_microusd": "int",
+    "id": "str",
     "key": NotRequired["str"],
+    "models": "list[str]",
+    "namespace": "str",
+    "provider": "str",
+    "used_microusd": "int",
 })
 GenerateGatewayKeyBody = TypedDict("GenerateGatewayKeyBody", {
-    "provider": "str",
-    "models": NotRequired["list[str]"],
-    "ttl_s": NotRequired["int"],
     "budget_microusd": NotRequired["int"],
+    "models": NotRequired["list[str]"],
+    "provider": "str",
+    "ttl_s": NotRequired["int"],
 })
 GetAttemptKnowledgeAnswer = TypedDict("GetAttemptKnowledgeAnswer", {
-    "text": "str",
     "given": "list[str]",
+    "text": "str",
 })
 GetAttemptKnowledgeBody = TypedDict("GetAttemptKnowledgeBody", {
     "key": "str",
@@ -660,50 +661,50 @@ GetAttemptVotersBody = TypedDict("GetAttemptVotersBody", {
     "fence": "int",
 })
 GetConversationAnswer = TypedDict("GetConversationAnswer", {
-    "state": "str",
     "attempt": "int",
-    "question": "AgentQuestion | None",
-    "taken_by": "str | None",
-    "silence": "str | None",
     "items": "list[Said]",
+    "question": "AgentQuestion | None",
+    "silence": "str | None",
+    "state": "str",
+    "taken_by": "str | None",
 })
 GetCostsAnswer_Items_Item = TypedDict("GetCostsAnswer_Items_Item", {
-    "namespace": NotRequired["str | None"],
-    "provider": NotRequired["str"],
-    "model": NotRequired["str"],
-    "key": NotRequired["str"],
-    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
-    "replayed": NotRequired["bool"],
-    "calls": NotRequired["int"],
-    "failed_calls": NotRequired["int"],
-    "input_tokens": NotRequired["int"],
     "cache_read_tokens": NotRequired["int"],
     "cache_write_tokens": NotRequired["int"],
-    "output_tokens": NotRequired["int"],
+    "calls": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
+    "failed_calls": NotRequired["int"],
+    "input_tokens": NotRequired["int"],
+    "key": NotRequired["str"],
+    "model": NotRequired["str"],
+    "namespace": NotRequired["str | None"],
+    "output_tokens": NotRequired["int"],
+    "provider": NotRequired["str"],
+    "replayed": NotRequired["bool"],
+    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
 })
 GetCostsAnswer = TypedDict("GetCostsAnswer", {
-    "calls": NotRequired["int"],
-    "failed_calls": NotRequired["int"],
-    "input_tokens": NotRequired["int"],
     "cache_read_tokens": NotRequired["int"],
     "cache_write_tokens": NotRequired["int"],
-    "output_tokens": NotRequired["int"],
+    "calls": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
+    "failed_calls": NotRequired["int"],
+    "input_tokens": NotRequired["int"],
     "items": NotRequired["list[GetCostsAnswer_Items_Item]"],
+    "output_tokens": NotRequired["int"],
 })
 GetEncryptionAnswer_Keys_Item = TypedDict("GetEncryptionAnswer_Keys_Item", {
-    "number": "int",
     "created_at": "str",
+    "number": "int",
 })
 GetEncryptionAnswer = TypedDict("GetEncryptionAnswer", {
     "enabled": "bool",
     "keys": "list[GetEncryptionAnswer_Keys_Item]",
 })
 GetFleetHealthAnswer = TypedDict("GetFleetHealthAnswer", {
-    "needs_person": "bool",
-    "findings": "list[HealthFinding]",
     "events": "list[HealthFinding]",
+    "findings": "list[HealthFinding]",
+    "needs_person": "bool",
 })
 GetHealthAnswer = TypedDict("GetHealthAnswer", {
     "status": "str",
@@ -713,11 +714,11 @@ GetReadinessAnswer = TypedDict("GetReadinessAnswer", {
     "status": "str",
 })
 GetReportAnswer_Figures_Item = TypedDict("GetReportAnswer_Figures_Item", {
+    "method": NotRequired["str"],
     "name": NotRequired["str"],
     "title": NotRequired["str"],
-    "value": NotRequired["float"],
     "unit": NotRequired["str"],
-    "method": NotRequired["str"],
+    "value": NotRequired["float"],
 })
 GetReportAnswer_LeftOut_Item = TypedDict("GetReportAnswer_LeftOut_Item", {
     "name": NotRequired["str"],
@@ -725,115 +726,115 @@ GetReportAnswer_LeftOut_Item = TypedDict("GetReportAnswer_LeftOut_Item", {
     "why": NotRequired["str"],
 })
 GetReportAnswer = TypedDict("GetReportAnswer", {
-    "from": NotRequired["str"],
-    "to": NotRequired["str"],
-    "runs": NotRequired["int"],
-    "more_runs": NotRequired["bool"],
     "figures": NotRequired["list[GetReportAnswer_Figures_Item]"],
+    "from": NotRequired["str"],
     "left_out": NotRequired["list[GetReportAnswer_LeftOut_Item]"],
+    "more_runs": NotRequired["bool"],
+    "runs": NotRequired["int"],
+    "to": NotRequired["str"],
 })
 GetRunCostsAnswer_Items_Item = TypedDict("GetRunCostsAnswer_Items_Item", {
-    "task": NotRequired["str | None"],
     "agent": NotRequired["str | None"],
-    "provider": NotRequired["str"],
-    "model": NotRequired["str"],
-    "key": NotRequired["str"],
-    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
-    "replayed": NotRequired["bool"],
-    "calls": NotRequired["int"],
-    "failed_calls": NotRequired["int"],
-    "input_tokens": NotRequired["int"],
     "cache_read_tokens": NotRequired["int"],
     "cache_write_tokens": NotRequired["int"],
-    "output_tokens": NotRequired["int"],
+    "calls": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
+    "failed_calls": NotRequired["int"],
+    "input_tokens": NotRequired["int"],
+    "key": NotRequired["str"],
+    "model": NotRequired["str"],
+    "output_tokens": NotRequired["int"],
+    "provider": NotRequired["str"],
+    "replayed": NotRequired["bool"],
+    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
+    "task": NotRequired["str | None"],
 })
 GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
-    "run": NotRequired["str"],
-    "state": NotRequired["str"],
     "budget_microusd": NotRequired["int | None"],
-    "reserved_microusd": NotRequired["int"],
-    "unsettled_microusd": NotRequired["int"],
-    "calls": NotRequired["int"],
-    "failed_calls": NotRequired["int"],
-    "input_tokens": NotRequired["int"],
     "cache_read_tokens": NotRequired["int"],
     "cache_write_tokens": NotRequired["int"],
-    "output_tokens": NotRequired["int"],
+    "calls": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
+    "failed_calls": NotRequired["int"],
+    "input_tokens": NotRequired["int"],
     "items": NotRequired["list[GetRunCostsAnswer_Items_Item]"],
+    "output_tokens": NotRequired["int"],
+    "reserved_microusd": NotRequired["int"],
+    "run": NotRequired["str"],
+    "state": NotRequired["str"],
+    "unsettled_microusd": NotRequired["int"],
 })
 GetRunForecastAnswer_RestsOn_Item = TypedDict("GetRunForecastAnswer_RestsOn_Item", {
-    "task": NotRequired["str"],
-    "open": NotRequired["int"],
     "agent": NotRequired["str"],
-    "cost_microusd": NotRequired["int"],
-    "time_ms": NotRequired["int"],
     "attempts_seen": NotRequired["int"],
+    "cost_microusd": NotRequired["int"],
+    "open": NotRequired["int"],
+    "task": NotRequired["str"],
+    "time_ms": NotRequired["int"],
     "unknown": NotRequired["str"],
 })
 GetRunForecastAnswer = TypedDict("GetRunForecastAnswer", {
-    "run": NotRequired["str"],
-    "state": NotRequired["str"],
-    "spent_microusd": NotRequired["int"],
     "budget_microusd": NotRequired["int | None"],
     "deadline_in_ms": NotRequired["int | None"],
     "likely_microusd": NotRequired["int"],
-    "worst_in_ten_microusd": NotRequired["int"],
     "likely_ms": NotRequired["int"],
-    "worst_in_ten_ms": NotRequired["int"],
-    "workers_coming": NotRequired["bool"],
     "rests_on": NotRequired["list[GetRunForecastAnswer_RestsOn_Item]"],
+    "run": NotRequired["str"],
+    "spent_microusd": NotRequired["int"],
+    "state": NotRequired["str"],
+    "workers_coming": NotRequired["bool"],
+    "worst_in_ten_microusd": NotRequired["int"],
+    "worst_in_ten_ms": NotRequired["int"],
 })
 GetRunProofAnswer = TypedDict("GetRunProofAnswer", {
     "envelope": NotRequired["dict[str, Any]"],
     "public_key": NotRequired["str"],
 })
-GetRunTraceAnswer_CriticalPath_Item_Time_Item = TypedDict("GetRunTraceAnswer_CriticalPath_Item_Time_Item", {
-    "step": NotRequired["str"],
-    "duration_us": NotRequired["int"],
-})
-GetRunTraceAnswer_CriticalPath_Item = TypedDict("GetRunTraceAnswer_CriticalPath_Item", {
-    "task": NotRequired["str"],
-    "offset_us": NotRequired["int"],
-    "duration_us": NotRequired["int"],
-    "time": NotRequired["list[GetRunTraceAnswer_CriticalPath_Item_Time_Item]"],
-})
-GetRunTraceAnswer_Time_Item = TypedDict("GetRunTraceAnswer_Time_Item", {
-    "step": NotRequired["str"],
-    "duration_us": NotRequired["int"],
+GetRunTraceAnswer_CostByModel_Item = TypedDict("GetRunTraceAnswer_CostByModel_Item", {
+    "cost_microusd": NotRequired["int"],
+    "model": NotRequired["str"],
 })
 GetRunTraceAnswer_CostByTask_Item = TypedDict("GetRunTraceAnswer_CostByTask_Item", {
+    "cost_microusd": NotRequired["int"],
     "task": NotRequired["str"],
-    "cost_microusd": NotRequired["int"],
 })
-GetRunTraceAnswer_CostByModel_Item = TypedDict("GetRunTraceAnswer_CostByModel_Item", {
-    "model": NotRequired["str"],
-    "cost_microusd": NotRequired["int"],
+GetRunTraceAnswer_CriticalPath_Item_Time_Item = TypedDict("GetRunTraceAnswer_CriticalPath_Item_Time_Item", {
+    "duration_us": NotRequired["int"],
+    "step": NotRequired["str"],
+})
+GetRunTraceAnswer_CriticalPath_Item = TypedDict("GetRunTraceAnswer_CriticalPath_Item", {
+    "duration_us": NotRequired["int"],
+    "offset_us": NotRequired["int"],
+    "task": NotRequired["str"],
+    "time": NotRequired["list[GetRunTraceAnswer_CriticalPath_Item_Time_Item]"],
 })
 GetRunTraceAnswer_Spans_Item = TypedDict("GetRunTraceAnswer_Spans_Item", {
-    "id": NotRequired["str"],
-    "parent": NotRequired["str | None"],
-    "name": NotRequired["str"],
+    "attributes": NotRequired["dict[str, Any]"],
     "depth": NotRequired["int"],
-    "start_us": NotRequired["int"],
     "duration_us": NotRequired["int"],
     "error": NotRequired["str | None"],
-    "attributes": NotRequired["dict[str, Any]"],
+    "id": NotRequired["str"],
+    "name": NotRequired["str"],
+    "parent": NotRequired["str | None"],
+    "start_us": NotRequired["int"],
+})
+GetRunTraceAnswer_Time_Item = TypedDict("GetRunTraceAnswer_Time_Item", {
+    "duration_us": NotRequired["int"],
+    "step": NotRequired["str"],
 })
 GetRunTraceAnswer = TypedDict("GetRunTraceAnswer", {
-    "run": NotRequired["str"],
-    "workflow": NotRequired["str"],
-    "state": NotRequired["str"],
-    "trace_id": NotRequired["str"],
+    "cost_by_model": NotRequired["list[GetRunTraceAnswer_CostByModel_Item]"],
+    "cost_by_task": NotRequired["list[GetRunTraceAnswer_CostByTask_Item]"],
+    "cost_microusd": NotRequired["int"],
+    "critical_path": NotRequired["list[GetRunTraceAnswer_CriticalPath_Item]"],
     "duration_us": NotRequired["int"],
     "outline": NotRequired["bool"],
-    "critical_path": NotRequired["list[GetRunTraceAnswer_CriticalPath_Item]"],
-    "time": NotRequired["list[GetRunTraceAnswer_Time_Item]"],
-    "cost_microusd": NotRequired["int"],
-    "cost_by_task": NotRequired["list[GetRunTraceAnswer_CostByTask_Item]"],
-    "cost_by_model": NotRequired["list[GetRunTraceAnswer_CostByModel_Item]"],
+    "run": NotRequired["str"],
     "spans": NotRequired["list[GetRunTraceAnswer_Spans_Item]"],
+    "state": NotRequired["str"],
+    "time": NotRequired["list[GetRunTraceAnswer_Time_Item]"],
+    "trace_id": NotRequired["str"],
+    "workflow": NotRequired["str"],
 })
 GetScoresAnswer_Items_Item_Contracts = TypedDict("GetScoresAnswer_Items_Item_Contracts", {
     "breaches": NotRequired["int"],
@@ -841,17 +842,17 @@ GetScoresAnswer_Items_Item_Contracts = TypedDict("GetScoresAnswer_Items_Item_Con
     "penalties_microusd": NotRequired["int"],
 })
 GetScoresAnswer_Items_Item = TypedDict("GetScoresAnswer_Items_Item", {
+    "accepted": NotRequired["int"],
     "agent": NotRequired["str"],
-    "version": NotRequired["str"],
-    "state": NotRequired["Literal['ready', 'suspended', 'absent']"],
+    "attempts": NotRequired["int"],
+    "attempts_of_version": NotRequired["int"],
+    "contracts": NotRequired["GetScoresAnswer_Items_Item_Contracts"],
+    "cost_microusd": NotRequired["int"],
     "rating": NotRequired["float"],
     "solves_percent": NotRequired["int"],
-    "attempts": NotRequired["int"],
-    "contracts": NotRequired["GetScoresAnswer_Items_Item_Contracts"],
-    "attempts_of_version": NotRequired["int"],
-    "accepted": NotRequired["int"],
-    "cost_microusd": NotRequired["int"],
+    "state": NotRequired["Literal['ready', 'suspended', 'absent']"],
     "time_ms": NotRequired["int"],
+    "version": NotRequired["str"],
 })
 GetScoresAnswer = TypedDict("GetScoresAnswer", {
     "items": NotRequired["list[GetScoresAnswer_Items_Item]"],
@@ -870,19 +871,19 @@ GetTaskIntentsBody = TypedDict("GetTaskIntentsBody", {
     "tasks": NotRequired["list[str]"],
 })
 GetTlsAnswer_Workers_Item = TypedDict("GetTlsAnswer_Workers_Item", {
+    "expires_at": "str",
     "name": "str",
     "state": "Literal['invited', 'joined']",
-    "expires_at": "str",
 })
 GetTlsAnswer = TypedDict("GetTlsAnswer", {
-    "enabled": "bool",
     "authority": NotRequired["str"],
+    "enabled": "bool",
     "workers": "list[GetTlsAnswer_Workers_Item]",
 })
 HealthFinding = TypedDict("HealthFinding", {
     "kind": "str",
-    "name": "str",
     "level": "Literal['down', 'alive', 'ready', 'useful']",
+    "name": "str",
     "problem": "str | None",
     "remedy": "Literal['none', 'set_aside', 'drain', 'restart', 'fail_over', 'ask_person']",
     "since": "str",
@@ -899,27 +900,27 @@ ImportLogAnswer = TypedDict("ImportLogAnswer", {
     "size": "int",
 })
 ImportLogBody = TypedDict("ImportLogBody", {
-    "run": "str",
-    "task": "str",
     "attempt": "int",
-    "offset": NotRequired["int"],
     "data": NotRequired["str"],
     "last": NotRequired["bool"],
+    "offset": NotRequired["int"],
+    "run": "str",
+    "task": "str",
 })
 ImportRunBody = TypedDict("ImportRunBody", {
     "record": "str",
     "version": "int",
 })
 ImportedRun = TypedDict("ImportedRun", {
-    "run": "str",
     "created": "bool",
-    "origin": "str",
     "live": "bool",
+    "origin": "str",
+    "run": "str",
 })
 InviteWorkerAnswer = TypedDict("InviteWorkerAnswer", {
+    "expires_at": "str",
     "name": "str",
     "token": "str",
-    "expires_at": "str",
 })
 InviteWorkerBody = TypedDict("InviteWorkerBody", {
     "name": "str",
@@ -929,15 +930,15 @@ JoinWorkerAnswer = TypedDict("JoinWorkerAnswer", {
     "certificate": "str",
 })
 JoinWorkerBody = TypedDict("JoinWorkerBody", {
-    "token": "str",
     "public_key": "str",
+    "token": "str",
 })
 KnowledgeNode = TypedDict("KnowledgeNode", {
     "id": "str",
     "namespace": "str",
     "repository": NotRequired["str"],
-    "text": NotRequired["str"],
     "state": NotRequired["str"],
+    "text": NotRequired["str"],
 })
 Labels: TypeAlias = "dict[str, str]"
 ListAccountsAnswer = TypedDict("ListAccountsAnswer", {
@@ -949,18 +950,18 @@ ListAgentsAnswer = TypedDict("ListAgentsAnswer", {
     "next_cursor": "str | None",
 })
 ListAlertsAnswer_Alerts_Item = TypedDict("ListAlertsAnswer_Alerts_Item", {
-    "name": NotRequired["str"],
-    "state": NotRequired["str"],
-    "since": NotRequired["str"],
     "labels": NotRequired["dict[str, Any]"],
+    "name": NotRequired["str"],
+    "since": NotRequired["str"],
+    "state": NotRequired["str"],
     "summary": NotRequired["str"],
 })
 ListAlertsAnswer_Silences_Item = TypedDict("ListAlertsAnswer_Silences_Item", {
+    "by": NotRequired["str"],
+    "comment": NotRequired["str"],
     "id": NotRequired["int"],
     "labels": NotRequired["dict[str, Any]"],
     "until": NotRequired["str"],
-    "by": NotRequired["str"],
-    "comment": NotRequired["str"],
 })
 ListAlertsAnswer = TypedDict("ListAlertsAnswer", {
     "alerts": NotRequired["list[ListAlertsAnswer_Alerts_Item]"],
@@ -1006,18 +1007,18 @@ ListNamespacesAnswer = TypedDict("ListNamespacesAnswer", {
     "next_cursor": "str | None",
 })
 ListOffersAnswer_Items_Item = TypedDict("ListOffersAnswer_Items_Item", {
-    "run": NotRequired["str"],
-    "task": NotRequired["str"],
-    "namespace": NotRequired["str"],
-    "workflow": NotRequired["str"],
-    "prompt": NotRequired["str"],
-    "verify": NotRequired["str | None"],
-    "workspace": NotRequired["str"],
-    "worth_microusd": NotRequired["int"],
+    "closes_at": NotRequired["str"],
     "max_price_microusd": NotRequired["int | None"],
     "max_time_ms": NotRequired["int | None"],
+    "namespace": NotRequired["str"],
     "penalty_permille": NotRequired["int"],
-    "closes_at": NotRequired["str"],
+    "prompt": NotRequired["str"],
+    "run": NotRequired["str"],
+    "task": NotRequired["str"],
+    "verify": NotRequired["str | None"],
+    "workflow": NotRequired["str"],
+    "workspace": NotRequired["str"],
+    "worth_microusd": NotRequired["int"],
 })
 ListOffersAnswer = TypedDict("ListOffersAnswer", {
     "items": NotRequired["list[ListOffersAnswer_Items_Item]"],
@@ -1032,32 +1033,32 @@ ListPoolsAnswer = TypedDict("ListPoolsAnswer", {
     "next_cursor": "str | None",
 })
 ListProvidersAnswer_Items_Item_Keys_Item_Models_Item = TypedDict("ListProvidersAnswer_Items_Item_Keys_Item_Models_Item", {
-    "model": NotRequired["str"],
-    "rests_until": NotRequired["str | None"],
-    "reason": NotRequired["str | None"],
     "limits": NotRequired["dict[str, Any]"],
+    "model": NotRequired["str"],
+    "reason": NotRequired["str | None"],
+    "rests_until": NotRequired["str | None"],
 })
 ListProvidersAnswer_Items_Item_Keys_Item = TypedDict("ListProvidersAnswer_Items_Item_Keys_Item", {
-    "key": NotRequired["str"],
-    "calls": NotRequired["int"],
     "available": NotRequired["bool"],
-    "rests_until": NotRequired["str | None"],
-    "reason": NotRequired["str | None"],
+    "calls": NotRequired["int"],
+    "key": NotRequired["str"],
     "models": NotRequired["list[ListProvidersAnswer_Items_Item_Keys_Item_Models_Item]"],
+    "reason": NotRequired["str | None"],
+    "rests_until": NotRequired["str | None"],
 })
 ListProvidersAnswer_Items_Item = TypedDict("ListProvidersAnswer_Items_Item", {
+    "keys": NotRequired["list[ListProvidersAnswer_Items_Item_Keys_Item]"],
+    "models": NotRequired["list[str]"],
     "name": NotRequired["str"],
     "paused": NotRequired["bool"],
-    "models": NotRequired["list[str]"],
-    "keys": NotRequired["list[ListProvidersAnswer_Items_Item_Keys_Item]"],
 })
 ListProvidersAnswer = TypedDict("ListProvidersAnswer", {
     "items": NotRequired["list[ListProvidersAnswer_Items_Item]"],
     "next_cursor": NotRequired["None"],
 })
 ListQueriesAnswer_Items_Item = TypedDict("ListQueriesAnswer_Items_Item", {
-    "name": "str",
     "expression": "str",
+    "name": "str",
 })
 ListQueriesAnswer = TypedDict("ListQueriesAnswer", {
     "items": "list[ListQueriesAnswer_Items_Item]",
@@ -1104,105 +1105,105 @@ ListWorkflowsAnswer = TypedDict("ListWorkflowsAnswer", {
     "next_cursor": "str | None",
 })
 Message = TypedDict("Message", {
+    "delay_ms": NotRequired["int"],
+    "headers": NotRequired["dict[str, str]"],
     "id": "str",
-    "topic": "str",
-    "namespace": "str",
     "key": NotRequired["str"],
-    "priority": "Literal['critical', 'high', 'normal', 'low', 'deferred']",
-    "published_at": "str",
+    "namespace": "str",
     "payload": NotRequired["str"],
     "payload_base64": NotRequired["str"],
-    "headers": NotRequired["dict[str, str]"],
-    "delay_ms": NotRequired["int"],
+    "priority": "Literal['critical', 'high', 'normal', 'low', 'deferred']",
+    "published_at": "str",
+    "topic": "str",
     "ttl_ms": NotRequired["int"],
 })
 MigrateQueuesBody = TypedDict("MigrateQueuesBody", {
+    "append": NotRequired["bool"],
     "from": "str",
+    "preview": NotRequired["bool"],
     "to": "str",
     "topic": NotRequired["str"],
-    "append": NotRequired["bool"],
-    "preview": NotRequired["bool"],
 })
 MigrateRunAnswer = TypedDict("MigrateRunAnswer", {
-    "run": "str",
-    "from": "int",
-    "to": "int",
-    "kept": "list[str]",
     "added": "list[str]",
-    "removed": "list[str]",
     "changed": "list[str]",
+    "from": "int",
+    "kept": "list[str]",
     "preview": "bool",
+    "removed": "list[str]",
+    "run": "str",
+    "to": "int",
 })
 MigrateRunBody = TypedDict("MigrateRunBody", {
-    "version": NotRequired["int"],
     "from": NotRequired["int"],
     "preview": NotRequired["bool"],
+    "version": NotRequired["int"],
 })
 Mistake = TypedDict("Mistake", {
-    "line": "int",
-    "column": "int",
     "code": "str",
-    "message": "str",
+    "column": "int",
     "hint": "str",
+    "line": "int",
+    "message": "str",
 })
 Namespace = TypedDict("Namespace", {
-    "name": "str",
-    "weight": "int",
     "max_running": "int | None",
-    "runs": "int",
+    "name": "str",
+    "paused": NotRequired["bool"],
     "ready": "int",
     "running": "int",
-    "paused": NotRequired["bool"],
+    "runs": "int",
+    "weight": "int",
 })
 OfferPasskeyAnswer = TypedDict("OfferPasskeyAnswer", {
     "challenge": "str",
 })
 OfferTotpAnswer = TypedDict("OfferTotpAnswer", {
     "secret": "str",
-    "uri": "str",
     "ticket": "str",
+    "uri": "str",
 })
 OpenPullRequestsBody = TypedDict("OpenPullRequestsBody", {
-    "title": NotRequired["str"],
-    "labels": NotRequired["list[str]"],
-    "reviewers": NotRequired["list[str]"],
-    "draft": NotRequired["bool"],
-    "stacked": NotRequired["bool"],
     "base": NotRequired["str"],
+    "draft": NotRequired["bool"],
+    "labels": NotRequired["list[str]"],
     "remote": NotRequired["str"],
+    "reviewers": NotRequired["list[str]"],
+    "stacked": NotRequired["bool"],
+    "title": NotRequired["str"],
 })
 Overlap = TypedDict("Overlap", {
-    "task": NotRequired["str"],
+    "files": NotRequired["list[str]"],
     "other_run": NotRequired["str"],
     "other_task": NotRequired["str"],
-    "files": NotRequired["list[str]"],
     "same_lines": NotRequired["list[str]"],
+    "task": NotRequired["str"],
 })
 PasskeyAssertion = TypedDict("PasskeyAssertion", {
-    "id": "str",
-    "client_data": "str",
     "authenticator_data": "str",
+    "client_data": "str",
+    "id": "str",
     "signature": "str",
 })
 Pause = TypedDict("Pause", {
-    "kind": "Literal['workflow', 'agent_type', 'namespace']",
-    "namespace": NotRequired["str | None"],
-    "name": "str",
     "by": "str",
     "comment": NotRequired["str | None"],
+    "kind": "Literal['workflow', 'agent_type', 'namespace']",
+    "name": "str",
+    "namespace": NotRequired["str | None"],
     "since": "str | None",
 })
 PauseAnswer = TypedDict("PauseAnswer", {
+    "changed": "bool",
     "kind": "Literal['workflow', 'agent_type', 'namespace']",
     "name": "str",
     "paused": "bool",
-    "changed": "bool",
 })
 PauseBody = TypedDict("PauseBody", {
-    "workflow": NotRequired["str"],
     "agent_type": NotRequired["str"],
-    "namespace": NotRequired["str"],
     "comment": NotRequired["str"],
+    "namespace": NotRequired["str"],
+    "workflow": NotRequired["str"],
 })
 PauseRunBody = TypedDict("PauseRunBody", {
     "comment": NotRequired["str"],
@@ -1215,71 +1216,71 @@ PeekMessagesAnswer = TypedDict("PeekMessagesAnswer", {
     "next_cursor": "str | None",
 })
 PlaceBidBody = TypedDict("PlaceBidBody", {
-    "run": "str",
-    "task": "str",
-    "price_microusd": NotRequired["int"],
-    "time_ms": NotRequired["int"],
     "chance_percent": NotRequired["int"],
     "decline": NotRequired["bool"],
-})
-Pool_Steps_Item = TypedDict("Pool_Steps_Item", {
-    "rule": "str",
-    "workers": "int",
-    "why": "str",
+    "price_microusd": NotRequired["int"],
+    "run": "str",
+    "task": "str",
+    "time_ms": NotRequired["int"],
 })
 Pool_Changes_Item = TypedDict("Pool_Changes_Item", {
-    "pool": "str",
     "at": "str",
     "from": "int",
+    "pool": "str",
     "to": "int",
     "why": "str",
 })
-Pool = TypedDict("Pool", {
-    "name": "str",
-    "type": "str",
-    "workers": "int",
-    "steady_workers": "int",
+Pool_Steps_Item = TypedDict("Pool_Steps_Item", {
     "rule": "str",
+    "why": "str",
+    "workers": "int",
+})
+Pool = TypedDict("Pool", {
+    "changes": "list[Pool_Changes_Item]",
+    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
     "memory_mb": "int",
     "millicores": "int",
-    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
+    "name": "str",
+    "rule": "str",
+    "steady_workers": "int",
     "steps": "list[Pool_Steps_Item]",
-    "changes": "list[Pool_Changes_Item]",
+    "type": "str",
+    "workers": "int",
 })
 PoolReport = TypedDict("PoolReport", {
-    "id": "str",
-    "name": "str",
-    "type": "str",
     "capabilities": NotRequired["list[str]"],
-    "min": NotRequired["int"],
-    "max": "int",
     "capacity": NotRequired["int"],
+    "down_after_ms": NotRequired["int"],
+    "id": "str",
+    "max": "int",
+    "members": NotRequired["list[str]"],
+    "min": NotRequired["int"],
+    "name": "str",
+    "sites": NotRequired["dict[str, str]"],
     "target_queue_depth": NotRequired["int"],
     "target_wait_ms": NotRequired["int"],
-    "down_after_ms": NotRequired["int"],
+    "type": "str",
     "workers": NotRequired["int"],
-    "members": NotRequired["list[str]"],
-    "sites": NotRequired["dict[str, str]"],
 })
 Priority: TypeAlias = "Literal['critical', 'high', 'normal', 'low', 'deferred']"
 Problem = TypedDict("Problem", {
-    "type": "str",
-    "title": "str",
-    "status": "int",
     "code": "str",
     "detail": "str",
     "hint": "str",
-    "retry": "bool",
     "instance": "str",
+    "retry": "bool",
+    "status": "int",
+    "title": "str",
+    "type": "str",
 })
 PublishMessage = TypedDict("PublishMessage", {
+    "delay_ms": NotRequired["int"],
+    "headers": NotRequired["dict[str, str]"],
     "id": NotRequired["str"],
     "key": NotRequired["str"],
     "payload": NotRequired["Any"],
     "payload_base64": NotRequired["str"],
-    "headers": NotRequired["dict[str, str]"],
     "priority": NotRequired["Literal['critical', 'high', 'normal', 'low', 'deferred']"],
-    "delay_ms": NotRequired["int"],
     "ttl_ms": NotRequired["int"],
 })
 PublishMessagesAnswer_Receipts_Item_Error = TypedDict("PublishMessagesAnswer_Receipts_Item_Error", {
@@ -1288,9 +1289,9 @@ PublishMessagesAnswer_Receipts_Item_Error = TypedDict("PublishMessagesAnswer_Rec
     "retry": "bool",
 })
 PublishMessagesAnswer_Receipts_Item = TypedDict("PublishMessagesAnswer_Receipts_Item", {
-    "id": NotRequired["str"],
     "duplicate": NotRequired["bool"],
     "error": NotRequired["PublishMessagesAnswer_Receipts_Item_Error"],
+    "id": NotRequired["str"],
 })
 PublishMessagesAnswer = TypedDict("PublishMessagesAnswer", {
     "receipts": "list[PublishMessagesAnswer_Receipts_Item]",
@@ -1299,18 +1300,18 @@ PublishMessagesBody = TypedDict("PublishMessagesBody", {
     "messages": "list[PublishMessage]",
 })
 PullRequests_Requests_Item = TypedDict("PullRequests_Requests_Item", {
-    "repository": NotRequired["str"],
     "branch": NotRequired["str"],
     "commit": NotRequired["str"],
-    "url": NotRequired["str"],
-    "state": NotRequired["str"],
     "number": NotRequired["int"],
+    "repository": NotRequired["str"],
+    "state": NotRequired["str"],
+    "url": NotRequired["str"],
 })
 PullRequests = TypedDict("PullRequests", {
-    "run": "str",
-    "state": "Literal['none', 'working', 'publishing', 'following', 'stuck', 'published']",
     "problem": "str | None",
     "requests": "list[PullRequests_Requests_Item]",
+    "run": "str",
+    "state": "Literal['none', 'working', 'publishing', 'following', 'stuck', 'published']",
 })
 PurgeQueueAnswer = TypedDict("PurgeQueueAnswer", {
     "removed": "int",
@@ -1319,8 +1320,8 @@ PurgeQueueBody = TypedDict("PurgeQueueBody", {
     "confirm": "str",
 })
 QueryAnswer = TypedDict("QueryAnswer", {
-    "run": "str",
     "query": "str",
+    "run": "str",
     "state": "str",
     "value": "Any",
 })
@@ -1330,44 +1331,44 @@ QueryKnowledgeAnswer = TypedDict("QueryKnowledgeAnswer", {
     "truncated": "bool",
 })
 QueryKnowledgeBody = TypedDict("QueryKnowledgeBody", {
-    "query": "str",
-    "parameters": NotRequired["dict[str, Any]"],
     "limit": NotRequired["int"],
-    "timeout_ms": NotRequired["int"],
     "native": NotRequired["bool"],
+    "parameters": NotRequired["dict[str, Any]"],
+    "query": "str",
+    "timeout_ms": NotRequired["int"],
     "write": NotRequired["bool"],
 })
 QueueBackends_Backends_Item = TypedDict("QueueBackends_Backends_Item", {
-    "name": "str",
-    "kind": "str",
-    "url": "str",
-    "up": "bool",
-    "since": "str | None",
-    "round_trip_us": "int",
-    "problem": "str",
-    "sent": "int",
-    "not_sent": "int",
-    "returned": "int",
     "from_others": "int",
-    "repeated": "int",
+    "kind": "str",
+    "name": "str",
+    "not_sent": "int",
+    "problem": "str",
     "refused": "int",
+    "repeated": "int",
+    "returned": "int",
+    "round_trip_us": "int",
+    "sent": "int",
+    "since": "str | None",
+    "up": "bool",
+    "url": "str",
 })
 QueueBackends_Routes_Item = TypedDict("QueueBackends_Routes_Item", {
-    "topic": "str",
-    "primary": "str",
-    "fallback": "str",
-    "consumers": "Literal['ez', 'broker']",
     "active": "str",
-    "moved": "bool",
+    "consumers": "Literal['ez', 'broker']",
+    "fallback": "str",
     "held": "bool",
+    "moved": "bool",
+    "primary": "str",
     "since": "str | None",
+    "topic": "str",
     "waiting": "int",
 })
 QueueBackends_Switches_Item = TypedDict("QueueBackends_Switches_Item", {
-    "epoch": "int",
     "at": "str | None",
-    "route": "str",
+    "epoch": "int",
     "from": "str",
+    "route": "str",
     "to": "str",
     "why": "str",
 })
@@ -1377,48 +1378,48 @@ QueueBackends = TypedDict("QueueBackends", {
     "switches": "list[QueueBackends_Switches_Item]",
 })
 QueueMigration_Topics_Item = TypedDict("QueueMigration_Topics_Item", {
-    "topic": "str",
-    "messages": "int",
-    "delayed": "int",
     "bytes": "int",
     "copied": "int",
-    "known": "int",
-    "own": "int",
+    "delayed": "int",
     "expired": "int",
+    "known": "int",
+    "left": "int",
+    "messages": "int",
+    "own": "int",
     "refused": "int",
     "removed": "int",
-    "left": "int",
     "source_hash": "str",
     "target_hash": "str",
+    "topic": "str",
     "verified": "bool",
 })
 QueueMigration = TypedDict("QueueMigration", {
-    "state": "Literal['none', 'preview', 'copying', 'verifying', 'removing', 'done', 'stopped', 'given_up']",
-    "from": "str",
-    "to": "str",
-    "topic": "str",
     "began_at": "str | None",
     "ended_at": "str | None",
-    "switched": "bool",
+    "from": "str",
     "problem": "str",
     "routes": "list[str]",
+    "state": "Literal['none', 'preview', 'copying', 'verifying', 'removing', 'done', 'stopped', 'given_up']",
+    "switched": "bool",
+    "to": "str",
+    "topic": "str",
     "topics": "list[QueueMigration_Topics_Item]",
 })
 RaiseBudgetBody = TypedDict("RaiseBudgetBody", {
     "add_microusd": NotRequired["int"],
-    "extend_ms": NotRequired["int"],
     "comment": NotRequired["str"],
+    "extend_ms": NotRequired["int"],
 })
 RedriveDeadLettersAnswer = TypedDict("RedriveDeadLettersAnswer", {
     "redriven": "int",
 })
 RedriveDeadLettersBody = TypedDict("RedriveDeadLettersBody", {
-    "numbers": NotRequired["list[int]"],
-    "topic": NotRequired["str"],
-    "group": NotRequired["str"],
-    "reason": NotRequired["str"],
     "all": NotRequired["bool"],
+    "group": NotRequired["str"],
     "limit": NotRequired["int"],
+    "numbers": NotRequired["list[int]"],
+    "reason": NotRequired["str"],
+    "topic": NotRequired["str"],
 })
 RefreshSessionBody = TypedDict("RefreshSessionBody", {
     "refresh_token": "str",
@@ -1428,26 +1429,26 @@ RegisterAgentAnswer = TypedDict("RegisterAgentAnswer", {
     "heartbeat_ms": "int",
 })
 RegisterAgentBody = TypedDict("RegisterAgentBody", {
-    "name": "str",
-    "type": "str",
-    "capabilities": NotRequired["list[str]"],
-    "models": NotRequired["list[str]"],
     "bids": NotRequired["bool"],
-    "leases": NotRequired["list[int]"],
-    "own_account": NotRequired["bool"],
+    "capabilities": NotRequired["list[str]"],
     "capacity": NotRequired["int"],
+    "leases": NotRequired["list[int]"],
+    "models": NotRequired["list[str]"],
+    "name": "str",
+    "own_account": NotRequired["bool"],
+    "type": "str",
 })
 RegisterWorkflowBody = TypedDict("RegisterWorkflowBody", {
+    "files": NotRequired["list[File]"],
     "namespace": NotRequired["str"],
     "source": "str",
-    "files": NotRequired["list[File]"],
 })
 Registered = TypedDict("Registered", {
+    "created": "bool",
     "name": "str",
     "namespace": "str",
-    "version": "int",
     "tasks": "int",
-    "created": "bool",
+    "version": "int",
 })
 RejectTaskBody = TypedDict("RejectTaskBody", {
     "comment": NotRequired["str"],
@@ -1456,14 +1457,14 @@ RekeySecretsAnswer = TypedDict("RekeySecretsAnswer", {
     "key_version": "int",
 })
 ReloadPolicyAnswer = TypedDict("ReloadPolicyAnswer", {
+    "mfa": "dict[str, Any] | None",
     "roles": "dict[str, Any]",
     "rules": "list[dict[str, Any]]",
-    "mfa": "dict[str, Any] | None",
 })
 Remark = TypedDict("Remark", {
+    "files": NotRequired["list[str]"],
     "kind": "str",
     "text": "str",
-    "files": NotRequired["list[str]"],
 })
 RemoveSilenceAnswer = TypedDict("RemoveSilenceAnswer", {
     "removed": NotRequired["bool"],
@@ -1485,34 +1486,34 @@ ReportAttemptChangesBody_Files_Item_Lines_Item = TypedDict("ReportAttemptChanges
     "to": "int",
 })
 ReportAttemptChangesBody_Files_Item = TypedDict("ReportAttemptChangesBody_Files_Item", {
-    "path": "str",
     "lines": NotRequired["list[ReportAttemptChangesBody_Files_Item_Lines_Item]"],
+    "path": "str",
 })
 ReportAttemptChangesBody = TypedDict("ReportAttemptChangesBody", {
     "fence": "int",
     "files": NotRequired["list[ReportAttemptChangesBody_Files_Item]"],
 })
 ReportAuditAnswer = TypedDict("ReportAuditAnswer", {
-    "from": "str",
-    "to": "str",
+    "accounts": "list[dict[str, Any]]",
+    "approvals": "list[dict[str, Any]]",
     "complete": "bool",
-    "verification": "dict[str, Any]",
+    "failed_attempts": "list[dict[str, Any]]",
+    "from": "str",
+    "keys_and_secrets": "list[dict[str, Any]]",
+    "merges": "list[dict[str, Any]]",
     "policies": "list[dict[str, Any]]",
+    "to": "str",
+    "verification": "dict[str, Any]",
     "who_could": "list[dict[str, Any]]",
     "who_did": "list[dict[str, Any]]",
-    "approvals": "list[dict[str, Any]]",
-    "merges": "list[dict[str, Any]]",
-    "keys_and_secrets": "list[dict[str, Any]]",
-    "accounts": "list[dict[str, Any]]",
-    "failed_attempts": "list[dict[str, Any]]",
 })
 ReportPoolsAnswer_Advice_Item_1 = TypedDict("ReportPoolsAnswer_Advice_Item_1", {
-    "workers": "int",
-    "steady_workers": "int",
-    "rule": "str",
+    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
     "memory_mb": "int",
     "millicores": "int",
-    "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
+    "rule": "str",
+    "steady_workers": "int",
+    "workers": "int",
 })
 ReportPoolsAnswer = TypedDict("ReportPoolsAnswer", {
     "advice": "list[ReportPoolsAnswer_Advice_Item_1 | None]",
@@ -1524,39 +1525,39 @@ ReportWorkerHealthAnswer = TypedDict("ReportWorkerHealthAnswer", {
     "kept_ms": "int",
 })
 ReportWorkerHealthBody_Mcp_Item = TypedDict("ReportWorkerHealthBody_Mcp_Item", {
+    "calls": NotRequired["int"],
+    "last_failure": NotRequired["str"],
+    "max_calls": "int",
     "name": "str",
     "open": NotRequired["bool"],
-    "calls": NotRequired["int"],
-    "max_calls": "int",
     "refused": NotRequired["int"],
-    "last_failure": NotRequired["str"],
 })
 ReportWorkerHealthBody = TypedDict("ReportWorkerHealthBody", {
-    "worker": "str",
     "mcp": NotRequired["list[ReportWorkerHealthBody_Mcp_Item]"],
+    "worker": "str",
 })
 RepositoryState = TypedDict("RepositoryState", {
+    "attributes": NotRequired["str"],
+    "base": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "exclude": NotRequired["str"],
+    "large_files": NotRequired["bool"],
+    "merge_commit": NotRequired["str"],
     "path": NotRequired["str"],
     "place": NotRequired["str"],
-    "base": NotRequired["str"],
+    "refs": NotRequired["dict[str, str]"],
     "run_branch": NotRequired["str"],
     "run_head": NotRequired["str"],
-    "tip": NotRequired["str"],
-    "branch": NotRequired["str"],
-    "merge_commit": NotRequired["str"],
-    "exclude": NotRequired["str"],
-    "attributes": NotRequired["str"],
-    "refs": NotRequired["dict[str, str]"],
     "shallow": NotRequired["list[str]"],
-    "large_files": NotRequired["bool"],
+    "tip": NotRequired["str"],
 })
 Resolution_Tries_Item_Error_1 = TypedDict("Resolution_Tries_Item_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
 Resolution_Tries_Item = TypedDict("Resolution_Tries_Item", {
-    "number": NotRequired["int"],
     "error": NotRequired["Resolution_Tries_Item_Error_1 | None"],
+    "number": NotRequired["int"],
 })
 Resolution = TypedDict("Resolution", {
     "agent_type": "str",
@@ -1566,61 +1567,61 @@ Result_Error = TypedDict("Result_Error", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
+Result_Question = TypedDict("Result_Question", {
+    "choices": NotRequired["list[str]"],
+    "default": NotRequired["str"],
+    "text": NotRequired["str"],
+})
 Result_Used = TypedDict("Result_Used", {
     "memory_mb": NotRequired["int"],
     "millicores": NotRequired["int"],
 })
-Result_Question = TypedDict("Result_Question", {
-    "text": NotRequired["str"],
-    "choices": NotRequired["list[str]"],
-    "default": NotRequired["str"],
-})
 Result = TypedDict("Result", {
-    "run": "str",
-    "task": "str",
+    "agent_rests": NotRequired["bool"],
+    "artifacts": NotRequired["list[Artifact]"],
     "attempt": "int",
+    "base": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "changed_files": NotRequired["int"],
+    "commit": NotRequired["str"],
+    "conflict": NotRequired["str"],
+    "cost_microusd": NotRequired["int"],
+    "duration_ms": NotRequired["int"],
+    "error": NotRequired["Result_Error"],
+    "evidence": NotRequired["dict[str, Any]"],
+    "exit_code": NotRequired["int"],
     "fence": "int",
+    "final": NotRequired["bool"],
+    "findings": NotRequired["str"],
+    "head": NotRequired["str"],
+    "heard": NotRequired["int"],
+    "into": NotRequired["str"],
     "kind": NotRequired["Literal['execute', 'merge']"],
+    "knowledge": NotRequired["dict[str, Any]"],
+    "merged": NotRequired["bool"],
+    "not_before": NotRequired["str"],
     "outcome": "Literal['succeeded', 'failed', 'cancelled', 'conflict']",
     "output": NotRequired["Any"],
     "output_blob": NotRequired["str"],
-    "error": NotRequired["Result_Error"],
-    "final": NotRequired["bool"],
-    "not_before": NotRequired["str"],
-    "used": NotRequired["Result_Used"],
-    "agent_rests": NotRequired["bool"],
-    "spans": NotRequired["list[dict[str, Any]]"],
     "question": NotRequired["Result_Question"],
-    "heard": NotRequired["int"],
-    "findings": NotRequired["str"],
-    "exit_code": NotRequired["int"],
-    "artifacts": NotRequired["list[Artifact]"],
-    "branch": NotRequired["str"],
-    "commit": NotRequired["str"],
-    "base": NotRequired["str"],
-    "head": NotRequired["str"],
-    "into": NotRequired["str"],
-    "merged": NotRequired["bool"],
-    "changed_files": NotRequired["int"],
-    "cost_microusd": NotRequired["int"],
-    "conflict": NotRequired["str"],
-    "resolver": NotRequired["Resolution"],
     "remarks": NotRequired["list[Remark]"],
-    "knowledge": NotRequired["dict[str, Any]"],
-    "evidence": NotRequired["dict[str, Any]"],
-    "duration_ms": NotRequired["int"],
+    "resolver": NotRequired["Resolution"],
+    "run": "str",
+    "spans": NotRequired["list[dict[str, Any]]"],
+    "task": "str",
+    "used": NotRequired["Result_Used"],
 })
 ResumeAnswer = TypedDict("ResumeAnswer", {
+    "changed": "bool",
     "kind": "Literal['workflow', 'agent_type', 'namespace']",
     "name": "str",
     "paused": "bool",
-    "changed": "bool",
 })
 ResumeBody = TypedDict("ResumeBody", {
-    "workflow": NotRequired["str"],
     "agent_type": NotRequired["str"],
-    "namespace": NotRequired["str"],
     "comment": NotRequired["str"],
+    "namespace": NotRequired["str"],
+    "workflow": NotRequired["str"],
 })
 ResumeRunBody = TypedDict("ResumeRunBody", {
     "comment": NotRequired["str"],
@@ -1630,15 +1631,15 @@ ResumeScheduleBody = TypedDict("ResumeScheduleBody", {
 })
 RetryRunAnswer: TypeAlias = "Run | Started"
 RetryRunBody = TypedDict("RetryRunBody", {
-    "comment": NotRequired["str"],
     "checkpoint": NotRequired["str"],
-    "tasks": NotRequired["list[str]"],
-    "mode": NotRequired["Literal['keep', 'redo']"],
+    "comment": NotRequired["str"],
     "idempotency_key": NotRequired["str"],
+    "mode": NotRequired["Literal['keep', 'redo']"],
+    "tasks": NotRequired["list[str]"],
 })
 RetryTaskBody = TypedDict("RetryTaskBody", {
-    "comment": NotRequired["str"],
     "agent": NotRequired["str"],
+    "comment": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
 })
 RevokeWorkerAnswer = TypedDict("RevokeWorkerAnswer", {
@@ -1648,73 +1649,73 @@ RotateApiKeyBody = TypedDict("RotateApiKeyBody", {
     "overlap_s": NotRequired["int"],
 })
 RotateDataKeyAnswer_Keys_Item = TypedDict("RotateDataKeyAnswer_Keys_Item", {
-    "number": "int",
     "created_at": "str",
+    "number": "int",
 })
 RotateDataKeyAnswer = TypedDict("RotateDataKeyAnswer", {
     "enabled": "bool",
     "keys": "list[RotateDataKeyAnswer_Keys_Item]",
 })
 RotateSecretBody = TypedDict("RotateSecretBody", {
-    "value": NotRequired["str"],
     "random": NotRequired["bool"],
-})
-Run_Silent_Item = TypedDict("Run_Silent_Item", {
-    "task": "str",
-    "reason": "str",
+    "value": NotRequired["str"],
 })
 Run_Error_1 = TypedDict("Run_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
+})
+Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
+    "at": NotRequired["str"],
+    "by": NotRequired["str"],
+    "from": NotRequired["int"],
+    "to": NotRequired["int"],
 })
 Run_Parent_1 = TypedDict("Run_Parent_1", {
     "run": NotRequired["str"],
     "task": NotRequired["str"],
 })
 Run_Rollback_1 = TypedDict("Run_Rollback_1", {
+    "begun": NotRequired["int"],
     "state": NotRequired["Literal['under_way', 'done', 'incomplete']"],
     "tasks": NotRequired["list[str]"],
-    "begun": NotRequired["int"],
 })
-Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
-    "from": NotRequired["int"],
-    "to": NotRequired["int"],
-    "at": NotRequired["str"],
-    "by": NotRequired["str"],
+Run_Silent_Item = TypedDict("Run_Silent_Item", {
+    "reason": "str",
+    "task": "str",
 })
 Run = TypedDict("Run", {
+    "branch": NotRequired["str | None"],
+    "budget_microusd": NotRequired["int | None"],
+    "chooses_agents": NotRequired["bool"],
+    "concurrency_key": NotRequired["str | None"],
+    "cost_microusd": NotRequired["int"],
+    "counts": "dict[str, int]",
+    "created_at": NotRequired["str | None"],
+    "deadline_at": NotRequired["str | None"],
+    "duration_ms": NotRequired["int | None"],
+    "error": NotRequired["Run_Error_1 | None"],
+    "finished_at": NotRequired["str | None"],
+    "head": NotRequired["str | None"],
+    "held_by": NotRequired["Pause | None"],
     "id": "str",
     "labels": NotRequired["Labels"],
-    "namespace": "str",
-    "workflow": "str",
-    "version": "int",
-    "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
-    "concurrency_key": NotRequired["str | None"],
-    "held_by": NotRequired["Pause | None"],
-    "priority": NotRequired["Priority"],
-    "created_at": NotRequired["str | None"],
-    "finished_at": NotRequired["str | None"],
-    "duration_ms": NotRequired["int | None"],
-    "deadline_at": NotRequired["str | None"],
-    "cost_microusd": NotRequired["int"],
-    "budget_microusd": NotRequired["int | None"],
-    "reserved_microusd": NotRequired["int"],
-    "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
-    "counts": "dict[str, int]",
-    "chooses_agents": NotRequired["bool"],
-    "waiting_for_person": NotRequired["int"],
-    "silent": NotRequired["list[Run_Silent_Item]"],
-    "repository": NotRequired["str | None"],
-    "branch": NotRequired["str | None"],
-    "head": NotRequired["str | None"],
-    "error": NotRequired["Run_Error_1 | None"],
-    "started_by": NotRequired["str"],
-    "parent": NotRequired["Run_Parent_1 | None"],
-    "rollback": NotRequired["Run_Rollback_1 | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
+    "namespace": "str",
+    "parent": NotRequired["Run_Parent_1 | None"],
+    "priority": NotRequired["Priority"],
+    "repository": NotRequired["str | None"],
+    "reserved_microusd": NotRequired["int"],
+    "resumed_from": NotRequired["str | None"],
+    "rollback": NotRequired["Run_Rollback_1 | None"],
     "schedule": NotRequired["str | None"],
     "scheduled_at": NotRequired["str | None"],
-    "resumed_from": NotRequired["str | None"],
+    "silent": NotRequired["list[Run_Silent_Item]"],
+    "started_by": NotRequired["str"],
+    "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "version": "int",
+    "waiting_for_person": NotRequired["int"],
+    "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
+    "workflow": "str",
 })
 RunArtifact = TypedDict("RunArtifact", {
     "name": "str",
@@ -1723,138 +1724,138 @@ RunArtifact = TypedDict("RunArtifact", {
     "task": "str",
 })
 RunCheck = TypedDict("RunCheck", {
-    "task": "str",
     "commit": "str | None",
-    "merged_head": "str",
     "merge_check": NotRequired["dict[str, Any] | None"],
-    "work": "WorkItem",
-})
-RunFull_Silent_Item = TypedDict("RunFull_Silent_Item", {
+    "merged_head": "str",
     "task": "str",
-    "reason": "str",
+    "work": "WorkItem",
 })
 RunFull_Error_1 = TypedDict("RunFull_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
+})
+RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
+    "at": NotRequired["str"],
+    "by": NotRequired["str"],
+    "from": NotRequired["int"],
+    "to": NotRequired["int"],
 })
 RunFull_Parent_1 = TypedDict("RunFull_Parent_1", {
     "run": NotRequired["str"],
     "task": NotRequired["str"],
 })
 RunFull_Rollback_1 = TypedDict("RunFull_Rollback_1", {
+    "begun": NotRequired["int"],
     "state": NotRequired["Literal['under_way', 'done', 'incomplete']"],
     "tasks": NotRequired["list[str]"],
-    "begun": NotRequired["int"],
 })
-RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
-    "from": NotRequired["int"],
-    "to": NotRequired["int"],
-    "at": NotRequired["str"],
-    "by": NotRequired["str"],
+RunFull_Silent_Item = TypedDict("RunFull_Silent_Item", {
+    "reason": "str",
+    "task": "str",
 })
 RunFull_Signals_Item = TypedDict("RunFull_Signals_Item", {
-    "name": NotRequired["str"],
-    "id": NotRequired["str | None"],
-    "sent_by": NotRequired["str"],
-    "sent_at": NotRequired["str"],
     "bytes": NotRequired["int"],
+    "id": NotRequired["str | None"],
+    "name": NotRequired["str"],
+    "sent_at": NotRequired["str"],
+    "sent_by": NotRequired["str"],
 })
 RunFull = TypedDict("RunFull", {
+    "branch": NotRequired["str | None"],
+    "budget_microusd": NotRequired["int | None"],
+    "chooses_agents": NotRequired["bool"],
+    "concurrency_key": NotRequired["str | None"],
+    "cost_microusd": NotRequired["int"],
+    "counts": "dict[str, int]",
+    "created_at": NotRequired["str | None"],
+    "deadline_at": NotRequired["str | None"],
+    "duration_ms": NotRequired["int | None"],
+    "error": NotRequired["RunFull_Error_1 | None"],
+    "finished_at": NotRequired["str | None"],
+    "head": NotRequired["str | None"],
+    "held_by": NotRequired["Pause | None"],
     "id": "str",
     "labels": NotRequired["Labels"],
-    "namespace": "str",
-    "workflow": "str",
-    "version": "int",
-    "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
-    "concurrency_key": NotRequired["str | None"],
-    "held_by": NotRequired["Pause | None"],
-    "priority": NotRequired["Priority"],
-    "created_at": NotRequired["str | None"],
-    "finished_at": NotRequired["str | None"],
-    "duration_ms": NotRequired["int | None"],
-    "deadline_at": NotRequired["str | None"],
-    "cost_microusd": NotRequired["int"],
-    "budget_microusd": NotRequired["int | None"],
-    "reserved_microusd": NotRequired["int"],
-    "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
-    "counts": "dict[str, int]",
-    "chooses_agents": NotRequired["bool"],
-    "waiting_for_person": NotRequired["int"],
-    "silent": NotRequired["list[RunFull_Silent_Item]"],
-    "repository": NotRequired["str | None"],
-    "branch": NotRequired["str | None"],
-    "head": NotRequired["str | None"],
-    "error": NotRequired["RunFull_Error_1 | None"],
-    "started_by": NotRequired["str"],
-    "parent": NotRequired["RunFull_Parent_1 | None"],
-    "rollback": NotRequired["RunFull_Rollback_1 | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
+    "namespace": "str",
+    "parent": NotRequired["RunFull_Parent_1 | None"],
+    "priority": NotRequired["Priority"],
+    "repository": NotRequired["str | None"],
+    "reserved_microusd": NotRequired["int"],
+    "resumed_from": NotRequired["str | None"],
+    "rollback": NotRequired["RunFull_Rollback_1 | None"],
     "schedule": NotRequired["str | None"],
     "scheduled_at": NotRequired["str | None"],
-    "resumed_from": NotRequired["str | None"],
+    "silent": NotRequired["list[RunFull_Silent_Item]"],
+    "started_by": NotRequired["str"],
+    "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "version": "int",
+    "waiting_for_person": NotRequired["int"],
+    "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
+    "workflow": "str",
     "inputs": NotRequired["dict[str, Any]"],
-    "tasks": NotRequired["list[Task]"],
     "outputs": NotRequired["dict[str, Any] | None"],
     "signals": NotRequired["list[RunFull_Signals_Item]"],
+    "tasks": NotRequired["list[Task]"],
 })
 Said = TypedDict("Said", {
-    "number": "int",
-    "kind": "Literal['tell', 'question', 'answer', 'take', 'command', 'back']",
-    "by": "str",
-    "text": "str",
     "at": "str",
     "attempt": "int",
+    "by": "str",
     "heard": NotRequired["bool"],
+    "kind": "Literal['tell', 'question', 'answer', 'take', 'command', 'back']",
+    "number": "int",
+    "text": "str",
 })
 Schedule_Events_Item = TypedDict("Schedule_Events_Item", {
-    "instant": NotRequired["str"],
     "at": NotRequired["str"],
     "cause": NotRequired["Literal['tick', 'backfill', 'trigger']"],
+    "instant": NotRequired["str"],
     "outcome": NotRequired["Literal['started', 'skipped', 'queued', 'missed', 'failed']"],
     "run": NotRequired["str | None"],
     "text": NotRequired["str | None"],
 })
 Schedule = TypedDict("Schedule", {
-    "name": "str",
-    "namespace": "str",
-    "workflow": "str",
-    "version": NotRequired["int | None"],
-    "inputs": NotRequired["dict[str, Any]"],
-    "priority": NotRequired["str | None"],
     "cadence": "str",
-    "zone": "str",
-    "jitter_ms": NotRequired["int"],
-    "overlap": "Literal['skip', 'queue', 'allow']",
     "catch_up_ms": NotRequired["int"],
     "comment": NotRequired["str | None"],
-    "set_by": NotRequired["str"],
     "created_at": NotRequired["str"],
-    "updated_at": NotRequired["str"],
-    "revision": NotRequired["int"],
-    "state": "Literal['active', 'paused', 'stalled']",
-    "says": "str",
-    "next": "list[str]",
-    "live": "list[str]",
-    "queued": NotRequired["int"],
-    "started": NotRequired["int"],
-    "skipped": NotRequired["int"],
-    "missed": NotRequired["int"],
-    "failed": NotRequired["int"],
     "events": "list[Schedule_Events_Item]",
+    "failed": NotRequired["int"],
+    "inputs": NotRequired["dict[str, Any]"],
+    "jitter_ms": NotRequired["int"],
+    "live": "list[str]",
+    "missed": NotRequired["int"],
+    "name": "str",
+    "namespace": "str",
+    "next": "list[str]",
+    "overlap": "Literal['skip', 'queue', 'allow']",
+    "priority": NotRequired["str | None"],
+    "queued": NotRequired["int"],
+    "revision": NotRequired["int"],
+    "says": "str",
+    "set_by": NotRequired["str"],
+    "skipped": NotRequired["int"],
+    "started": NotRequired["int"],
+    "state": "Literal['active', 'paused', 'stalled']",
+    "updated_at": NotRequired["str"],
+    "version": NotRequired["int | None"],
+    "workflow": "str",
+    "zone": "str",
 })
 SearchAuditAnswer_Items_Item = TypedDict("SearchAuditAnswer_Items_Item", {
-    "seq": "int",
-    "at": "str",
-    "principal": "str",
     "action": "str",
-    "resource": "str",
-    "namespace": "str",
-    "decision": "str",
-    "reason": "str",
     "address": "str",
-    "request_id": "str",
+    "at": "str",
+    "decision": "str",
     "details": NotRequired["dict[str, Any]"],
     "hash": "str",
+    "namespace": "str",
+    "principal": "str",
+    "reason": "str",
+    "request_id": "str",
+    "resource": "str",
+    "seq": "int",
 })
 SearchAuditAnswer = TypedDict("SearchAuditAnswer", {
     "items": "list[SearchAuditAnswer_Items_Item]",
@@ -1867,16 +1868,16 @@ Secret = TypedDict("Secret", {
     "name": "str",
     "namespace": "str",
     "source": "Literal['embedded', 'vault', 'dynamic']",
-    "version": "int | None",
     "updated_at": "str | None",
+    "version": "int | None",
 })
 SendSignalBody = TypedDict("SendSignalBody", {
-    "payload": NotRequired["Any"],
     "id": NotRequired["str"],
+    "payload": NotRequired["Any"],
 })
 SetAccountBody = TypedDict("SetAccountBody", {
-    "roles": NotRequired["list[str]"],
     "disabled": NotRequired["bool"],
+    "roles": NotRequired["list[str]"],
 })
 SetLogLevelAnswer = TypedDict("SetLogLevelAnswer", {
     "level": NotRequired["Literal['debug', 'info', 'warning', 'error', 'off']"],
@@ -1885,170 +1886,170 @@ SetLogLevelBody = TypedDict("SetLogLevelBody", {
     "level": "Literal['debug', 'info', 'warning', 'error', 'off']",
 })
 SetNamespaceBody = TypedDict("SetNamespaceBody", {
-    "weight": NotRequired["int"],
     "max_running": NotRequired["int"],
+    "weight": NotRequired["int"],
 })
 SetScheduleBody = TypedDict("SetScheduleBody", {
-    "workflow": "str",
-    "version": NotRequired["int"],
-    "inputs": NotRequired["dict[str, Any]"],
-    "priority": NotRequired["Priority"],
-    "cron": NotRequired["str"],
-    "every_ms": NotRequired["int"],
-    "zone": NotRequired["str"],
-    "jitter_ms": NotRequired["int"],
-    "overlap": NotRequired["Literal['skip', 'queue', 'allow']"],
     "catch_up_ms": NotRequired["int"],
     "comment": NotRequired["str"],
+    "cron": NotRequired["str"],
+    "every_ms": NotRequired["int"],
+    "inputs": NotRequired["dict[str, Any]"],
+    "jitter_ms": NotRequired["int"],
+    "overlap": NotRequired["Literal['skip', 'queue', 'allow']"],
     "preview": NotRequired["bool"],
+    "priority": NotRequired["Priority"],
+    "version": NotRequired["int"],
+    "workflow": "str",
+    "zone": NotRequired["str"],
 })
 SetSecretBody = TypedDict("SetSecretBody", {
-    "value": NotRequired["str"],
     "random": NotRequired["bool"],
+    "value": NotRequired["str"],
 })
 SetTriggerBody = TypedDict("SetTriggerBody", {
-    "topic": NotRequired["str"],
     "forge": NotRequired["ForgeSource"],
-    "workflow": "str",
-    "version": NotRequired["int"],
     "inputs": NotRequired["dict[str, str]"],
-    "when": NotRequired["str"],
     "paused": NotRequired["bool"],
+    "topic": NotRequired["str"],
+    "version": NotRequired["int"],
+    "when": NotRequired["str"],
+    "workflow": "str",
 })
 SettleDeliveriesAnswer_Results_Item_Error = TypedDict("SettleDeliveriesAnswer_Results_Item_Error", {
     "code": "str",
     "message": "str",
 })
 SettleDeliveriesAnswer_Results_Item = TypedDict("SettleDeliveriesAnswer_Results_Item", {
-    "tag": "str",
-    "ok": "bool",
     "error": NotRequired["SettleDeliveriesAnswer_Results_Item_Error"],
+    "ok": "bool",
+    "tag": "str",
 })
 SettleDeliveriesAnswer = TypedDict("SettleDeliveriesAnswer", {
     "results": "list[SettleDeliveriesAnswer_Results_Item]",
 })
-SettleDeliveriesBody_Nack_Item = TypedDict("SettleDeliveriesBody_Nack_Item", {
-    "tag": "str",
-    "delay_ms": NotRequired["int"],
-    "reason": NotRequired["str"],
-})
 SettleDeliveriesBody_Bury_Item = TypedDict("SettleDeliveriesBody_Bury_Item", {
-    "tag": "str",
     "reason": NotRequired["str"],
+    "tag": "str",
 })
 SettleDeliveriesBody_Extend_Item = TypedDict("SettleDeliveriesBody_Extend_Item", {
-    "tag": "str",
     "lease_ms": "int",
+    "tag": "str",
+})
+SettleDeliveriesBody_Nack_Item = TypedDict("SettleDeliveriesBody_Nack_Item", {
+    "delay_ms": NotRequired["int"],
+    "reason": NotRequired["str"],
+    "tag": "str",
 })
 SettleDeliveriesBody = TypedDict("SettleDeliveriesBody", {
     "ack": NotRequired["list[str]"],
-    "nack": NotRequired["list[SettleDeliveriesBody_Nack_Item]"],
     "bury": NotRequired["list[SettleDeliveriesBody_Bury_Item]"],
     "extend": NotRequired["list[SettleDeliveriesBody_Extend_Item]"],
+    "nack": NotRequired["list[SettleDeliveriesBody_Nack_Item]"],
 })
 ShowCallerAnswer = TypedDict("ShowCallerAnswer", {
-    "principal": "str",
-    "name": "str",
-    "kind": "str",
     "credential": "str",
-    "roles": "list[str]",
     "groups": "list[str]",
-    "scopes": "list[str]",
-    "second_factor_at": "str | None",
+    "kind": "str",
+    "name": "str",
     "namespace": "str",
     "permissions": "list[str]",
+    "principal": "str",
+    "roles": "list[str]",
+    "scopes": "list[str]",
+    "second_factor_at": "str | None",
     "with_second_factor": "list[str]",
 })
-ShowOwnAccountAnswer_Sessions_Item = TypedDict("ShowOwnAccountAnswer_Sessions_Item", {
-    "id": "str",
-    "method": "str",
-    "address": "str",
-    "created_at": "str",
-    "ends_at": "str",
-    "current": "bool",
-})
 ShowOwnAccountAnswer_Passkeys_Item = TypedDict("ShowOwnAccountAnswer_Passkeys_Item", {
+    "created_at": "str",
     "id": "str",
     "label": "str",
+})
+ShowOwnAccountAnswer_Sessions_Item = TypedDict("ShowOwnAccountAnswer_Sessions_Item", {
+    "address": "str",
     "created_at": "str",
+    "current": "bool",
+    "ends_at": "str",
+    "id": "str",
+    "method": "str",
 })
 ShowOwnAccountAnswer = TypedDict("ShowOwnAccountAnswer", {
-    "principal": "str",
     "account": NotRequired["Account"],
-    "sessions": NotRequired["list[ShowOwnAccountAnswer_Sessions_Item]"],
     "passkeys": NotRequired["list[ShowOwnAccountAnswer_Passkeys_Item]"],
+    "principal": "str",
     "recovery_codes_left": NotRequired["int"],
     "second_factor_at": NotRequired["str"],
+    "sessions": NotRequired["list[ShowOwnAccountAnswer_Sessions_Item]"],
 })
 ShowSignInWaysAnswer_Providers_Item = TypedDict("ShowSignInWaysAnswer_Providers_Item", {
+    "mfa": "bool",
     "name": "str",
     "title": "str",
-    "mfa": "bool",
 })
 ShowSignInWaysAnswer = TypedDict("ShowSignInWaysAnswer", {
     "local": "bool",
     "providers": "list[ShowSignInWaysAnswer_Providers_Item]",
 })
 SignIn = TypedDict("SignIn", {
-    "state": "Literal['signed_in', 'needs_code', 'pending', 'slow_down']",
-    "principal": NotRequired["str"],
     "expires_in_s": NotRequired["int"],
-    "token": NotRequired["str"],
+    "principal": NotRequired["str"],
     "refresh_token": NotRequired["str"],
+    "state": "Literal['signed_in', 'needs_code', 'pending', 'slow_down']",
+    "token": NotRequired["str"],
 })
 SignInByInvitationBody = TypedDict("SignInByInvitationBody", {
     "invitation": "str",
     "password": "str",
 })
 SignInByPasswordBody = TypedDict("SignInByPasswordBody", {
+    "code": NotRequired["str"],
     "name": "str",
     "password": "str",
-    "code": NotRequired["str"],
 })
 SignSelfOutBody = TypedDict("SignSelfOutBody", {
     "everywhere": NotRequired["bool"],
 })
 SignalSent = TypedDict("SignalSent", {
+    "repeated": "bool",
     "run": "str",
     "signal": "str",
-    "repeated": "bool",
     "task": "str | None",
 })
 StartBatchBody_Where = TypedDict("StartBatchBody_Where", {
-    "workflow": NotRequired["str"],
-    "state": NotRequired["str"],
-    "started_by": NotRequired["str"],
-    "error": NotRequired["str"],
-    "text": NotRequired["str"],
-    "created_from": NotRequired["str"],
     "created_before": NotRequired["str"],
-    "finished_from": NotRequired["str"],
+    "created_from": NotRequired["str"],
+    "error": NotRequired["str"],
     "finished_before": NotRequired["str"],
+    "finished_from": NotRequired["str"],
     "label": NotRequired["Labels"],
+    "started_by": NotRequired["str"],
+    "state": NotRequired["str"],
+    "text": NotRequired["str"],
+    "workflow": NotRequired["str"],
 })
 StartBatchBody = TypedDict("StartBatchBody", {
     "action": "Literal['cancel', 'pause', 'resume', 'retry', 'signal']",
-    "signal": NotRequired["str"],
-    "payload": NotRequired["Any"],
-    "id": NotRequired["str"],
-    "filter": NotRequired["str"],
-    "where": NotRequired["StartBatchBody_Where"],
-    "preview": NotRequired["bool"],
     "comment": NotRequired["str"],
+    "filter": NotRequired["str"],
+    "id": NotRequired["str"],
+    "payload": NotRequired["Any"],
+    "preview": NotRequired["bool"],
+    "signal": NotRequired["str"],
+    "where": NotRequired["StartBatchBody_Where"],
 })
 StartRunBody = TypedDict("StartRunBody", {
-    "workflow": "str",
-    "version": NotRequired["int"],
-    "namespace": NotRequired["str"],
-    "inputs": NotRequired["dict[str, Any]"],
-    "priority": NotRequired["Priority"],
-    "labels": NotRequired["Labels"],
-    "idempotency_key": NotRequired["str"],
-    "optimizer": NotRequired["Literal['ml-agent-selector']"],
     "agent": NotRequired["str"],
     "cost_budget": NotRequired["float"],
     "deadline": NotRequired["str"],
+    "idempotency_key": NotRequired["str"],
+    "inputs": NotRequired["dict[str, Any]"],
+    "labels": NotRequired["Labels"],
+    "namespace": NotRequired["str"],
+    "optimizer": NotRequired["Literal['ml-agent-selector']"],
+    "priority": NotRequired["Priority"],
+    "version": NotRequired["int"],
     "with_changes": NotRequired["bool"],
+    "workflow": "str",
 })
 StartRunsAnswer_Results_Item_2 = TypedDict("StartRunsAnswer_Results_Item_2", {
     "error": "Problem",
@@ -2060,26 +2061,26 @@ StartRunsBody = TypedDict("StartRunsBody", {
     "runs": "list[dict[str, Any]]",
 })
 Started = TypedDict("Started", {
-    "run": "str",
     "created": "bool",
+    "run": "str",
 })
 Status = TypedDict("Status", {
-    "version": "str",
-    "started_at": NotRequired["str | None"],
-    "now": NotRequired["str | None"],
-    "uptime_ms": NotRequired["int"],
-    "ready": "bool",
-    "problem": NotRequired["str | None"],
-    "leading": "bool",
-    "data_dir": NotRequired["str"],
-    "runs": NotRequired["dict[str, int]"],
-    "tasks": NotRequired["dict[str, int]"],
     "agents": NotRequired["dict[str, int]"],
-    "log": NotRequired["dict[str, int]"],
-    "storage": NotRequired["dict[str, int]"],
     "alerts": NotRequired["list[dict[str, Any]]"],
-    "telemetry": NotRequired["list[dict[str, Any]]"],
+    "data_dir": NotRequired["str"],
     "event_streams": NotRequired["int"],
+    "leading": "bool",
+    "log": NotRequired["dict[str, int]"],
+    "now": NotRequired["str | None"],
+    "problem": NotRequired["str | None"],
+    "ready": "bool",
+    "runs": NotRequired["dict[str, int]"],
+    "started_at": NotRequired["str | None"],
+    "storage": NotRequired["dict[str, int]"],
+    "tasks": NotRequired["dict[str, int]"],
+    "telemetry": NotRequired["list[dict[str, Any]]"],
+    "uptime_ms": NotRequired["int"],
+    "version": "str",
 })
 StepUpByCodeBody = TypedDict("StepUpByCodeBody", {
     "code": "str",
@@ -2093,9 +2094,9 @@ TakeDeliveriesAnswer = TypedDict("TakeDeliveriesAnswer", {
 })
 TakeDeliveriesBody = TypedDict("TakeDeliveriesBody", {
     "group": NotRequired["str"],
+    "lease_ms": NotRequired["int"],
     "max": NotRequired["int"],
     "wait_ms": NotRequired["int"],
-    "lease_ms": NotRequired["int"],
 })
 TakePricesAnswer = TypedDict("TakePricesAnswer", {
     "dated": NotRequired["str"],
@@ -2109,123 +2110,123 @@ Task_Error_1 = TypedDict("Task_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
 })
-Task_Selection_Bids_Item = TypedDict("Task_Selection_Bids_Item", {
-    "agent": NotRequired["str"],
-    "price_microusd": NotRequired["int"],
-    "time_ms": NotRequired["int"],
-    "chance_percent": NotRequired["int"],
-})
-Task_Selection_Choices_Item_Contract = TypedDict("Task_Selection_Choices_Item_Contract", {
-    "agent": NotRequired["str"],
-    "price_microusd": NotRequired["int"],
-    "time_ms": NotRequired["int"],
-    "chance_percent": NotRequired["int"],
-    "payment_microusd": NotRequired["int"],
-    "penalty_microusd": NotRequired["int"],
-})
-Task_Selection_Choices_Item_Agents_Item = TypedDict("Task_Selection_Choices_Item_Agents_Item", {
-    "agent": NotRequired["str"],
-    "chosen": NotRequired["bool"],
-    "solves_percent": NotRequired["int | None"],
-    "accepted_percent": NotRequired["int | None"],
-    "confidence_percent": NotRequired["int | None"],
-    "cost_microusd": NotRequired["int"],
-    "time_ms": NotRequired["int"],
-    "index_microusd": NotRequired["int"],
-    "standing": NotRequired["str"],
-    "outcome": NotRequired["str | None"],
-})
-Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
-    "attempt": NotRequired["int | None"],
-    "reason": NotRequired["str"],
-    "contract": NotRequired["Task_Selection_Choices_Item_Contract"],
-    "reserve_microusd": NotRequired["int"],
-    "spent_microusd": NotRequired["int"],
-    "agents": NotRequired["list[Task_Selection_Choices_Item_Agents_Item]"],
-})
-Task_Selection = TypedDict("Task_Selection", {
-    "agent": NotRequired["str | None"],
-    "check": NotRequired["str | None"],
-    "bids": NotRequired["list[Task_Selection_Bids_Item]"],
-    "text": NotRequired["str"],
-    "choices": NotRequired["list[Task_Selection_Choices_Item]"],
-})
 Task_Knowledge_Item = TypedDict("Task_Knowledge_Item", {
     "attempt": "int",
     "given": "list[str]",
 })
-Task = TypedDict("Task", {
-    "id": "str",
-    "name": NotRequired["str"],
-    "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
-    "attempt": "int",
-    "max_attempts": NotRequired["int"],
-    "dependencies": NotRequired["list[str]"],
-    "agent_type": NotRequired["str | None"],
+Task_Selection_Bids_Item = TypedDict("Task_Selection_Bids_Item", {
+    "agent": NotRequired["str"],
+    "chance_percent": NotRequired["int"],
+    "price_microusd": NotRequired["int"],
+    "time_ms": NotRequired["int"],
+})
+Task_Selection_Choices_Item_Agents_Item = TypedDict("Task_Selection_Choices_Item_Agents_Item", {
+    "accepted_percent": NotRequired["int | None"],
+    "agent": NotRequired["str"],
+    "chosen": NotRequired["bool"],
+    "confidence_percent": NotRequired["int | None"],
+    "cost_microusd": NotRequired["int"],
+    "index_microusd": NotRequired["int"],
+    "outcome": NotRequired["str | None"],
+    "solves_percent": NotRequired["int | None"],
+    "standing": NotRequired["str"],
+    "time_ms": NotRequired["int"],
+})
+Task_Selection_Choices_Item_Contract = TypedDict("Task_Selection_Choices_Item_Contract", {
+    "agent": NotRequired["str"],
+    "chance_percent": NotRequired["int"],
+    "payment_microusd": NotRequired["int"],
+    "penalty_microusd": NotRequired["int"],
+    "price_microusd": NotRequired["int"],
+    "time_ms": NotRequired["int"],
+})
+Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
+    "agents": NotRequired["list[Task_Selection_Choices_Item_Agents_Item]"],
+    "attempt": NotRequired["int | None"],
+    "contract": NotRequired["Task_Selection_Choices_Item_Contract"],
+    "reason": NotRequired["str"],
+    "reserve_microusd": NotRequired["int"],
+    "spent_microusd": NotRequired["int"],
+})
+Task_Selection = TypedDict("Task_Selection", {
     "agent": NotRequired["str | None"],
-    "scheduled_at": NotRequired["str | None"],
-    "started_at": NotRequired["str | None"],
-    "finished_at": NotRequired["str | None"],
+    "bids": NotRequired["list[Task_Selection_Bids_Item]"],
+    "check": NotRequired["str | None"],
+    "choices": NotRequired["list[Task_Selection_Choices_Item]"],
+    "text": NotRequired["str"],
+})
+Task = TypedDict("Task", {
+    "agent": NotRequired["str | None"],
+    "agent_type": NotRequired["str | None"],
+    "artifacts": NotRequired["list[Artifact]"],
+    "attempt": "int",
+    "branch": NotRequired["str | None"],
+    "changed_files": NotRequired["int"],
+    "checkpoint": NotRequired["bool"],
+    "child": NotRequired["str | None"],
+    "comment": NotRequired["str | None"],
+    "commit": NotRequired["str | None"],
+    "compensates": NotRequired["str"],
+    "conflict": NotRequired["str | None"],
+    "decided_by": NotRequired["str | None"],
+    "dependencies": NotRequired["list[str]"],
     "duration_ms": NotRequired["int | None"],
+    "error": NotRequired["Task_Error_1 | None"],
+    "evidence": NotRequired["dict[str, Any]"],
+    "findings": NotRequired["str | None"],
+    "finished_at": NotRequired["str | None"],
+    "group": NotRequired["str | None"],
+    "id": "str",
+    "instances": NotRequired["int | None"],
+    "item": NotRequired["Any"],
+    "knowledge": NotRequired["list[Task_Knowledge_Item]"],
+    "max_attempts": NotRequired["int"],
+    "merged_head": NotRequired["str | None"],
+    "message": NotRequired["str"],
+    "name": NotRequired["str"],
     "next_at": NotRequired["str | None"],
     "output": NotRequired["Any"],
     "output_sha256": NotRequired["str | None"],
-    "artifacts": NotRequired["list[Artifact]"],
-    "error": NotRequired["Task_Error_1 | None"],
-    "compensates": NotRequired["str"],
-    "checkpoint": NotRequired["bool"],
     "owner": NotRequired["str | None"],
-    "seeded": NotRequired["bool"],
-    "branch": NotRequired["str | None"],
-    "commit": NotRequired["str | None"],
-    "selection": NotRequired["Task_Selection"],
-    "merged_head": NotRequired["str | None"],
-    "changed_files": NotRequired["int"],
-    "conflict": NotRequired["str | None"],
-    "resolver": NotRequired["Resolution | None"],
-    "findings": NotRequired["str | None"],
     "remarks": NotRequired["list[Remark]"],
-    "knowledge": NotRequired["list[Task_Knowledge_Item]"],
-    "evidence": NotRequired["dict[str, Any]"],
-    "decided_by": NotRequired["str | None"],
-    "comment": NotRequired["str | None"],
-    "group": NotRequired["str | None"],
+    "resolver": NotRequired["Resolution | None"],
+    "scheduled_at": NotRequired["str | None"],
+    "seeded": NotRequired["bool"],
+    "selection": NotRequired["Task_Selection"],
     "signal": NotRequired["str"],
-    "child": NotRequired["str | None"],
-    "instances": NotRequired["int | None"],
-    "item": NotRequired["Any"],
-    "message": NotRequired["str"],
+    "started_at": NotRequired["str | None"],
+    "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
 })
 TellTaskAnswer = TypedDict("TellTaskAnswer", {
+    "number": "int",
     "run": "str",
     "task": "str",
-    "number": "int",
 })
 TellTaskBody = TypedDict("TellTaskBody", {
-    "text": NotRequired["str"],
     "kind": NotRequired["Literal['tell', 'take', 'command', 'back']"],
+    "text": NotRequired["str"],
 })
 Topic_Groups_Item = TypedDict("Topic_Groups_Item", {
-    "name": "str",
-    "durable": "bool",
-    "ready": "int",
     "delayed": "int",
+    "durable": "bool",
     "in_flight": "int",
+    "name": "str",
+    "ready": "int",
 })
 Topic = TypedDict("Topic", {
-    "topic": "str",
-    "namespace": "str",
-    "ready": "int",
-    "delayed": "int",
-    "in_flight": "int",
-    "bytes": "int",
-    "published": "int",
-    "expired": "int",
-    "dead": "int",
-    "paused": "bool",
-    "backend": "str",
     "at_broker": "int",
+    "backend": "str",
+    "bytes": "int",
+    "dead": "int",
+    "delayed": "int",
+    "expired": "int",
     "groups": "list[Topic_Groups_Item]",
+    "in_flight": "int",
+    "namespace": "str",
+    "paused": "bool",
+    "published": "int",
+    "ready": "int",
+    "topic": "str",
 })
 TransitDecryptAnswer = TypedDict("TransitDecryptAnswer", {
     "plaintext": "str",
@@ -2252,29 +2253,29 @@ TransitSignBody = TypedDict("TransitSignBody", {
     "plaintext": "str",
 })
 Trigger = TypedDict("Trigger", {
+    "failed": "int",
+    "forge": NotRequired["ForgeSource"],
+    "group": "str",
+    "inputs": "dict[str, str]",
+    "last_error": NotRequired["str"],
     "name": "str",
     "namespace": "str",
-    "topic": "str",
-    "forge": NotRequired["ForgeSource"],
-    "watch": NotRequired["dict[str, Any]"],
-    "workflow": "str",
-    "version": "int",
-    "inputs": "dict[str, str]",
-    "when": "str",
     "paused": "bool",
-    "group": "str",
-    "started": "int",
     "repeated": "int",
     "skipped": "int",
-    "failed": "int",
-    "last_error": NotRequired["str"],
+    "started": "int",
+    "topic": "str",
+    "version": "int",
+    "watch": NotRequired["dict[str, Any]"],
+    "when": "str",
+    "workflow": "str",
 })
 TriggerScheduleBody = TypedDict("TriggerScheduleBody", {
     "idempotency_key": NotRequired["str"],
 })
 ValidateWorkflowAnswer = TypedDict("ValidateWorkflowAnswer", {
-    "valid": "bool",
     "errors": "list[Mistake]",
+    "valid": "bool",
 })
 ValidateWorkflowBody = TypedDict("ValidateWorkflowBody", {
     "source": "str",
@@ -2286,31 +2287,31 @@ VerifyAuditAnswer_Findings_Item = TypedDict("VerifyAuditAnswer_Findings_Item", {
     "what": "str",
 })
 VerifyAuditAnswer = TypedDict("VerifyAuditAnswer", {
+    "checkpoint": "str",
+    "findings": "list[VerifyAuditAnswer_Findings_Item]",
     "intact": "bool",
+    "public_key": "str",
     "records": "int",
     "signed_up_to": "int",
-    "checkpoint": "str",
-    "public_key": "str",
-    "findings": "list[VerifyAuditAnswer_Findings_Item]",
 })
 Voter = TypedDict("Voter", {
     "agent": NotRequired["str"],
-    "weight_permille": NotRequired["int"],
-    "votes": NotRequired["int"],
+    "copied": NotRequired["int"],
     "lied": NotRequired["int"],
     "stalled": NotRequired["int"],
-    "copied": NotRequired["int"],
+    "votes": NotRequired["int"],
+    "weight_permille": NotRequired["int"],
 })
 Why_Reasons_Item = TypedDict("Why_Reasons_Item", {
     "kind": "str",
     "text": "str",
 })
 Why = TypedDict("Why", {
+    "reasons": "list[Why_Reasons_Item]",
     "run": "str",
-    "task": "str",
     "state": "str",
     "summary": "str",
-    "reasons": "list[Why_Reasons_Item]",
+    "task": "str",
 })
 WorkAnswer_Accepted_Item = TypedDict("WorkAnswer_Accepted_Item", {
     "fence": "int",
@@ -2318,92 +2319,92 @@ WorkAnswer_Accepted_Item = TypedDict("WorkAnswer_Accepted_Item", {
 })
 WorkAnswer = TypedDict("WorkAnswer", {
     "accepted": "list[WorkAnswer_Accepted_Item]",
-    "tasks": "list[WorkItem]",
     "cancel": "list[Cancelled]",
+    "tasks": "list[WorkItem]",
 })
 WorkBody = TypedDict("WorkBody", {
     "agent": "str",
-    "want": NotRequired["int"],
-    "wait_ms": NotRequired["int"],
     "results": NotRequired["list[Result]"],
+    "wait_ms": NotRequired["int"],
+    "want": NotRequired["int"],
+})
+WorkItem_Agent = TypedDict("WorkItem_Agent", {
+    "max_tokens": NotRequired["int"],
+    "max_turns": NotRequired["int"],
+    "model": NotRequired["str"],
+    "type": NotRequired["str"],
 })
 WorkItem_Lease = TypedDict("WorkItem_Lease", {
     "heartbeat_ms": NotRequired["int"],
     "start_to_close_ms": NotRequired["int"],
 })
-WorkItem_Agent = TypedDict("WorkItem_Agent", {
-    "type": NotRequired["str"],
-    "model": NotRequired["str"],
-    "max_turns": NotRequired["int"],
-    "max_tokens": NotRequired["int"],
-})
 WorkItem = TypedDict("WorkItem", {
-    "run": "str",
-    "task": "str",
-    "attempt": "int",
-    "fence": "int",
-    "kind": "Literal['execute', 'merge']",
-    "namespace": NotRequired["str"],
-    "workflow": NotRequired["str"],
-    "workflow_version": NotRequired["int"],
-    "lease": "WorkItem_Lease",
-    "budget_microusd": NotRequired["int"],
     "agent": NotRequired["WorkItem_Agent"],
-    "quorum": NotRequired["dict[str, Any]"],
-    "overlap": NotRequired["str"],
+    "artifacts": NotRequired["list[str]"],
+    "attempt": "int",
+    "budget_microusd": NotRequired["int"],
     "checks": NotRequired["dict[str, Any]"],
-    "output_schema": NotRequired["dict[str, Any]"],
     "conversation": NotRequired["dict[str, Any]"],
+    "dependencies": NotRequired["dict[str, dict[str, Any]]"],
+    "env": NotRequired["dict[str, str]"],
+    "environment": NotRequired["Any"],
+    "fence": "int",
+    "files": NotRequired["list[File]"],
+    "index": NotRequired["int"],
+    "inputs": NotRequired["dict[str, Any]"],
     "instructions": NotRequired["dict[str, Any]"],
+    "item": NotRequired["Any"],
+    "kind": "Literal['execute', 'merge']",
+    "knowledge": NotRequired["Literal['ask', 'report']"],
+    "lease": "WorkItem_Lease",
     "mcp": NotRequired["dict[str, dict[str, Any]]"],
+    "merge": NotRequired["dict[str, Any]"],
+    "namespace": NotRequired["str"],
+    "output_schema": NotRequired["dict[str, Any]"],
+    "overlap": NotRequired["str"],
+    "prompt": NotRequired["str | None"],
+    "quorum": NotRequired["dict[str, Any]"],
+    "run": "str",
     "run_command": NotRequired["str | None"],
+    "sandbox": NotRequired["dict[str, Any]"],
     "secrets": NotRequired["list[dict[str, Any]]"],
     "secrets_key": NotRequired["str"],
-    "knowledge": NotRequired["Literal['ask', 'report']"],
-    "prompt": NotRequired["str | None"],
-    "env": NotRequired["dict[str, str]"],
-    "verify": NotRequired["str | None"],
-    "inputs": NotRequired["dict[str, Any]"],
-    "item": NotRequired["Any"],
-    "index": NotRequired["int"],
-    "dependencies": NotRequired["dict[str, dict[str, Any]]"],
-    "workspace": NotRequired["dict[str, Any]"],
-    "merge": NotRequired["dict[str, Any]"],
-    "artifacts": NotRequired["list[str]"],
-    "environment": NotRequired["Any"],
-    "sandbox": NotRequired["dict[str, Any]"],
-    "files": NotRequired["list[File]"],
     "takes_spans": NotRequired["bool"],
+    "task": "str",
     "traceparent": NotRequired["str"],
+    "verify": NotRequired["str | None"],
+    "workflow": NotRequired["str"],
+    "workflow_version": NotRequired["int"],
+    "workspace": NotRequired["dict[str, Any]"],
 })
 Workflow = TypedDict("Workflow", {
+    "description": NotRequired["str"],
     "name": "str",
     "namespace": "str",
-    "version": "int",
-    "description": NotRequired["str"],
     "registered_at": NotRequired["str | None"],
     "tasks": NotRequired["int"],
+    "version": "int",
 })
 WorkflowFull = TypedDict("WorkflowFull", {
+    "description": NotRequired["str"],
     "name": "str",
     "namespace": "str",
-    "version": "int",
-    "description": NotRequired["str"],
     "registered_at": NotRequired["str | None"],
     "tasks": NotRequired["int"],
-    "source": NotRequired["str"],
+    "version": "int",
     "definition": NotRequired["dict[str, Any]"],
     "files": NotRequired["list[File]"],
     "newest_version": NotRequired["int"],
+    "source": NotRequired["str"],
 })
 WorkflowProblem = TypedDict("WorkflowProblem", {
-    "type": "str",
-    "title": "str",
-    "status": "int",
     "code": "str",
     "detail": "str",
     "hint": "str",
-    "retry": "bool",
     "instance": "str",
+    "retry": "bool",
+    "status": "int",
+    "title": "str",
+    "type": "str",
     "errors": NotRequired["list[Mistake]"],
 })

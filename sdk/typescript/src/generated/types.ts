@@ -112,6 +112,7 @@ export type ErrorCode =
   | "MODEL_UNAVAILABLE"
   | "MODEL_UNKNOWN"
   | "NAMESPACE_NOT_FOUND"
+  | "NEEDS_LINUX"
   | "NOTHING_TO_CHECK"
   | "NOT_LEADER"
   | "ORIGIN_REFUSED"
@@ -190,25 +191,25 @@ export type ErrorCode =
   | "WRONG_STATE";
 
 export type Account = {
-  name: string;
-  principal: string;
-  kind: "person" | "service";
-  state: "active" | "invited" | "disabled";
-  /** ROLE or ROLE@NAMESPACE. */
-  roles: Array<string>;
+  created_at: string;
   /** With those that its provider's rules give. */
   effective_roles: Array<string>;
-  second_factors: Array<"totp" | "passkey">;
-  created_at: string;
-  provider?: string;
   groups?: Array<string>;
   /** Only in the answer that makes it. */
   invitation?: string;
+  kind: "person" | "service";
+  name: string;
+  principal: string;
+  provider?: string;
+  /** ROLE or ROLE@NAMESPACE. */
+  roles: Array<string>;
+  second_factors: Array<"totp" | "passkey">;
+  state: "active" | "invited" | "disabled";
 };
 
 export type AddAccountBody = {
-  name: string;
   kind?: "person" | "service";
+  name: string;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
 };
@@ -225,24 +226,24 @@ export type AddLessonsBody = {
 };
 
 export type AddPasskeyBody = {
-  id: string;
-  client_data: string;
   authenticator_data: string;
+  client_data: string;
+  id: string;
   label?: string;
 };
 
 export type AddSilenceAnswer = {
+  by?: string;
+  comment?: string;
   id?: number;
   labels?: Record<string, unknown>;
   until?: string;
-  by?: string;
-  comment?: string;
 };
 
 export type AddSilenceBody = {
-  labels: Record<string, string>;
-  duration_s?: number;
   comment?: string;
+  duration_s?: number;
+  labels: Record<string, string>;
 };
 
 export type AddWorkerLogAnswer = {
@@ -250,66 +251,66 @@ export type AddWorkerLogAnswer = {
 };
 
 export type AddWorkerLogBody = {
-  worker: string;
-  lines?: Array<Record<string, unknown>>;
   dropped?: number;
+  lines?: Array<Record<string, unknown>>;
+  worker: string;
 };
 
 export type Agent = {
-  id: string;
-  name: string;
-  type: string;
   capabilities?: Array<string>;
   capacity: number;
-  running: number;
   completed?: number;
   failed?: number;
+  /** The pause that keeps agents of its type from new tasks; null when none does. */
+  held_by?: Pause | null;
+  id: string;
+  name: string;
   /** When. */
   registered_at?: string | null;
   /** It gets nothing before this time, because its account reached a limit. */
   rests_until?: string | null;
+  running: number;
   state: "idle" | "working" | "full";
-  /** The pause that keeps agents of its type from new tasks; null when none does. */
-  held_by?: Pause | null;
+  type: string;
 };
 
 export type AgentQuestion = {
-  number: number;
-  text: string;
+  asked_at: string;
   choices: Array<string>;
   default: string | null;
-  asked_at: string;
   due_at: string | null;
+  number: number;
+  owner?: string | null;
   /** In the list only, like workflow, task and owner. */
   run?: string;
-  workflow?: string;
   task?: string;
-  owner?: string | null;
+  text: string;
+  workflow?: string;
 };
 
 export type AnswerQuestionAnswer = {
+  number: number;
   run: string;
   task: string;
-  number: number;
 };
 
 export type AnswerQuestionBody = {
-  text: string;
   /** Its number; refused when another one is open. */
   question?: number;
+  text: string;
 };
 
 export type ApiKey = {
-  id: string;
   account: string;
-  label: string;
-  scopes: Array<string>;
-  state: "active" | "replaced" | "expired";
   created_at: string;
   expires_at: string;
-  replaced_by?: string;
+  id: string;
   /** Only in the answer that makes it. */
   key?: string;
+  label: string;
+  replaced_by?: string;
+  scopes: Array<string>;
+  state: "active" | "replaced" | "expired";
 };
 
 export type AppendLogAnswer = {
@@ -319,22 +320,22 @@ export type AppendLogAnswer = {
 };
 
 export type Approval = {
-  run: string;
-  task: string;
-  kind: "approval" | "conflict" | "failure";
-  message: string;
-  /** Empty: whoever may decide approvals. */
-  role: string;
-  /** Whom the workflow names for it. */
-  owner?: string | null;
-  workflow: string;
   conflict?: string | null;
-  resolver?: Resolution | null;
   /** What went wrong. */
   error?: {
     code?: string;
     message?: string;
   } | null;
+  kind: "approval" | "conflict" | "failure";
+  message: string;
+  /** Whom the workflow names for it. */
+  owner?: string | null;
+  resolver?: Resolution | null;
+  /** Empty: whoever may decide approvals. */
+  role: string;
+  run: string;
+  task: string;
+  workflow: string;
 };
 
 export type ApproveTaskBody = {
@@ -350,92 +351,92 @@ export type Artifact = {
 };
 
 export type Attempt = {
-  number: number;
   agent?: string | null;
-  /** When. */
-  started_at?: string | null;
-  /** When. */
-  finished_at?: string | null;
-  state: string;
-  exit_code?: number | null;
   /** What went wrong. */
   error?: {
     code?: string;
     message?: string;
   } | null;
+  exit_code?: number | null;
+  /** When. */
+  finished_at?: string | null;
+  number: number;
+  /** When. */
+  started_at?: string | null;
+  state: string;
 };
 
 export type BackfillScheduleAnswer = {
-  name: string;
+  at_once: boolean;
   count: number;
   instants: Array<string>;
-  at_once: boolean;
+  name: string;
   preview: boolean;
 };
 
 export type BackfillScheduleBody = {
-  /** The first instant, included. */
-  from: string;
-  /** The end, not included; not in the future. */
-  to: string;
   /** All at the same time; absent: when the schedule allows overlap. */
   at_once?: boolean;
+  /** The first instant, included. */
+  from: string;
   /** Only answer with the instants. */
   preview?: boolean;
+  /** The end, not included; not in the future. */
+  to: string;
 };
 
 export type Batch = {
+  action: string;
   /** b1, b2 …; absent in a preview. */
   batch?: string;
-  action: string;
-  filter: string;
-  where?: Record<string, unknown>;
-  namespace?: string;
-  state?: "running" | "done" | "ended_early";
-  /** Live runs that match where, and were looked at. */
-  examined: number;
-  matched: number;
-  /** Runs for which the filter cannot be evaluated; they do not match. */
-  not_evaluated?: number;
   done?: number;
-  /** Runs that did not allow the action, or were over. */
-  refused?: number;
-  started_by?: string;
-  started_at?: string;
-  finished_at?: string | null;
   /** Why it ended early. */
   error?: {
     code?: string;
     message?: string;
   } | null;
-  /** The first 20 that match. */
-  runs?: Array<Record<string, unknown>>;
+  /** Live runs that match where, and were looked at. */
+  examined: number;
   /** The first 20. */
   failures?: Array<Record<string, unknown>>;
+  filter: string;
+  finished_at?: string | null;
+  matched: number;
+  namespace?: string;
+  /** Runs for which the filter cannot be evaluated; they do not match. */
+  not_evaluated?: number;
+  /** Runs that did not allow the action, or were over. */
+  refused?: number;
+  /** The first 20 that match. */
+  runs?: Array<Record<string, unknown>>;
+  started_at?: string;
+  started_by?: string;
+  state?: "running" | "done" | "ended_early";
+  where?: Record<string, unknown>;
 };
 
 export type BeginAtProviderAnswer = {
-  url: string;
   ticket: string;
+  url: string;
 };
 
 export type BeginAtProviderBody = {
-  provider: string;
   /** The person has to sign in anew, with a second factor. */
   mfa?: boolean;
+  provider: string;
 };
 
 export type BeginForDeviceAnswer = {
-  url: string;
-  ticket: string;
-  user_code: string;
   interval_s: number;
+  ticket: string;
+  url: string;
+  user_code: string;
 };
 
 export type BeginForDeviceBody = {
-  provider: string;
   /** The person has to sign in anew, with a second factor. */
   mfa?: boolean;
+  provider: string;
 };
 
 export type CancelRunBody = {
@@ -449,11 +450,11 @@ export type CancelTaskBody = {
 };
 
 export type Cancelled = {
-  run: string;
-  task: string;
   attempt: number;
   fence: number;
   reason: string;
+  run: string;
+  task: string;
 };
 
 export type ChallengePasskeyAnswer = {
@@ -467,38 +468,38 @@ export type ChangeOwnPasswordBody = {
 };
 
 export type Changes = {
-  run: string;
-  task: string | null;
-  /** The commit before; null: nothing was changed. */
-  from: string | null;
-  /** The commit after. */
-  to: string | null;
-  /** It is part of the run's branch. */
-  merged: boolean;
   /** Lines. */
   added: number;
-  /** Lines. */
-  removed: number;
-  /** Files that are not named here. */
-  more_files: number;
   files: Array<{
-    path: string;
+    added: number;
+    binary: boolean;
     /** Where it was before. */
     old_path: string | null;
-    /** As git says it. */
-    status: "A" | "M" | "D" | "R" | "C" | "T";
-    binary: boolean;
-    added: number;
-    removed: number;
     /** Its hunks as a unified diff; null when they are too large to come along. */
     patch: string | null;
+    path: string;
+    removed: number;
+    /** As git says it. */
+    status: "A" | "M" | "D" | "R" | "C" | "T";
   }>;
+  /** The commit before; null: nothing was changed. */
+  from: string | null;
+  /** It is part of the run's branch. */
+  merged: boolean;
+  /** Files that are not named here. */
+  more_files: number;
+  /** Lines. */
+  removed: number;
+  run: string;
+  task: string | null;
+  /** The commit after. */
+  to: string | null;
 };
 
 export type CheckModelsAnswer = {
   items?: Array<{
-    text?: string;
     advice?: string;
+    text?: string;
   }>;
   next_cursor?: null;
 };
@@ -508,18 +509,18 @@ export type CheckModelsBody = {
 };
 
 export type CheckPolicyAnswer = {
-  requests: number;
+  changes: Array<{
+    action: string;
+    allowed: boolean;
+    count: number;
+    namespace: string;
+    principal: string;
+    reason: string;
+    resource: string;
+  }>;
   newly_allowed: number;
   newly_denied: number;
-  changes: Array<{
-    principal: string;
-    action: string;
-    namespace: string;
-    resource: string;
-    allowed: boolean;
-    reason: string;
-    count: number;
-  }>;
+  requests: number;
 };
 
 export type CheckPolicyBody = {
@@ -527,32 +528,32 @@ export type CheckPolicyBody = {
 };
 
 export type Cluster = {
-  /** False on a single server. */
-  enabled: boolean;
-  id?: string;
-  /** Where the log is. */
-  store?: string;
   /** The bucket, or `tables`. */
   blobs?: string;
-  /** Empty while no member leads. */
-  leader?: string;
+  /** False on a single server. */
+  enabled: boolean;
   /** Grows with every change of leader. */
   epoch?: number;
-  /** Of the records that are written. */
-  semantics?: number;
-  warnings?: Array<string>;
+  id?: string;
+  /** Empty while no member leads. */
+  leader?: string;
   members: Array<{
-    name: string;
-    url: string;
-    version: string;
-    /** The newest that it offers. */
-    semantics: number;
-    role: "leader" | "follower" | "away";
     /** The last record that it has applied. */
     applied: number;
+    name: string;
+    role: "leader" | "follower" | "away";
+    /** The newest that it offers. */
+    semantics: number;
     /** Why it should not lead; empty when it may. */
     trouble: string;
+    url: string;
+    version: string;
   }>;
+  /** Of the records that are written. */
+  semantics?: number;
+  /** Where the log is. */
+  store?: string;
+  warnings?: Array<string>;
 };
 
 export type ConfirmTotpAnswer = {
@@ -560,8 +561,8 @@ export type ConfirmTotpAnswer = {
 };
 
 export type ConfirmTotpBody = {
-  ticket: string;
   code: string;
+  ticket: string;
 };
 
 export type CreateApiKeyBody = {
@@ -573,64 +574,64 @@ export type CreateApiKeyBody = {
 };
 
 export type CreatePlanAnswer = {
+  answers: number;
+  /** As in `ez new --json`. */
+  estimate: Record<string, unknown>;
   name: string;
+  /** The model. */
+  planner: string;
+  planning_cost_microusd: number;
   /** The workflow file. */
   source: string;
   summary: string;
-  /** The model. */
-  planner: string;
-  answers: number;
-  planning_cost_microusd: number;
-  /** As in `ez new --json`. */
-  estimate: Record<string, unknown>;
 };
 
 export type CreatePlanBody = {
-  description: string;
   /** The agent type whose model plans. */
   agent?: string;
+  description: string;
   template?: "saas";
 };
 
 export type DeadLetter = {
-  number: number;
-  topic: string;
-  namespace: string;
-  group: string;
   attempts: number;
   died_at: string;
-  reason: string;
+  group: string;
   /** The last ten failures. */
   history: Array<{
     at: string;
     reason: string;
   }>;
   message: Message;
+  namespace: string;
+  number: number;
+  reason: string;
+  topic: string;
 };
 
 export type DeleteScheduleAnswer = {
-  name?: string;
   deleted?: boolean;
+  name?: string;
 };
 
 export type Delivery = {
+  /** 1 for the first. */
+  attempt: number;
+  delay_ms?: number;
+  headers?: Record<string, string>;
   id: string;
-  topic: string;
-  namespace: string;
   key?: string;
-  priority: "critical" | "high" | "normal" | "low" | "deferred";
-  published_at: string;
+  namespace: string;
   /** When it is UTF-8. */
   payload?: string;
   /** When it is not. */
   payload_base64?: string;
-  headers?: Record<string, string>;
-  delay_ms?: number;
-  ttl_ms?: number;
+  priority: "critical" | "high" | "normal" | "low" | "deferred";
+  published_at: string;
   /** Names the delivery until it is settled. */
   tag: string;
-  /** 1 for the first. */
-  attempt: number;
+  topic: string;
+  ttl_ms?: number;
 };
 
 export type DiscardDeadLettersAnswer = {
@@ -638,14 +639,14 @@ export type DiscardDeadLettersAnswer = {
 };
 
 export type DiscardDeadLettersBody = {
-  numbers?: Array<number>;
-  /** Of topics that match. */
-  topic?: string;
+  all?: boolean;
   group?: string;
+  limit?: number;
+  numbers?: Array<number>;
   /** Whose reason contains this. */
   reason?: string;
-  all?: boolean;
-  limit?: number;
+  /** Of topics that match. */
+  topic?: string;
 };
 
 export type EditLessonBody = {
@@ -660,69 +661,69 @@ export type ExplainDecisionAnswer = {
 
 export type ExplainDecisionBody = {
   action: string;
+  address?: string;
+  groups?: Array<string>;
   principal?: string;
   roles?: Array<string>;
-  groups?: Array<string>;
-  workflow?: string;
   started_by?: string;
-  address?: string;
+  workflow?: string;
 };
 
 export type ExportedRun = {
-  run: string;
-  /** The same for every export of this run, on every server. */
-  origin: string;
-  live: boolean;
-  state?: string;
-  namespace?: string;
-  workflow: string;
-  version: number;
-  blobs?: Array<string>;
   /** Those that may have a log: task and attempt. */
   attempts?: Array<Record<string, unknown>>;
+  blobs?: Array<string>;
+  live: boolean;
+  namespace?: string;
+  /** The same for every export of this run, on every server. */
+  origin: string;
   record: string;
+  run: string;
+  state?: string;
+  version: number;
+  workflow: string;
 };
 
 export type FetchMessagesAnswer = {
-  said: Array<Said>;
+  calls: number;
   /** A call of a model is held back. */
   held: boolean;
-  calls: number;
-  under_way: number;
+  said: Array<Said>;
   /** Changes when the server starts again. */
   server: number;
+  under_way: number;
 };
 
 export type FetchMessagesBody = {
-  /** model_gateway.key of the work item. */
-  key: string;
-  /** Number of the last message that it has. */
-  heard?: number;
   /** One of several agents of the lease: it only fetches messages. */
   guest?: boolean;
-  /** Hold its calls of models back while a message waits. */
-  steerable?: boolean;
+  /** Number of the last message that it has. */
+  heard?: number;
   /** Hold them back in any case. */
   hold?: boolean;
+  /** model_gateway.key of the work item. */
+  key: string;
   silence?: string;
+  /** Hold its calls of models back while a message waits. */
+  steerable?: boolean;
   taken_by?: string;
 };
 
 export type File = {
+  /** Permissions, decimal; default 420 (octal 644). */
+  mode?: number;
   /** Relative, without . and .. parts. */
   path: string;
   /** SHA-256 in 64 lower-case hexadecimal digits. */
   sha256: string;
-  /** Permissions, decimal; default 420 (octal 644). */
-  mode?: number;
 };
 
 export type FinishAtProviderBody = {
-  ticket: string;
-  provider: string;
-  state: string;
   code: string;
   iss?: string;
+  provider: string;
+  state: string;
+  ticket: string;
 };
 
 export type FinishForDeviceBody = {
@@ -730,13 +731,13 @@ export type FinishForDeviceBody = {
 };
 
 export type ForgeSource = {
-  repository: string;
-  on: "label" | "assignment" | "push" | "schedule";
-  label?: string;
+  allow?: Array<string>;
   assignee?: string;
   branch?: string;
   cron?: string;
-  allow?: Array<string>;
+  label?: string;
+  on: "label" | "assignment" | "push" | "schedule";
+  repository: string;
   /** Set by the server: what happened earlier starts nothing. */
   since?: string;
 };
@@ -752,32 +753,32 @@ export type ForgetKnowledgeBody = {
 };
 
 export type GatewayKey = {
-  id: string;
-  namespace: string;
-  provider: string;
-  /** Patterns; none: all. */
-  models: Array<string>;
+  budget_microusd: number;
   created_by: string;
   expires_at: string;
-  budget_microusd: number;
-  /** Spent, or set aside for calls. */
-  used_microusd: number;
+  id: string;
   /** Only when it is generated. */
   key?: string;
+  /** Patterns; none: all. */
+  models: Array<string>;
+  namespace: string;
+  provider: string;
+  /** Spent, or set aside for calls. */
+  used_microusd: number;
 };
 
 export type GenerateGatewayKeyBody = {
-  /** The only one that it may call. */
-  provider: string;
+  budget_microusd?: number;
   /** Patterns; none: all. */
   models?: Array<string>;
+  /** The only one that it may call. */
+  provider: string;
   ttl_s?: number;
-  budget_microusd?: number;
 };
 
 export type GetAttemptKnowledgeAnswer = {
-  text: string;
   given: Array<string>;
+  text: string;
 };
 
 export type GetAttemptKnowledgeBody = {
@@ -806,56 +807,56 @@ export type GetAttemptVotersBody = {
 };
 
 export type GetConversationAnswer = {
-  state: string;
   attempt: number;
+  items: Array<Said>;
   question: AgentQuestion | null;
-  taken_by: string | null;
   /** Why the agent seems stuck. */
   silence: string | null;
-  items: Array<Said>;
+  state: string;
+  taken_by: string | null;
 };
 
 export type GetCostsAnswer = {
-  calls?: number;
-  failed_calls?: number;
-  input_tokens?: number;
   cache_read_tokens?: number;
   cache_write_tokens?: number;
-  output_tokens?: number;
+  calls?: number;
   cost_microusd?: number;
+  failed_calls?: number;
+  input_tokens?: number;
   items?: Array<{
-    namespace?: string | null;
-    provider?: string;
-    /** As the provider names it. */
-    model?: string;
-    /** The label of the provider's key, never the key. */
-    key?: string;
-    /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
-    source?: "gateway" | "agent" | "unsettled" | "child";
-    /** Answered from a cassette. */
-    replayed?: boolean;
-    calls?: number;
-    failed_calls?: number;
-    input_tokens?: number;
     cache_read_tokens?: number;
     cache_write_tokens?: number;
-    output_tokens?: number;
+    calls?: number;
     cost_microusd?: number;
+    failed_calls?: number;
+    input_tokens?: number;
+    /** The label of the provider's key, never the key. */
+    key?: string;
+    /** As the provider names it. */
+    model?: string;
+    namespace?: string | null;
+    output_tokens?: number;
+    provider?: string;
+    /** Answered from a cassette. */
+    replayed?: boolean;
+    /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
+    source?: "gateway" | "agent" | "unsettled" | "child";
   }>;
+  output_tokens?: number;
 };
 
 export type GetEncryptionAnswer = {
   enabled: boolean;
   keys: Array<{
-    number: number;
     created_at: string;
+    number: number;
   }>;
 };
 
 export type GetFleetHealthAnswer = {
-  needs_person: boolean;
-  findings: Array<HealthFinding>;
   events: Array<HealthFinding>;
+  findings: Array<HealthFinding>;
+  needs_person: boolean;
 };
 
 export type GetHealthAnswer = {
@@ -869,81 +870,81 @@ export type GetReadinessAnswer = {
 };
 
 export type GetReportAnswer = {
-  from?: string;
-  to?: string;
-  runs?: number;
-  more_runs?: boolean;
   figures?: Array<{
+    method?: string;
     name?: string;
     title?: string;
-    value?: number;
     unit?: string;
-    method?: string;
+    value?: number;
   }>;
+  from?: string;
   left_out?: Array<{
     name?: string;
     title?: string;
     why?: string;
   }>;
+  more_runs?: boolean;
+  runs?: number;
+  to?: string;
 };
 
 export type GetRunCostsAnswer = {
-  run?: string;
-  state?: string;
   budget_microusd?: number | null;
-  reserved_microusd?: number;
-  unsettled_microusd?: number;
-  calls?: number;
-  failed_calls?: number;
-  input_tokens?: number;
   cache_read_tokens?: number;
   cache_write_tokens?: number;
-  output_tokens?: number;
+  calls?: number;
   cost_microusd?: number;
+  failed_calls?: number;
+  input_tokens?: number;
   items?: Array<{
-    task?: string | null;
     agent?: string | null;
-    provider?: string;
-    /** As the provider names it. */
-    model?: string;
-    /** The label of the provider's key, never the key. */
-    key?: string;
-    /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
-    source?: "gateway" | "agent" | "unsettled" | "child";
-    /** Answered from a cassette. */
-    replayed?: boolean;
-    calls?: number;
-    failed_calls?: number;
-    input_tokens?: number;
     cache_read_tokens?: number;
     cache_write_tokens?: number;
-    output_tokens?: number;
+    calls?: number;
     cost_microusd?: number;
+    failed_calls?: number;
+    input_tokens?: number;
+    /** The label of the provider's key, never the key. */
+    key?: string;
+    /** As the provider names it. */
+    model?: string;
+    output_tokens?: number;
+    provider?: string;
+    /** Answered from a cassette. */
+    replayed?: boolean;
+    /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
+    source?: "gateway" | "agent" | "unsettled" | "child";
+    task?: string | null;
   }>;
+  output_tokens?: number;
+  reserved_microusd?: number;
+  run?: string;
+  state?: string;
+  unsettled_microusd?: number;
 };
 
 export type GetRunForecastAnswer = {
-  run?: string;
-  state?: string;
-  spent_microusd?: number;
   budget_microusd?: number | null;
   deadline_in_ms?: number | null;
   likely_microusd?: number;
-  worst_in_ten_microusd?: number;
   likely_ms?: number;
-  worst_in_ten_ms?: number;
-  /** None has registered yet, or one just has. */
-  workers_coming?: boolean;
   /** The first 100 open tasks, with their next attempt. */
   rests_on?: Array<{
-    task?: string;
-    open?: number;
     agent?: string;
-    cost_microusd?: number;
-    time_ms?: number;
     attempts_seen?: number;
+    cost_microusd?: number;
+    open?: number;
+    task?: string;
+    time_ms?: number;
     unknown?: string;
   }>;
+  run?: string;
+  spent_microusd?: number;
+  state?: string;
+  /** None has registered yet, or one just has. */
+  workers_coming?: boolean;
+  worst_in_ten_microusd?: number;
+  worst_in_ten_ms?: number;
 };
 
 export type GetRunProofAnswer = {
@@ -953,63 +954,63 @@ export type GetRunProofAnswer = {
 };
 
 export type GetRunTraceAnswer = {
-  run?: string;
-  workflow?: string;
-  state?: string;
-  trace_id?: string;
-  duration_us?: number;
-  outline?: boolean;
-  critical_path?: Array<{
-    task?: string;
-    offset_us?: number;
-    duration_us?: number;
-    time?: Array<{
-      step?: string;
-      duration_us?: number;
-    }>;
+  cost_by_model?: Array<{
+    cost_microusd?: number;
+    model?: string;
   }>;
-  time?: Array<{
-    step?: string;
-    duration_us?: number;
+  cost_by_task?: Array<{
+    cost_microusd?: number;
+    task?: string;
   }>;
   cost_microusd?: number;
-  cost_by_task?: Array<{
+  critical_path?: Array<{
+    duration_us?: number;
+    offset_us?: number;
     task?: string;
-    cost_microusd?: number;
+    time?: Array<{
+      duration_us?: number;
+      step?: string;
+    }>;
   }>;
-  cost_by_model?: Array<{
-    model?: string;
-    cost_microusd?: number;
-  }>;
+  duration_us?: number;
+  outline?: boolean;
+  run?: string;
   spans?: Array<{
-    id?: string;
-    parent?: string | null;
-    name?: string;
+    attributes?: Record<string, unknown>;
     depth?: number;
-    start_us?: number;
     duration_us?: number;
     error?: string | null;
-    attributes?: Record<string, unknown>;
+    id?: string;
+    name?: string;
+    parent?: string | null;
+    start_us?: number;
   }>;
+  state?: string;
+  time?: Array<{
+    duration_us?: number;
+    step?: string;
+  }>;
+  trace_id?: string;
+  workflow?: string;
 };
 
 export type GetScoresAnswer = {
   items?: Array<{
+    accepted?: number;
     agent?: string;
-    version?: string;
-    state?: "ready" | "suspended" | "absent";
-    rating?: number;
-    solves_percent?: number;
     attempts?: number;
+    attempts_of_version?: number;
     contracts?: {
       breaches?: number;
       earned_microusd?: number;
       penalties_microusd?: number;
     };
-    attempts_of_version?: number;
-    accepted?: number;
     cost_microusd?: number;
+    rating?: number;
+    solves_percent?: number;
+    state?: "ready" | "suspended" | "absent";
     time_ms?: number;
+    version?: string;
   }>;
   next_cursor?: null;
 };
@@ -1029,20 +1030,20 @@ export type GetTaskIntentsBody = {
 };
 
 export type GetTlsAnswer = {
-  enabled: boolean;
   /** Its certificate, in PEM. */
   authority?: string;
+  enabled: boolean;
   workers: Array<{
+    expires_at: string;
     name: string;
     state: "invited" | "joined";
-    expires_at: string;
   }>;
 };
 
 export type HealthFinding = {
   kind: string;
-  name: string;
   level: "down" | "alive" | "ready" | "useful";
+  name: string;
   problem: string | null;
   remedy: "none" | "set_aside" | "drain" | "restart" | "fail_over" | "ask_person";
   since: string;
@@ -1065,15 +1066,15 @@ export type ImportLogAnswer = {
 };
 
 export type ImportLogBody = {
-  /** Its id here. */
-  run: string;
-  task: string;
   attempt: number;
-  offset?: number;
   /** The bytes, in base64. */
   data?: string;
   /** Nothing follows. */
   last?: boolean;
+  offset?: number;
+  /** Its id here. */
+  run: string;
+  task: string;
 };
 
 export type ImportRunBody = {
@@ -1084,19 +1085,19 @@ export type ImportRunBody = {
 };
 
 export type ImportedRun = {
-  /** Its id here. */
-  run: string;
   /** false: it was there already. */
   created: boolean;
-  origin: string;
   /** It goes on here. */
   live: boolean;
+  origin: string;
+  /** Its id here. */
+  run: string;
 };
 
 export type InviteWorkerAnswer = {
+  expires_at: string;
   name: string;
   token: string;
-  expires_at: string;
 };
 
 export type InviteWorkerBody = {
@@ -1110,17 +1111,17 @@ export type JoinWorkerAnswer = {
 };
 
 export type JoinWorkerBody = {
-  token: string;
   /** In PEM. */
   public_key: string;
+  token: string;
 };
 
 export type KnowledgeNode = {
   id: string;
   namespace: string;
   repository?: string;
-  text?: string;
   state?: string;
+  text?: string;
 };
 
 export type Labels = Record<string, string>;
@@ -1139,18 +1140,18 @@ export type ListAgentsAnswer = {
 
 export type ListAlertsAnswer = {
   alerts?: Array<{
-    name?: string;
-    state?: string;
-    since?: string;
     labels?: Record<string, unknown>;
+    name?: string;
+    since?: string;
+    state?: string;
     summary?: string;
   }>;
   silences?: Array<{
+    by?: string;
+    comment?: string;
     id?: number;
     labels?: Record<string, unknown>;
     until?: string;
-    by?: string;
-    comment?: string;
   }>;
 };
 
@@ -1212,18 +1213,18 @@ export type ListNamespacesAnswer = {
 
 export type ListOffersAnswer = {
   items?: Array<{
-    run?: string;
-    task?: string;
-    namespace?: string;
-    workflow?: string;
-    prompt?: string;
-    verify?: string | null;
-    workspace?: string;
-    worth_microusd?: number;
+    closes_at?: string;
     max_price_microusd?: number | null;
     max_time_ms?: number | null;
+    namespace?: string;
     penalty_permille?: number;
-    closes_at?: string;
+    prompt?: string;
+    run?: string;
+    task?: string;
+    verify?: string | null;
+    workflow?: string;
+    workspace?: string;
+    worth_microusd?: number;
   }>;
   next_cursor?: string | null;
 };
@@ -1241,35 +1242,35 @@ export type ListPoolsAnswer = {
 
 export type ListProvidersAnswer = {
   items?: Array<{
+    keys?: Array<{
+      available?: boolean;
+      /** Under way. */
+      calls?: number;
+      /** Its label, never the key. */
+      key?: string;
+      models?: Array<{
+        /** requests, tokens, input_tokens, output_tokens: each limit, remaining, resets_at, as far as the vendor says. */
+        limits?: Record<string, unknown>;
+        model?: string;
+        reason?: string | null;
+        rests_until?: string | null;
+      }>;
+      reason?: string | null;
+      rests_until?: string | null;
+    }>;
+    /** Patterns of the names that go there. */
+    models?: Array<string>;
     name?: string;
     /** It kept failing and is given a pause. */
     paused?: boolean;
-    /** Patterns of the names that go there. */
-    models?: Array<string>;
-    keys?: Array<{
-      /** Its label, never the key. */
-      key?: string;
-      /** Under way. */
-      calls?: number;
-      available?: boolean;
-      rests_until?: string | null;
-      reason?: string | null;
-      models?: Array<{
-        model?: string;
-        rests_until?: string | null;
-        reason?: string | null;
-        /** requests, tokens, input_tokens, output_tokens: each limit, remaining, resets_at, as far as the vendor says. */
-        limits?: Record<string, unknown>;
-      }>;
-    }>;
   }>;
   next_cursor?: null;
 };
 
 export type ListQueriesAnswer = {
   items: Array<{
-    name: string;
     expression: string;
+    name: string;
   }>;
   next_cursor?: null;
 };
@@ -1331,76 +1332,76 @@ export type ListWorkflowsAnswer = {
 };
 
 export type Message = {
+  delay_ms?: number;
+  headers?: Record<string, string>;
   id: string;
-  topic: string;
-  namespace: string;
   key?: string;
-  priority: "critical" | "high" | "normal" | "low" | "deferred";
-  published_at: string;
+  namespace: string;
   /** When it is UTF-8. */
   payload?: string;
   /** When it is not. */
   payload_base64?: string;
-  headers?: Record<string, string>;
-  delay_ms?: number;
+  priority: "critical" | "high" | "normal" | "low" | "deferred";
+  published_at: string;
+  topic: string;
   ttl_ms?: number;
 };
 
 export type MigrateQueuesBody = {
+  /** The target may hold messages of these topics already. */
+  append?: boolean;
   /** A backend of queues.yaml, or embedded. */
   from: string;
+  preview?: boolean;
   to: string;
   /** A pattern, with its namespace; absent: all topics of all namespaces. */
   topic?: string;
-  /** The target may hold messages of these topics already. */
-  append?: boolean;
-  preview?: boolean;
 };
 
 export type MigrateRunAnswer = {
-  run: string;
+  added: Array<string>;
+  changed: Array<string>;
   from: number;
-  to: number;
   /** Tasks that had begun. */
   kept: Array<string>;
-  added: Array<string>;
-  removed: Array<string>;
-  changed: Array<string>;
   preview: boolean;
+  removed: Array<string>;
+  run: string;
+  to: number;
 };
 
 export type MigrateRunBody = {
-  /** The version to move to; absent: the newest. */
-  version?: number;
   /** Only when the run has this version. */
   from?: number;
   /** Only answer with what would be done. */
   preview?: boolean;
+  /** The version to move to; absent: the newest. */
+  version?: number;
 };
 
 export type Mistake = {
+  code: string;
+  column: number;
+  hint: string;
   /** From 1; 0: the whole file. */
   line: number;
-  column: number;
-  code: string;
   message: string;
-  hint: string;
 };
 
 export type Namespace = {
-  name: string;
-  /** Its share of busy agents, against the weights of the others. */
-  weight: number;
   /** Tasks that run at the same time; null: no limit. */
   max_running: number | null;
-  /** Live runs. */
-  runs: number;
+  name: string;
+  /** Nothing new starts in it. */
+  paused?: boolean;
   /** Tasks that wait for an agent. */
   ready: number;
   /** Tasks that an agent has. */
   running: number;
-  /** Nothing new starts in it. */
-  paused?: boolean;
+  /** Live runs. */
+  runs: number;
+  /** Its share of busy agents, against the weights of the others. */
+  weight: number;
 };
 
 export type OfferPasskeyAnswer = {
@@ -1409,71 +1410,71 @@ export type OfferPasskeyAnswer = {
 
 export type OfferTotpAnswer = {
   secret: string;
-  uri: string;
   ticket: string;
+  uri: string;
 };
 
 export type OpenPullRequestsBody = {
-  /** With ${{ }} over the inputs; by default the first line of the description. */
-  title?: string;
-  /** Labels of the request. */
-  labels?: Array<string>;
-  /** Logins, or org/team on GitHub and Gitea. */
-  reviewers?: Array<string>;
-  /** Opened as not ready for review. */
-  draft?: boolean;
-  /** One request for each task, each on the one before. */
-  stacked?: boolean;
   /** The branch to merge into; by default the run's base, or the default branch. */
   base?: string;
+  /** Opened as not ready for review. */
+  draft?: boolean;
+  /** Labels of the request. */
+  labels?: Array<string>;
   /** Of a local clone; by default origin. */
   remote?: string;
+  /** Logins, or org/team on GitHub and Gitea. */
+  reviewers?: Array<string>;
+  /** One request for each task, each on the one before. */
+  stacked?: boolean;
+  /** With ${{ }} over the inputs; by default the first line of the description. */
+  title?: string;
 };
 
 export type Overlap = {
-  task?: string;
+  files?: Array<string>;
   other_run?: string;
   other_task?: string;
-  files?: Array<string>;
   same_lines?: Array<string>;
+  task?: string;
 };
 
 export type PasskeyAssertion = {
+  authenticator_data: string;
+  client_data: string;
   /** In base64url, like the others. */
   id: string;
-  client_data: string;
-  authenticator_data: string;
   signature: string;
 };
 
 export type Pause = {
-  kind: "workflow" | "agent_type" | "namespace";
-  /** Of a workflow. */
-  namespace?: string | null;
-  name: string;
   /** Who paused it. */
   by: string;
   comment?: string | null;
+  kind: "workflow" | "agent_type" | "namespace";
+  name: string;
+  /** Of a workflow. */
+  namespace?: string | null;
   since: string | null;
 };
 
 export type PauseAnswer = {
+  /** False: it was so already. */
+  changed: boolean;
   kind: "workflow" | "agent_type" | "namespace";
   name: string;
   paused: boolean;
-  /** False: it was so already. */
-  changed: boolean;
 };
 
 export type PauseBody = {
-  /** A workflow of the namespace of the request, all its versions. */
-  workflow?: string;
   /** What agents of this type do; needs the permission in all namespaces. */
   agent_type?: string;
-  /** Everything of this namespace. */
-  namespace?: string;
   /** Why; shown wherever the pause is. */
   comment?: string;
+  /** Everything of this namespace. */
+  namespace?: string;
+  /** A workflow of the namespace of the request, all its versions. */
+  workflow?: string;
 };
 
 export type PauseRunBody = {
@@ -1492,74 +1493,77 @@ export type PeekMessagesAnswer = {
 };
 
 export type PlaceBidBody = {
-  run: string;
-  task: string;
-  price_microusd?: number;
-  time_ms?: number;
   chance_percent?: number;
   /** In place of the three numbers. */
   decline?: boolean;
+  price_microusd?: number;
+  run: string;
+  task: string;
+  time_ms?: number;
 };
 
 export type Pool = {
-  name: string;
-  type: string;
-  workers: number;
-  steady_workers: number;
-  rule: string;
-  memory_mb: number;
-  millicores: number;
-  members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
-  steps: Array<{
-    rule: string;
-    workers: number;
-    why: string;
-  }>;
   changes: Array<{
-    pool: string;
     at: string;
     from: number;
+    pool: string;
     to: number;
     why: string;
   }>;
+  members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
+  memory_mb: number;
+  millicores: number;
+  name: string;
+  rule: string;
+  steady_workers: number;
+  steps: Array<{
+    rule: string;
+    why: string;
+    workers: number;
+  }>;
+  type: string;
+  workers: number;
 };
 
 export type PoolReport = {
-  id: string;
-  name: string;
-  type: string;
   capabilities?: Array<string>;
-  min?: number;
-  max: number;
   capacity?: number;
-  target_queue_depth?: number;
-  target_wait_ms?: number;
   down_after_ms?: number;
-  workers?: number;
+  id: string;
+  max: number;
   members?: Array<string>;
+  min?: number;
+  name: string;
   /** What is wrong with each; empty: nothing. */
   sites?: Record<string, string>;
+  target_queue_depth?: number;
+  target_wait_ms?: number;
+  type: string;
+  workers?: number;
 };
 
 export type Priority = "critical" | "high" | "normal" | "low" | "deferred";
 
 export type Problem = {
-  /** Path of its page: /errors/<code>. */
-  type: string;
-  title: string;
-  status: number;
   /** Stable name. */
   code: string;
   detail: string;
   /** What to do. */
   hint: string;
-  /** The same request may succeed later. */
-  retry: boolean;
   /** X-Request-Id of the request. */
   instance: string;
+  /** The same request may succeed later. */
+  retry: boolean;
+  status: number;
+  title: string;
+  /** Path of its page: /errors/<code>. */
+  type: string;
 };
 
 export type PublishMessage = {
+  /** Not delivered earlier. */
+  delay_ms?: number;
+  headers?: Record<string, string>;
   /** Publishing it again changes nothing. At most 128 printable ASCII characters; made when it is absent. */
   id?: string;
   /** Messages of one key keep their order. */
@@ -1568,23 +1572,20 @@ export type PublishMessage = {
   payload?: unknown;
   /** Any bytes instead. */
   payload_base64?: string;
-  headers?: Record<string, string>;
   priority?: "critical" | "high" | "normal" | "low" | "deferred";
-  /** Not delivered earlier. */
-  delay_ms?: number;
   /** Not delivered later. */
   ttl_ms?: number;
 };
 
 export type PublishMessagesAnswer = {
   receipts: Array<{
-    id?: string;
     duplicate?: boolean;
     error?: {
       code: string;
       message: string;
       retry: boolean;
     };
+    id?: string;
   }>;
 };
 
@@ -1593,17 +1594,17 @@ export type PublishMessagesBody = {
 };
 
 export type PullRequests = {
-  run: string;
-  state: "none" | "working" | "publishing" | "following" | "stuck" | "published";
   problem: string | null;
   requests: Array<{
-    repository?: string;
     branch?: string;
     commit?: string;
-    url?: string;
-    state?: string;
     number?: number;
+    repository?: string;
+    state?: string;
+    url?: string;
   }>;
+  run: string;
+  state: "none" | "working" | "publishing" | "following" | "stuck" | "published";
 };
 
 export type PurgeQueueAnswer = {
@@ -1616,8 +1617,8 @@ export type PurgeQueueBody = {
 };
 
 export type QueryAnswer = {
-  run: string;
   query: string;
+  run: string;
   /** Of the run. */
   state: string;
   /** Any JSON. */
@@ -1631,105 +1632,105 @@ export type QueryKnowledgeAnswer = {
 };
 
 export type QueryKnowledgeBody = {
-  query: string;
-  parameters?: Record<string, unknown>;
   limit?: number;
-  timeout_ms?: number;
   native?: boolean;
+  parameters?: Record<string, unknown>;
+  query: string;
+  timeout_ms?: number;
   write?: boolean;
 };
 
 export type QueueBackends = {
   backends: Array<{
-    name: string;
-    /** redis, rabbitmq, kafka */
-    kind: string;
-    /** Without the password. */
-    url: string;
-    up: boolean;
-    /** Of up or down; null: never up yet. */
-    since: string | null;
-    /** Of the newest good check. */
-    round_trip_us: number;
-    /** Empty when all is well. */
-    problem: string;
-    sent: number;
-    /** Not taken by it, or known there already: delivered from the log. */
-    not_sent: number;
-    /** Copies that came back. */
-    returned: number;
     /** Published there by others, new. */
     from_others: number;
-    /** Published there by others, known. */
-    repeated: number;
+    /** redis, rabbitmq, kafka */
+    kind: string;
+    name: string;
+    /** Not taken by it, or known there already: delivered from the log. */
+    not_sent: number;
+    /** Empty when all is well. */
+    problem: string;
     /** Published there by others, no message for ez. */
     refused: number;
+    /** Published there by others, known. */
+    repeated: number;
+    /** Copies that came back. */
+    returned: number;
+    /** Of the newest good check. */
+    round_trip_us: number;
+    sent: number;
+    /** Of up or down; null: never up yet. */
+    since: string | null;
+    up: boolean;
+    /** Without the password. */
+    url: string;
   }>;
   routes: Array<{
-    /** Its pattern; # for all other topics. */
-    topic: string;
-    primary: string;
-    fallback: string;
-    consumers: "ez" | "broker";
     active: string;
-    /** By a migration: otherwise than queues.yaml says. */
-    moved: boolean;
+    consumers: "ez" | "broker";
+    fallback: string;
     /** A migration is under way: messages stay in the log. */
     held: boolean;
+    /** By a migration: otherwise than queues.yaml says. */
+    moved: boolean;
+    primary: string;
     since: string | null;
+    /** Its pattern; # for all other topics. */
+    topic: string;
     /** For consumers that speak the broker: not yet confirmed by one. */
     waiting: number;
   }>;
   switches: Array<{
-    epoch: number;
     at: string | null;
-    route: string;
+    epoch: number;
     from: string;
+    route: string;
     to: string;
     why: string;
   }>;
 };
 
 export type QueueMigration = {
-  state: "none" | "preview" | "copying" | "verifying" | "removing" | "done" | "stopped" | "given_up";
-  from: string;
-  to: string;
-  /** The pattern; empty: all topics. */
-  topic: string;
   began_at: string | null;
   ended_at: string | null;
-  /** The routes lead to the target. */
-  switched: boolean;
+  from: string;
   /** Why it has stopped; empty when all is well. */
   problem: string;
   /** Whose primary changes. */
   routes: Array<string>;
+  state: "none" | "preview" | "copying" | "verifying" | "removing" | "done" | "stopped" | "given_up";
+  /** The routes lead to the target. */
+  switched: boolean;
+  to: string;
+  /** The pattern; empty: all topics. */
+  topic: string;
   topics: Array<{
-    topic: string;
-    /** To be moved. */
-    messages: number;
-    /** Of them, those that wait for their time. */
-    delayed: number;
     /** Of their payloads. */
     bytes: number;
     /** The target has confirmed them. */
     copied: number;
-    /** Of them, those whose id the target had accepted before. */
-    known: number;
-    /** Copies of what the log holds: not moved. */
-    own: number;
+    /** Of them, those that wait for their time. */
+    delayed: number;
     /** Outlived their time. */
     expired: number;
+    /** Of them, those whose id the target had accepted before. */
+    known: number;
+    /** At the source, afterwards. */
+    left: number;
+    /** To be moved. */
+    messages: number;
+    /** Copies of what the log holds: not moved. */
+    own: number;
     /** No messages for ez: they stay. */
     refused: number;
     /** At the source. */
     removed: number;
-    /** At the source, afterwards. */
-    left: number;
     /** SHA-256 over what was to be moved, whatever its order. */
     source_hash: string;
     /** The same over what the target has of it. */
     target_hash: string;
+    topic: string;
     verified: boolean;
   }>;
 };
@@ -1737,9 +1738,9 @@ export type QueueMigration = {
 export type RaiseBudgetBody = {
   /** Millionths of a dollar more. */
   add_microusd?: number;
+  comment?: string;
   /** So much later the deadline. */
   extend_ms?: number;
-  comment?: string;
 };
 
 export type RedriveDeadLettersAnswer = {
@@ -1747,14 +1748,14 @@ export type RedriveDeadLettersAnswer = {
 };
 
 export type RedriveDeadLettersBody = {
-  numbers?: Array<number>;
-  /** Of topics that match. */
-  topic?: string;
+  all?: boolean;
   group?: string;
+  limit?: number;
+  numbers?: Array<number>;
   /** Whose reason contains this. */
   reason?: string;
-  all?: boolean;
-  limit?: number;
+  /** Of topics that match. */
+  topic?: string;
 };
 
 export type RefreshSessionBody = {
@@ -1769,37 +1770,37 @@ export type RegisterAgentAnswer = {
 };
 
 export type RegisterAgentBody = {
-  name: string;
-  /** What kind of tasks it takes, such as exec. */
-  type: string;
-  capabilities?: Array<string>;
-  /** That the server may choose from. */
-  models?: Array<string>;
   /** It bids in auctions. */
   bids?: boolean;
-  /** Fences of the earlier agent of this name that this one goes on with. */
-  leases?: Array<number>;
-  /** It calls them without the gateway. */
-  own_account?: boolean;
+  capabilities?: Array<string>;
   /** Tasks at a time. */
   capacity?: number;
+  /** Fences of the earlier agent of this name that this one goes on with. */
+  leases?: Array<number>;
+  /** That the server may choose from. */
+  models?: Array<string>;
+  name: string;
+  /** It calls them without the gateway. */
+  own_account?: boolean;
+  /** What kind of tasks it takes, such as exec. */
+  type: string;
 };
 
 export type RegisterWorkflowBody = {
+  /** Files that are shipped with it; at most 1000. */
+  files?: Array<File>;
   /** Where it is registered; the one of the file unless given. */
   namespace?: string;
   /** The workflow file, YAML or JSON. With its canonical form at most 8 MiB. */
   source: string;
-  /** Files that are shipped with it; at most 1000. */
-  files?: Array<File>;
 };
 
 export type Registered = {
+  created: boolean;
   name: string;
   namespace: string;
-  version: number;
   tasks: number;
-  created: boolean;
+  version: number;
 };
 
 export type RejectTaskBody = {
@@ -1812,16 +1813,16 @@ export type RekeySecretsAnswer = {
 };
 
 export type ReloadPolicyAnswer = {
+  mfa: Record<string, unknown> | null;
   roles: Record<string, unknown>;
   rules: Array<Record<string, unknown>>;
-  mfa: Record<string, unknown> | null;
 };
 
 export type Remark = {
+  files?: Array<string>;
   /** docs/agents/workspaces.md lists those of ez; agents may have their own. */
   kind: string;
   text: string;
-  files?: Array<string>;
 };
 
 export type RemoveSilenceAnswer = {
@@ -1849,38 +1850,38 @@ export type ReportAttemptChangesAnswer = {
 export type ReportAttemptChangesBody = {
   fence: number;
   files?: Array<{
-    path: string;
     /** From after one line to after another, of the file as it was. */
     lines?: Array<{
       from: number;
       to: number;
     }>;
+    path: string;
   }>;
 };
 
 export type ReportAuditAnswer = {
-  from: string;
-  to: string;
+  accounts: Array<Record<string, unknown>>;
+  approvals: Array<Record<string, unknown>>;
   complete: boolean;
-  verification: Record<string, unknown>;
+  failed_attempts: Array<Record<string, unknown>>;
+  from: string;
+  keys_and_secrets: Array<Record<string, unknown>>;
+  merges: Array<Record<string, unknown>>;
   policies: Array<Record<string, unknown>>;
+  to: string;
+  verification: Record<string, unknown>;
   who_could: Array<Record<string, unknown>>;
   who_did: Array<Record<string, unknown>>;
-  approvals: Array<Record<string, unknown>>;
-  merges: Array<Record<string, unknown>>;
-  keys_and_secrets: Array<Record<string, unknown>>;
-  accounts: Array<Record<string, unknown>>;
-  failed_attempts: Array<Record<string, unknown>>;
 };
 
 export type ReportPoolsAnswer = {
   advice: Array<{
-    workers: number;
-    steady_workers: number;
-    rule: string;
+    members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
     memory_mb: number;
     millicores: number;
-    members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
+    rule: string;
+    steady_workers: number;
+    workers: number;
   } | null>;
 };
 
@@ -1893,139 +1894,139 @@ export type ReportWorkerHealthAnswer = {
 };
 
 export type ReportWorkerHealthBody = {
-  worker: string;
   mcp?: Array<{
+    calls?: number;
+    last_failure?: string;
+    max_calls: number;
     name: string;
     open?: boolean;
-    calls?: number;
-    max_calls: number;
     refused?: number;
-    last_failure?: string;
   }>;
+  worker: string;
 };
 
 export type RepositoryState = {
+  /** Its info/attributes. */
+  attributes?: string;
+  /** The commit with which the run began. */
+  base?: string;
+  /** The attempt's. */
+  branch?: string;
+  /** info/exclude of the repository. */
+  exclude?: string;
+  large_files?: boolean;
+  /** What a merge takes. */
+  merge_commit?: string;
   /** On the server's machine. */
   path?: string;
   /** Equal for those who have the very same folder at that path. */
   place?: string;
-  /** The commit with which the run began. */
-  base?: string;
+  /** Ids by full name. */
+  refs?: Record<string, string>;
   /** Its name in this repository. */
   run_branch?: string;
   /** Where that branch is; left out when it is absent. */
   run_head?: string;
-  /** What work begins with, and is merged into. */
-  tip?: string;
-  /** The attempt's. */
-  branch?: string;
-  /** What a merge takes. */
-  merge_commit?: string;
-  /** info/exclude of the repository. */
-  exclude?: string;
-  /** Its info/attributes. */
-  attributes?: string;
-  /** Ids by full name. */
-  refs?: Record<string, string>;
   /** Commits that a fetch has to name as shallow. */
   shallow?: Array<string>;
-  large_files?: boolean;
+  /** What work begins with, and is merged into. */
+  tip?: string;
 };
 
 export type Resolution = {
   agent_type: string;
   tries: Array<{
-    number?: number;
     /** Why it settled nothing; null: it settled the merge. */
     error?: {
       code?: string;
       message?: string;
     } | null;
+    number?: number;
   }>;
 };
 
 export type Result = {
-  run: string;
-  task: string;
+  /** With not_before: this agent can do nothing else before that time. */
+  agent_rests?: boolean;
+  artifacts?: Array<Artifact>;
   attempt: number;
-  fence: number;
-  kind?: "execute" | "merge";
-  outcome: "succeeded" | "failed" | "cancelled" | "conflict";
-  /** JSON, at most 16 KiB as compact text. */
-  output?: unknown;
-  /** Instead of output: the SHA-256 of stored JSON. */
-  output_blob?: string;
+  /** The commit that the attempt began with; of a merge: the run branch before. */
+  base?: string;
+  /** Of the attempt. */
+  branch?: string;
+  changed_files?: number;
+  /** Of the attempt's work. */
+  commit?: string;
+  /** Cut at 16 KiB. */
+  conflict?: string;
+  cost_microusd?: number;
+  duration_ms?: number;
   error?: {
     code?: string;
     /** Cut at 4 KiB. */
     message?: string;
   };
+  /** What its checks said. */
+  evidence?: Record<string, unknown>;
+  exit_code?: number;
+  fence: number;
   /** No retry can mend it. */
   final?: boolean;
+  /** Of a failure: what the next attempt has to know. Cut at 8 KiB. */
+  findings?: string;
+  /** Of the run branch after a merge. */
+  head?: string;
+  /** Number of the last message that reached the agent. */
+  heard?: number;
+  /** Of a merge: the branch that took it, when it is not merge.into. */
+  into?: string;
+  kind?: "execute" | "merge";
+  /** What it tells the knowledge graph. */
+  knowledge?: Record<string, unknown>;
+  /** false: it was merged before. */
+  merged?: boolean;
   /** Of a failure: the attempt could not be made before this time. It uses up none of retry.max_attempts; the task waits. */
   not_before?: string;
+  outcome: "succeeded" | "failed" | "cancelled" | "conflict";
+  /** JSON, at most 16 KiB as compact text. */
+  output?: unknown;
+  /** Instead of output: the SHA-256 of stored JSON. */
+  output_blob?: string;
+  /** Of a failure: the task waits for the answer. */
+  question?: {
+    choices?: Array<string>;
+    default?: string;
+    text?: string;
+  };
+  remarks?: Array<Remark>;
+  resolver?: Resolution;
+  run: string;
+  /** Steps for the trace: id, parent, step, subject, start_us, end_us, error. */
+  spans?: Array<Record<string, unknown>>;
+  task: string;
   used?: {
     memory_mb?: number;
     millicores?: number;
   };
-  /** With not_before: this agent can do nothing else before that time. */
-  agent_rests?: boolean;
-  /** Steps for the trace: id, parent, step, subject, start_us, end_us, error. */
-  spans?: Array<Record<string, unknown>>;
-  /** Of a failure: the task waits for the answer. */
-  question?: {
-    text?: string;
-    choices?: Array<string>;
-    default?: string;
-  };
-  /** Number of the last message that reached the agent. */
-  heard?: number;
-  /** Of a failure: what the next attempt has to know. Cut at 8 KiB. */
-  findings?: string;
-  exit_code?: number;
-  artifacts?: Array<Artifact>;
-  /** Of the attempt. */
-  branch?: string;
-  /** Of the attempt's work. */
-  commit?: string;
-  /** The commit that the attempt began with; of a merge: the run branch before. */
-  base?: string;
-  /** Of the run branch after a merge. */
-  head?: string;
-  /** Of a merge: the branch that took it, when it is not merge.into. */
-  into?: string;
-  /** false: it was merged before. */
-  merged?: boolean;
-  changed_files?: number;
-  cost_microusd?: number;
-  /** Cut at 16 KiB. */
-  conflict?: string;
-  resolver?: Resolution;
-  remarks?: Array<Remark>;
-  /** What it tells the knowledge graph. */
-  knowledge?: Record<string, unknown>;
-  /** What its checks said. */
-  evidence?: Record<string, unknown>;
-  duration_ms?: number;
 };
 
 export type ResumeAnswer = {
+  /** False: it was so already. */
+  changed: boolean;
   kind: "workflow" | "agent_type" | "namespace";
   name: string;
   paused: boolean;
-  /** False: it was so already. */
-  changed: boolean;
 };
 
 export type ResumeBody = {
-  /** A workflow of the namespace of the request, all its versions. */
-  workflow?: string;
   /** What agents of this type do; needs the permission in all namespaces. */
   agent_type?: string;
-  /** Everything of this namespace. */
-  namespace?: string;
   /** Why; shown wherever the pause is. */
   comment?: string;
+  /** Everything of this namespace. */
+  namespace?: string;
+  /** A workflow of the namespace of the request, all its versions. */
+  workflow?: string;
 };
 
 export type ResumeRunBody = {
@@ -2040,21 +2041,21 @@ export type ResumeScheduleBody = {
 export type RetryRunAnswer = Run | Started;
 
 export type RetryRunBody = {
-  comment?: string;
   /** Id of a completed task with `checkpoint: true`. */
   checkpoint?: string;
-  /** Of a finished run: tasks that a new run does again, whatever became of them. */
-  tasks?: Array<string>;
+  comment?: string;
+  idempotency_key?: string;
   /** With tasks: whether what follows them keeps its results or is done again. */
   mode?: "keep" | "redo";
-  idempotency_key?: string;
+  /** Of a finished run: tasks that a new run does again, whatever became of them. */
+  tasks?: Array<string>;
 };
 
 export type RetryTaskBody = {
-  /** Why; kept with the decision. */
-  comment?: string;
   /** TYPE or TYPE/MODEL that does the task from now on; not with a mode. */
   agent?: string;
+  /** Why; kept with the decision. */
+  comment?: string;
   mode?: "keep" | "redo";
 };
 
@@ -2069,91 +2070,91 @@ export type RotateApiKeyBody = {
 export type RotateDataKeyAnswer = {
   enabled: boolean;
   keys: Array<{
-    number: number;
     created_at: string;
+    number: number;
   }>;
 };
 
 export type RotateSecretBody = {
-  /** Text of 6 to 32768 bytes. */
-  value?: string;
   /** Instead of a value: 256 random bits. */
   random?: boolean;
+  /** Text of 6 to 32768 bytes. */
+  value?: string;
 };
 
 export type Run = {
-  /** r1, r2 … */
-  id: string;
-  labels?: Labels;
-  namespace: string;
-  workflow: string;
-  version: number;
-  /** queued: it waits for a place under the concurrency key of its workflow. */
-  state: "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
-  /** Of the whole run. */
-  concurrency_key?: string | null;
-  /** The pause that keeps new tasks from starting; null when none does. */
-  held_by?: Pause | null;
-  priority?: Priority;
-  /** When it was started. */
-  created_at?: string | null;
-  /** When it ended. */
-  finished_at?: string | null;
-  duration_ms?: number | null;
-  /** When it must be over. */
-  deadline_at?: string | null;
-  /** Millionths of a dollar. */
-  cost_microusd?: number;
+  branch?: string | null;
   /** What it may cost; null: no limit. */
   budget_microusd?: number | null;
-  /** Set aside for what is under way. */
-  reserved_microusd?: number;
-  /** Which of cost and deadline have passed the workflow's warn_at. */
-  warnings?: Array<"cost" | "deadline">;
+  chooses_agents?: boolean;
+  /** Of the whole run. */
+  concurrency_key?: string | null;
+  /** Millionths of a dollar. */
+  cost_microusd?: number;
   /** Tasks by state; total and open. */
   counts: Record<string, number>;
-  chooses_agents?: boolean;
-  waiting_for_person?: number;
-  /** In lists: agents that seem stuck. */
-  silent?: Array<{
-    task: string;
-    reason: string;
-  }>;
-  repository?: string | null;
-  branch?: string | null;
-  /** Commit after the last merge. */
-  head?: string | null;
+  /** When it was started. */
+  created_at?: string | null;
+  /** When it must be over. */
+  deadline_at?: string | null;
+  duration_ms?: number | null;
   /** What went wrong. */
   error?: {
     code?: string;
     message?: string;
   } | null;
-  started_by?: string;
+  /** When it ended. */
+  finished_at?: string | null;
+  /** Commit after the last merge. */
+  head?: string | null;
+  /** The pause that keeps new tasks from starting; null when none does. */
+  held_by?: Pause | null;
+  /** r1, r2 … */
+  id: string;
+  labels?: Labels;
+  /** Moves from one version of the workflow to another, oldest first. */
+  migrations?: Array<{
+    at?: string;
+    by?: string;
+    from?: number;
+    to?: number;
+  }>;
+  namespace: string;
   /** The run and its task that started this one. */
   parent?: {
     run?: string;
     task?: string;
   } | null;
+  priority?: Priority;
+  repository?: string | null;
+  /** Set aside for what is under way. */
+  reserved_microusd?: number;
+  resumed_from?: string | null;
   /** Its compensations, when it failed and is or was rolled back. */
   rollback?: {
+    /** How many of them have begun. */
+    begun?: number;
     state?: "under_way" | "done" | "incomplete";
     /** Compensations in the order in which they run. */
     tasks?: Array<string>;
-    /** How many of them have begun. */
-    begun?: number;
   } | null;
-  /** Moves from one version of the workflow to another, oldest first. */
-  migrations?: Array<{
-    from?: number;
-    to?: number;
-    at?: string;
-    by?: string;
-  }>;
   /** The schedule that started it. */
   schedule?: string | null;
   /** The instant that its schedule started it for. */
   scheduled_at?: string | null;
-  resumed_from?: string | null;
+  /** In lists: agents that seem stuck. */
+  silent?: Array<{
+    reason: string;
+    task: string;
+  }>;
+  started_by?: string;
+  /** queued: it waits for a place under the concurrency key of its workflow. */
+  state: "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
+  version: number;
+  waiting_for_person?: number;
+  /** Which of cost and deadline have passed the workflow's warn_at. */
+  warnings?: Array<"cost" | "deadline">;
+  workflow: string;
 };
 
 export type RunArtifact = Artifact & {
@@ -2161,108 +2162,108 @@ export type RunArtifact = Artifact & {
 };
 
 export type RunCheck = {
-  /** Its key, for example `build.3`. */
-  task: string;
   /** The work; the second parent of its merge. Null when a person settled a conflict on its branch. */
   commit: string | null;
-  /** The run's branch after the merge; empty before it. */
-  merged_head: string;
   /** Whether the check `passed` on the merged tree; null when none ran there. */
   merge_check?: Record<string, unknown> | null;
+  /** The run's branch after the merge; empty before it. */
+  merged_head: string;
+  /** Its key, for example `build.3`. */
+  task: string;
   /** As its agent had it for the merge, with fence 0; `merge.verify` is the check, null without one. */
   work: WorkItem;
 };
 
 export type RunFull = Run & {
   inputs?: Record<string, unknown>;
-  tasks?: Array<Task>;
   /** What the workflow's `outputs` gave when the run had succeeded. */
   outputs?: Record<string, unknown> | null;
   /** Signals that no task has taken yet, oldest first. */
   signals?: Array<{
-    name?: string;
-    id?: string | null;
-    sent_by?: string;
-    sent_at?: string;
     /** Of the payload. */
     bytes?: number;
+    id?: string | null;
+    name?: string;
+    sent_at?: string;
+    sent_by?: string;
   }>;
+  tasks?: Array<Task>;
 };
 
 export type Said = {
-  number: number;
-  kind: "tell" | "question" | "answer" | "take" | "command" | "back";
-  by: string;
-  text: string;
   at: string;
   attempt: number;
+  by: string;
   heard?: boolean;
+  kind: "tell" | "question" | "answer" | "take" | "command" | "back";
+  number: number;
+  text: string;
 };
 
 export type Schedule = {
-  name: string;
-  namespace: string;
-  workflow: string;
-  /** null: the newest at each tick. */
-  version?: number | null;
-  inputs?: Record<string, unknown>;
-  /** null: the workflow's. */
-  priority?: string | null;
   /** The cron expression, or @every and a duration. */
   cadence: string;
-  zone: string;
-  jitter_ms?: number;
-  overlap: "skip" | "queue" | "allow";
   catch_up_ms?: number;
   comment?: string | null;
-  set_by?: string;
   created_at?: string;
-  updated_at?: string;
-  /** Grows with each change. */
-  revision?: number;
-  /** stalled: its zone cannot be read. */
-  state: "active" | "paused" | "stalled";
-  /** Why it does what it does, in one sentence. */
-  says: string;
-  /** The next instants in its zone, at most five; none while it is paused. */
-  next: Array<string>;
-  /** Its runs that are live, at most 100. */
-  live: Array<string>;
-  /** Ticks that wait for them. */
-  queued?: number;
-  started?: number;
-  /** A run of it was live. */
-  skipped?: number;
-  /** Nobody was there at the time; a later one ran for them. */
-  missed?: number;
-  /** The run could not start. */
-  failed?: number;
   /** What became of its last ticks, newest first, at most 20. */
   events: Array<{
-    instant?: string;
     /** When it was dealt with. */
     at?: string;
     cause?: "tick" | "backfill" | "trigger";
+    instant?: string;
     outcome?: "started" | "skipped" | "queued" | "missed" | "failed";
     run?: string | null;
     text?: string | null;
   }>;
+  /** The run could not start. */
+  failed?: number;
+  inputs?: Record<string, unknown>;
+  jitter_ms?: number;
+  /** Its runs that are live, at most 100. */
+  live: Array<string>;
+  /** Nobody was there at the time; a later one ran for them. */
+  missed?: number;
+  name: string;
+  namespace: string;
+  /** The next instants in its zone, at most five; none while it is paused. */
+  next: Array<string>;
+  overlap: "skip" | "queue" | "allow";
+  /** null: the workflow's. */
+  priority?: string | null;
+  /** Ticks that wait for them. */
+  queued?: number;
+  /** Grows with each change. */
+  revision?: number;
+  /** Why it does what it does, in one sentence. */
+  says: string;
+  set_by?: string;
+  /** A run of it was live. */
+  skipped?: number;
+  started?: number;
+  /** stalled: its zone cannot be read. */
+  state: "active" | "paused" | "stalled";
+  updated_at?: string;
+  /** null: the newest at each tick. */
+  version?: number | null;
+  workflow: string;
+  zone: string;
 };
 
 export type SearchAuditAnswer = {
   items: Array<{
-    seq: number;
-    at: string;
-    principal: string;
     action: string;
-    resource: string;
-    namespace: string;
-    decision: string;
-    reason: string;
     address: string;
-    request_id: string;
+    at: string;
+    decision: string;
     details?: Record<string, unknown>;
     hash: string;
+    namespace: string;
+    principal: string;
+    reason: string;
+    request_id: string;
+    resource: string;
+    seq: number;
   }>;
   next_cursor: string | null;
 };
@@ -2275,21 +2276,21 @@ export type Secret = {
   name: string;
   namespace: string;
   source: "embedded" | "vault" | "dynamic";
-  version: number | null;
   updated_at: string | null;
+  version: number | null;
 };
 
 export type SendSignalBody = {
-  /** Any JSON, at most 16 KiB; null when absent. */
-  payload?: unknown;
   /** Of this signal, so that it can be sent again safely. */
   id?: string;
+  /** Any JSON, at most 16 KiB; null when absent. */
+  payload?: unknown;
 };
 
 export type SetAccountBody = {
+  disabled?: boolean;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
-  disabled?: boolean;
 };
 
 export type SetLogLevelAnswer = {
@@ -2301,141 +2302,141 @@ export type SetLogLevelBody = {
 };
 
 export type SetNamespaceBody = {
-  /** Its share of busy agents, against the weights of the others. */
-  weight?: number;
   /** Tasks that run at the same time; 0: no limit. */
   max_running?: number;
+  /** Its share of busy agents, against the weights of the others. */
+  weight?: number;
 };
 
 export type SetScheduleBody = {
-  /** What it starts. */
-  workflow: string;
-  /** Always this version; absent: the newest at each tick. */
-  version?: number;
-  inputs?: Record<string, unknown>;
-  priority?: Priority;
+  /** A tick that was missed runs once, when it is not older; absent: a year. */
+  catch_up_ms?: number;
+  comment?: string;
   /** Minute, hour, day of month, month, day of week; or @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually. One of cron and every_ms. */
   cron?: string;
   /** Ticks at the multiples of this time since 1970-01-01T00:00Z. */
   every_ms?: number;
-  /** The time zone of cron, by its name in tzdata. */
-  zone?: string;
+  inputs?: Record<string, unknown>;
   /** Each run starts up to so much later. */
   jitter_ms?: number;
   /** What a tick does while a run of the schedule is live. */
   overlap?: "skip" | "queue" | "allow";
-  /** A tick that was missed runs once, when it is not older; absent: a year. */
-  catch_up_ms?: number;
-  comment?: string;
   /** Only answer with the next instants. */
   preview?: boolean;
+  priority?: Priority;
+  /** Always this version; absent: the newest at each tick. */
+  version?: number;
+  /** What it starts. */
+  workflow: string;
+  /** The time zone of cron, by its name in tzdata. */
+  zone?: string;
 };
 
 export type SetSecretBody = {
-  /** Text of 6 to 32768 bytes. */
-  value?: string;
   /** Instead of a value: 256 random bits. */
   random?: boolean;
+  /** Text of 6 to 32768 bytes. */
+  value?: string;
 };
 
 export type SetTriggerBody = {
-  /** A topic or a pattern. */
-  topic?: string;
   forge?: ForgeSource;
-  workflow: string;
-  /** 0: the newest. */
-  version?: number;
   /** Texts with ${{ }} over `message`. */
   inputs?: Record<string, string>;
+  paused?: boolean;
+  /** A topic or a pattern. */
+  topic?: string;
+  /** 0: the newest. */
+  version?: number;
   /** An expression over `message`; a message for which it is false is passed over. */
   when?: string;
-  paused?: boolean;
+  workflow: string;
 };
 
 export type SettleDeliveriesAnswer = {
   results: Array<{
-    tag: string;
-    ok: boolean;
     error?: {
       code: string;
       message: string;
     };
+    ok: boolean;
+    tag: string;
   }>;
 };
 
 export type SettleDeliveriesBody = {
   /** Done. */
   ack?: Array<string>;
-  /** Comes again; after the last delivery it becomes a dead letter. */
-  nack?: Array<{
-    tag: string;
-    /** Not again before this. */
-    delay_ms?: number;
-    reason?: string;
-  }>;
   /** Becomes a dead letter now. */
   bury?: Array<{
-    tag: string;
     reason?: string;
+    tag: string;
   }>;
   /** Is kept longer. */
   extend?: Array<{
-    tag: string;
     /** From now. */
     lease_ms: number;
+    tag: string;
+  }>;
+  /** Comes again; after the last delivery it becomes a dead letter. */
+  nack?: Array<{
+    /** Not again before this. */
+    delay_ms?: number;
+    reason?: string;
+    tag: string;
   }>;
 };
 
 export type ShowCallerAnswer = {
-  principal: string;
-  name: string;
-  kind: string;
   credential: string;
-  roles: Array<string>;
   groups: Array<string>;
-  scopes: Array<string>;
-  second_factor_at: string | null;
+  kind: string;
+  name: string;
   namespace: string;
   permissions: Array<string>;
+  principal: string;
+  roles: Array<string>;
+  scopes: Array<string>;
+  second_factor_at: string | null;
   with_second_factor: Array<string>;
 };
 
 export type ShowOwnAccountAnswer = {
-  principal: string;
   account?: Account;
-  sessions?: Array<{
-    id: string;
-    method: string;
-    address: string;
-    created_at: string;
-    ends_at: string;
-    current: boolean;
-  }>;
   passkeys?: Array<{
+    created_at: string;
     id: string;
     label: string;
-    created_at: string;
   }>;
+  principal: string;
   recovery_codes_left?: number;
   second_factor_at?: string;
+  sessions?: Array<{
+    address: string;
+    created_at: string;
+    current: boolean;
+    ends_at: string;
+    id: string;
+    method: string;
+  }>;
 };
 
 export type ShowSignInWaysAnswer = {
   local: boolean;
   providers: Array<{
+    mfa: boolean;
     name: string;
     title: string;
-    mfa: boolean;
   }>;
 };
 
 export type SignIn = {
-  state: "signed_in" | "needs_code" | "pending" | "slow_down";
-  principal?: string;
   expires_in_s?: number;
+  principal?: string;
+  refresh_token?: string;
+  state: "signed_in" | "needs_code" | "pending" | "slow_down";
   /** A bearer token. The console gets a cookie instead. */
   token?: string;
-  refresh_token?: string;
 };
 
 export type SignInByInvitationBody = {
@@ -2445,9 +2446,9 @@ export type SignInByInvitationBody = {
 };
 
 export type SignInByPasswordBody = {
+  code?: string;
   name: string;
   password: string;
-  code?: string;
 };
 
 export type SignSelfOutBody = {
@@ -2455,62 +2456,62 @@ export type SignSelfOutBody = {
 };
 
 export type SignalSent = {
-  run: string;
-  signal: string;
   /** This id was counted before; nothing happened. */
   repeated: boolean;
+  run: string;
+  signal: string;
   /** Who took it; null: it is kept. */
   task: string | null;
 };
 
 export type StartBatchBody = {
   action: "cancel" | "pause" | "resume" | "retry" | "signal";
-  /** Of the action signal: its name. */
-  signal?: string;
-  /** Of the signal: any JSON, at most 16 KiB. */
-  payload?: unknown;
-  /** Of the signal: it counts once for each run. */
-  id?: string;
+  comment?: string;
   /** May be absent when where says something. */
   filter?: string;
+  /** Of the signal: it counts once for each run. */
+  id?: string;
+  /** Of the signal: any JSON, at most 16 KiB. */
+  payload?: unknown;
+  preview?: boolean;
+  /** Of the action signal: its name. */
+  signal?: string;
   /** Only runs that match all of this; the names and meanings of the parameters of GET /v1/runs. */
   where?: {
-    workflow?: string;
-    state?: string;
-    started_by?: string;
-    error?: string;
-    text?: string;
-    created_from?: string;
     created_before?: string;
-    finished_from?: string;
+    created_from?: string;
+    error?: string;
     finished_before?: string;
+    finished_from?: string;
     label?: Labels;
+    started_by?: string;
+    state?: string;
+    text?: string;
+    workflow?: string;
   };
-  preview?: boolean;
-  comment?: string;
 };
 
 export type StartRunBody = {
-  /** Name of the workflow. */
-  workflow: string;
-  /** 0 or absent: the newest. */
-  version?: number;
-  /** Default: that of the request. */
-  namespace?: string;
-  /** By name; at most 4 MiB. */
-  inputs?: Record<string, unknown>;
-  priority?: Priority;
-  labels?: Labels;
-  idempotency_key?: string;
-  optimizer?: "ml-agent-selector";
   /** A type or type/model that does all tasks with a prompt. */
   agent?: string;
   /** Dollars. More than the workflow's needs budget.raise. */
   cost_budget?: number;
   /** Such as 24h. Later than the workflow's needs budget.raise. */
   deadline?: string;
+  idempotency_key?: string;
+  /** By name; at most 4 MiB. */
+  inputs?: Record<string, unknown>;
+  labels?: Labels;
+  /** Default: that of the request. */
+  namespace?: string;
+  optimizer?: "ml-agent-selector";
+  priority?: Priority;
+  /** 0 or absent: the newest. */
+  version?: number;
   /** What is changed in the repository's working tree and not committed becomes part of the run, on its own branch. */
   with_changes?: boolean;
+  /** Name of the workflow. */
+  workflow: string;
 };
 
 export type StartRunsAnswer = {
@@ -2524,32 +2525,32 @@ export type StartRunsBody = {
 };
 
 export type Started = {
-  run: string;
   /** false: an earlier request with the same idempotency key started it. */
   created: boolean;
+  run: string;
 };
 
 export type Status = {
-  version: string;
-  /** When. */
-  started_at?: string | null;
-  /** Now. */
-  now?: string | null;
-  uptime_ms?: number;
-  ready: boolean;
-  problem?: string | null;
-  leading: boolean;
-  data_dir?: string;
-  runs?: Record<string, number>;
-  tasks?: Record<string, number>;
   agents?: Record<string, number>;
-  log?: Record<string, number>;
-  storage?: Record<string, number>;
   /** As /v1/alerts has them. */
   alerts?: Array<Record<string, unknown>>;
+  data_dir?: string;
+  event_streams?: number;
+  leading: boolean;
+  log?: Record<string, number>;
+  /** Now. */
+  now?: string | null;
+  problem?: string | null;
+  ready: boolean;
+  runs?: Record<string, number>;
+  /** When. */
+  started_at?: string | null;
+  storage?: Record<string, number>;
+  tasks?: Record<string, number>;
   /** Backends: name, type, problem, sent, dropped, queued_bytes. */
   telemetry?: Array<Record<string, unknown>>;
-  event_streams?: number;
+  uptime_ms?: number;
+  version: string;
 };
 
 export type StepUpByCodeBody = {
@@ -2569,10 +2570,10 @@ export type TakeDeliveriesAnswer = {
 export type TakeDeliveriesBody = {
   /** The group; default unless given. Made when it is new. */
   group?: string;
-  max?: number;
-  wait_ms?: number;
   /** 30000 unless given. */
   lease_ms?: number;
+  max?: number;
+  wait_ms?: number;
 };
 
 export type TakePricesAnswer = {
@@ -2586,148 +2587,148 @@ export type TakePricesBody = {
 };
 
 export type Task = {
-  /** build, or convert.3 for an instance. */
-  id: string;
-  name?: string;
-  state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "question" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
-  attempt: number;
-  max_attempts?: number;
-  dependencies?: Array<string>;
-  agent_type?: string | null;
   agent?: string | null;
-  /** When it first could run. */
-  scheduled_at?: string | null;
-  /** Of the present attempt. */
-  started_at?: string | null;
-  /** When it ended. */
-  finished_at?: string | null;
-  duration_ms?: number | null;
-  /** When its timer is due. */
-  next_at?: string | null;
-  /** JSON; null when there is none or it is kept as output_sha256. */
-  output?: unknown;
-  output_sha256?: string | null;
+  agent_type?: string | null;
   artifacts?: Array<Artifact>;
+  attempt: number;
+  branch?: string | null;
+  changed_files?: number;
+  checkpoint?: boolean;
+  /** Of a task that starts another workflow: the run that it started last. */
+  child?: string | null;
+  comment?: string | null;
+  commit?: string | null;
+  /** The task that it undoes in a rollback; absent: none. */
+  compensates?: string;
+  conflict?: string | null;
+  decided_by?: string | null;
+  dependencies?: Array<string>;
+  duration_ms?: number | null;
   /** What went wrong. */
   error?: {
     code?: string;
     message?: string;
   } | null;
-  /** The task that it undoes in a rollback; absent: none. */
-  compensates?: string;
-  checkpoint?: boolean;
-  /** Who is asked when it needs a decision. */
-  owner?: string | null;
-  /** Taken over from an earlier run. */
-  seeded?: boolean;
-  branch?: string | null;
-  commit?: string | null;
-  /** Of a task whose agent is chosen. */
-  selection?: {
-    agent?: string | null;
-    /** On the untouched tree: red, green, unknown or none. */
-    check?: string | null;
-    /** Of an auction, after the award. */
-    bids?: Array<{
-      agent?: string;
-      price_microusd?: number;
-      time_ms?: number;
-      chance_percent?: number;
-    }>;
-    text?: string;
-    choices?: Array<{
-      attempt?: number | null;
-      reason?: string;
-      contract?: {
-        agent?: string;
-        price_microusd?: number;
-        time_ms?: number;
-        chance_percent?: number;
-        payment_microusd?: number;
-        penalty_microusd?: number;
-      };
-      reserve_microusd?: number;
-      spent_microusd?: number;
-      agents?: Array<{
-        agent?: string;
-        chosen?: boolean;
-        solves_percent?: number | null;
-        accepted_percent?: number | null;
-        confidence_percent?: number | null;
-        cost_microusd?: number;
-        time_ms?: number;
-        index_microusd?: number;
-        standing?: string;
-        outcome?: string | null;
-      }>;
-    }>;
-  };
-  merged_head?: string | null;
-  changed_files?: number;
-  conflict?: string | null;
-  resolver?: Resolution | null;
+  /** What its checks said. */
+  evidence?: Record<string, unknown>;
   /** Of the last attempt that failed: what the next one is told. */
   findings?: string | null;
-  remarks?: Array<Remark>;
+  /** When it ended. */
+  finished_at?: string | null;
+  group?: string | null;
+  /** build, or convert.3 for an instance. */
+  id: string;
+  instances?: number | null;
+  /** Of an instance. */
+  item?: unknown;
   /** What its attempts were given by the knowledge graph. */
   knowledge?: Array<{
     attempt: number;
     given: Array<string>;
   }>;
-  /** What its checks said. */
-  evidence?: Record<string, unknown>;
-  decided_by?: string | null;
-  comment?: string | null;
-  group?: string | null;
-  /** Of a task that waits for one: its name. */
-  signal?: string;
-  /** Of a task that starts another workflow: the run that it started last. */
-  child?: string | null;
-  instances?: number | null;
-  /** Of an instance. */
-  item?: unknown;
+  max_attempts?: number;
+  merged_head?: string | null;
   /** What a person is asked. */
   message?: string;
+  name?: string;
+  /** When its timer is due. */
+  next_at?: string | null;
+  /** JSON; null when there is none or it is kept as output_sha256. */
+  output?: unknown;
+  output_sha256?: string | null;
+  /** Who is asked when it needs a decision. */
+  owner?: string | null;
+  remarks?: Array<Remark>;
+  resolver?: Resolution | null;
+  /** When it first could run. */
+  scheduled_at?: string | null;
+  /** Taken over from an earlier run. */
+  seeded?: boolean;
+  /** Of a task whose agent is chosen. */
+  selection?: {
+    agent?: string | null;
+    /** Of an auction, after the award. */
+    bids?: Array<{
+      agent?: string;
+      chance_percent?: number;
+      price_microusd?: number;
+      time_ms?: number;
+    }>;
+    /** On the untouched tree: red, green, unknown or none. */
+    check?: string | null;
+    choices?: Array<{
+      agents?: Array<{
+        accepted_percent?: number | null;
+        agent?: string;
+        chosen?: boolean;
+        confidence_percent?: number | null;
+        cost_microusd?: number;
+        index_microusd?: number;
+        outcome?: string | null;
+        solves_percent?: number | null;
+        standing?: string;
+        time_ms?: number;
+      }>;
+      attempt?: number | null;
+      contract?: {
+        agent?: string;
+        chance_percent?: number;
+        payment_microusd?: number;
+        penalty_microusd?: number;
+        price_microusd?: number;
+        time_ms?: number;
+      };
+      reason?: string;
+      reserve_microusd?: number;
+      spent_microusd?: number;
+    }>;
+    text?: string;
+  };
+  /** Of a task that waits for one: its name. */
+  signal?: string;
+  /** Of the present attempt. */
+  started_at?: string | null;
+  state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "question" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
 };
 
 export type TellTaskAnswer = {
+  number: number;
   run: string;
   task: string;
-  number: number;
 };
 
 export type TellTaskBody = {
+  kind?: "tell" | "take" | "command" | "back";
   /** Needed for tell and command. */
   text?: string;
-  kind?: "tell" | "take" | "command" | "back";
 };
 
 export type Topic = {
-  topic: string;
-  namespace: string;
-  /** For the slowest group; without a group: kept for the first. */
-  ready: number;
-  delayed: number;
-  /** Out and not settled, of all groups. */
-  in_flight: number;
-  bytes: number;
-  published: number;
-  /** Outlived their time. */
-  expired: number;
-  /** Dead letters. */
-  dead: number;
-  paused: boolean;
-  /** Where its messages are published now: embedded or a broker's name. */
-  backend: string;
   /** What lies at brokers, copies of what `ready` counts among it. */
   at_broker: number;
+  /** Where its messages are published now: embedded or a broker's name. */
+  backend: string;
+  bytes: number;
+  /** Dead letters. */
+  dead: number;
+  delayed: number;
+  /** Outlived their time. */
+  expired: number;
   groups: Array<{
-    name: string;
-    durable: boolean;
-    ready: number;
     delayed: number;
+    durable: boolean;
     in_flight: number;
+    name: string;
+    ready: number;
   }>;
+  /** Out and not settled, of all groups. */
+  in_flight: number;
+  namespace: string;
+  paused: boolean;
+  published: number;
+  /** For the slowest group; without a group: kept for the first. */
+  ready: number;
+  topic: string;
 };
 
 export type TransitDecryptAnswer = {
@@ -2771,27 +2772,27 @@ export type TransitSignBody = {
 };
 
 export type Trigger = {
-  name: string;
-  namespace: string;
-  topic: string;
+  /** Became dead letters. */
+  failed: number;
   forge?: ForgeSource;
-  /** Of a forge: looked_at, problem, refused, last_refused. */
-  watch?: Record<string, unknown>;
-  workflow: string;
-  version: number;
-  inputs: Record<string, string>;
-  when: string;
-  paused: boolean;
   /** Its group on the topic. */
   group: string;
-  /** Runs. */
-  started: number;
+  inputs: Record<string, string>;
+  last_error?: string;
+  name: string;
+  namespace: string;
+  paused: boolean;
   /** Messages whose run was there already. */
   repeated: number;
   skipped: number;
-  /** Became dead letters. */
-  failed: number;
-  last_error?: string;
+  /** Runs. */
+  started: number;
+  topic: string;
+  version: number;
+  /** Of a forge: looked_at, problem, refused, last_refused. */
+  watch?: Record<string, unknown>;
+  when: string;
+  workflow: string;
 };
 
 export type TriggerScheduleBody = {
@@ -2800,8 +2801,8 @@ export type TriggerScheduleBody = {
 };
 
 export type ValidateWorkflowAnswer = {
-  valid: boolean;
   errors: Array<Mistake>;
+  valid: boolean;
 };
 
 export type ValidateWorkflowBody = {
@@ -2810,38 +2811,38 @@ export type ValidateWorkflowBody = {
 };
 
 export type VerifyAuditAnswer = {
-  intact: boolean;
-  records: number;
-  signed_up_to: number;
   checkpoint: string;
-  public_key: string;
   findings: Array<{
     file: string;
     line: number;
     seq: number;
     what: string;
   }>;
+  intact: boolean;
+  public_key: string;
+  records: number;
+  signed_up_to: number;
 };
 
 export type Voter = {
   agent?: string;
-  weight_permille?: number;
-  votes?: number;
+  copied?: number;
   lied?: number;
   stalled?: number;
-  copied?: number;
+  votes?: number;
+  weight_permille?: number;
 };
 
 export type Why = {
-  run: string;
-  task: string;
-  state: string;
-  /** The texts of the reasons, one after the other. */
-  summary: string;
   reasons: Array<{
     kind: string;
     text: string;
   }>;
+  run: string;
+  state: string;
+  /** The texts of the reasons, one after the other. */
+  summary: string;
+  task: string;
 };
 
 export type WorkAnswer = {
@@ -2850,109 +2851,109 @@ export type WorkAnswer = {
     /** stale: drop it, another attempt counts. */
     status: "accepted" | "duplicate" | "stale";
   }>;
-  tasks: Array<WorkItem>;
   cancel: Array<Cancelled>;
+  tasks: Array<WorkItem>;
 };
 
 export type WorkBody = {
   /** Id that registering gave. */
   agent: string;
-  /** How many tasks it can take. */
-  want?: number;
+  results?: Array<Result>;
   /** How long to wait for work. */
   wait_ms?: number;
-  results?: Array<Result>;
+  /** How many tasks it can take. */
+  want?: number;
 };
 
 export type WorkItem = {
-  run: string;
-  task: string;
+  agent?: {
+    max_tokens?: number;
+    max_turns?: number;
+    /** Asked instead of the first model of the type. */
+    model?: string;
+    type?: string;
+  };
+  /** Globs to keep. */
+  artifacts?: Array<string>;
   attempt: number;
+  /** The most that the attempt may cost; a result that claims more is a failure. Absent: no limit. */
+  budget_microusd?: number;
+  /** How the work is judged; absent: by verify alone. */
+  checks?: Record<string, unknown>;
+  /** Its rules, what was said, and the session to go on with. */
+  conversation?: Record<string, unknown>;
+  /** By task: state, output or output_blob, artifacts. */
+  dependencies?: Record<string, Record<string, unknown>>;
+  env?: Record<string, string>;
+  /** The task's `environment` as its workflow has it: a map, or `none`. Absent: the repository says it. */
+  environment?: unknown;
   /** Fencing token; goes into everything that is said about this work. */
   fence: number;
+  files?: Array<File>;
+  index?: number;
+  inputs?: Record<string, unknown>;
+  /** add, omit and text, as in the workflow. */
+  instructions?: Record<string, unknown>;
+  /** Of a for_each instance. */
+  item?: unknown;
   kind: "execute" | "merge";
-  namespace?: string;
-  workflow?: string;
-  workflow_version?: number;
+  /** See docs/formats/knowledge.md. */
+  knowledge?: "ask" | "report";
   lease: {
     /** Longest silence. */
     heartbeat_ms?: number;
     /** Longest attempt; 0: no limit. */
     start_to_close_ms?: number;
   };
-  /** The most that the attempt may cost; a result that claims more is a failure. Absent: no limit. */
-  budget_microusd?: number;
-  agent?: {
-    type?: string;
-    /** Asked instead of the first model of the type. */
-    model?: string;
-    max_turns?: number;
-    max_tokens?: number;
-  };
-  /** agents, agree, by, compare and timeout_ms of its vote. */
-  quorum?: Record<string, unknown>;
-  /** off, tell or order. */
-  overlap?: string;
-  /** How the work is judged; absent: by verify alone. */
-  checks?: Record<string, unknown>;
-  /** JSON Schema of what a model has to give as its output. */
-  output_schema?: Record<string, unknown>;
-  /** Its rules, what was said, and the session to go on with. */
-  conversation?: Record<string, unknown>;
-  /** add, omit and text, as in the workflow. */
-  instructions?: Record<string, unknown>;
   /** MCP servers by name: command and env, or url and headers; tools, timeout_ms. */
   mcp?: Record<string, Record<string, unknown>>;
+  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. */
+  merge?: Record<string, unknown>;
+  namespace?: string;
+  /** JSON Schema of what a model has to give as its output. */
+  output_schema?: Record<string, unknown>;
+  /** off, tell or order. */
+  overlap?: string;
+  prompt?: string | null;
+  /** agents, agree, by, compare and timeout_ms of its vote. */
+  quorum?: Record<string, unknown>;
+  run: string;
   /** Shell script. */
   run_command?: string | null;
+  sandbox?: Record<string, unknown>;
   /** name, env and file of each secret that the task names. */
   secrets?: Array<Record<string, unknown>>;
   /** For POST /v1/work/secrets. */
   secrets_key?: string;
-  /** See docs/formats/knowledge.md. */
-  knowledge?: "ask" | "report";
-  prompt?: string | null;
-  env?: Record<string, string>;
-  /** Must pass before the work counts. */
-  verify?: string | null;
-  inputs?: Record<string, unknown>;
-  /** Of a for_each instance. */
-  item?: unknown;
-  index?: number;
-  /** By task: state, output or output_blob, artifacts. */
-  dependencies?: Record<string, Record<string, unknown>>;
-  /** mode none, read or write; repository, base, run_branch, branch; run_head: of the run branch after the last merge, or empty; run_created_ms tells runs of one number apart; key opens /v1/work/repository; repositories: the folders that the task may change. */
-  workspace?: Record<string, unknown>;
-  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. */
-  merge?: Record<string, unknown>;
-  /** Globs to keep. */
-  artifacts?: Array<string>;
-  /** The task's `environment` as its workflow has it: a map, or `none`. Absent: the repository says it. */
-  environment?: unknown;
-  sandbox?: Record<string, unknown>;
-  files?: Array<File>;
   /** The gateway takes the agent's own spans at /v1/traces. */
   takes_spans?: boolean;
+  task: string;
   traceparent?: string;
+  /** Must pass before the work counts. */
+  verify?: string | null;
+  workflow?: string;
+  workflow_version?: number;
+  /** mode none, read or write; repository, base, run_branch, branch; run_head: of the run branch after the last merge, or empty; run_created_ms tells runs of one number apart; key opens /v1/work/repository; repositories: the folders that the task may change. */
+  workspace?: Record<string, unknown>;
 };
 
 export type Workflow = {
+  description?: string;
   name: string;
   namespace: string;
-  version: number;
-  description?: string;
   /** When. */
   registered_at?: string | null;
   /** How many. */
   tasks?: number;
+  version: number;
 };
 
 export type WorkflowFull = Workflow & {
-  source?: string;
   /** Canonical form, every default written out. */
   definition?: Record<string, unknown>;
   files?: Array<File>;
   newest_version?: number;
+  source?: string;
 };
 
 export type WorkflowProblem = Problem & {
