@@ -43,7 +43,8 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   engine::ModelAccess models;
   const bool gateway = context.services.gateway != nullptr;
   if (gateway) models = {gateway_url, context.services.lease_keys->make(task.lease.run, task.lease.fence)};
-  EZ_ASSIGN(protocol::WorkItem item, engine::work_item(*task.run, task.lease, gateway ? &models : nullptr));
+  protocol::WorkItem item;
+  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease, gateway ? &models : nullptr));
   if (gateway && context.services.gateway->config().cassette_mode != models::CassetteMode::kOff)
     fit_to_cassette(item);
   std::string out;

@@ -1,5 +1,6 @@
 #include "base/clock.h"
 
+#include <array>
 #include <chrono>
 #include <cstdio>
 #include <ctime>
@@ -33,13 +34,20 @@ std::string format_time(std::int64_t unix_ms) {
     millis += 1000;
     seconds -= 1;
   }
-  const std::time_t time = static_cast<std::time_t>(seconds);
-  std::tm parts{};
-  gmtime_r(&time, &parts);
-  char text[64];
-  std::snprintf(text, sizeof text, "%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", parts.tm_year + 1900,
-                parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
-                static_cast<int>(millis));
+  // Most times that a thread writes are of the same second as the one before.
+  static thread_local std::int64_t known_second = 0;
+  static thread_local std::array<char, 80> known{};
+  if (known[0] == 0 || seconds != known_second) {
+    const auto time = static_cast<std::time_t>(seconds);
+    std::tm parts{};
+    gmtime_r(&time, &parts);
+    std::snprintf(known.data(), known.size(), "%04d-%02d-%02dT%02d:%02d:%02d.000Z", parts.tm_year + 1900,
+                  parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec);
+    known_second = seconds;
+  }
+  std::string text = known.data();
+  for (auto digit = text.rbegin() + 1; millis > 0; ++digit, millis /= 10)
+    *digit = static_cast<char>('0' + millis % 10);
   return text;
 }
 

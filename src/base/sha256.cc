@@ -12,7 +12,9 @@ struct Sha256::State {
 };
 
 Sha256::Sha256() : state_(std::make_unique<State>()) {
-  EZ_CHECK(EVP_DigestInit_ex(state_->context, EVP_sha256(), nullptr) == 1, "SHA-256 is not available");
+  // With EVP_sha256(), OpenSSL would look the algorithm up for each hash.
+  static const EVP_MD* const kAlgorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  EZ_CHECK(EVP_DigestInit_ex(state_->context, kAlgorithm, nullptr) == 1, "SHA-256 is not available");
 }
 Sha256::~Sha256() = default;
 
@@ -25,11 +27,10 @@ std::string Sha256::finish_hex() {
   unsigned int length = 0;
   EZ_CHECK(EVP_DigestFinal_ex(state_->context, digest, &length) == 1, "SHA-256 finish failed");
   static constexpr char kHex[] = "0123456789abcdef";
-  std::string text;
-  text.reserve(length * 2);
-  for (unsigned int i = 0; i < length; ++i) {
-    text.push_back(kHex[digest[i] >> 4]);
-    text.push_back(kHex[digest[i] & 15]);
+  std::string text(std::size_t{length} * 2, '0');
+  for (std::size_t i = 0; i < length; ++i) {
+    text[2 * i] = kHex[digest[i] >> 4];
+    text[2 * i + 1] = kHex[digest[i] & 15];
   }
   return text;
 }

@@ -1,14 +1,32 @@
 #include "base/trace_context.h"
 
+#include <array>
 #include <charconv>
+#include <cstring>
+
 #include "base/random.h"
 
 namespace ez {
 
+namespace {
+
+// Sixteen digits from `at` on.
+void put_hex_id(char* at, std::uint64_t id) {
+  static constexpr auto kPairs = [] {
+    constexpr std::string_view kDigits = "0123456789abcdef";
+    std::array<std::array<char, 2>, 256> pairs{};
+    for (std::size_t byte = 0; byte < pairs.size(); ++byte)
+      pairs[byte] = {kDigits[byte >> 4], kDigits[byte & 15]};
+    return pairs;
+  }();
+  for (std::size_t byte = 8; byte-- > 0; id >>= 8) std::memcpy(at + 2 * byte, kPairs[id & 255].data(), 2);
+}
+
+}  // namespace
+
 std::string span_id_text(std::uint64_t id) {
   std::string out(16, '0');
-  for (auto digit = out.rbegin(); digit != out.rend(); ++digit, id >>= 4)
-    *digit = "0123456789abcdef"[id & 15];
+  put_hex_id(out.data(), id);
   return out;
 }
 
@@ -26,10 +44,11 @@ TraceId parse_trace_id(std::string_view text) {
 }
 
 std::string traceparent_text(const TraceContext& context) {
-  std::string out;
-  out.reserve(55);
-  out.append("00-").append(span_id_text(context.trace.high)).append(span_id_text(context.trace.low));
-  out.append("-").append(span_id_text(context.span)).append(context.sampled ? "-01" : "-00");
+  std::string out = "00-00000000000000000000000000000000-0000000000000000-00";
+  put_hex_id(&out[3], context.trace.high);
+  put_hex_id(&out[19], context.trace.low);
+  put_hex_id(&out[36], context.span);
+  if (context.sampled) out.back() = '1';
   return out;
 }
 

@@ -188,10 +188,10 @@ void set_selection(WorkItem& item, const core::Run& run, const core::Task& task)
 
 }  // namespace
 
-Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const ModelAccess* models) {
+Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& lease,
+                      const ModelAccess* models) {
   const core::Task& task = run.tasks[lease.task];
   const orchestration::Task& definition = run.definition_of(task);
-  WorkItem item;
   EZ_TRY(set_texts(item, run, task, definition));
   if (definition.merges && !lease.merge) item.verify = {};  // there is nothing to check before the merge
   item.run = to_text(run.id);
@@ -251,7 +251,7 @@ Result<WorkItem> work_item(const core::Run& run, const core::Lease& lease, const
   for (const core::ShippedFile& file : run.workflow->files)
     item.files.push_back({file.path, file.sha256, file.mode});
   if (task.get().selection) set_selection(item, run, task);
-  return item;
+  return {};
 }
 
 Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {
@@ -262,7 +262,9 @@ Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {
   lease.attempt = task.attempt;
   lease.merge = true;
   lease.task_key = run.key_of(task);
-  return work_item(run, lease);
+  WorkItem item;
+  EZ_TRY(fill_work_item(item, run, lease));
+  return item;
 }
 
 }  // namespace ez::engine

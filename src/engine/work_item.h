@@ -16,11 +16,11 @@ struct ModelAccess {
   std::string key;
 };
 
-// With the task's templates rendered with the run as it was when the lease was granted. A template that
-// cannot be rendered is the task's own failure: EXPRESSION_FAILED or EXPRESSION_COST, which the caller
-// reports as a final result.
-[[nodiscard]] Result<protocol::WorkItem> work_item(const core::Run& run, const core::Lease& lease,
-                                                   const ModelAccess* models = nullptr);
+// Fills a new item (it is large, and not moved for nothing), with the task's templates rendered with the run
+// as it was when the lease was granted. A template that cannot be rendered is the task's own failure:
+// EXPRESSION_FAILED or EXPRESSION_COST, which the caller reports as a final result.
+[[nodiscard]] Status fill_work_item(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
+                                    const ModelAccess* models = nullptr);
 
 // What the merge of a task whose work was merged was given, once more: kind `merge`, without a lease (fence
 // 0). For those who repeat its check. The same errors.

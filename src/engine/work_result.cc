@@ -71,8 +71,7 @@ void add_lists(ReportResult& out, TaskResult& result) {
   }
 }
 
-ReportResult report_of(RunId run, TaskResult result) {
-  ReportResult out;
+void fill_report(ReportResult& out, RunId run, TaskResult& result) {
   out.set_fence(result.fence.value);
   out.set_run(run.value);
   out.set_outcome(outcome_of(result.outcome));
@@ -106,7 +105,6 @@ ReportResult report_of(RunId run, TaskResult result) {
     question.set_default_answer(result.question.default_answer);
   }
   add_lists(out, result);
-  return out;
 }
 
 Status check_stored(const storage::BlobStore& blobs, const std::string& where, const ReportResult& result) {
@@ -126,7 +124,8 @@ Status check_stored(const storage::BlobStore& blobs, const std::string& where, c
 
 }  // namespace
 
-Result<WorkResult> take_result(TaskResult result, const std::string& where, const storage::BlobStore& blobs) {
+Result<WorkResult> take_result(TaskResult&& result, const std::string& where,
+                               const storage::BlobStore& blobs) {
   const auto run = parse_run_id(result.run);
   if (!run) return Error(Code::RequestInvalid, where + ".run: must be the id of a run, such as r12");
   WorkResult out;
@@ -136,7 +135,7 @@ Result<WorkResult> take_result(TaskResult result, const std::string& where, cons
       (result.outcome == Outcome::kConflict && result.error_code != core::kTestReviewNeeded) ||
       (result.outcome == Outcome::kSucceeded && !out.merge && !result.commit.empty());
   out.ends = !goes_on;
-  out.report = report_of(*run, std::move(result));
+  fill_report(out.report, *run, result);
   EZ_TRY(check_stored(blobs, where, out.report));
   if (!out.report.output_blob().empty()) {
     // A larger one is no output of $EZ_OUTPUT; expressions do not see it.

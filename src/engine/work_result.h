@@ -25,7 +25,7 @@ struct WorkResult {
 
 // Blobs that it names must be stored. `where` stands before the names of fields in errors: "results[2]".
 // Errors: BLOB_NOT_FOUND.
-[[nodiscard]] Result<WorkResult> take_result(protocol::TaskResult result, const std::string& where,
+[[nodiscard]] Result<WorkResult> take_result(protocol::TaskResult&& result, const std::string& where,
                                              const storage::BlobStore& blobs);
 
 // A large output stays whole only for a task whose output expressions of its workflow ask for. When those of

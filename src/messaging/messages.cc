@@ -36,7 +36,8 @@ Result<queue::Message> task_message(const engine::WorkTask& task, const queue::D
   queue::Message out;
   out.id = message_id("task", task.lease);
   out.topic = config.topic;
-  EZ_ASSIGN(protocol::WorkItem item, engine::work_item(*task.run, task.lease));
+  protocol::WorkItem item;
+  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease));
   item.reply_topic = config.replies;
   out.payload = to_json(item);
   out.headers = headers_of(task.lease, config);

@@ -47,8 +47,9 @@ TEST_F(SelectorTest, ClimbsFromCheapToStrongAndAsksWhenAllHaveTried) {
   end(only("cheap"), "VERIFY_FAILED", 10'000);
   reread();
   const core::Lease second = only("strong");
-  EXPECT_EQ(work_item(run(id), second)->findings,
-            "The agent cheap/m-1 tried this task. it said VERIFY_FAILED");
+  protocol::WorkItem item;
+  ASSERT_TRUE(fill_work_item(item, run(id), second).ok());
+  EXPECT_EQ(item.findings, "The agent cheap/m-1 tried this task. it said VERIFY_FAILED");
   end(second, "VERIFY_FAILED");
   EXPECT_EQ(score("cheap/m-1").int_or("cost_microusd", 0), 20'000);
   EXPECT_EQ(score("cheap/m-1", "other").int_or("attempts", -1), 0);
