@@ -63,7 +63,7 @@ function(ez_module name)
   set(tests ${sources})
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
-  list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
+  list(FILTER sources EXCLUDE REGEX "(/main|_portable)\\.cc$")  # the latter are the client's (EzClient.cmake)
 
   set(generated)
   foreach(proto ${M_PROTO})

@@ -1,10 +1,10 @@
 // Agents: register, list, show, remove, heartbeat.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/kept_answers.h"
 #include "api/long_poll.h"
 #include "api/pauses.h"
 #include "api/selection.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "core/view.h"
 #include "healing/healer.h"

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "base/file_io.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "security/crypto/private_file.h"
@@ -25,7 +26,7 @@ constexpr std::size_t kMaxUnsyncedAnswers = 1'024;
 void sync_answer_file(const std::filesystem::path& path) {
   const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.valid()) return;  // it is not needed any more
-  const Status synced = ::fdatasync(file.get()) == 0 ? storage::sync_folder(path.parent_path())
+  const Status synced = ::fdatasync(file.get()) == 0 ? sync_folder(path.parent_path())
                                                      : Status(storage::file_error("fdatasync", path, errno));
   if (!synced.ok())
     EZ_LOG(kWarning, "models", "a kept answer is not synced", {"error", synced.error().to_string()});
@@ -83,7 +84,7 @@ Status AnswerFiles::write(const std::string& name, const std::string& digest, co
   const std::string path = folder_ / name;
   const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!file.valid()) return storage::file_error("create", path, errno);
-  return storage::write_all(file.get(), sealed, path);
+  return write_all(file.get(), sealed, path);
 }
 
 void AnswerFiles::save(const std::string& name, const std::string& digest, Answer answer) {

@@ -1,7 +1,7 @@
 // Auctions as workers see them: the tasks on offer, and bids.
 #include "agents/llm/tool_box.h"
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "core/auction.h"
 #include "core/variables.h"
 #include "engine/selection/scorebook.h"

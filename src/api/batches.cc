@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
-#include "api/fields.h"
 #include "api/run_filter.h"
 #include "api/signals.h"
 #include "base/clock.h"
+#include "base/fields.h"
 #include "core/view.h"
 #include "orchestration/file/text.h"
 

@@ -1,6 +1,6 @@
 // The budget of a live run: raised, never lowered.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "core/view.h"
 #include "orchestration/file/text.h"
 

@@ -1,9 +1,9 @@
 // Runs on their way from one server to another: GET /v1/runs/{run}/export gives the whole record of a run,
 // POST /v1/imports takes one. docs/formats/export.md describes what `ez export` makes of it.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/run_filter.h"
 #include "base/base64.h"
+#include "base/fields.h"
 #include "core/snapshot.h"
 #include "engine/import.h"
 #include "engine/run_blobs.h"

@@ -1,6 +1,6 @@
 // The pull requests of a run, and the webhooks of forges.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "teamwork/teamwork.h"
 
 namespace ez::api {

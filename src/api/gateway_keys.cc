@@ -1,6 +1,6 @@
 // Keys of the model gateway for use outside of runs: generate, list, revoke.
-#include "api/fields.h"
 #include "api/secrets.h"
+#include "base/fields.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/text.h"
 

@@ -1,6 +1,6 @@
 // Health of the fleet and its dependencies, and the size of pools.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "healing/healer.h"
 
 namespace ez::api {

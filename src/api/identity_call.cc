@@ -1,5 +1,6 @@
 #include "api/identity_call.h"
 
+#include "base/base64.h"
 #include "http/limiter.h"
 #include "http/session_cookie.h"
 #include "security/crypto/primitives.h"
@@ -87,7 +88,7 @@ void add_identity_route(Router& router, Context& context, const IdentityEndpoint
 identity::PasskeyAnswer read_passkey_answer(Fields& fields) {
   constexpr std::size_t kMostBytes = 4096;
   const auto bytes = [&fields](std::string_view key) {
-    const auto decoded = security::from_base64url(fields.line(key, kMostBytes));
+    const auto decoded = from_base64url(fields.line(key, kMostBytes));
     if (!decoded) fields.fail(key, "must be base64url");
     return decoded.value_or("");
   };

@@ -2,7 +2,7 @@
 #include "api/knowledge.h"
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "knowledge/run_facts.h"
 #include "knowledge/service.h"

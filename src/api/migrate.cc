@@ -1,6 +1,6 @@
 // A live run moves to another version of its workflow.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "core/migration.h"
 
 namespace ez::api {

@@ -1,6 +1,6 @@
 // Namespaces: list, show, settings.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "core/view.h"
 #include "orchestration/fair_share.h"
 

@@ -6,8 +6,8 @@
 
 #include "api/background.h"
 #include "api/content_type.h"
-#include "api/fields.h"
 #include "api/timers.h"
+#include "base/fields.h"
 #include "base/json.h"
 
 namespace ez::api {

@@ -1,7 +1,7 @@
 // Pauses of workflows, agent types and namespaces: list, pause, resume.
 #include "api/pauses.h"
 
-#include "api/fields.h"
+#include "base/fields.h"
 #include "core/view.h"
 
 namespace ez::api {

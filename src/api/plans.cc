@@ -1,8 +1,8 @@
 // POST /v1/plans: from a description to a workflow file, as `ez new` does it. Nothing is registered or
 // started; what the model costs is booked on the caller's namespace.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/gateway_planner.h"
+#include "base/fields.h"
 #include "planning/estimate.h"
 #include "planning/texts.h"
 

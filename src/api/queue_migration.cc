@@ -1,6 +1,6 @@
 // Queues: moving messages from one backend to another.
-#include "api/fields.h"
 #include "api/queue_view.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "queue/manager/manager.h"
 #include "queue/manager/migration.h"

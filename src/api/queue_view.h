@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "base/value.h"
 #include "queue/embedded/embedded_bus.h"
 

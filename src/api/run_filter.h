@@ -6,7 +6,7 @@
 #include <string>
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "orchestration/labels.h"
 #include "storage/history.h"
 

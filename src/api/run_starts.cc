@@ -1,7 +1,7 @@
 // POST /v1/run-starts: many runs with one request. Each is checked, permitted and answered by itself.
 #include "api/run_starts.h"
 
-#include "api/fields.h"
+#include "base/fields.h"
 #include "http/problem.h"
 
 namespace ez::api {

@@ -1,6 +1,5 @@
 // Runs: start, list, show, control.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/pauses.h"
 #include "api/repositories.h"
 #include "api/repository_check.h"
@@ -8,6 +7,7 @@
 #include "api/run_starts.h"
 #include "api/selection.h"
 #include "api/task_control.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "base/trace_context.h"
 #include "core/view.h"

@@ -2,8 +2,8 @@
 #include "core/schedule.h"
 
 #include "api/context.h"
-#include "api/fields.h"
 #include "base/clock.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "core/schedule_view.h"
 #include "orchestration/file/text.h"

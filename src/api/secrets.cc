@@ -3,12 +3,11 @@
 
 #include <algorithm>
 
-#include "api/fields.h"
 #include "base/base64.h"
+#include "base/fields.h"
 #include "base/future.h"
 #include "security/crypto/primitives.h"
 #include "security/lease_keys.h"
-#include "security/token_file.h"
 
 namespace ez::api {
 namespace {
@@ -85,7 +84,7 @@ Status write_secret(Context& context, Request& request, const DeferredPtr& answe
   const bool random = fields.flag("random", false);
   if (random != value.empty()) fields.fail("value", "or random must be given, not both");
   EZ_TRY(fields.done());
-  if (random) value = security::base64url(security::random_bytes(kRandomSecretBytes));
+  if (random) value = to_base64url(security::random_bytes(kRandomSecretBytes));
   return with_secrets(context, answer, [answer, id, value](Secrets& store) -> Result<Value> {
     if (rotates) EZ_TRY(store.describe(id));
     EZ_TRY(answer->record(rotates ? "secret.rotate" : "secret.set", "secret/" + id.name));

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 
 namespace ez::api {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 
 namespace ez::api {
 

@@ -1,7 +1,7 @@
 // Tasks of a run: list, show, attempts, control.
 #include "api/context.h"
-#include "api/fields.h"
 #include "api/task_control.h"
+#include "base/fields.h"
 #include "core/view.h"
 
 namespace ez::api {

@@ -1,6 +1,6 @@
 // The built-in authority: invitations, the certificates of workers, and their end.
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "security/authorizer.h"
 #include "security/tls/authority.h"
 

@@ -2,7 +2,7 @@
 #include "messaging/triggers.h"
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "queue/message.h"
 #include "teamwork/teamwork.h"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "api/context.h"
-#include "api/fields.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "core/view.h"
 #include "http/message.h"

@@ -6,6 +6,7 @@
 
 #include <cerrno>
 
+#include "base/file_io.h"
 #include "base/json.h"
 #include "base/sha256.h"
 
@@ -126,16 +127,8 @@ class HttpControlPlane final : public agents::ControlPlane {
     request.idle_timeout = kCallTimeout;
     request.sink = [&](std::string_view piece) {
       hash.update(piece);
-      while (!piece.empty()) {
-        const ssize_t got = ::write(fd, piece.data(), piece.size());
-        if (got < 0 && errno == EINTR) continue;
-        if (got < 0) {
-          written = system_error(Code::IoFailed, Code::DiskFull, "write " + path, errno);
-          return false;
-        }
-        piece.remove_prefix(static_cast<std::size_t>(got));
-      }
-      return true;
+      written = write_all(fd, piece, path);
+      return written.ok();
     };
     const auto answer = client_->send(request);
     ::close(fd);

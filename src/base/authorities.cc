@@ -13,7 +13,7 @@ std::string system_authorities_file() {
                            "/etc/pki/tls/certs/ca-bundle.crt",                   // Red Hat
                            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora
                            "/etc/ssl/ca-bundle.pem",                             // SUSE
-                           "/etc/ssl/cert.pem"}) {                               // Alpine
+                           "/etc/ssl/cert.pem"}) {                               // Alpine, macOS
     if (::access(path, R_OK) == 0) return path;
   }
   return "";

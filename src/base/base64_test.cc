@@ -32,5 +32,11 @@ TEST(Base64, OnlyTheCanonicalFormIsRead) {
   }
 }
 
+TEST(Base64, TheFormOfAddressesHasOtherSignsAndNoPadding) {
+  EXPECT_EQ(to_base64url("\xfb\xff"), "-_8");
+  EXPECT_EQ(from_base64url("-_8"), "\xfb\xff");
+  for (const char* wrong : {"+/8", "-_8=", "-_9", "A"}) EXPECT_FALSE(from_base64url(wrong)) << wrong;
+}
+
 }  // namespace
 }  // namespace ez

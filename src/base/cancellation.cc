@@ -1,10 +1,5 @@
 #include "base/cancellation.h"
 
-#include <poll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
-
-#include <algorithm>
 #include <cstdint>
 
 #include "base/check.h"
@@ -12,14 +7,11 @@
 
 namespace ez {
 
-Cancellation::Cancellation() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  EZ_CHECK(fd_.valid(), "no descriptor left for a cancellation");
-}
+Cancellation::Cancellation() { EZ_CHECK(wake_.valid(), "no descriptor left for a cancellation"); }
 
 void Cancellation::cancel() {
   cancelled_.store(true, std::memory_order_release);
-  const std::uint64_t one = 1;
-  [[maybe_unused]] const ssize_t ignored = ::write(fd_.get(), &one, sizeof one);
+  wake_.notify();
 }
 
 bool Cancellation::wait_for(std::chrono::milliseconds duration) const {
@@ -27,8 +19,7 @@ bool Cancellation::wait_for(std::chrono::milliseconds duration) const {
   while (!cancelled()) {
     const std::int64_t left_us = end_us - system_clock().monotonic_us();
     if (left_us <= 0) return false;
-    pollfd watched{fd_.get(), POLLIN, 0};
-    (void)::poll(&watched, 1, static_cast<int>(std::min<std::int64_t>((left_us + 999) / 1000, 3'600'000)));
+    wake_.wait(std::chrono::milliseconds((left_us + 999) / 1000));
   }
   return true;
 }

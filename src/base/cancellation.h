@@ -5,7 +5,7 @@
 #include <atomic>
 #include <chrono>
 
-#include "base/unique_fd.h"
+#include "base/wake.h"
 
 namespace ez {
 
@@ -19,10 +19,10 @@ class Cancellation {
   [[nodiscard]] bool cancelled() const { return cancelled_.load(std::memory_order_acquire); }
   // True when cancelled, false when the time is over first.
   [[nodiscard]] bool wait_for(std::chrono::milliseconds duration) const;
-  [[nodiscard]] int fd() const { return fd_.get(); }  // becomes readable with cancel(), and stays so
+  [[nodiscard]] int fd() const { return wake_.descriptor(); }  // becomes readable with cancel(), and stays so
 
  private:
-  const UniqueFd fd_;
+  const Wake wake_;
   std::atomic<bool> cancelled_{false};
 };
 

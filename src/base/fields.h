@@ -5,8 +5,9 @@
 //   const std::string name = fields.need_line("name", 128);
 //   EZ_TRY(fields.done());
 //
-// A member that is null counts as absent. done() refuses members that nobody asked for: a misspelt one must
-// not be ignored in silence. Not thread-safe; the object outlives it.
+// A member that is null counts as absent, and so does every member after a mistake. done() refuses members
+// that nobody asked for: a misspelt one must not be ignored in silence. The objects of one document can share
+// their mistake (ReadContext). Not thread-safe; the object, its context and its path outlive it.
 #pragma once
 
 #include <cstdint>
@@ -20,11 +21,37 @@
 
 namespace ez {
 
+// Where a value stands in a document; made on the stack, text only when something is wrong.
+struct FieldPath {
+  const FieldPath* parent = nullptr;
+  std::string_view key;
+  std::size_t index = 0;
+  bool is_index = false;
+
+  [[nodiscard]] FieldPath at(std::string_view member) const& { return {this, member, 0, false}; }
+  [[nodiscard]] FieldPath at(std::size_t element) const& { return {this, {}, element, true}; }
+  // The parent is only pointed to, so it has to have a name.
+  FieldPath at(std::string_view member) const&& = delete;
+  FieldPath at(std::size_t element) const&& = delete;
+  [[nodiscard]] std::string text() const;  // "messages[2].content", "" at the root
+};
+
+struct ReadContext {
+  Code code = Code::RequestInvalid;
+  std::optional<Error> error;
+  void fail(const FieldPath& path, std::string_view what);  // the first one stays
+  [[nodiscard]] bool failed() const { return error.has_value(); }
+};
+
 class Fields {
  public:
   // `where`: what stands before the field's name in errors. `strict` false: unknown members are allowed, for
   // what agents of other versions send.
   explicit Fields(const Value& object, std::string where = "", bool strict = true);
+  // One object of a larger document.
+  Fields(ReadContext& context, const Value& object, const FieldPath& path);
+  Fields(const Fields&) = delete;
+  Fields& operator=(const Fields&) = delete;
 
   // A text of at most max_bytes, without NUL; empty when absent.
   std::string text(std::string_view key, std::size_t max_bytes);
@@ -45,6 +72,23 @@ class Fields {
   // A list of texts without control characters.
   std::vector<std::string> lines(std::string_view key, std::size_t max_items, std::size_t max_bytes);
 
+  // For documents that are passed on, and bounded as a whole: nothing is copied that need not be, and absent
+  // is not the same as empty.
+  [[nodiscard]] const Value* find(std::string_view key);
+  [[nodiscard]] const Value* find_list(std::string_view key);
+  [[nodiscard]] const Value* need_list(std::string_view key);
+  [[nodiscard]] const Value* find_map(std::string_view key);
+  [[nodiscard]] std::string string(std::string_view key);       // any bytes; empty when absent
+  [[nodiscard]] std::string need_string(std::string_view key);  // not empty
+  // Also when it is written as 12.0.
+  [[nodiscard]] std::optional<std::int64_t> integer(std::string_view key, std::int64_t least,
+                                                    std::int64_t most);
+  [[nodiscard]] std::optional<double> real(std::string_view key);
+  [[nodiscard]] std::optional<bool> boolean(std::string_view key);
+  // The members that nobody asked for; null when there are none.
+  [[nodiscard]] Value rest() const;
+
+  [[nodiscard]] const FieldPath& path() const { return path_; }
   // "results[2].output".
   [[nodiscard]] std::string name_of(std::string_view key) const;
   void fail(std::string_view key, std::string_view what);
@@ -54,13 +98,16 @@ class Fields {
   [[nodiscard]] Status done();
 
  private:
-  const Value* find(std::string_view key);
+  const Value* find_kind(std::string_view key, Value::Kind kind, std::string_view otherwise);
 
+  const std::string where_;  // this and the next two: of an object that is read alone
+  const FieldPath own_path_;
+  ReadContext own_context_;
+  ReadContext& context_;
   const Value& object_;
-  const std::string where_;
-  const bool strict_;
+  const FieldPath& path_;
+  const bool strict_ = true;
   std::vector<std::string_view> known_;
-  std::optional<Error> error_;
 };
 
 }  // namespace ez

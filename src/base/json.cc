@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/json_scan.h"
+#include "base/read_double.h"
 #include "base/utf8.h"
 
 namespace ez {
@@ -372,7 +373,7 @@ class Parser {
 
 std::optional<double> parse_double(std::string_view text) {
   double number = 0;
-  const auto [stop, status] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const auto [stop, status] = read_double(text.data(), text.data() + text.size(), number);
   if (stop != text.data() + text.size() || text.empty()) return std::nullopt;
   if (status == std::errc()) return std::isfinite(number) ? std::optional(number) : std::nullopt;
   if (status != std::errc::result_out_of_range) return std::nullopt;

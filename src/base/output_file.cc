@@ -8,6 +8,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "base/file_io.h"
+
 namespace ez {
 namespace {
 
@@ -17,10 +19,14 @@ constexpr int kMaxLinks = 40;  // as the kernel
 constexpr int kMaxNames = 100;
 
 // A file that is a mount of its own cannot be renamed over. Kernels before 5.8 do not tell.
-bool is_mounted(const std::string& path) {
+bool is_mounted([[maybe_unused]] const std::string& path) {
+#ifdef EZ_PORTABLE
+  return false;
+#else
   struct statx info {};
   return ::statx(AT_FDCWD, path.c_str(), 0, STATX_TYPE, &info) == 0 &&
          (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+#endif
 }
 
 }  // namespace
@@ -114,13 +120,7 @@ Status OutputFile::create_free(const std::string& path, bool only_this) {
 
 Status OutputFile::write(std::string_view bytes) {
   size_ += bytes.size();
-  while (!bytes.empty()) {
-    const ssize_t got = ::write(fd_, bytes.data(), bytes.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return failed("write");
-    bytes.remove_prefix(static_cast<std::size_t>(got));
-  }
-  return {};
+  return write_all(fd_, bytes, name_);
 }
 
 Status OutputFile::finish() {

@@ -32,7 +32,7 @@ class SeededRandom final : public Random {
   std::uint64_t state_;
 };
 
-// From the kernel (getrandom): for tokens and the seeds of processes. Thread-safe.
+// From the kernel (getentropy): for tokens and the seeds of processes. Thread-safe.
 [[nodiscard]] Random& system_random();
 
 }  // namespace ez

@@ -2,8 +2,5 @@ ez_module(cli TIER 7 DEPS base expression fleet kube
               protocol orchestration telemetry log storage http queue environments agents
               security models planning)
 
-# The examples that need nothing else become a part of the program: `ez examples`, `ez run @hello`.
-set(EZ_EXAMPLES hello parallel-fix repository-checkup approval waits rollback nightly)
-list(TRANSFORM EZ_EXAMPLES PREPEND ${CMAKE_SOURCE_DIR}/examples/ OUTPUT_VARIABLE folders)
-ez_embed(cli example_files ${folders})
+include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)
 ez_sbom(cli sbom_text)

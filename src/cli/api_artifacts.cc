@@ -5,6 +5,7 @@
 
 #include <cerrno>
 
+#include "base/file_io.h"
 #include "base/sha256.h"
 
 namespace ez::cli {
@@ -16,16 +17,8 @@ Status ApiArtifacts::fetch(const std::string& sha256, const std::string& path) {
   Status written;
   Status status = api_.download("/v1/artifacts/" + sha256, [&](std::string_view piece) {
     hash.update(piece);
-    while (!piece.empty()) {
-      const ssize_t got = ::write(fd, piece.data(), piece.size());
-      if (got < 0 && errno == EINTR) continue;
-      if (got < 0) {
-        written = system_error(Code::IoFailed, Code::DiskFull, "write " + path, errno);
-        return false;
-      }
-      piece.remove_prefix(static_cast<std::size_t>(got));
-    }
-    return true;
+    written = write_all(fd, piece, path);
+    return written.ok();
   });
   ::close(fd);
   if (status.ok()) status = written;

@@ -72,6 +72,7 @@ Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, con
     parent = app;
   }
   bound.app = parent->add_subcommand(name, std::string(command.summary));
+  if (command.run == nullptr) bound.app->allow_extras()->set_help_flag();
   if (!command.examples.empty()) bound.app->footer("Examples:\n" + std::string(command.examples));
   for (const OptionSpec& spec : command.options) bind_option(bound, spec, "Options");
   for (const OperandSpec& spec : command.operands) {
@@ -219,6 +220,8 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
   }
   for (const Bound& bound : commands) {
     if (!bound.app->parsed()) continue;
+    if (bound.command->run == nullptr)
+      return print_error(session, needs_linux("`ez " + std::string(bound.command->path) + "`"), json);
     const Arguments arguments = collect(bound);
     session.when_idle = bound.command->when_idle;
     const Result<int> status = bound.command->run(session, arguments);

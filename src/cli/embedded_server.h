@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/own_program.h"
 #include "base/result.h"
 #include "cli/ports.h"
 

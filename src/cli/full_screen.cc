@@ -1,7 +1,6 @@
 #include "cli/full_screen.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -9,6 +8,8 @@
 #include <cerrno>
 #include <csignal>
 #include <string_view>
+
+#include "base/file_io.h"
 
 namespace ez::cli {
 namespace {
@@ -22,19 +23,14 @@ constexpr int kDeadly[] = {SIGQUIT, SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
 // For the handlers: whatever is interrupted, these hold what the terminal was like.
 termios former_terminal{};
 termios raw_terminal{};
-std::atomic<int> screen_event{-1};
+std::atomic<const Wake*> screen_event{nullptr};
 std::atomic<bool> screen_taken{false};
 std::atomic<bool> screen_stale{false};
 struct sigaction former_actions[NSIG];
 
 // Async-signal-safe, like all that the handlers call.
 void put_terminal(std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(STDOUT_FILENO, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return;  // the terminal is gone
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
+  (void)write_fully(STDOUT_FILENO, text);  // when it fails, the terminal is gone
 }
 
 void take_terminal() {
@@ -51,8 +47,7 @@ void give_terminal() {
 }
 
 void note_event() {
-  const std::uint64_t one = 1;
-  if (screen_event.load() >= 0) (void)!::write(screen_event.load(), &one, sizeof one);
+  if (const Wake* event = screen_event.load()) event->notify();
 }
 
 extern "C" void screen_dies(int signal) {
@@ -96,14 +91,15 @@ Result<std::unique_ptr<FullScreen>> FullScreen::enter() {
   raw_terminal.c_iflag &= ~static_cast<tcflag_t>(IXON | ICRNL);
   raw_terminal.c_cc[VMIN] = 0;
   raw_terminal.c_cc[VTIME] = 0;
-  const int fd = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  if (fd < 0) return system_error(Code::IoFailed, Code::IoFailed, "eventfd", errno);
-  screen_event.store(fd);
+  Wake event;
+  if (!event.valid()) return system_error(Code::IoFailed, Code::IoFailed, "watch the terminal", errno);
+  std::unique_ptr<FullScreen> screen(new FullScreen(std::move(event)));
+  screen_event.store(&screen->event_);
   for (const int signal : kDeadly) handle(signal, screen_dies, SA_NODEFER);
   handle(SIGTSTP, screen_stops, 0);
   handle(SIGWINCH, screen_changes, 0);
   take_terminal();
-  return std::unique_ptr<FullScreen>(new FullScreen(fd));
+  return screen;
 }
 
 FullScreen::~FullScreen() {
@@ -111,13 +107,11 @@ FullScreen::~FullScreen() {
   for (const int signal : kDeadly) ::sigaction(signal, &former_actions[signal], nullptr);
   ::sigaction(SIGTSTP, &former_actions[SIGTSTP], nullptr);
   ::sigaction(SIGWINCH, &former_actions[SIGWINCH], nullptr);
-  screen_event.store(-1);
-  ::close(event_fd_);
+  screen_event.store(nullptr);
 }
 
 void FullScreen::draw(const std::vector<std::string>& lines) {
-  std::uint64_t events = 0;
-  (void)!::read(event_fd_, &events, sizeof events);
+  event_.drain();
   const TerminalSize now = terminal_size();
   std::string text(kBeginFrame);
   if (screen_stale.exchange(false) || now != size_) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/wake.h"
 #include "cli/terminal.h"
 
 namespace ez::cli {
@@ -29,14 +30,14 @@ class FullScreen {
   // the last call is written, in one piece.
   void draw(const std::vector<std::string>& lines);
   // Readable when the size has changed or the process goes on after a stop; draw() then draws everything.
-  [[nodiscard]] int event_fd() const { return event_fd_; }
+  [[nodiscard]] int event_fd() const { return event_.descriptor(); }
   // The bytes of keys that were pressed; empty: none. False: the terminal is gone.
   [[nodiscard]] bool read_keys(std::string& bytes);
 
  private:
-  explicit FullScreen(int event_fd) : event_fd_(event_fd) {}
+  explicit FullScreen(Wake event) : event_(std::move(event)) {}
 
-  const int event_fd_;
+  const Wake event_;
   TerminalSize size_{0, 0};
   std::vector<std::string> lines_;
 };

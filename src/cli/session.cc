@@ -146,6 +146,11 @@ Result<std::unique_ptr<Api>> Session::connect(const Endpoint& endpoint) const {
                "Sign in with `ez login " + endpoint.url + "`, or give a token: EZ_TOKEN, --token-file.");
 }
 
+Error needs_linux(std::string_view what) {
+  return Error(Code::NeedsLinux,
+               std::string(what) + " needs Linux; this ez has only the commands of a client");
+}
+
 void Session::say_nothing_moves() {
   if (!reads_data_ || said_nothing_moves_) return;
   said_nothing_moves_ = true;

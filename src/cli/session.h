@@ -68,9 +68,12 @@ struct Command {
   std::vector<OptionSpec> options;
   std::vector<OperandSpec> operands;
   bool remote = false;  // talks to a server: gets --server, --token-file and --data
-  Result<int> (*run)(Session&, const Arguments&) = nullptr;
+  Result<int> (*run)(Session&, const Arguments&) = nullptr;  // none: it needs Linux, and this is the client
   WhenIdle when_idle = WhenIdle::kRefuse;
 };
+
+// NEEDS_LINUX, of the client: "`what` needs Linux".
+[[nodiscard]] Error needs_linux(std::string_view what);
 
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitNegative = 1;

@@ -1,57 +1,75 @@
 #include "cli/signals.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
-#include <sys/signalfd.h>
+#include <pthread.h>
 #include <unistd.h>
 
-#include <csignal>
+#include <atomic>
+#include <cerrno>
 #include <vector>
 
 #include "base/check.h"
 
 namespace ez::cli {
 namespace {
-sigset_t stop_set() {
+
+constexpr std::array<int, 3> kStopSignals{SIGTERM, SIGINT, SIGHUP};
+
+std::atomic<const Wake*> stop_wake{nullptr};
+std::atomic<int> stop_caught{0};
+std::atomic<pid_t> stop_process{0};
+
+extern "C" void catch_stop(int signal) {
+  if (::getpid() != stop_process.load()) {  // a child on its way to exec: the signal is meant for it
+    std::signal(signal, SIG_DFL);
+    ::raise(signal);
+    return;
+  }
+  const int saved = errno;
+  stop_caught.store(signal);
+  if (const Wake* wake = stop_wake.load()) wake->notify();
+  errno = saved;
+}
+
+void mask_stops(int how) {
   sigset_t set;
   sigemptyset(&set);
-  sigaddset(&set, SIGTERM);
-  sigaddset(&set, SIGINT);
-  sigaddset(&set, SIGHUP);
-  return set;
+  for (const int signal : kStopSignals) sigaddset(&set, signal);
+  ::pthread_sigmask(how, &set, nullptr);
 }
+
 }  // namespace
 
 StopSignals::StopSignals() {
+  EZ_CHECK(wake_.valid(), "the kernel gives no descriptors for signals");
   std::signal(SIGPIPE, SIG_IGN);
-  const sigset_t set = stop_set();
-  ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  signal_fd_ = ::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
-  wake_fd_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  EZ_CHECK(signal_fd_ >= 0 && wake_fd_ >= 0, "the kernel gives no descriptors for signals");
+  mask_stops(SIG_BLOCK);
+  stop_process.store(::getpid());
+  stop_wake.store(&wake_);
+  struct sigaction action {};
+  action.sa_handler = catch_stop;
+  action.sa_flags = SA_RESTART;
+  sigemptyset(&action.sa_mask);
+  for (std::size_t i = 0; i < kStopSignals.size(); ++i) ::sigaction(kStopSignals[i], &action, &former_[i]);
 }
 
 StopSignals::~StopSignals() {
-  ::close(signal_fd_);
-  ::close(wake_fd_);
-  const sigset_t set = stop_set();
-  ::pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+  for (std::size_t i = 0; i < kStopSignals.size(); ++i) ::sigaction(kStopSignals[i], &former_[i], nullptr);
+  stop_wake.store(nullptr);
+  mask_stops(SIG_UNBLOCK);
 }
 
+// The signals are let in only here, so they interrupt no other call and no other thread.
 int StopSignals::wait_for(std::chrono::milliseconds duration, std::initializer_list<int> also) {
-  std::vector<pollfd> fds{{signal_fd_, POLLIN, 0}, {wake_fd_, POLLIN, 0}};
+  std::vector<pollfd> fds{{wake_.descriptor(), POLLIN, 0}};
   for (const int fd : also) fds.push_back({fd, POLLIN, 0});
-  if (::poll(fds.data(), fds.size(), static_cast<int>(duration.count())) <= 0) return 0;
-  signalfd_siginfo info{};
-  if (::read(signal_fd_, &info, sizeof info) == sizeof info) return static_cast<int>(info.ssi_signo);
-  std::uint64_t count = 0;
-  (void)!::read(wake_fd_, &count, sizeof count);
-  return 0;
+  mask_stops(SIG_UNBLOCK);
+  (void)::poll(fds.data(), fds.size(), static_cast<int>(duration.count()));
+  mask_stops(SIG_BLOCK);
+  wake_.drain();
+  return stop_caught.exchange(0);
 }
 
-void StopSignals::wake() {
-  const std::uint64_t one = 1;
-  (void)!::write(wake_fd_, &one, sizeof one);
-}
+void StopSignals::wake() { wake_.notify(); }
 
 }  // namespace ez::cli

@@ -2,9 +2,13 @@
 // thread before any other thread starts, so that all threads inherit the mask.
 #pragma once
 
+#include <array>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <initializer_list>
+
+#include "base/wake.h"
 
 namespace ez::cli {
 
@@ -21,8 +25,8 @@ class StopSignals {
   void wake();
 
  private:
-  int signal_fd_ = -1;
-  int wake_fd_ = -1;
+  const Wake wake_;
+  std::array<struct sigaction, 3> former_{};
 };
 
 }  // namespace ez::cli

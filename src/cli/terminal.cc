@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "base/file_io.h"
+
 namespace ez::cli {
 namespace {
 
@@ -54,13 +56,7 @@ Screen::Screen(int fd) : fd_(fd), size_(terminal_size()) { write_all(std::string
 Screen::~Screen() { write_all(std::string(kShowCursor)); }
 
 void Screen::write_all(const std::string& text) const {
-  std::string_view left = text;
-  while (!left.empty()) {
-    const ssize_t written = ::write(fd_, left.data(), left.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return;  // the terminal is gone
-    left.remove_prefix(static_cast<std::size_t>(written));
-  }
+  (void)write_fully(fd_, text);  // when it fails, the terminal is gone
 }
 
 void Screen::draw(const std::vector<std::string>& lines) {

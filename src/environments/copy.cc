@@ -12,6 +12,7 @@
 #include <climits>
 #include <memory>
 
+#include "base/file_io.h"
 #include "base/unique_fd.h"
 
 namespace ez::environments {
@@ -39,12 +40,7 @@ Status copy_bytes(int from, int to, const std::string& name) {
     if (got == 0) return {};
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return failed(name);
-    for (ssize_t at = 0; at < got;) {
-      const ssize_t wrote = ::write(to, buffer.data() + at, static_cast<std::size_t>(got - at));
-      if (wrote < 0 && errno == EINTR) continue;
-      if (wrote < 0) return failed(name);
-      at += wrote;
-    }
+    if (!write_fully(to, {buffer.data(), static_cast<std::size_t>(got)})) return failed(name);
   }
 }
 

@@ -1,7 +1,6 @@
 #include "environments/egress.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -17,6 +16,7 @@
 #include <sstream>
 #include <thread>
 
+#include "base/wake.h"
 #include "environments/proxy_request.h"
 #include "environments/relay.h"
 #include "orchestration/network_list.h"
@@ -26,11 +26,6 @@ namespace {
 
 using orchestration::NetworkList;
 using std::chrono::milliseconds;
-
-void ring(int event) {
-  const std::uint64_t one = 1;
-  [[maybe_unused]] const ssize_t ignored = ::write(event, &one, sizeof one);
-}
 
 // Whether `fd` can be read before `end`, and before `stop` can.
 bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end) {
@@ -81,7 +76,7 @@ HeadEnd read_head(int from, int stop, milliseconds patience, std::string& out) {
 
 // A name that is looked up, by a thread that nobody has to wait for: name servers may take their time.
 struct Lookup {
-  UniqueFd done{::eventfd(0, EFD_CLOEXEC)};
+  Wake done;
   std::atomic<bool> found{false};  // a descriptor orders no memory
   std::vector<Address> addresses;  // once `found` is set
 };
@@ -126,7 +121,7 @@ class Egress::Impl {
         thread_([this] { accept_all(); }) {}
 
   ~Impl() {
-    ring(stop_.get());
+    stop_.notify();
     thread_.join();
     for (Client& client : clients_) client.thread.join();
   }
@@ -140,12 +135,12 @@ class Egress::Impl {
   void accept_all() {
     while (true) {
       const int listener = clients_.size() < limits_.connections ? listener_.get() : -1;
-      std::array<pollfd, 3> fds{{{stop_.get(), POLLIN, 0}, {ended_.get(), POLLIN, 0}, {listener, POLLIN, 0}}};
+      std::array<pollfd, 3> fds{
+          {{stop_.descriptor(), POLLIN, 0}, {ended_.descriptor(), POLLIN, 0}, {listener, POLLIN, 0}}};
       if (::poll(fds.data(), fds.size(), -1) < 0) continue;
       if (fds[0].revents != 0) return;
       if (fds[1].revents != 0) {
-        std::uint64_t count = 0;
-        [[maybe_unused]] const ssize_t ignored = ::read(ended_.get(), &count, sizeof count);
+        ended_.drain();
         clients_.remove_if([](Client& client) {
           if (!client.over) return false;
           client.thread.join();
@@ -160,14 +155,14 @@ class Egress::Impl {
         serve(own.get());
         own.reset();
         client.over = true;
-        ring(ended_.get());
+        ended_.notify();
       });
     }
   }
 
   void serve(int client) {
     std::string head;
-    const HeadEnd end = read_head(client, stop_.get(), limits_.head, head);
+    const HeadEnd end = read_head(client, stop_.descriptor(), limits_.head, head);
     if (end == HeadEnd::kTooLarge)
       answer(client, "431 Request Header Fields Too Large", "the request's headers are too large");
     if (end != HeadEnd::kWhole) return;
@@ -192,11 +187,11 @@ class Egress::Impl {
                         "EZ_INTERNAL_HOSTS=" +
                         orchestration::network_entry_for(request->host, request->port));
     }
-    const UniqueFd server = connect_first(addresses, limits_.connect, stop_.get());
+    const UniqueFd server = connect_first(addresses, limits_.connect, stop_.descriptor());
     if (!server.valid()) return unreachable(client, *request, host + " does not answer");
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
-    relay(client, server.get(), stop_.get(), limits_.idle,
+    relay(client, server.get(), stop_.descriptor(), limits_.idle,
           request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
   }
 
@@ -215,7 +210,7 @@ class Egress::Impl {
     if (!send_all(server, request.for_proxy(proxy_->authorization), limits_.head)) return false;
     if (!request.tunnel) return true;
     std::string head;
-    if (read_head(server, stop_.get(), limits_.connect, head) != HeadEnd::kWhole) {
+    if (read_head(server, stop_.descriptor(), limits_.connect, head) != HeadEnd::kWhole) {
       unreachable(client, request, "the proxy " + proxy_->host + " does not answer as one");
       return false;
     }
@@ -233,10 +228,10 @@ class Egress::Impl {
     std::thread([lookup, host, port, look_up = outside_.look_up] {
       lookup->addresses = look_up(host, port);
       lookup->found = true;
-      ring(lookup->done.get());
+      lookup->done.notify();
     }).detach();
     const auto end = std::chrono::steady_clock::now() + limits_.connect;
-    const bool found = wait_readable(lookup->done.get(), stop_.get(), end) && lookup->found;
+    const bool found = wait_readable(lookup->done.descriptor(), stop_.descriptor(), end) && lookup->found;
     return found ? lookup->addresses : std::vector<Address>();
   }
 
@@ -264,7 +259,8 @@ class Egress::Impl {
     ::shutdown(client, SHUT_WR);
     std::array<char, 4096> rest;
     const auto end = std::chrono::steady_clock::now() + std::min(limits_.head, milliseconds(1'000));
-    while (wait_readable(client, stop_.get(), end) && ::recv(client, rest.data(), rest.size(), 0) > 0) {
+    while (wait_readable(client, stop_.descriptor(), end) &&
+           ::recv(client, rest.data(), rest.size(), 0) > 0) {
     }
   }
 
@@ -286,8 +282,8 @@ class Egress::Impl {
   const Report report_;
   const EgressLimits limits_;
   const EgressOutside outside_;
-  const UniqueFd stop_{::eventfd(0, EFD_CLOEXEC)};
-  const UniqueFd ended_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  const Wake stop_;
+  const Wake ended_;
   std::mutex mutex_;
   std::set<std::string> told_;
   std::list<Client> clients_;  // of thread_, then of the destructor

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <fstream>
 
+#include "base/file_io.h"
 #include "base/unique_fd.h"
 #include "environments/registry.h"
 
@@ -79,13 +80,7 @@ class ArchiveParts final : public Image::Parts {
     const UniqueFd out(::open(file_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     if (!out.valid()) return system_error(Code::IoFailed, Code::DiskFull, "create " + file_, errno);
     EZ_ASSIGN(const bool found, read(name, bytes, [&](std::string_view piece) -> Status {
-                while (!piece.empty()) {
-                  const ssize_t put = ::write(out.get(), piece.data(), piece.size());
-                  if (put < 0 && errno == EINTR) continue;
-                  if (put < 0) return system_error(Code::IoFailed, Code::DiskFull, "write " + file_, errno);
-                  piece.remove_prefix(static_cast<std::size_t>(put));
-                }
-                return {};
+                return write_all(out.get(), piece, file_);
               }));
     if (!found) return wrong("the image has no " + name);
     return file_;

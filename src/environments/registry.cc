@@ -9,6 +9,7 @@
 #include <map>
 #include <sstream>
 
+#include "base/file_io.h"
 #include "base/json.h"
 #include "base/unique_fd.h"
 
@@ -89,13 +90,7 @@ Status Registry::blob(const std::string& digest, std::uint64_t bytes, const std:
     const UniqueFd out(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     if (!out.valid()) return system_error(Code::IoFailed, Code::DiskFull, "create " + file, errno);
     const auto answer = get("blobs/" + digest, "*/*", bytes, [&](std::string_view piece) -> Status {
-      while (!piece.empty()) {
-        const ssize_t put = ::write(out.get(), piece.data(), piece.size());
-        if (put < 0 && errno == EINTR) continue;
-        if (put < 0) return system_error(Code::IoFailed, Code::DiskFull, "write " + file, errno);
-        piece.remove_prefix(static_cast<std::size_t>(put));
-      }
-      return {};
+      return write_all(out.get(), piece, file);
     });
     if (answer.ok() && answer->status == 200) return {};
     const bool later = answer.ok() ? answer->status >= 500 : answer.error().code() == Code::ServerUnreachable;

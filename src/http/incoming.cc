@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cerrno>
 
+#include "base/file_io.h"
 #include "base/random.h"
 #include "http/problem.h"
 
@@ -117,15 +118,7 @@ Status Incoming::body(std::string_view piece) {
     request.body.append(piece);
     return {};
   }
-  while (!piece.empty()) {
-    const ssize_t n = ::write(file_, piece.data(), piece.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) {
-      refuse(system_error(Code::IoFailed, Code::DiskFull, "write an upload", errno));
-      return {};
-    }
-    piece.remove_prefix(static_cast<std::size_t>(n));
-  }
+  if (const Status written = write_all(file_, piece, "an upload"); !written.ok()) refuse(written.error());
   return {};
 }
 

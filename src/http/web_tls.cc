@@ -1,7 +1,6 @@
 #include "http/web_tls.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -12,6 +11,7 @@
 #include <curl/curl.h>
 #include <netdb.h>
 #include "base/unique_fd.h"
+#include "base/wake.h"
 
 namespace ez::http {
 namespace {
@@ -21,8 +21,6 @@ constexpr std::size_t kMaxWaiting = 1024 * 1024;  // bytes that the caller has n
 // Where the client's thread leaves what comes, and the caller's takes it.
 class Inbox final : public StreamSink {
  public:
-  Inbox() : news_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
-
   void head(int status, HeaderList headers) override {
     const std::lock_guard lock(mutex_);
     status_ = status;
@@ -32,14 +30,14 @@ class Inbox final : public StreamSink {
     const std::lock_guard lock(mutex_);
     if (bytes_.size() + bytes.size() > kMaxWaiting && !bytes_.empty()) return false;
     bytes_.append(bytes);
-    tell();
+    news_.notify();
     return true;
   }
   void ended(CallEnd end, const std::string& detail) override {
     const std::lock_guard lock(mutex_);
     end_ = end;
     detail_ = detail;
-    tell();
+    news_.notify();
   }
 
   struct News {
@@ -50,11 +48,10 @@ class Inbox final : public StreamSink {
   // Waits for something. nullopt: `cancel` was asked for.
   [[nodiscard]] std::optional<News> take(const Cancellation* cancel) {
     while (true) {
-      pollfd fds[2] = {{news_.get(), POLLIN, 0}, {cancel != nullptr ? cancel->fd() : -1, POLLIN, 0}};
+      pollfd fds[2] = {{news_.descriptor(), POLLIN, 0}, {cancel != nullptr ? cancel->fd() : -1, POLLIN, 0}};
       if (::poll(fds, 2, -1) < 0) continue;
       if (fds[1].revents != 0) return std::nullopt;
-      std::uint64_t count = 0;
-      [[maybe_unused]] const ssize_t got = ::read(news_.get(), &count, sizeof count);
+      news_.drain();
       const std::lock_guard lock(mutex_);
       if (bytes_.empty() && !end_) continue;
       return News{status_, std::exchange(bytes_, {}), end_};
@@ -65,11 +62,7 @@ class Inbox final : public StreamSink {
   [[nodiscard]] const std::string& detail() const { return detail_; }
 
  private:
-  void tell() const {
-    const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t ignored = ::write(news_.get(), &one, sizeof one);
-  }
-  const UniqueFd news_;
+  const Wake news_;
   std::mutex mutex_;
   int status_ = 0;
   HeaderList headers_;

@@ -16,6 +16,7 @@
 
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/descriptors.h"
 
 namespace ez::http {
 namespace {
@@ -68,7 +69,7 @@ Result<Wire> Wire::connect(const ServerAddress& address, const ClientOptions& op
     EZ_TRY(options.guard(address.host, *one->ai_addr));
   Error last(Code::ServerUnreachable, where);
   for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
-    Wire wire(::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    Wire wire(open_stream_socket(one->ai_family).release());
     if (!wire.fd_.valid()) {
       last = broken(where, errno);
       continue;

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "identity/authenticator.h"
 #include "identity/oidc_claims.h"
@@ -71,7 +72,7 @@ TEST(Settings, PlainHttpOnlyToThisMachine) {
 TEST(Webauthn, AnEd25519PasskeyCountsAtItsOriginWhileItsCounterGrows) {
   const std::string origin = "https://ez.test:8443";
   const auto key = security::Key::generate(security::KeyType::kEd25519);
-  const std::string point = *security::from_base64url(security::public_jwk({key}).string_or("x", ""));
+  const std::string point = *from_base64url(security::public_jwk({key}).string_or("x", ""));
   const auto head = [](const char* site, char flags, char counter) {
     return security::sha256(site) + std::string{flags, 0, 0, 0, counter};
   };

@@ -123,7 +123,7 @@ Status OidcClient::discover() {
 Form OidcClient::authorization(const std::string& verifier, bool step_up) const {
   Form form{{"client_id", provider_.client_id},
             {"scope", with_spaces(provider_.scopes)},
-            {"code_challenge", security::base64url(security::sha256(verifier))},
+            {"code_challenge", to_base64url(security::sha256(verifier))},
             {"code_challenge_method", "S256"}};
   if (step_up) {
     form.emplace("prompt", "login");

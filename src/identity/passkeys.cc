@@ -1,7 +1,7 @@
 #include "identity/passkeys.h"
 
+#include "base/base64.h"
 #include "security/crypto/primitives.h"
-#include "security/token_file.h"
 
 namespace ez::identity {
 namespace {
@@ -33,7 +33,7 @@ Result<Value> Passkeys::creation_options(const Caller& caller) {
     known.emplace_back(Value::Map{{"type", "public-key"}, {"id", passkey.id}});
   const std::string& name = self.account.name;
   const std::string handle =
-      security::base64url(security::sha256(name + "/" + std::to_string(self.account.created_ms)));
+      to_base64url(security::sha256(name + "/" + std::to_string(self.account.created_ms)));
   Value options;
   options.set("challenge", challenge);
   options.set("rp", Value::Map{{"name", "Ez Aigent"}});

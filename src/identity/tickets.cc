@@ -1,9 +1,9 @@
 #include "identity/tickets.h"
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "identity/tokens.h"
 #include "security/crypto/primitives.h"
-#include "security/token_file.h"
 
 namespace ez::identity {
 namespace {
@@ -28,11 +28,11 @@ Result<std::string> Tickets::issue(std::string_view purpose, Value content) cons
   content.set("id", random_hex(32));
   content.set("expires_us", clock_.monotonic_us() + kLifetimeMs * 1000);
   EZ_ASSIGN(const std::string sealed, key_->wrap(to_json(content)));
-  return security::base64url(sealed);
+  return to_base64url(sealed);
 }
 
 Result<Value> Tickets::open(std::string_view purpose, std::string_view ticket) const {
-  const auto plain = key_->unwrap(security::from_base64url(ticket).value_or(""));
+  const auto plain = key_->unwrap(from_base64url(ticket).value_or(""));
   if (!plain.ok()) return stale_ticket();
   EZ_ASSIGN(Value content, parse_json(*plain));
   const Mark mark = mark_of(content);

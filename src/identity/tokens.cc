@@ -1,5 +1,6 @@
 #include "identity/tokens.h"
 
+#include "base/base64.h"
 #include "base/sha256.h"
 #include "security/crypto/primitives.h"
 #include "security/token_file.h"
@@ -16,7 +17,7 @@ std::string random_hex(std::size_t digits) {
   return sha256_hex(security::random_bytes(32)).substr(0, digits);
 }
 
-std::string random_text() { return security::base64url(security::random_bytes(32)); }
+std::string random_text() { return to_base64url(security::random_bytes(32)); }
 
 std::string new_token_id(std::string_view prefix) {
   return std::string(prefix) + random_hex(kTokenIdLength - prefix.size());

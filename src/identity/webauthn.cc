@@ -7,10 +7,10 @@
 
 #include <memory>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "http/gate.h"
 #include "security/crypto/primitives.h"
-#include "security/token_file.h"
 
 namespace ez::identity {
 namespace {
@@ -33,7 +33,7 @@ const unsigned char* fido_bytes(const std::string& bytes) {
 }
 
 std::string fido_text(const unsigned char* bytes, std::size_t size) {
-  return security::base64url({reinterpret_cast<const char*>(bytes), size});
+  return to_base64url({reinterpret_cast<const char*>(bytes), size});
 }
 
 std::string relying_party(std::string_view origin) {
@@ -41,7 +41,7 @@ std::string relying_party(std::string_view origin) {
 }
 
 bool is_signed_by(const fido_assert_t* assertion, const Passkey& passkey) {
-  const std::string bytes = security::from_base64url(passkey.public_key).value_or("");
+  const std::string bytes = from_base64url(passkey.public_key).value_or("");
   const auto verify = [&](const auto& key, auto fill) {
     return fill(key.get(), bytes.data(), bytes.size()) == FIDO_OK &&
            fido_assert_verify(assertion, 0, static_cast<int>(passkey.algorithm), key.get()) == FIDO_OK;

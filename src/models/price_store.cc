@@ -8,6 +8,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/file_io.h"
 #include "base/file_replica.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
@@ -33,12 +34,7 @@ Result<std::shared_ptr<const PriceTable>> read(const std::string& folder, const 
 }
 
 Status write_whole(int fd, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t n = ::write(fd, text.data(), text.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return system_error(Code::IoFailed, Code::DiskFull, "write prices", errno);
-    text.remove_prefix(static_cast<std::size_t>(n));
-  }
+  EZ_TRY(write_all(fd, text, "prices"));
   if (::fsync(fd) != 0) return system_error(Code::IoFailed, Code::DiskFull, "sync prices", errno);
   return {};
 }

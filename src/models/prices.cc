@@ -4,8 +4,8 @@
 #include <limits>
 
 #include "base/check.h"
+#include "base/fields.h"
 #include "base/json.h"
-#include "models/dialect/fields.h"
 
 namespace ez::models {
 
@@ -49,8 +49,8 @@ void parse_price(ReadContext& context, Fields& fields, Price& price) {
   price.rates = parse_rates(context, fields);
   price.context_tokens = fields.integer("context_tokens", 0, kMaxTokens).value_or(0);
   price.max_output_tokens = fields.integer("max_output_tokens", 0, kMaxTokens).value_or(0);
-  if (const Value* longer = fields.map("long")) {
-    const Path path = fields.path().at("long");
+  if (const Value* longer = fields.find_map("long")) {
+    const FieldPath path = fields.path().at("long");
     Fields inner(context, *longer, path);
     const std::optional<std::int64_t> above = inner.integer("above", 1, kMaxTokens);
     if (!above) context.fail(path.at("above"), "a count of tokens is wanted");
@@ -138,23 +138,23 @@ Result<PriceTable> PriceTable::parse(std::string_view json) {
   const Result<Value> parsed = parse_json(json);
   if (!parsed.ok()) return Error(Code::PricesInvalid, parsed.error().message());
   ReadContext context{Code::PricesInvalid, std::nullopt};
-  const Path root;
+  const FieldPath root;
   Fields fields(context, *parsed, root);
   PriceTable out;
-  out.dated_ = fields.need_text("dated");
-  static_cast<void>(fields.any("note"));
-  const Value* models = fields.list("models");
-  const Path models_path = root.at("models");
+  out.dated_ = fields.need_string("dated");
+  static_cast<void>(fields.find("note"));
+  const Value* models = fields.find_list("models");
+  const FieldPath models_path = root.at("models");
   for (std::size_t i = 0; models != nullptr && i < models->as_list().size() && !context.failed(); ++i) {
-    const Path at = models_path.at(i);
+    const FieldPath at = models_path.at(i);
     Fields entry(context, models->as_list()[i], at);
     Price price;
-    price.provider = entry.need_text("provider");
-    price.model = entry.need_text("model");
-    price.dated = entry.text("dated");
+    price.provider = entry.need_string("provider");
+    price.model = entry.need_string("model");
+    price.dated = entry.string("dated");
     if (price.dated.empty()) price.dated = out.dated_;
     parse_price(context, entry, price);
-    const Value* aliases = entry.list("aliases");
+    const Value* aliases = entry.find_list("aliases");
     no_more(context, entry);
     for (std::size_t a = 0; aliases != nullptr && a < aliases->as_list().size(); ++a) {
       const Value& alias = aliases->as_list()[a];
@@ -166,8 +166,8 @@ Result<PriceTable> PriceTable::parse(std::string_view json) {
     const Key key{price.provider, price.model};
     if (!out.prices_.emplace(key, std::move(price)).second) context.fail(at, "the model is there twice");
   }
-  if (const Value* fallback = fields.map("default")) {
-    const Path at = root.at("default");
+  if (const Value* fallback = fields.find_map("default")) {
+    const FieldPath at = root.at("default");
     Fields entry(context, *fallback, at);
     Price price;
     price.dated = out.dated_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/base64.h"
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/sha256.h"
@@ -75,7 +76,7 @@ Fence GatewayKey::fence() const { return fence_of_id(id); }
 std::string GatewayKey::generate() {
   const std::string random = security::random_bytes(kKeyRandomBytes);
   id = sha256_hex(random).substr(0, kKeyIdDigits);
-  std::string token = std::string(GatewayKeys::kPrefix) + id + "_" + security::base64url(random);
+  std::string token = std::string(GatewayKeys::kPrefix) + id + "_" + to_base64url(random);
   hash = sha256_hex(token);
   return token;
 }

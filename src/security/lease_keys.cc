@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/base64.h"
 #include "base/check.h"
 #include "security/token_file.h"
 
@@ -89,7 +90,7 @@ std::string LeaseKeys::mac(RunId run, Fence fence) const {
   text.append("ez lease key 1\n").append(to_text(run)).append("\n").append(std::to_string(fence.value));
   Digest bytes{};
   const unsigned int size = keyed.mac(secret_, text, bytes);
-  return base64url({reinterpret_cast<const char*>(bytes.data()), size});
+  return to_base64url({reinterpret_cast<const char*>(bytes.data()), size});
 }
 
 std::string LeaseKeys::make(RunId run, Fence fence) const {

@@ -4,8 +4,8 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
+#include "base/base64.h"
 #include "security/authorizer.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -33,9 +33,9 @@ TEST(LeaseKeys, TheEndOfAKeyIsAnHmacOfRunAndFence) {
                    reinterpret_cast<const unsigned char*>(text.data()), text.size(), bytes, &length),
               nullptr);
     const LeaseKeys keys(secret);
-    EXPECT_EQ(
-        keys.make(RunId{UINT64_MAX}, Fence{UINT64_MAX}),
-        "ezl_" + run + "_18446744073709551615_" + base64url({reinterpret_cast<const char*>(bytes), length}));
+    EXPECT_EQ(keys.make(RunId{UINT64_MAX}, Fence{UINT64_MAX}),
+              "ezl_" + run + "_18446744073709551615_" +
+                  to_base64url({reinterpret_cast<const char*>(bytes), length}));
   }
 }
 

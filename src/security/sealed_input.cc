@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "base/utf8.h"
 #include "security/crypto/primitives.h"
 #include "security/crypto/private_file.h"
 #include "security/jose/jwe.h"
 #include "security/jose/jwt.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -60,7 +60,7 @@ Result<std::string> seal_input(std::string_view value, const InputPlace& place, 
                                   {"aud", worker.id},
                                   {"sub", subject_of(place)},
                                   {"exp", expires_ms / 1000},
-                                  {"jti", base64url(random_bytes(kSealedIdBytes))},
+                                  {"jti", to_base64url(random_bytes(kSealedIdBytes))},
                                   {"value", value}};
   const bool rsa = signer.key.type() == KeyType::kRsa;
   EZ_ASSIGN(const std::string token,

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "base/base64.h"
+#include "base/file_io.h"
 #include "base/file_replica.h"
 #include "base/random.h"
 #include "base/unique_fd.h"
@@ -44,17 +46,7 @@ std::string make_token() {
     std::uint64_t word = system_random().next();
     for (int shift = 0; shift < 64; shift += 8) bytes.push_back(static_cast<char>(word >> shift));
   }
-  return base64url(bytes);
-}
-
-Status write_all(int fd, std::string_view bytes, const std::string& name) {
-  while (!bytes.empty()) {
-    const ssize_t n = ::write(fd, bytes.data(), bytes.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return failed("write " + name);
-    bytes.remove_prefix(static_cast<std::size_t>(n));
-  }
-  return {};
+  return to_base64url(bytes);
 }
 
 // Written aside and linked into place: link(2) refuses an existing name, so the first of several writers
@@ -70,11 +62,7 @@ Status create(const std::filesystem::path& file) {
   EZ_TRY(write_all(out.get(), make_token() + "\n", aside));
   if (::fsync(out.get()) != 0) return failed("sync " + aside);
   if (::link(aside.c_str(), file.c_str()) != 0 && errno != EEXIST) return failed("link " + file.string());
-  std::filesystem::path parent = file.parent_path();
-  if (parent.empty()) parent = ".";
-  const UniqueFd folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0 || ::fsync(folder.get()) != 0) return failed("sync " + parent.string());
-  return {};
+  return sync_folder_above(file.string());
 }
 
 bool is_base64url(std::string_view text) {
@@ -142,22 +130,6 @@ Result<std::string> load_or_create_token(const std::filesystem::path& file) {
 
 bool same_secret(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
-}
-
-std::string base64url(std::string_view bytes) {
-  static constexpr char kAlphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-  std::string out((bytes.size() * 4 + 2) / 3, '\0');
-  char* at = out.data();
-  const auto put = [&at](std::uint32_t three, int characters) {
-    for (int i = 0; i < characters; ++i) *at++ = kAlphabet[three >> (18 - 6 * i) & 63];
-  };
-  const auto byte = [bytes](std::size_t i) { return std::uint32_t{static_cast<unsigned char>(bytes[i])}; };
-  const std::size_t rest = bytes.size() % 3;
-  const std::size_t whole = bytes.size() - rest;
-  for (std::size_t i = 0; i < whole; i += 3) put(byte(i) << 16 | byte(i + 1) << 8 | byte(i + 2), 4);
-  if (rest == 1) put(byte(whole) << 16, 2);
-  if (rest == 2) put(byte(whole) << 16 | byte(whole + 1) << 8, 3);
-  return out;
 }
 
 }  // namespace ez::security

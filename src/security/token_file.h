@@ -24,7 +24,4 @@ namespace ez::security {
 // Equality in a time that depends on the lengths only.
 [[nodiscard]] bool same_secret(std::string_view a, std::string_view b);
 
-// RFC 4648 base64url without padding.
-[[nodiscard]] std::string base64url(std::string_view bytes);
-
 }  // namespace ez::security

@@ -9,6 +9,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/base64.h"
 #include "security/authenticator.h"
 
 namespace ez::security {
@@ -98,12 +99,12 @@ TEST_F(TokenFile, MissingFolderAndMissingFileAreIoErrors) {
 
 TEST(Secrets,
      Base64UrlVectors) {  // RFC 4648 section 10, without padding, and the two characters of base64url
-  EXPECT_EQ(base64url(""), "");
-  EXPECT_EQ(base64url("f"), "Zg");
-  EXPECT_EQ(base64url("fo"), "Zm8");
-  EXPECT_EQ(base64url("foo"), "Zm9v");
-  EXPECT_EQ(base64url("foobar"), "Zm9vYmFy");
-  EXPECT_EQ(base64url("\xfb\xff\xfe"), "-__-");
+  EXPECT_EQ(to_base64url(""), "");
+  EXPECT_EQ(to_base64url("f"), "Zg");
+  EXPECT_EQ(to_base64url("fo"), "Zm8");
+  EXPECT_EQ(to_base64url("foo"), "Zm9v");
+  EXPECT_EQ(to_base64url("foobar"), "Zm9vYmFy");
+  EXPECT_EQ(to_base64url("\xfb\xff\xfe"), "-__-");
 }
 
 TEST(Secrets, CompareWholeTexts) {

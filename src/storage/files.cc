@@ -17,32 +17,12 @@ Status make_folders(const std::string& path) {
   for (std::size_t at = path.find('/', 1);; at = path.find('/', at + 1)) {
     const std::string part = path.substr(0, at);
     if (::mkdir(part.c_str(), 0700) == 0) {
-      const auto slash = part.rfind('/');
-      EZ_TRY(sync_folder(slash == std::string::npos ? "." : slash == 0 ? "/" : part.substr(0, slash)));
+      EZ_TRY(sync_folder_above(part));
     } else if (errno != EEXIST && errno != EISDIR) {
       return file_error("mkdir", part, errno);
     }
     if (at == std::string::npos) return {};
   }
-}
-
-Status sync_folder(const std::string& path) {
-  const UniqueFd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.valid()) return file_error("open", path, errno);
-  if (::fsync(folder.get()) != 0) return file_error("fsync", path, errno);
-  return {};
-}
-
-Status write_all(int fd, std::string_view bytes, const std::string& path) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
-    if (written < 0) {
-      if (errno == EINTR) continue;
-      return file_error("write", path, errno);
-    }
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return {};
 }
 
 Result<std::string> read_at(int fd, std::uint64_t offset, std::size_t limit, const std::string& path) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/file_io.h"
 #include "base/result.h"
 #include "base/unique_fd.h"
 
@@ -15,9 +16,6 @@ namespace ez::storage {
 
 // Every folder of the path, mode 0700, each new one made durable in its parent.
 [[nodiscard]] Status make_folders(const std::string& path);
-// Makes creations, renames and removals in that folder durable.
-[[nodiscard]] Status sync_folder(const std::string& path);
-[[nodiscard]] Status write_all(int fd, std::string_view bytes, const std::string& path);
 // Up to `limit` bytes at `offset`; fewer only at the end of the file.
 [[nodiscard]] Result<std::string> read_at(int fd, std::uint64_t offset, std::size_t limit,
                                           const std::string& path);

@@ -1,11 +1,11 @@
 #include "agents/attempt/artifacts.h"
 
-#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <map>
 
+#include "agents/attempt/path_glob.h"
 #include "agents/sandbox/files.h"
 #include "base/json.h"
 
@@ -13,38 +13,6 @@ namespace ez::agents {
 namespace {
 
 using protocol::kMaxArtifacts;
-
-std::vector<std::string> components(std::string_view path) {
-  std::vector<std::string> parts;
-  while (!path.empty()) {
-    const std::size_t slash = std::min(path.find('/'), path.size());
-    parts.emplace_back(path.substr(0, slash));
-    path.remove_prefix(std::min(slash + 1, path.size()));
-  }
-  return parts;
-}
-
-bool matches(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
-  // reach[j]: the pattern so far matches the first j components. Linear in both, whatever the number of `**`.
-  std::vector<bool> reach(path.size() + 1, false);
-  reach[0] = true;
-  for (const std::string& part : pattern) {
-    std::vector<bool> next(path.size() + 1, false);
-    if (part == "**") {
-      bool any = false;
-      for (std::size_t j = 0; j <= path.size(); ++j) {
-        any = any || reach[j];
-        next[j] = any;
-      }
-    } else {
-      for (std::size_t j = 0; j < path.size(); ++j) {
-        next[j + 1] = reach[j] && ::fnmatch(part.c_str(), path[j].c_str(), 0) == 0;
-      }
-    }
-    reach = std::move(next);
-  }
-  return reach[path.size()];
-}
 
 Error invalid(const std::string& what) { return Error(Code::ArtifactInvalid, what); }
 
@@ -84,10 +52,6 @@ Status fetch_to(ArtifactPort& port, const std::string& sha256, const std::string
 
 }  // namespace
 
-bool matches_glob(std::string_view pattern, std::string_view path) {
-  return matches(components(pattern), components(path));
-}
-
 Result<std::vector<protocol::ArtifactRef>> collect_artifacts(const std::string& folder,
                                                              const std::string& tree,
                                                              const std::vector<std::string>& globs,
@@ -101,14 +65,15 @@ Result<std::vector<protocol::ArtifactRef>> collect_artifacts(const std::string& 
   for (const std::string& name : given.files) EZ_TRY(take(folder, name, port, taken));
   if (!globs.empty()) {
     std::vector<std::vector<std::string>> patterns;
-    for (const std::string& glob : globs) patterns.push_back(components(glob));
+    for (const std::string& glob : globs) patterns.push_back(path_parts(glob));
     const FileList all = list_files(tree, kMaxTreeFiles);
     if (!all.complete)
       return invalid("more than " + std::to_string(kMaxTreeFiles) + " files in the workspace, or too deep");
     const auto wanted = [&](const std::string& path) {
-      const std::vector<std::string> parts = components(path);
-      return parts[0] != ".git" && std::any_of(patterns.begin(), patterns.end(),
-                                               [&](const auto& pattern) { return matches(pattern, parts); });
+      const std::vector<std::string> parts = path_parts(path);
+      return parts[0] != ".git" && std::any_of(patterns.begin(), patterns.end(), [&](const auto& pattern) {
+               return matches_parts(pattern, parts);
+             });
     };
     for (const std::string& path : all.refused) {
       if (wanted(path)) return invalid(path + " is not a regular file");

@@ -31,8 +31,6 @@ class ArtifactPort {
   [[nodiscard]] virtual Result<protocol::ArtifactRef> store(const std::string& path) = 0;
 };
 
-[[nodiscard]] bool matches_glob(std::string_view pattern, std::string_view path);
-
 // All of `folder` ($EZ_ARTIFACTS), then what `globs` name in `tree` (".git" excluded); of equal names the
 // former stays. Sorted by name.
 [[nodiscard]] Result<std::vector<protocol::ArtifactRef>> collect_artifacts(

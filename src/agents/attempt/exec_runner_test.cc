@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "agents/attempt/path_glob.h"
 #include "agents/attempt/test_ports.h"
 #include "base/json.h"
 

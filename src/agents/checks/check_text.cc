@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agents/llm/tool_box.h"
+#include "agents/llm/shortened.h"
 
 namespace ez::agents::checks {
 

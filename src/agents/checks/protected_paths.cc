@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "agents/attempt/artifacts.h"
+#include "agents/attempt/path_glob.h"
 #include "agents/checks/check_text.h"
 
 namespace ez::agents::checks {

@@ -13,6 +13,7 @@
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git.h"
 #include "base/clock.h"
+#include "base/file_io.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "base/sha256.h"
@@ -35,12 +36,6 @@ Value read_session_record(const std::string& path) {
   return value.ok() && value->is_map() ? *value : Value();
 }
 
-Status sync_session_folder(const std::string& path) {
-  const UniqueFd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.valid() && ::fsync(folder.get()) == 0) return {};
-  return system_error(Code::IoFailed, Code::DiskFull, "sync of " + path, errno);
-}
-
 // Durable on return; after a crash the file is the old one or the new one. The folder keeps it private while
 // it is written.
 Status write_session_file(const std::string& folder, const std::string& name, std::string_view bytes) {
@@ -51,7 +46,7 @@ Status write_session_file(const std::string& folder, const std::string& name, st
   EZ_TRY(file->write(bytes));
   EZ_TRY(file->finish());
   (void)::chmod(path.c_str(), 0600);
-  return sync_session_folder(folder);
+  return sync_folder(folder);
 }
 
 Status write_session_state(const std::string& folder, const Value& state) {
@@ -150,7 +145,7 @@ Status SessionStore::open(const protocol::WorkItem& item) {
                                {"lives", read_session_record(path).int_or("lives", 0) + 1},
                                {"item", to_json(item)}});
   EZ_TRY(write_session_file(held.folder, "lease.json", to_json(lease)));
-  EZ_TRY(sync_session_folder(root_));
+  EZ_TRY(sync_folder(root_));
   const std::lock_guard lock(mutex_);
   held_[item.fence] = std::move(held);
   return {};
@@ -174,7 +169,7 @@ std::string SessionStore::folder_of(Fence fence) {
 Status SessionStore::make_durable(Fence fence, const std::string& workspace, Transcript& transcript) {
   if (folder_of(fence).empty()) return {};
   EZ_TRY(transcript.make_durable());
-  for (const char* folder : {"/ez", "", "/.."}) EZ_TRY(sync_session_folder(workspace + folder));
+  for (const char* folder : {"/ez", "", "/.."}) EZ_TRY(sync_folder(workspace + folder));
   return {};
 }
 

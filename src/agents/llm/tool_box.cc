@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "agents/attempt/steps.h"
-#include "base/utf8.h"
 
 namespace ez::agents {
 namespace {
@@ -12,18 +11,6 @@ bool is_tool_name(const std::string& name) {
   return !name.empty() && name.size() <= 64 && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
   });
-}
-
-// Whole code points, printable or a usual blank.
-std::string cleaned(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  while (!text.empty()) {
-    const std::uint32_t c = take_code_point(text);
-    const bool control = (c < 0x20 && c != '\n' && c != '\t') || c == 0x7f;
-    append_utf8(out, control ? kReplacementCharacter : c);
-  }
-  return out;
 }
 
 }  // namespace
@@ -94,14 +81,6 @@ Value object_schema(std::initializer_list<ToolMember> members) {
                     {"properties", std::move(properties)},
                     {"required", std::move(required)},
                     {"additionalProperties", false}};
-}
-
-std::string shortened(std::string_view text, std::size_t max_bytes) {
-  if (text.size() <= max_bytes) return cleaned(text);
-  const std::size_t head = max_bytes / 3;
-  const std::size_t tail = max_bytes - head;
-  return cleaned(text.substr(0, head)) + "\n[… " + std::to_string(text.size() - head - tail) +
-         " bytes left out …]\n" + cleaned(text.substr(text.size() - tail));
 }
 
 }  // namespace ez::agents

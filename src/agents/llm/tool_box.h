@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agents/llm/shortened.h"
 #include "base/json_schema.h"
 #include "base/result.h"
 #include "base/value.h"
@@ -68,9 +69,5 @@ struct ToolMember {
   bool required = true;
 };
 [[nodiscard]] Value object_schema(std::initializer_list<ToolMember> members);
-
-// At most that many bytes: the head and the tail with a note of what was left out between them. Bytes that
-// are no UTF-8 and control characters are replaced, so that it can stand in a request.
-[[nodiscard]] std::string shortened(std::string_view text, std::size_t max_bytes);
 
 }  // namespace ez::agents

@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "agents/sandbox/files.h"
+#include "base/file_io.h"
 #include "base/json.h"
 
 namespace ez::agents {
@@ -42,15 +43,9 @@ Status Transcript::make_durable() {
 }
 
 void Transcript::write(std::string_view text) {
-  std::size_t done = 0;
-  while (done < text.size()) {
-    const ssize_t wrote = ::write(file_.get(), text.data() + done, text.size() - done);
-    if (wrote < 0 && errno == EINTR) continue;
-    if (wrote <= 0) {
-      cut_ = true;
-      return;
-    }
-    done += static_cast<std::size_t>(wrote);
+  if (!write_fully(file_.get(), text)) {
+    cut_ = true;
+    return;
   }
   bytes_ += text.size();
 }

@@ -11,7 +11,8 @@
 #include <atomic>
 #include <cerrno>
 
-#include "agents/attempt/artifacts.h"
+#include "agents/attempt/path_glob.h"
+#include "base/file_io.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
@@ -127,16 +128,9 @@ Status TreeFiles::write(std::string_view given, std::string_view bytes, bool exe
     const UniqueFd file(
         ::openat(at.get(), aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
     if (!file.valid()) return open_error(given, errno);
-    std::size_t done = 0;
-    while (done < bytes.size()) {
-      const ssize_t wrote = ::write(file.get(), bytes.data() + done, bytes.size() - done);
-      if (wrote < 0 && errno == EINTR) continue;
-      if (wrote <= 0) {
-        const int number = errno;
-        ::unlinkat(at.get(), aside.c_str(), 0);
-        return system_error(Code::IoFailed, Code::DiskFull, "write of " + path, number);
-      }
-      done += static_cast<std::size_t>(wrote);
+    if (Status written = write_all(file.get(), bytes, path); !written.ok()) {
+      ::unlinkat(at.get(), aside.c_str(), 0);
+      return written;
     }
     ::fchmod(file.get(), mode);
   }

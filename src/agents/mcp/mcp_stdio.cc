@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -40,7 +39,7 @@ Result<std::unique_ptr<McpTransport>> McpStdio::start(Attempt& attempt, const Mc
   UniqueFd child(ends[0]);
   UniqueFd ours(ends[1]);
   ::fcntl(ours.get(), F_SETFL, O_NONBLOCK);
-  UniqueFd news(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  Wake news;
   if (!news.valid()) return system_error(Code::IoFailed, Code::DiskFull, "eventfd", errno);
   SandboxSpec spec = attempt.sandbox_spec();
   // `env` finds the program in PATH, as a shell would.
@@ -60,7 +59,7 @@ Result<std::unique_ptr<McpTransport>> McpStdio::start(Attempt& attempt, const Mc
   return std::unique_ptr<McpTransport>(std::move(transport));
 }
 
-McpStdio::McpStdio(Attempt& attempt, std::string name, UniqueFd input, UniqueFd news)
+McpStdio::McpStdio(Attempt& attempt, std::string name, UniqueFd input, Wake news)
     : attempt_(attempt), name_(std::move(name)), input_(std::move(input)), news_(std::move(news)) {}
 
 void McpStdio::run(SandboxSpec spec, UniqueFd child_input) {
@@ -84,12 +83,7 @@ void McpStdio::run(SandboxSpec spec, UniqueFd child_input) {
     broken_ = Error(Code::McpFailed, "the MCP server " + name_ + ": " + why);
   }
   changed_.notify_all();
-  tell();
-}
-
-void McpStdio::tell() {
-  const std::uint64_t one = 1;
-  (void)!::write(news_.get(), &one, sizeof one);
+  news_.notify();
 }
 
 void McpStdio::take_output(std::string_view bytes) {
@@ -104,7 +98,7 @@ void McpStdio::take_output(std::string_view bytes) {
       partial_.clear();
       // Who waits for an answer hears of it now, not when the sandbox has ended.
       changed_.notify_all();
-      tell();
+      news_.notify();
       return;
     }
     if (end == bytes.size()) return;
@@ -135,7 +129,7 @@ void McpStdio::take_line(const std::string& line) {
   if (id == nullptr || waited_id_.empty() || to_json(*id) != waited_id_) return;  // late, or to nobody
   response_ = *message;
   waited_id_.clear();
-  tell();
+  news_.notify();
 }
 
 void McpStdio::take_errors(std::string_view bytes) {
@@ -222,12 +216,12 @@ Result<Value> McpStdio::call(const McpCall& call) {
       if (response_) return std::move(*response_);
       if (broken_ && (ended_ || stop_.cancelled())) return *broken_;
     }
-    pollfd fds[2] = {{news_.get(), POLLIN, 0}, {call.cancel != nullptr ? call.cancel->fd() : -1, POLLIN, 0}};
+    pollfd fds[2] = {{news_.descriptor(), POLLIN, 0},
+                     {call.cancel != nullptr ? call.cancel->fd() : -1, POLLIN, 0}};
     const int ready = ::poll(fds, 2, wait_ms(until));
     if (ready > 0 && fds[1].revents != 0) return give_up(Error(Code::TaskCancelled, "cancelled"));
     if (ready > 0) {
-      std::uint64_t count = 0;
-      (void)!::read(news_.get(), &count, sizeof count);
+      news_.drain();
       continue;
     }
     if (Steady::now() >= until) {

@@ -17,6 +17,7 @@
 #include "agents/attempt/attempt.h"
 #include "agents/mcp/mcp_server.h"
 #include "agents/mcp/mcp_transport.h"
+#include "base/wake.h"
 
 namespace ez::agents {
 
@@ -36,20 +37,19 @@ class McpStdio final : public McpTransport {
   void close() override;
 
  private:
-  McpStdio(Attempt& attempt, std::string name, UniqueFd input, UniqueFd news);
+  McpStdio(Attempt& attempt, std::string name, UniqueFd input, Wake news);
   void run(SandboxSpec spec, UniqueFd child_input);
   void take_output(std::string_view bytes);
   void take_line(const std::string& line);
   void take_errors(std::string_view bytes);
   [[nodiscard]] Status write(const std::string& line, std::chrono::steady_clock::time_point until,
                              const Cancellation* cancel);
-  void tell();  // who waits for a response
   [[nodiscard]] Error ended_error() const;
 
   Attempt& attempt_;
   const std::string name_;
   UniqueFd input_;  // of the server
-  UniqueFd news_;   // an eventfd: a response is here, or the server has ended
+  Wake news_;       // a response is here, or the server has ended
   Cancellation stop_;
   std::mutex writing_;
   mutable std::mutex mutex_;

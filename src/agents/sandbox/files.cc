@@ -2,10 +2,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <strings.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +13,8 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+
+#include "base/file_io.h"
 
 namespace ez::agents {
 namespace {
@@ -151,21 +151,6 @@ bool is_plain_tree(const std::string& folder) {
   });
 }
 
-Result<UniqueFd> open_beneath(const std::string& folder, const std::string& relative) {
-  const UniqueFd root(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!root.valid()) return io_error("open of " + folder);
-  open_how how{};
-  how.flags = O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC;
-  how.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS;
-  UniqueFd file(static_cast<int>(::syscall(SYS_openat2, root.get(), relative.c_str(), &how, sizeof how)));
-  struct stat info {};
-  if (!file.valid()) return system_error(Code::InvalidArgument, Code::DiskFull, relative, errno);
-  if (::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode)) {
-    return Error(Code::InvalidArgument, relative + " is not a regular file");
-  }
-  return file;
-}
-
 bool passes_link(const std::string& folder, const std::string& relative) {
   std::filesystem::path path = folder;
   std::error_code absent;
@@ -204,13 +189,7 @@ Status write_file(const std::string& path, std::string_view bytes, unsigned mode
   {
     const UniqueFd file(::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
     if (!file.valid()) return io_error("creation of " + aside);
-    std::size_t done = 0;
-    while (done < bytes.size()) {
-      const ssize_t wrote = ::write(file.get(), bytes.data() + done, bytes.size() - done);
-      if (wrote < 0 && errno == EINTR) continue;
-      if (wrote < 0) return io_error("write of " + aside);
-      done += static_cast<std::size_t>(wrote);
-    }
+    EZ_TRY(write_all(file.get(), bytes, aside));
   }
   if (::rename(aside.c_str(), path.c_str()) != 0) return io_error("rename to " + path);
   return {};

@@ -2,7 +2,6 @@
 
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "agents/sandbox/process_network.h"
+#include "base/wake.h"
 #include "environments/place.h"
 #include "environments/relay.h"
 
@@ -98,8 +98,7 @@ class PortRelay::Impl {
   explicit Impl(std::size_t max_connections) : max_connections_(max_connections) {}
   ~Impl() {
     if (!thread_.joinable()) return;
-    const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t ignored = ::write(stop_.get(), &one, sizeof one);
+    stop_.notify();
     thread_.join();
   }
   Impl(const Impl&) = delete;
@@ -108,8 +107,7 @@ class PortRelay::Impl {
   Status enter(pid_t inside) {
     inside_ = inside;
     EZ_ASSIGN(network_, ProcessNetwork::of(inside));
-    stop_ = UniqueFd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-    return stop_.valid() ? Status() : Status(no_relay("eventfd: " + std::string(std::strerror(errno))));
+    return stop_.valid() ? Status() : Status(no_relay("no descriptor is left"));
   }
 
   Status open(std::uint16_t port, const RelayTarget& target) {
@@ -171,7 +169,7 @@ class PortRelay::Impl {
     std::vector<pollfd> fds;
     std::vector<const Listener*> listening;
     while (true) {
-      fds.assign({{stop_.get(), POLLIN, 0}});
+      fds.assign({{stop_.descriptor(), POLLIN, 0}});
       for (const auto& connection : connections_) {
         fds.push_back({connection->inside.get(), wanted(connection->out, connection->back, *connection), 0});
         fds.push_back({connection->outside.get(), wanted(connection->back, connection->out, *connection), 0});
@@ -267,7 +265,7 @@ class PortRelay::Impl {
   ProcessNetwork network_;
   pid_t services_ = 0;
   ProcessNetwork services_network_;
-  UniqueFd stop_;
+  const Wake stop_;
   bool sharing_ = false;
   Steady::time_point next_look_{};
   std::map<LocalPort, Listener> listeners_;

@@ -2,11 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/eventfd.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,7 +12,8 @@
 #include <csignal>
 #include <cstring>
 
-#include "environments/place.h"
+#include "agents/sandbox/process_system.h"
+#include "base/descriptors.h"
 
 namespace ez::agents {
 namespace {
@@ -25,15 +22,10 @@ using Steady = std::chrono::steady_clock;
 
 Error io_error(std::string_view what) { return system_error(Code::IoFailed, Code::DiskFull, what, errno); }
 
-struct Pipe {
-  UniqueFd read;
-  UniqueFd write;
-};
-
 Result<Pipe> make_pipe() {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return io_error("pipe");
-  return Pipe{UniqueFd(ends[0]), UniqueFd(ends[1])};
+  Pipe pipe = open_pipe();
+  if (!pipe.valid()) return io_error("pipe");
+  return pipe;
 }
 
 // All that the child needs, prepared before vfork: between vfork and exec the child shares our memory and may
@@ -68,13 +60,13 @@ constexpr int kScratchFloor =
     if (number != SIGKILL && number != SIGSTOP) ::signal(number, SIG_DFL);
   }
   if (plan.place.open()) {
-    errno = environments::enter_place(plan.place);
+    errno = enter_place_of_child(plan.place);
     if (errno != 0) child_fail(error_pipe, 6);
   }
   if (::setsid() < 0) child_fail(error_pipe, 1);
   if (plan.outlives_us) {
     ::signal(SIGPIPE, SIG_IGN);  // nobody may be left to read what it says
-  } else if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != plan.parent) {
+  } else if (!die_with_parent() || ::getppid() != plan.parent) {
     child_fail(error_pipe, 1);
   }
   error_pipe = ::fcntl(error_pipe, F_DUPFD_CLOEXEC, kScratchFloor);
@@ -84,7 +76,7 @@ constexpr int kScratchFloor =
     if (plan.scratch[i] < 0) child_fail(error_pipe, 2);
   }
   // Whatever other threads opened without O_CLOEXEC must not reach the child.
-  if (::syscall(SYS_close_range, 3U, ~0U, 4U /* CLOSE_RANGE_CLOEXEC */) != 0) {
+  if (!close_all_on_exec()) {
     for (int fd = 3; fd < 65536; ++fd) ::fcntl(fd, F_SETFD, FD_CLOEXEC);
   }
   for (std::size_t i = 0; i < plan.descriptor_count; ++i) {
@@ -92,13 +84,13 @@ constexpr int kScratchFloor =
   }
   for (std::size_t i = 0; i < plan.limit_count; ++i) {
     const rlimit limit{plan.limits[i].second, plan.limits[i].second};
-    if (::setrlimit(static_cast<__rlimit_resource>(plan.limits[i].first), &limit) != 0)
+    if (::setrlimit(static_cast<decltype(RLIMIT_CORE)>(plan.limits[i].first), &limit) != 0)
       child_fail(error_pipe, 3);
   }
   if (::chdir(plan.directory) != 0) child_fail(error_pipe, 4);
   ::umask(022);
   sigset_t none;
-  ::sigemptyset(&none);
+  sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::execve(plan.argv[0], const_cast<char* const*>(plan.argv), const_cast<char* const*>(plan.environment));
   child_fail(error_pipe, 5);
@@ -108,10 +100,14 @@ constexpr int kScratchFloor =
 __attribute__((noinline)) pid_t start_child(const ChildPlan& plan) {
   sigset_t all;
   sigset_t before;
-  ::sigfillset(&all);
+  sigfillset(&all);
   // No handler of ours may run in the child while it shares our memory.
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
+#ifdef EZ_PORTABLE
+  const pid_t pid = ::fork();
+#else
   const pid_t pid = ::vfork();
+#endif
   if (pid == 0) child_main(plan);
   const int error_number = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
@@ -193,8 +189,7 @@ class Run {
       const std::string what = report[0] == 4 ? "directory " + spec_.directory : "start of " + spec_.argv[0];
       return system_error(argument ? Code::InvalidArgument : Code::IoFailed, Code::DiskFull, what, report[1]);
     }
-    pidfd_ = UniqueFd(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
-    if (!pidfd_.valid()) return io_error("pidfd_open");
+    if (!exit_.watch(pid_)) return io_error("watch of " + spec_.argv[0]);
     out_ = std::move(out.read);
     if (!spec_.join_streams) err_ = std::move(err.read);
     return {};
@@ -208,7 +203,7 @@ class Run {
       if (kill_at_) wake = std::min(wake, *kill_at_);
       if (!outcome_.stopped && spec_.timeout.count() > 0) wake = std::min(wake, began_ + spec_.timeout);
       if (ticking && !outcome_.stopped) wake = std::min(wake, next_tick);
-      std::array<pollfd, 4> fds{{{pidfd_.get(), POLLIN, 0},
+      std::array<pollfd, 4> fds{{{exit_.descriptor(), POLLIN, 0},
                                  {out_.get(), POLLIN, 0},
                                  {err_.get(), POLLIN, 0},
                                  {cancel_ != nullptr && !outcome_.stopped ? cancel_->fd() : -1, POLLIN, 0}}};
@@ -316,7 +311,7 @@ class Run {
   ProcessHooks* hooks_;
   const Cancellation* cancel_;
   pid_t pid_ = -1;
-  UniqueFd pidfd_;
+  ExitWatch exit_;
   UniqueFd out_;
   UniqueFd err_;
   Steady::time_point began_;
@@ -328,8 +323,8 @@ class Run {
 }  // namespace
 
 Result<UniqueFd> memory_file(std::string_view name, std::string_view bytes) {
-  UniqueFd fd(::memfd_create(std::string(name).c_str(), MFD_CLOEXEC));
-  if (!fd.valid()) return io_error("memfd_create");
+  UniqueFd fd = nameless_file(name);
+  if (!fd.valid()) return io_error("creation of an in-memory file");
   std::size_t done = 0;
   while (done < bytes.size()) {
     const ssize_t wrote =

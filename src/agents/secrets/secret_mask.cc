@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "agents/secrets/secret_forms.h"
+#include "base/file_io.h"
 #include "base/json.h"
 
 namespace ez::agents {
@@ -22,14 +23,7 @@ constexpr std::array<bool, 256> kIsBase64Digit = [] {
 }();
 
 Status write_masked(int file, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t wrote = ::write(file, bytes.data(), bytes.size());
-    if (wrote < 0 && errno == EINTR) continue;
-    if (wrote < 0)
-      return system_error(Code::IoFailed, Code::DiskFull, "write of a file without secrets", errno);
-    bytes.remove_prefix(static_cast<std::size_t>(wrote));
-  }
-  return {};
+  return write_all(file, bytes, "a file without secrets");
 }
 
 }  // namespace

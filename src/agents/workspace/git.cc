@@ -2,8 +2,10 @@
 
 #include <pwd.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 #include <unistd.h>
+#ifndef EZ_PORTABLE
+#include <sys/vfs.h>
+#endif
 
 #include <algorithm>
 #include <cerrno>
@@ -132,7 +134,10 @@ const std::vector<std::pair<std::string, std::string>>& owner_overrides() {
 
 // "batch" writes many objects and syncs one file at the end. That makes all of them durable where one journal
 // holds them; btrfs, ZFS and network file systems sync the one file and no other.
-const char* fsync_method(const std::string& folder) {
+const char* fsync_method([[maybe_unused]] const std::string& folder) {
+#ifdef EZ_PORTABLE
+  return "fsync";
+#else
   struct statfs info {};
   if (::statfs(folder.c_str(), &info) != 0) return "fsync";
   constexpr unsigned long kExt = 0xEF53;
@@ -140,6 +145,7 @@ const char* fsync_method(const std::string& folder) {
   constexpr unsigned long kTmpfs = 0x01021994;
   const auto type = static_cast<unsigned long>(info.f_type) & 0xFFFFFFFF;
   return type == kExt || type == kXfs || type == kTmpfs ? "batch" : "fsync";
+#endif
 }
 
 bool ends_with_any(std::string_view key, std::initializer_list<std::string_view> endings) {

@@ -6,6 +6,8 @@
 #include <cerrno>
 #include <cstdlib>
 
+#include "base/file_io.h"
+
 namespace ez::agents {
 
 Result<UniqueFd> open_spool(const std::string& folder) {
@@ -16,15 +18,7 @@ Result<UniqueFd> open_spool(const std::string& folder) {
   return file;
 }
 
-Status append_bytes(int fd, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return system_error(Code::IoFailed, Code::DiskFull, "write of a transfer", errno);
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return {};
-}
+Status append_bytes(int fd, std::string_view bytes) { return write_all(fd, bytes, "a transfer"); }
 
 std::string spool_path(const UniqueFd& file) {
   return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file.get());

@@ -1,5 +1,6 @@
 // bench gateway: what the model gateway adds to a call.
 #include "base/json.h"
+#include "base/own_program.h"
 #include "cli/commands/commands.h"
 #include "cli/embedded_server.h"
 

@@ -1,8 +1,13 @@
 // fetch: brings the branch of a run from the server into the clone here.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
 #include <filesystem>
 
 #include "agents/workspace/git.h"
-#include "agents/workspace/spool.h"
+#include "base/file_io.h"
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
@@ -13,19 +18,36 @@
 namespace ez::cli {
 namespace {
 
+// A file in the clone for as long as this lives. One that a kill leaves has a name that `git gc` removes.
+class BundleFile {
+ public:
+  explicit BundleFile(const agents::Git& git)
+      : path_(git.common_dir() + "/objects/tmp_bundle_XXXXXX"), file_(::mkostemp(path_.data(), O_CLOEXEC)) {}
+  BundleFile(const BundleFile&) = delete;
+  BundleFile& operator=(const BundleFile&) = delete;
+  ~BundleFile() {
+    if (made()) ::unlink(path_.c_str());
+  }
+
+  [[nodiscard]] bool made() const { return file_.valid(); }
+  [[nodiscard]] const std::string& path() const { return path_; }
+  [[nodiscard]] Status append(std::string_view bytes) const { return write_all(file_.get(), bytes, path_); }
+
+ private:
+  std::string path_;
+  const UniqueFd file_;
+};
+
 // Git moves the branch only forward, and not while it is checked out.
-Status fetch_from_bundle(const agents::Git& git, const UniqueFd& bundle, const std::string& branch,
+Status fetch_from_bundle(const agents::Git& git, const std::string& bundle, const std::string& branch,
                          const std::string& into) {
   EZ_TRY(git.check_branch_name(branch));
   EZ_TRY(git.check_branch_name(into));
   agents::GitCall call;
   call.environment = {"GIT_ALLOW_PROTOCOL=file"};
-  call.arguments = {"fetch",
-                    "--no-prune",
-                    "--no-tags",
-                    "--no-recurse-submodules",
-                    agents::spool_path(bundle),
-                    "refs/heads/" + branch + ":refs/heads/" + into};
+  call.arguments = {"fetch",     "--no-prune",
+                    "--no-tags", "--no-recurse-submodules",
+                    bundle,      "refs/heads/" + branch + ":refs/heads/" + into};
   EZ_ASSIGN(const agents::ProcessOutcome outcome, git.run(call));
   if (outcome.exit_code == 0) return {};
   if (outcome.err.find("prerequisite") != std::string::npos) {
@@ -53,16 +75,17 @@ Result<int> fetch_run(Session& session, const Arguments& arguments) {
   }
   std::error_code failed;
   EZ_ASSIGN(const agents::Git git, agents::Git::open(std::filesystem::current_path(failed)));
-  EZ_ASSIGN(const UniqueFd bundle, agents::open_spool(git.common_dir()));
+  const BundleFile bundle(git);
+  if (!bundle.made()) return system_error(Code::IoFailed, Code::DiskFull, "create " + bundle.path(), errno);
   Status written;
   const auto keep = [&](std::string_view piece) {
-    written = agents::append_bytes(bundle.get(), piece);
+    written = bundle.append(piece);
     return written.ok();
   };
   EZ_TRY(api->download(run_target(run, name.empty() ? "/bundle" : "/bundle?repository=" + name), keep));
   EZ_TRY(written);
   const std::string branch(view.string_or("branch", "")), into = arguments.text("into", branch);
-  EZ_TRY(fetch_from_bundle(git, bundle, branch, into));
+  EZ_TRY(fetch_from_bundle(git, bundle.path(), branch, into));
   EZ_ASSIGN(const std::string head, git.commit_of("refs/heads/" + into));
   if (arguments.has("json")) {
     session.out << to_json(Value::Map{{"run", run}, {"branch", into}, {"head", head}}) << "\n";

@@ -69,6 +69,9 @@ std::string browser() {
     const std::string wanted = std::getenv("BROWSER");
     return wanted.starts_with('/') ? wanted : agents::find_program(wanted, where);
   }
+#ifdef __APPLE__
+  if (!is_set("SSH_CONNECTION")) return "/usr/bin/open";
+#endif
   if (!is_set("DISPLAY") && !is_set("WAYLAND_DISPLAY")) return "";
   for (const std::string_view name : {"xdg-open", "wslview", "x-www-browser", "firefox", "chromium"}) {
     if (std::string found = agents::find_program(name, where); !found.empty()) return found;

@@ -1,6 +1,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/own_program.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/embedded_server.h"

@@ -9,6 +9,7 @@ namespace {
 
 Result<int> run_version(Session& session, const Arguments& arguments) {
   if (arguments.has("sbom")) {
+    if (sbom_text().empty()) return needs_linux("the bill of materials");
     session.out << sbom_text();
   } else if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"version", Value(session.ports.version)}})) << "\n";

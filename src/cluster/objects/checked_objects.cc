@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "base/file_io.h"
 #include "base/sha256.h"
 #include "storage/files.h"
 
@@ -59,8 +60,8 @@ Result<std::string> CheckedObjects::get(const std::string& name) {
 Status CheckedObjects::get_file(const std::string& name, const std::string& path) {
   const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!file.valid()) return storage::file_error("create", path, errno);
-  Status got = download_checked(
-      name, [&](std::string_view piece) { return storage::write_all(file.get(), piece, path); });
+  Status got =
+      download_checked(name, [&](std::string_view piece) { return write_all(file.get(), piece, path); });
   if (got.ok() && ::fsync(file.get()) != 0) got = storage::file_error("sync", path, errno);
   if (!got.ok()) ::unlink(path.c_str());
   return got;

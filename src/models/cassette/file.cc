@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <mutex>
 
+#include "base/file_io.h"
 #include "base/unique_fd.h"
 #include "models/cassette/cassette.h"
 
@@ -37,16 +38,9 @@ Result<std::string> read_all(int fd, const std::string& path, std::size_t limit)
 Status append(int fd, const std::string& path, std::string_view bytes) {
   const off_t before = ::lseek(fd, 0, SEEK_END);
   if (before < 0) return io_error("seek", path);
-  std::string_view rest = bytes;
-  while (!rest.empty()) {
-    const ssize_t wrote = ::write(fd, rest.data(), rest.size());
-    if (wrote < 0 && errno == EINTR) continue;
-    if (wrote < 0) {
-      const Error error = io_error("write", path);
-      static_cast<void>(::ftruncate(fd, before));
-      return error;
-    }
-    rest.remove_prefix(static_cast<std::size_t>(wrote));
+  if (Status written = write_all(fd, bytes, path); !written.ok()) {
+    static_cast<void>(::ftruncate(fd, before));
+    return written;
   }
   if (::fdatasync(fd) != 0) return io_error("sync", path);
   return {};

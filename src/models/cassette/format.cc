@@ -3,10 +3,10 @@
 #include <array>
 
 #include "base/base64.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "base/utf8.h"
 #include "models/cassette/codec.h"
-#include "models/dialect/fields.h"
 
 namespace ez::models {
 
@@ -102,26 +102,26 @@ Result<CassetteEntry> parse_entry(std::string_view line, std::size_t max_bytes) 
     return damaged(parsed.error().message());
   }
   ReadContext context{Code::CassetteDamaged, std::nullopt};
-  const Path root;
+  const FieldPath root;
   Fields fields(context, *parsed, root);
-  const Value* request = fields.map("request");
-  const Value* answer_value = fields.map("answer");
+  const Value* request = fields.find_map("request");
+  const Value* answer_value = fields.find_map("answer");
   if (request == nullptr || answer_value == nullptr) {
     context.fail(root, "a request and an answer are wanted");
     return *context.error;
   }
-  const Path request_path = root.at("request"), answer_path = root.at("answer");
+  const FieldPath request_path = root.at("request"), answer_path = root.at("answer");
   Fields asked(context, *request, request_path);
   CassetteEntry entry;
-  entry.method = asked.need_text("method");
-  entry.path = asked.need_text("path");
-  entry.hash = asked.need_text("hash");
-  if (const Value* body = asked.any("body")) entry.body = *body;
+  entry.method = asked.need_string("method");
+  entry.path = asked.need_string("path");
+  entry.hash = asked.need_string("hash");
+  if (const Value* body = asked.find("body")) entry.body = *body;
   Fields answer(context, *answer_value, answer_path);
   auto recorded = std::make_shared<RecordedAnswer>();
   recorded->status = static_cast<int>(answer.integer("status", 100, 599).value_or(200));
   recorded->stream = answer.boolean("stream").value_or(false);
-  if (const Value* headers = answer.map("headers")) {
+  if (const Value* headers = answer.find_map("headers")) {
     for (const auto& [name, value] : headers->as_map()) {
       if (!value.is_string()) {
         context.fail(answer_path.at("headers"), "texts are wanted");

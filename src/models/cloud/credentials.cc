@@ -46,14 +46,6 @@ std::string form_text(const Form& form) {
   return out;
 }
 
-std::string base64url(std::string_view bytes) {
-  std::string out = to_base64(bytes);
-  while (out.ends_with('=')) out.pop_back();
-  std::replace(out.begin(), out.end(), '+', '-');
-  std::replace(out.begin(), out.end(), '/', '_');
-  return out;
-}
-
 using PrivateKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 
 PrivateKey read_private_key(const std::string& pem) {
@@ -209,12 +201,12 @@ class ServiceAccount final : public TokenCredentials {
                                   {"aud", Value(token_url_)},
                                   {"iat", Value(now_s)},
                                   {"exp", Value(now_s + 3'600)}});
-    const std::string text = base64url(to_json(head)) + "." + base64url(to_json(claims));
+    const std::string text = to_base64url(to_json(head)) + "." + to_base64url(to_json(claims));
     const std::string signature = rs256(key_.get(), text);
     if (signature.empty())
       return Error(Code::Unauthenticated, "the private key of " + email_ + " cannot sign");
     return post_form(token_url_, {{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"},
-                                  {"assertion", text + "." + base64url(signature)}});
+                                  {"assertion", text + "." + to_base64url(signature)}});
   }
   const std::string email_, key_id_, token_url_, pem_;
   const PrivateKey key_;

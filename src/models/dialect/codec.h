@@ -5,11 +5,12 @@
 #include <string_view>
 #include <vector>
 
+#include "base/fields.h"
 #include "base/result.h"
 #include "base/value.h"
 #include "models/dialect/chat/chat.h"
 #include "models/dialect/dialect.h"
-#include "models/dialect/fields.h"
+#include "models/dialect/members.h"
 
 namespace ez::models {
 
@@ -52,9 +53,9 @@ Value render_responses_answer(const ChatAnswer& answer, const Echo& echo, std::s
 Value render_gemini_answer(const ChatAnswer& answer, const Echo& echo, std::string_view seed);
 
 // A content block of an Anthropic message, of a request or an answer.
-Part parse_anthropic_block(ReadContext& context, const Value& block, const Path& path, int depth);
+Part parse_anthropic_block(ReadContext& context, const Value& block, const FieldPath& path, int depth);
 // An item of the Responses dialect as a message of one or more parts.
-Message parse_responses_item(ReadContext& context, const Value& item, const Path& path);
+Message parse_responses_item(ReadContext& context, const Value& item, const FieldPath& path);
 
 // Figures. False, and `usage` untouched, when the object has no credible ones (negative, fractional, text).
 // Figures that are absent or null keep what `usage` has (Anthropic's updates are partial and cumulative).

@@ -1,9 +1,10 @@
 #include "models/dialect/listing.h"
 
 #include "base/clock.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "models/dialect/dialect.h"
-#include "models/dialect/fields.h"
+#include "models/dialect/members.h"
 
 namespace ez::models {
 
@@ -78,13 +79,13 @@ Result<std::vector<ListedModel>> parse_models(std::string_view body) {
 Result<EmbeddingsRequest> parse_embeddings_request(std::string_view body) {
   EZ_ASSIGN(const Value value, parse_json(body, kBodyLimits));
   ReadContext context{Code::RequestInvalid, std::nullopt};
-  const Path root;
+  const FieldPath root;
   Fields fields(context, value, root);
   EmbeddingsRequest out;
-  out.model = fields.need_text("model");
-  const Value* input = fields.any("input");
-  const Path path = root.at("input");
-  const auto add = [&](const Value& text, const Path& at) {
+  out.model = fields.need_string("model");
+  const Value* input = fields.find("input");
+  const FieldPath path = root.at("input");
+  const auto add = [&](const Value& text, const FieldPath& at) {
     if (text.is_string()) {
       out.input_upper += static_cast<std::int64_t>(text.as_string().size()) + 1;
       return;

@@ -385,7 +385,7 @@ TEST(Request, MistakesNameTheirPlace) {
   EXPECT_THAT(mistake(kC, R"({"model":"m","messages":[{"role":"robot"}]})"), HasSubstr("messages[0].role"));
   EXPECT_THAT(mistake(kC, R"({"model":"m","messages":[{"role":"assistant","tool_calls":[{"id":"x"}]}]})"),
               HasSubstr("messages[0].tool_calls[0].function"));
-  EXPECT_THAT(mistake(kC, R"({"model":"m","messages":[],"n":0})"), HasSubstr("n: a whole number"));
+  EXPECT_THAT(mistake(kC, R"({"model":"m","messages":[],"n":0})"), HasSubstr("n: must be an integer"));
   EXPECT_THAT(mistake(kR, R"({"model":"m","input":[{"type":"function_call","name":"f"}]})"),
               HasSubstr("input[0].call_id"));
   EXPECT_THAT(mistake(kR, R"({"model":"m","input":7})"), HasSubstr("input"));

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/check.h"
+#include "base/read_double.h"
 #include "base/utf8.h"
 #include "orchestration/file/tree_builder.h"
 
@@ -257,7 +258,7 @@ Value plain_scalar_value(std::string_view text) {
   if (whole.ec == std::errc() && whole.ptr == end) return Value(integer);
   if (base != 10 || digits.find_first_not_of("0123456789+-.eE") != std::string_view::npos) return Value(text);
   double number = 0;
-  const auto real = std::from_chars(digits.data(), end, number);
+  const auto real = read_double(digits.data(), end, number);
   if (real.ec == std::errc() && real.ptr == end && std::isfinite(number)) return Value(number);
   return Value(text);
 }

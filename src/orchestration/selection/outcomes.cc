@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/read_double.h"
 
 namespace ez::orchestration::selection {
 namespace {
@@ -86,7 +87,7 @@ Status read_csv(std::string_view text, const CsvRow& columns, const std::functio
 
 Result<double> csv_number(const std::string& cell, const std::string& column, int most) {
   double number = 0;
-  const auto [end, failed] = std::from_chars(cell.data(), cell.data() + cell.size(), number);
+  const auto [end, failed] = read_double(cell.data(), cell.data() + cell.size(), number);
   if (failed == std::errc() && end == cell.data() + cell.size() && number >= 0 && number <= most)
     return number;
   return table_error(column + " must be a number from 0 to " + std::to_string(most));

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <limits>
 
+#include "base/check.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/thread_name.h"
@@ -46,7 +47,9 @@ GroupReader::GroupReader(Driver& driver, GroupName group, const BrokerOptions& o
       group_(std::move(group)),
       options_(options),
       lacking_(std::move(lacking)),
-      thread_([this] { loop(); }) {}
+      thread_([this] { loop(); }) {
+  EZ_CHECK(wake_.valid(), "no descriptor is left");
+}
 
 GroupReader::~GroupReader() {
   {

@@ -20,9 +20,9 @@
 #include <thread>
 #include <vector>
 
+#include "base/wake.h"
 #include "queue/broker/driver.h"
 #include "queue/broker/sequencer.h"
-#include "queue/broker/wake.h"
 
 namespace ez::queue::broker {
 

@@ -10,8 +10,9 @@
 #include <map>
 #include <set>
 
+#include "base/check.h"
 #include "base/clock.h"
-#include "queue/broker/wake.h"
+#include "base/wake.h"
 #include "queue/kafka/client.h"
 #include "queue/kafka/names.h"
 #include "queue/kafka/sessions.h"
@@ -36,7 +37,9 @@ std::int64_t read_now_us() { return system_clock().monotonic_us(); }
 class KafkaRead final : public broker::ReadSession, private Told {
  public:
   KafkaRead(const KafkaOptions& options, Shared& shared)
-      : options_(options), shared_(shared), names_{options.broker.prefix} {}
+      : options_(options), shared_(shared), names_{options.broker.prefix} {
+    EZ_CHECK(news_.valid(), "no descriptor is left");
+  }
   ~KafkaRead() override {
     parts_.clear();
     consumer_queue_.reset();
@@ -107,7 +110,7 @@ class KafkaRead final : public broker::ReadSession, private Told {
   std::unique_ptr<Client> client_;
   Queue consumer_queue_;
   Queue commits_;
-  broker::Wake news_;  // librdkafka writes into it when a queue has something
+  Wake news_;  // librdkafka writes into it when a queue has something
   std::vector<TopicQueue> sources_;
   std::map<std::string, std::uint32_t> by_name_;  // at Kafka: the source; also of those that are gone
   std::uint64_t purges_seen_ = 0;
@@ -141,7 +144,7 @@ Status KafkaRead::open_client(const TopicQueue& queue) {
   consumer_queue_.reset(::rd_kafka_queue_get_consumer(client_->get()));
   commits_.reset(::rd_kafka_queue_new(client_->get()));
   const std::uint64_t one = 1;
-  ::rd_kafka_queue_io_event_enable(consumer_queue_.get(), news_.descriptor(), &one, sizeof one);
+  ::rd_kafka_queue_io_event_enable(consumer_queue_.get(), news_.notify_descriptor(), &one, sizeof one);
   return client_->connect();
 }
 
@@ -216,7 +219,7 @@ void KafkaRead::add_part(const rd_kafka_topic_partition_s& one, int count) {
     return;
   }
   const std::uint64_t news = 1;
-  ::rd_kafka_queue_io_event_enable(part.queue.get(), news_.descriptor(), &news, sizeof news);
+  ::rd_kafka_queue_io_event_enable(part.queue.get(), news_.notify_descriptor(), &news, sizeof news);
   parts_.insert_or_assign(PartKey{source->second, one.partition}, std::move(part));
 }
 

@@ -11,6 +11,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/file_io.h"
 #include "base/sha256.h"
 #include "queue/manager/inlet.h"
 
@@ -38,25 +39,14 @@ Status write_durably(const std::string& path, std::string_view bytes) {
   const std::string temporary = path + ".new";
   const int file = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   if (file < 0) return file_failed("open", temporary);
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(file, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) {
-      const Error error = file_failed("write", temporary);
-      ::close(file);
-      return error;
-    }
-    bytes.remove_prefix(static_cast<std::size_t>(written));
+  if (Status written = write_all(file, bytes, temporary); !written.ok()) {
+    ::close(file);
+    return written;
   }
   const bool synced = ::fsync(file) == 0;
   if (::close(file) != 0 || !synced) return file_failed("sync", temporary);
   if (::rename(temporary.c_str(), path.c_str()) != 0) return file_failed("rename", temporary);
-  const std::string folder = path.substr(0, path.rfind('/') + 1);
-  const int directory = ::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (directory < 0) return file_failed("open", folder);
-  const bool kept = ::fsync(directory) == 0;
-  ::close(directory);
-  return kept ? Status{} : Status(file_failed("sync", folder));
+  return sync_folder_above(path);
 }
 
 }  // namespace

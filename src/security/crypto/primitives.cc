@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "base/base64.h"
 #include "security/crypto/openssl.h"
 
 namespace ez::security {
@@ -55,14 +54,6 @@ std::string hmac_sha256(std::string_view key, std::string_view bytes) {
   openssl::must(HMAC(EVP_sha256(), openssl::input(key), openssl::length(key), openssl::input(bytes),
                      bytes.size(), openssl::output(mac), nullptr) != nullptr);
   return mac;
-}
-
-std::optional<std::string> from_base64url(std::string_view text) {
-  if (text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
-  std::string padded(text);
-  std::replace(padded.begin(), padded.end(), '-', '+');
-  std::replace(padded.begin(), padded.end(), '_', '/');
-  return from_base64(padded.append((4 - text.size() % 4) % 4, '='));
 }
 
 std::string aes_gcm_encrypt(std::string_view key, std::string_view nonce, std::string_view plain,

@@ -17,8 +17,6 @@ inline constexpr std::size_t kGcmTagBytes = 16;
 [[nodiscard]] std::string random_bytes(std::size_t count);
 [[nodiscard]] std::string sha256(std::string_view bytes);
 [[nodiscard]] std::string hmac_sha256(std::string_view key, std::string_view bytes);
-// The inverse of base64url() of token_file.h. Empty unless canonical: no padding, no spare bits.
-[[nodiscard]] std::optional<std::string> from_base64url(std::string_view text);
 
 // AES-256-GCM: the ciphertext, then the tag. A nonce must never come twice under one key: Keyring sees to
 // that. Aborts on a key or nonce of another size.

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/file_io.h"
 #include "base/file_replica.h"
 #include "base/unique_fd.h"
 
@@ -24,12 +25,6 @@ std::string folder_above(const std::string& path) {
   return parent.empty() ? "." : parent;
 }
 
-Status sync_folder_above(const std::string& path) {
-  const UniqueFd folder(::open(folder_above(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.valid() || ::fsync(folder.get()) != 0) return private_file_error("sync the folder of", path);
-  return {};
-}
-
 Status make_folder_above(const std::string& path) {
   const std::string folder = folder_above(path);
   if (::access(folder.c_str(), F_OK) == 0 || folder == path) return {};
@@ -39,11 +34,7 @@ Status make_folder_above(const std::string& path) {
 }
 
 Status fill_and_rename(int fd, std::string_view bytes, const std::string& aside, const std::string& path) {
-  while (!bytes.empty()) {
-    const ssize_t n = ::write(fd, bytes.data(), bytes.size());
-    if (n < 0 && errno != EINTR) return private_file_error("write", path);
-    if (n > 0) bytes.remove_prefix(static_cast<std::size_t>(n));
-  }
+  if (!write_fully(fd, bytes)) return private_file_error("write", path);
   if (::fsync(fd) != 0) return private_file_error("sync", path);
   if (::rename(aside.c_str(), path.c_str()) != 0) return private_file_error("replace", path);
   return {};

@@ -1,10 +1,10 @@
 #include <gtest/gtest.h>
 
+#include "base/base64.h"
 #include "security/crypto/primitives.h"
 #include "security/crypto/test_support.h"
 #include "security/jose/jwe.h"
 #include "security/jose/jwt.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -79,7 +79,7 @@ TEST(Jose, AMessageOpensUnchangedAndWithItsPrivateKeyOnly) {
 
 TEST(Jose, WeakAndImpossibleKeysAreRefused) {
   const auto with = [](Value key, std::string_view name, const std::string& bytes) {
-    key.set(name, base64url(bytes));
+    key.set(name, to_base64url(bytes));
     return parse_jwk(key);
   };
   const Value rsa = public_jwk(JoseVector("RFC 7520 4.1").keys[0]);
@@ -100,15 +100,15 @@ TEST(Jose, NoneConfusedAlgorithmsInjectedAndSwappedKeysAreRefused) {
   std::vector<Jwk> trusted = public_half(own);
   const auto verdict = [&trusted](const std::string& text) { return outcome_of(verify_jws(text, trusted)); };
   const auto unsigned_as = [](const std::string& name) {
-    return base64url(R"({"alg":")" + name + "\"}") + ".e30";
+    return to_base64url(R"({"alg":")" + name + "\"}") + ".e30";
   };
   const std::string good = *sign_jws("{}", own, kAlgorithm);
   EXPECT_EQ(verdict(good), "ok");
   for (const std::string& bad : {
            unsigned_as("none") + ".",
-           unsigned_as("HS256") + "." + base64url(hmac_sha256(own.key.public_pem(), unsigned_as("HS256"))),
-           unsigned_as("RS256") + "." + base64url(*own.key.sign(kAlgorithm, unsigned_as("RS256"))),
-           unsigned_as("ES256") + "." + base64url(std::string(64, '\0')),
+           unsigned_as("HS256") + "." + to_base64url(hmac_sha256(own.key.public_pem(), unsigned_as("HS256"))),
+           unsigned_as("RS256") + "." + to_base64url(*own.key.sign(kAlgorithm, unsigned_as("RS256"))),
+           unsigned_as("ES256") + "." + to_base64url(std::string(64, '\0')),
            *sign_jws("{}", other, kAlgorithm),
            *sign_jws("{}", other, kAlgorithm, Value::Map{{"jwk", public_jwk(other)}}),
            *sign_jws("{}", own, kAlgorithm, Value::Map{{"jku", "https://keys.invalid/"}}),

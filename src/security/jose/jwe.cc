@@ -3,12 +3,12 @@
 #include <openssl/evp.h>
 #include <openssl/rsa.h>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "security/crypto/big_endian.h"
 #include "security/crypto/openssl.h"
 #include "security/crypto/primitives.h"
 #include "security/jose/compact.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -82,12 +82,12 @@ Result<std::string> encrypt_jwe(std::string_view plaintext, const Jwk& recipient
     key = agreed_key(ephemeral, recipient.key, header, kAesKeyBytes);
     if (key.empty()) return unfit;
   }
-  const std::string head = base64url(to_json(header));
+  const std::string head = to_base64url(to_json(header));
   const std::string nonce = random_bytes(kGcmNonceBytes);
   const std::string sealed = aes_gcm_encrypt(key, nonce, plaintext, head);
   const std::string_view both = sealed;
-  return head + "." + base64url(wrapped) + "." + base64url(nonce) + "." +
-         base64url(both.substr(0, plaintext.size())) + "." + base64url(both.substr(plaintext.size()));
+  return head + "." + to_base64url(wrapped) + "." + to_base64url(nonce) + "." +
+         to_base64url(both.substr(0, plaintext.size())) + "." + to_base64url(both.substr(plaintext.size()));
 }
 
 Result<Jwe> decrypt_jwe(std::string_view compact, std::span<const Jwk> keys) {

@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "security/crypto/openssl.h"
 #include "security/crypto/primitives.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -141,14 +141,14 @@ std::string exported_number(const Key& key, const char* parameter, std::size_t s
   const auto owned = openssl::own(number, BN_clear_free);
   std::string bytes(std::max(size, static_cast<std::size_t>(BN_num_bytes(number))), '\0');
   openssl::must(BN_bn2binpad(number, openssl::output(bytes), openssl::length(bytes)));
-  return base64url(bytes);
+  return to_base64url(bytes);
 }
 
 std::string exported_octets(const Key& key, const char* parameter, std::size_t size) {
   std::string bytes(size, '\0');
   openssl::must(
       EVP_PKEY_get_octet_string_param(key.native(), parameter, openssl::output(bytes), size, nullptr));
-  return base64url(bytes);
+  return to_base64url(bytes);
 }
 
 Value exported_jwk(const Jwk& jwk, bool with_secret) {
@@ -209,6 +209,6 @@ Value private_jwk(const Jwk& jwk) {
   return exported_jwk(jwk, true);
 }
 
-std::string jwk_thumbprint(const Key& key) { return base64url(sha256(to_json(public_jwk({key})))); }
+std::string jwk_thumbprint(const Key& key) { return to_base64url(sha256(to_json(public_jwk({key})))); }
 
 }  // namespace ez::security

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "security/jose/compact.h"
-#include "security/token_file.h"
 
 namespace ez::security {
 namespace {
@@ -30,9 +30,9 @@ Result<std::string> sign_jws(std::string_view payload, const Jwk& key, Signature
                              Value header) {
   header.set("alg", algorithm_name(algorithm));
   if (!key.id.empty()) header.set("kid", key.id);
-  const std::string covered = base64url(to_json(header)) + "." + base64url(payload);
+  const std::string covered = to_base64url(to_json(header)) + "." + to_base64url(payload);
   EZ_ASSIGN(const std::string signature, key.key.sign(algorithm, covered));
-  return covered + "." + base64url(signature);
+  return covered + "." + to_base64url(signature);
 }
 
 Result<Jws> verify_jws(std::string_view compact, std::span<const Jwk> keys,

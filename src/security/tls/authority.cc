@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/base64.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "security/crypto/primitives.h"
@@ -114,8 +115,9 @@ Result<std::string> Authority::invite(const std::string& name, std::int64_t expi
   if (workers.size() >= kMaxWorkers)
     return Error(Code::Overloaded, std::to_string(kMaxWorkers) + " workers have joined or are invited",
                  "Remove some with `ez tls revoke`.");
-  std::string token = std::string(kJoinPrefix) + base64url(random_bytes(32)) + "." + jwk_thumbprint(own_.key);
-  workers["worker-" + base64url(random_bytes(15))] = {name, sha256_hex(token), expires_ms};
+  std::string token =
+      std::string(kJoinPrefix) + to_base64url(random_bytes(32)) + "." + jwk_thumbprint(own_.key);
+  workers["worker-" + to_base64url(random_bytes(15))] = {name, sha256_hex(token), expires_ms};
   EZ_TRY(store(std::move(workers)));
   return token;
 }

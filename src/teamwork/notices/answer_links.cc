@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/base64.h"
 #include "base/json.h"
 #include "core/command.pb.h"
 #include "security/crypto/primitives.h"
@@ -78,15 +79,15 @@ Status AnswerLinks::open() {
 }
 
 std::string AnswerLinks::signature(std::string_view claims) const {
-  return security::base64url(security::hmac_sha256(key_, claims));
+  return to_base64url(security::hmac_sha256(key_, claims));
 }
 
 std::string AnswerLinks::make(const ChannelSettings& channel, RunId run, const Notice& notice) const {
   const std::string claims =
-      security::base64url(to_json(Value(Value::Map{{"channel", channel.name},
-                                                   {"run", to_text(run)},
-                                                   {"notice", notice.key},
-                                                   {"until", system_clock().now_ms() + kLinkLifeMs}})));
+      to_base64url(to_json(Value(Value::Map{{"channel", channel.name},
+                                            {"run", to_text(run)},
+                                            {"notice", notice.key},
+                                            {"until", system_clock().now_ms() + kLinkLifeMs}})));
   return ports_.url + "/v1/answer?token=" + claims + "." + signature(claims);
 }
 
@@ -96,7 +97,7 @@ Result<AnswerLink> AnswerLinks::read(std::string_view token, const std::string& 
   if (key_.empty() || dot == token.npos ||
       !security::same_secret(token.substr(dot + 1), signature(token.substr(0, dot))))
     return refused;
-  EZ_ASSIGN(const Value claims, parse_json(security::from_base64url(token.substr(0, dot)).value_or("")));
+  EZ_ASSIGN(const Value claims, parse_json(from_base64url(token.substr(0, dot)).value_or("")));
   const auto channel =
       std::ranges::find(settings_.channels, text_at(claims, "channel"), &ChannelSettings::name);
   if (channel == settings_.channels.end() || claims.int_or("until", 0) < system_clock().now_ms())

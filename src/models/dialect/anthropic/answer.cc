@@ -4,21 +4,21 @@
 namespace ez::models {
 
 void parse_anthropic_answer(ReadContext& context, const Value& body, ChatAnswer& out) {
-  const Path root;
+  const FieldPath root;
   Fields fields(context, body, root);
-  if (fields.need_text("type") != "message") context.fail(root.at("type"), "\"message\" is wanted");
-  static_cast<void>(fields.text("role"));
-  out.id = fields.text("id");
-  out.model = fields.text("model");
-  const Path content_path = root.at("content");
+  if (fields.need_string("type") != "message") context.fail(root.at("type"), "\"message\" is wanted");
+  static_cast<void>(fields.string("role"));
+  out.id = fields.string("id");
+  out.model = fields.string("model");
+  const FieldPath content_path = root.at("content");
   if (const Value* content = fields.need_list("content")) {
     for (std::size_t i = 0; i < content->as_list().size() && !context.failed(); ++i) {
       out.parts.push_back(parse_anthropic_block(context, content->as_list()[i], content_path.at(i), 1));
     }
   }
-  out.stop_reason = stop_with_calls(stop_from_anthropic(fields.text("stop_reason")), out.parts);
-  out.stop_sequence = fields.text("stop_sequence");
-  out.has_usage = read_anthropic_usage(fields.any("usage"), out.usage);
+  out.stop_reason = stop_with_calls(stop_from_anthropic(fields.string("stop_reason")), out.parts);
+  out.stop_sequence = fields.string("stop_sequence");
+  out.has_usage = read_anthropic_usage(fields.find("usage"), out.usage);
   out.extras = fields.rest();
 }
 

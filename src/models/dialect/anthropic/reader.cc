@@ -67,7 +67,7 @@ class AnthropicReader final : public ReaderBase {
       return wrong("content_block_start without a block");
     }
     ReadContext context{Code::ProviderAnswerInvalid, std::nullopt};
-    const Path path;
+    const FieldPath path;
     Part part = parse_anthropic_block(context, *block, path, 1);
     if (context.error.has_value()) return wrong(context.error->message());
     if (part.kind == PartKind::kOpaque) return {};  // its deltas find no open block

@@ -13,30 +13,30 @@ constexpr std::int64_t kMaxTokens = 1'000'000'000;
 constexpr int kMaxNesting = 3;  // a tool's result holds blocks, which hold none
 
 void parse_source(ReadContext& context, Fields& block, Part& part) {
-  const Value* source = block.map("source");
-  const Path path = block.path().at("source");
+  const Value* source = block.find_map("source");
+  const FieldPath path = block.path().at("source");
   if (source == nullptr) {
     context.fail(path, "an object is wanted");
     return;
   }
   Fields fields(context, *source, path);
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   if (type == "base64") {
-    part.media_type = fields.need_text("media_type");
-    part.data = fields.need_text("data");
+    part.media_type = fields.need_string("media_type");
+    part.data = fields.need_string("data");
   } else if (type == "url") {
-    part.url = fields.need_text("url");
+    part.url = fields.need_string("url");
   } else if (type == "file") {
-    part.url = "file:" + fields.need_text("file_id");
+    part.url = "file:" + fields.need_string("file_id");
   } else if (type == "text" && part.kind == PartKind::kDocument) {
-    part.media_type = fields.text("media_type");
-    part.text = fields.text("data");
+    part.media_type = fields.string("media_type");
+    part.text = fields.string("data");
   } else {
     part.kind = PartKind::kOpaque;  // "content": blocks inside a document
   }
 }
 
-void parse_content(ReadContext& context, const Value* content, const Path& path, int depth,
+void parse_content(ReadContext& context, const Value* content, const FieldPath& path, int depth,
                    std::vector<Part>& out) {
   if (content == nullptr) return;
   if (content->is_string()) {
@@ -56,22 +56,22 @@ void parse_content(ReadContext& context, const Value* content, const Path& path,
   }
 }
 
-void parse_tools(ReadContext& context, const Value* list, const Path& path, ChatRequest& out) {
+void parse_tools(ReadContext& context, const Value* list, const FieldPath& path, ChatRequest& out) {
   if (list == nullptr) return;
   for (std::size_t i = 0; i < list->as_list().size() && !context.failed(); ++i) {
     const Value& value = list->as_list()[i];
-    const Path at = path.at(i);
+    const FieldPath at = path.at(i);
     Fields fields(context, value, at);
     Tool tool;
-    const std::string type = fields.text("type");
-    tool.name = fields.text("name");
+    const std::string type = fields.string("type");
+    tool.name = fields.string("name");
     if (!type.empty() && type != "custom") {  // "web_search_20250305" and the like
       tool.kind = ToolKind::kHosted;
       tool.raw = value;
     } else {
       if (tool.name.empty()) context.fail(at.at("name"), "a string that is not empty is wanted");
-      tool.description = fields.text("description");
-      if (const Value* schema = fields.map("input_schema")) tool.schema = *schema;
+      tool.description = fields.string("description");
+      if (const Value* schema = fields.find_map("input_schema")) tool.schema = *schema;
       tool.strict = fields.boolean("strict");
       tool.extras = fields.rest();
     }
@@ -79,10 +79,10 @@ void parse_tools(ReadContext& context, const Value* list, const Path& path, Chat
   }
 }
 
-void parse_tool_choice(ReadContext& context, const Value* value, const Path& path, ChatRequest& out) {
+void parse_tool_choice(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   ToolChoice choice;
   if (type == "auto") {
     choice.kind = ToolChoiceKind::kAuto;
@@ -92,7 +92,7 @@ void parse_tool_choice(ReadContext& context, const Value* value, const Path& pat
     choice.kind = ToolChoiceKind::kNone;
   } else if (type == "tool") {
     choice.kind = ToolChoiceKind::kNamed;
-    choice.name = fields.need_text("name");
+    choice.name = fields.need_string("name");
   } else {
     context.fail(path.at("type"), "auto, any, tool or none is wanted");
   }
@@ -100,22 +100,22 @@ void parse_tool_choice(ReadContext& context, const Value* value, const Path& pat
   if (const auto disable = fields.boolean("disable_parallel_tool_use")) out.parallel_tools = !*disable;
 }
 
-void parse_format(ReadContext& context, const Value* value, const Path& path, ChatRequest& out) {
+void parse_format(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
-  if (fields.text("type") != "json_schema") return;
+  if (fields.string("type") != "json_schema") return;
   ResponseFormat format;
   format.kind = FormatKind::kJsonSchema;
-  if (const Value* schema = fields.map("schema")) format.schema = *schema;
+  if (const Value* schema = fields.find_map("schema")) format.schema = *schema;
   out.format = std::move(format);
 }
 
-void parse_thinking(ReadContext& context, const Value* value, const Path& path, ChatRequest& out,
+void parse_thinking(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out,
                     Value& extras) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
   Thinking thinking = out.thinking.value_or(Thinking{});
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   thinking.enabled = type != "disabled";
   thinking.adaptive = type == "adaptive";
   thinking.budget_tokens = fields.integer("budget_tokens", 0, kMaxTokens).value_or(0);
@@ -125,39 +125,39 @@ void parse_thinking(ReadContext& context, const Value* value, const Path& path, 
 
 }  // namespace
 
-Part parse_anthropic_block(ReadContext& context, const Value& block, const Path& path, int depth) {
+Part parse_anthropic_block(ReadContext& context, const Value& block, const FieldPath& path, int depth) {
   Part part;
   Fields fields(context, block, path);
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   if (type == "text") {
-    part.text = fields.text("text");
+    part.text = fields.string("text");
   } else if (type == "image") {
     part.kind = PartKind::kImage;
     parse_source(context, fields, part);
   } else if (type == "document") {
     part.kind = PartKind::kDocument;
-    part.name = fields.text("title");
+    part.name = fields.string("title");
     parse_source(context, fields, part);
   } else if (type == "thinking") {
     part.kind = PartKind::kThinking;
-    part.text = fields.text("thinking");
-    part.signature = seal(Seal::kAnthropic, {}, fields.text("signature"));
+    part.text = fields.string("thinking");
+    part.signature = seal(Seal::kAnthropic, {}, fields.string("signature"));
   } else if (type == "redacted_thinking") {
     part.kind = PartKind::kRedactedThinking;
-    part.signature = seal(Seal::kAnthropicRedacted, {}, fields.text("data"));
+    part.signature = seal(Seal::kAnthropicRedacted, {}, fields.string("data"));
   } else if (type == "tool_use") {
     part.kind = PartKind::kToolCall;
-    part.id = fields.need_text("id");
-    part.name = fields.need_text("name");
-    if (const Value* input = fields.any("input")) part.arguments = to_json(*input);
+    part.id = fields.need_string("id");
+    part.name = fields.need_string("name");
+    if (const Value* input = fields.find("input")) part.arguments = to_json(*input);
   } else if (type == "tool_result") {
     part.kind = PartKind::kToolResult;
-    part.id = fields.need_text("tool_use_id");
+    part.id = fields.need_string("tool_use_id");
     part.is_error = fields.boolean("is_error").value_or(false);
     if (depth >= kMaxNesting) {
       context.fail(path, "blocks are nested too deeply");
     } else {
-      parse_content(context, fields.any("content"), path.at("content"), depth + 1, part.content);
+      parse_content(context, fields.find("content"), path.at("content"), depth + 1, part.content);
     }
   } else {
     part.kind = PartKind::kOpaque;
@@ -174,19 +174,19 @@ Part parse_anthropic_block(ReadContext& context, const Value& block, const Path&
 }
 
 void parse_anthropic_request(ReadContext& context, const Value& body, ChatRequest& out) {
-  const Path root;
+  const FieldPath root;
   Fields fields(context, body, root);
-  out.model = fields.need_text("model");
+  out.model = fields.need_string("model");
   out.max_tokens = fields.integer("max_tokens", 1, kMaxTokens);
-  parse_content(context, fields.any("system"), root.at("system"), kMaxNesting, out.system);
-  const Path messages_path = root.at("messages");
+  parse_content(context, fields.find("system"), root.at("system"), kMaxNesting, out.system);
+  const FieldPath messages_path = root.at("messages");
   if (const Value* messages = fields.need_list("messages")) {
     out.messages.reserve(messages->as_list().size());
     for (std::size_t i = 0; i < messages->as_list().size() && !context.failed(); ++i) {
-      const Path at = messages_path.at(i);
+      const FieldPath at = messages_path.at(i);
       Fields message_fields(context, messages->as_list()[i], at);
       Message message;
-      const std::string role = message_fields.need_text("role");
+      const std::string role = message_fields.need_string("role");
       if (role == "assistant") {
         message.role = Role::kAssistant;
       } else if (role == "system") {
@@ -194,7 +194,7 @@ void parse_anthropic_request(ReadContext& context, const Value& body, ChatReques
       } else if (role != "user") {
         context.fail(at.at("role"), "user or assistant is wanted");
       }
-      const Value* content = message_fields.any("content");
+      const Value* content = message_fields.find("content");
       if (content == nullptr) context.fail(at.at("content"), "a string or a list of blocks is wanted");
       parse_content(context, content, at.at("content"), 1, message.parts);
       message.extras = message_fields.rest();
@@ -202,13 +202,13 @@ void parse_anthropic_request(ReadContext& context, const Value& body, ChatReques
     }
   }
   return_call_seals(out.messages);
-  parse_tools(context, fields.list("tools"), root.at("tools"), out);
-  parse_tool_choice(context, fields.map("tool_choice"), root.at("tool_choice"), out);
-  out.temperature = fields.number("temperature");
-  out.top_p = fields.number("top_p");
+  parse_tools(context, fields.find_list("tools"), root.at("tools"), out);
+  parse_tool_choice(context, fields.find_map("tool_choice"), root.at("tool_choice"), out);
+  out.temperature = fields.real("temperature");
+  out.top_p = fields.real("top_p");
   out.top_k = fields.integer("top_k", 0, std::numeric_limits<std::int64_t>::max());
-  if (const Value* stops = fields.list("stop_sequences")) {
-    const Path path = root.at("stop_sequences");
+  if (const Value* stops = fields.find_list("stop_sequences")) {
+    const FieldPath path = root.at("stop_sequences");
     for (std::size_t i = 0; i < stops->as_list().size(); ++i) {
       if (!stops->as_list()[i].is_string()) {
         context.fail(path.at(i), "a string is wanted");
@@ -218,22 +218,22 @@ void parse_anthropic_request(ReadContext& context, const Value& body, ChatReques
     }
   }
   out.stream = fields.boolean("stream").value_or(false);
-  const Value* thinking = fields.map("thinking");
-  const Value* output_config = fields.map("output_config");
-  parse_format(context, fields.map("output_format"), root.at("output_format"), out);
-  const Value* metadata = fields.map("metadata");
+  const Value* thinking = fields.find_map("thinking");
+  const Value* output_config = fields.find_map("output_config");
+  parse_format(context, fields.find_map("output_format"), root.at("output_format"), out);
+  const Value* metadata = fields.find_map("metadata");
   out.extras = fields.rest();
-  const Path thinking_path = root.at("thinking");
+  const FieldPath thinking_path = root.at("thinking");
   parse_thinking(context, thinking, thinking_path, out, out.extras);
   if (output_config != nullptr) {
-    const Path path = root.at("output_config");
+    const FieldPath path = root.at("output_config");
     Fields config(context, *output_config, path);
-    const std::string effort = config.text("effort");
+    const std::string effort = config.string("effort");
     if (!effort.empty()) {
       if (!out.thinking.has_value()) out.thinking.emplace();
       out.thinking->effort = effort;
     }
-    parse_format(context, config.map("format"), path.at("format"), out);
+    parse_format(context, config.find_map("format"), path.at("format"), out);
     out.extras.set("output_config", *output_config);
   }
   if (const Value* format = body.find("output_format"); format != nullptr && !format->is_null()) {

@@ -19,24 +19,24 @@ std::string thinking_chunk(const Value& chunk) {
 }
 
 void parse_chat_answer(ReadContext& context, const Value& body, ChatAnswer& out) {
-  const Path root;
+  const FieldPath root;
   Fields fields(context, body, root);
-  out.id = fields.text("id");
-  out.model = fields.text("model");
+  out.id = fields.string("id");
+  out.model = fields.string("model");
   out.created_s = fields.integer("created", 0, std::int64_t{1} << 40).value_or(0);
-  static_cast<void>(fields.text("object"));
+  static_cast<void>(fields.string("object"));
   const Value* choices = fields.need_list("choices");
-  out.has_usage = read_openai_usage(fields.any("usage"), out.usage);
+  out.has_usage = read_openai_usage(fields.find("usage"), out.usage);
   if (choices == nullptr) return;
-  const Path choices_path = root.at("choices"), first = choices_path.at(std::size_t{0});
+  const FieldPath choices_path = root.at("choices"), first = choices_path.at(std::size_t{0});
   if (choices->as_list().empty()) {
     context.fail(choices_path, "an answer is wanted");
     return;
   }
   Fields choice(context, choices->as_list().front(), first);
-  out.stop_reason = stop_from_chat(choice.text("finish_reason"));
-  const Path message_path = first.at("message");
-  const Value* value = choice.map("message");
+  out.stop_reason = stop_from_chat(choice.string("finish_reason"));
+  const FieldPath message_path = first.at("message");
+  const Value* value = choice.find_map("message");
   if (value == nullptr) {
     context.fail(message_path, "an object is wanted");
     return;
@@ -49,22 +49,22 @@ void parse_chat_answer(ReadContext& context, const Value& body, ChatAnswer& out)
     part.text = std::move(text);
     out.parts.push_back(std::move(part));
   };
-  std::string thinking = message.text("reasoning_content");
-  const Value* reasoning = message.any("reasoning");
+  std::string thinking = message.string("reasoning_content");
+  const Value* reasoning = message.find("reasoning");
   if (thinking.empty() && reasoning != nullptr && reasoning->is_string()) thinking = reasoning->as_string();
   add(PartKind::kThinking, std::move(thinking));
-  const Value* content = message.any("content");
+  const Value* content = message.find("content");
   if (content != nullptr && content->is_list()) {  // Mistral's models that reason
     for (const Value& each : content->as_list()) {
       add(PartKind::kThinking, thinking_chunk(each));
       add(PartKind::kText, std::string(each.string_or("text", "")));
     }
   } else {
-    add(PartKind::kText, message.text("content"));
+    add(PartKind::kText, message.string("content"));
   }
-  add(PartKind::kRefusal, message.text("refusal"));
-  const Path calls_path = message_path.at("tool_calls");
-  if (const Value* calls = message.list("tool_calls")) {
+  add(PartKind::kRefusal, message.string("refusal"));
+  const FieldPath calls_path = message_path.at("tool_calls");
+  if (const Value* calls = message.find_list("tool_calls")) {
     // What it wants back with the message matters to turns that go on.
     if (Value kept = kept_members(*value); !kept.is_null() && !calls->as_list().empty()) {
       if (out.parts.empty() || out.parts.back().kind != PartKind::kThinking) {
@@ -74,22 +74,22 @@ void parse_chat_answer(ReadContext& context, const Value& body, ChatAnswer& out)
       out.parts.back().signature = seal_members(Seal::kChat, kept);
     }
     for (std::size_t i = 0; i < calls->as_list().size() && !context.failed(); ++i) {
-      const Path at = calls_path.at(i);
+      const FieldPath at = calls_path.at(i);
       Fields call(context, calls->as_list()[i], at);
       Part part;
       part.kind = PartKind::kToolCall;
-      part.id = call.text("id");
-      part.custom = call.text("type") == "custom";
+      part.id = call.string("id");
+      part.custom = call.string("type") == "custom";
       const std::string_view member = part.custom ? "custom" : "function";
-      const Value* inner_value = call.map(member);
-      const Path inner_path = at.at(member);
+      const Value* inner_value = call.find_map(member);
+      const FieldPath inner_path = at.at(member);
       if (inner_value == nullptr) {
         context.fail(inner_path, "an object is wanted");
         return;
       }
       Fields inner(context, *inner_value, inner_path);
-      part.name = inner.need_text("name");
-      const Value* arguments = inner.any(part.custom ? "input" : "arguments");
+      part.name = inner.need_string("name");
+      const Value* arguments = inner.find(part.custom ? "input" : "arguments");
       if (arguments != nullptr) {  // Ollama and others: an object
         part.arguments = arguments->is_string() ? arguments->as_string() : to_json(*arguments);
       }

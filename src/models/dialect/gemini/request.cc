@@ -48,32 +48,32 @@ class GeminiParser {
   GeminiParser(ReadContext& context, ChatRequest& out) : context_(context), out_(out) {}
 
   void parse(const Value& body) {
-    const Path root;
+    const FieldPath root;
     Fields fields(context_, body, root);
-    out_.model = fields.need_text("model");
+    out_.model = fields.need_string("model");
     out_.stream = fields.boolean("stream").value_or(false);
-    const Value* system = fields.any("systemInstruction");
-    if (system == nullptr) system = fields.any("system_instruction");
-    const Path system_path = root.at("systemInstruction");
+    const Value* system = fields.find("systemInstruction");
+    if (system == nullptr) system = fields.find("system_instruction");
+    const FieldPath system_path = root.at("systemInstruction");
     if (system != nullptr) read_system(*system, system_path);
-    const Path contents_path = root.at("contents");
+    const FieldPath contents_path = root.at("contents");
     if (const Value* contents = fields.need_list("contents")) {
       for (std::size_t i = 0; i < contents->as_list().size() && !context_.failed(); ++i)
         read_content(contents->as_list()[i], contents_path.at(i));
     }
-    read_tools(fields.list("tools"), root.at("tools"));
-    read_tool_config(fields.map("toolConfig"), root.at("toolConfig"));
-    read_generation(fields.map("generationConfig"), root.at("generationConfig"));
+    read_tools(fields.find_list("tools"), root.at("tools"));
+    read_tool_config(fields.find_map("toolConfig"), root.at("toolConfig"));
+    read_generation(fields.find_map("generationConfig"), root.at("generationConfig"));
     out_.extras = fields.rest();
   }
 
  private:
-  void read_system(const Value& value, const Path& path) {
+  void read_system(const Value& value, const FieldPath& path) {
     if (value.is_string()) return add_system(value.as_string());
     Fields fields(context_, value, path);
-    static_cast<void>(fields.text("role"));
-    const Path parts_path = path.at("parts");
-    const Value* parts = fields.any("parts");
+    static_cast<void>(fields.string("role"));
+    const FieldPath parts_path = path.at("parts");
+    const Value* parts = fields.find("parts");
     if (parts == nullptr || !parts->is_list()) return context_.fail(parts_path, "a list is wanted");
     for (const Value& part : parts->as_list()) add_system(std::string(part.string_or("text", "")));
   }
@@ -85,14 +85,14 @@ class GeminiParser {
     out_.system.push_back(std::move(part));
   }
 
-  void read_content(const Value& value, const Path& path) {
+  void read_content(const Value& value, const FieldPath& path) {
     Fields fields(context_, value, path);
-    const std::string role = fields.text("role");
+    const std::string role = fields.string("role");
     if (!role.empty() && role != "user" && role != "model" && role != "function")
       return context_.fail(path.at("role"), "user or model is wanted");
     Message message;
     message.role = role == "model" ? Role::kAssistant : Role::kUser;
-    const Path parts_path = path.at("parts");
+    const FieldPath parts_path = path.at("parts");
     if (const Value* parts = fields.need_list("parts")) {
       for (std::size_t i = 0; i < parts->as_list().size() && !context_.failed(); ++i)
         read_part(parts->as_list()[i], parts_path.at(i), message);
@@ -100,16 +100,16 @@ class GeminiParser {
     if (!message.parts.empty()) out_.messages.push_back(std::move(message));
   }
 
-  void read_part(const Value& value, const Path& path, Message& message) {
+  void read_part(const Value& value, const FieldPath& path, Message& message) {
     if (!value.is_map()) return context_.fail(path, "an object is wanted");
     Part part;
     if (const Value* call = either_of(value, "functionCall", "function_call")) {
       Fields fields(context_, *call, path);
       part.kind = PartKind::kToolCall;
-      part.name = fields.need_text("name");
-      part.id = fields.text("id");
+      part.name = fields.need_string("name");
+      part.id = fields.string("id");
       if (part.id.empty()) part.id = "call_" + std::to_string(++made_ids_);
-      if (const Value* arguments = fields.map("args")) part.arguments = to_json(*arguments);
+      if (const Value* arguments = fields.find_map("args")) part.arguments = to_json(*arguments);
       read_call_signature(value.string_or("thoughtSignature", value.string_or("thought_signature", "")),
                           message.parts, part);
       open_.push_back({part.id, part.name});
@@ -137,7 +137,7 @@ class GeminiParser {
     message.parts.push_back(std::move(part));
   }
 
-  bool read_data(const Value& value, const Path& path, Part& part) {
+  bool read_data(const Value& value, const FieldPath& path, Part& part) {
     part.media_type = value.string_or("mimeType", value.string_or("mime_type", ""));
     part.data = value.string_or("data", "");
     part.kind = part.media_type.starts_with("image/") ? PartKind::kImage : PartKind::kDocument;
@@ -146,11 +146,11 @@ class GeminiParser {
     return false;
   }
 
-  bool read_response(const Value& value, const Path& path, Part& part) {
+  bool read_response(const Value& value, const FieldPath& path, Part& part) {
     Fields fields(context_, value, path);
     part.kind = PartKind::kToolResult;
-    const std::string name = fields.text("name");
-    const std::string id = fields.text("id");
+    const std::string name = fields.string("name");
+    const std::string id = fields.string("id");
     const auto take = [&](auto&& fits) {
       for (std::size_t i = 0; i < open_.size(); ++i) {
         if (!fits(open_[i])) continue;
@@ -169,7 +169,7 @@ class GeminiParser {
       return false;
     }
     Part text;
-    if (const Value* response = fields.map("response")) {
+    if (const Value* response = fields.find_map("response")) {
       const Value* output = response->find("output");
       const Value* error = response->find("error");
       const bool single = response->as_map().size() == 1;
@@ -183,10 +183,10 @@ class GeminiParser {
       }
     }
     part.content.push_back(std::move(text));
-    const Path parts_path = path.at("parts");
-    if (const Value* parts = fields.list("parts")) {
+    const FieldPath parts_path = path.at("parts");
+    if (const Value* parts = fields.find_list("parts")) {
       for (std::size_t i = 0; i < parts->as_list().size(); ++i) {
-        const Path at = parts_path.at(i);
+        const FieldPath at = parts_path.at(i);
         const Value* data = either_of(parts->as_list()[i], "inlineData", "inline_data");
         Part more;
         if (data == nullptr) {
@@ -200,16 +200,16 @@ class GeminiParser {
     return true;
   }
 
-  void read_tools(const Value* list, const Path& path) {
+  void read_tools(const Value* list, const FieldPath& path) {
     if (list == nullptr) return;
     for (std::size_t i = 0; i < list->as_list().size() && !context_.failed(); ++i) {
       const Value& entry = list->as_list()[i];
-      const Path at = path.at(i);
+      const FieldPath at = path.at(i);
       if (!entry.is_map()) return context_.fail(at, "an object is wanted");
       for (const auto& [key, value] : entry.as_map()) {
         if (key == "functionDeclarations" || key == "function_declarations") {
           if (!value.is_list()) return context_.fail(at.at("functionDeclarations"), "a list is wanted");
-          const Path declarations = at.at("functionDeclarations");
+          const FieldPath declarations = at.at("functionDeclarations");
           for (std::size_t n = 0; n < value.as_list().size() && !context_.failed(); ++n)
             read_declaration(value.as_list()[n], declarations.at(n));
         } else if (!value.is_null()) {
@@ -223,13 +223,13 @@ class GeminiParser {
     }
   }
 
-  void read_declaration(const Value& value, const Path& path) {
+  void read_declaration(const Value& value, const FieldPath& path) {
     Fields fields(context_, value, path);
     Tool tool;
-    tool.name = fields.need_text("name");
-    tool.description = fields.text("description");
-    const Value* schema = fields.map("parametersJsonSchema");
-    const Value* own = fields.map("parameters");
+    tool.name = fields.need_string("name");
+    tool.description = fields.string("description");
+    const Value* schema = fields.find_map("parametersJsonSchema");
+    const Value* own = fields.find_map("parameters");
     if (schema != nullptr) {
       tool.schema = *schema;
     } else if (own != nullptr) {
@@ -238,7 +238,7 @@ class GeminiParser {
     out_.tools.push_back(std::move(tool));
   }
 
-  void read_tool_config(const Value* value, const Path& path) {
+  void read_tool_config(const Value* value, const FieldPath& path) {
     if (value == nullptr) return;
     const Value* config = value->find("functionCallingConfig");
     if (config == nullptr || !config->is_map()) return;
@@ -260,36 +260,36 @@ class GeminiParser {
     out_.tool_choice = choice;
   }
 
-  void read_generation(const Value* value, const Path& path) {
+  void read_generation(const Value* value, const FieldPath& path) {
     if (value == nullptr) return;
     Fields fields(context_, *value, path);
-    out_.temperature = fields.number("temperature");
-    out_.top_p = fields.number("topP");
-    if (const auto top_k = fields.number("topK"); top_k && *top_k >= 0 && *top_k < 1e9)
+    out_.temperature = fields.real("temperature");
+    out_.top_p = fields.real("topP");
+    if (const auto top_k = fields.real("topK"); top_k && *top_k >= 0 && *top_k < 1e9)
       out_.top_k = static_cast<std::int64_t>(*top_k);
     out_.max_tokens = fields.integer("maxOutputTokens", 1, kMaxGeminiTokens);
     out_.seed = fields.integer("seed", std::numeric_limits<std::int64_t>::min(),
                                std::numeric_limits<std::int64_t>::max());
-    out_.presence_penalty = fields.number("presencePenalty");
-    out_.frequency_penalty = fields.number("frequencyPenalty");
+    out_.presence_penalty = fields.real("presencePenalty");
+    out_.frequency_penalty = fields.real("frequencyPenalty");
     out_.answers = fields.integer("candidateCount", 1, 128).value_or(1);
-    if (const Value* stops = fields.list("stopSequences")) {
+    if (const Value* stops = fields.find_list("stopSequences")) {
       for (const Value& stop : stops->as_list()) {
         if (stop.is_string()) out_.stop.push_back(stop.as_string());
       }
     }
     read_format(fields);
-    const Value* thinking = fields.map("thinkingConfig");
-    const Path thinking_path = path.at("thinkingConfig");
+    const Value* thinking = fields.find_map("thinkingConfig");
+    const FieldPath thinking_path = path.at("thinkingConfig");
     if (thinking != nullptr) read_thinking(*thinking, thinking_path);
     const Value rest = fields.rest();
     if (rest.is_map()) out_.extras.set("generationConfig", rest);
   }
 
   void read_format(Fields& fields) {
-    const std::string type = fields.text("responseMimeType");
-    const Value* schema = fields.map("responseJsonSchema");
-    const Value* own = fields.map("responseSchema");
+    const std::string type = fields.string("responseMimeType");
+    const Value* schema = fields.find_map("responseJsonSchema");
+    const Value* own = fields.find_map("responseSchema");
     if (type != "application/json") return;
     ResponseFormat format;
     format.kind = FormatKind::kJsonObject;
@@ -301,11 +301,11 @@ class GeminiParser {
     out_.format = std::move(format);
   }
 
-  void read_thinking(const Value& value, const Path& path) {
+  void read_thinking(const Value& value, const FieldPath& path) {
     Fields fields(context_, value, path);
     static_cast<void>(fields.boolean("includeThoughts"));
     const auto budget = fields.integer("thinkingBudget", -1, kMaxGeminiTokens);
-    std::string level = fields.text("thinkingLevel");
+    std::string level = fields.string("thinkingLevel");
     for (char& c : level) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     if (!budget && level.empty()) return;
     Thinking thinking;

@@ -15,14 +15,14 @@ StopReason responses_stop(const Value& response, bool has_calls) {
 }
 
 void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer& out) {
-  const Path root;
+  const FieldPath root;
   Fields fields(context, body, root);
-  out.id = fields.text("id");
-  out.model = fields.text("model");
-  if (const std::optional<std::int64_t> created = count_of(fields.any("created_at")))
+  out.id = fields.string("id");
+  out.model = fields.string("model");
+  if (const std::optional<std::int64_t> created = count_of(fields.find("created_at")))
     out.created_s = *created;
-  out.has_usage = read_openai_usage(fields.any("usage"), out.usage);
-  const Path output_path = root.at("output");
+  out.has_usage = read_openai_usage(fields.find("usage"), out.usage);
+  const FieldPath output_path = root.at("output");
   const Value* output = fields.need_list("output");
   if (output == nullptr) return;
   const Value* failure = body.find("error");
@@ -38,7 +38,7 @@ void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer&
     }
   }
   out.stop_reason = responses_stop(body, calls);
-  static_cast<void>(fields.any("status"));
+  static_cast<void>(fields.find("status"));
   out.extras = fields.rest();
 }
 

@@ -18,38 +18,38 @@ Part opaque(const Value& block, std::string name) {
   return part;
 }
 
-Part parse_part(ReadContext& context, const Value& value, const Path& path) {
+Part parse_part(ReadContext& context, const Value& value, const FieldPath& path) {
   Fields fields(context, value, path);
   Part part;
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   if (type == "input_text" || type == "output_text" || type == "text") {
-    part.text = fields.text("text");
+    part.text = fields.string("text");
     // What an answer has, and no request needs.
-    static_cast<void>(fields.any("annotations"));
-    static_cast<void>(fields.any("logprobs"));
+    static_cast<void>(fields.find("annotations"));
+    static_cast<void>(fields.find("logprobs"));
   } else if (type == "refusal") {
     part.kind = PartKind::kRefusal;
-    part.text = fields.text("refusal");
+    part.text = fields.string("refusal");
   } else if (type == "input_image") {
     part.kind = PartKind::kImage;
-    const std::string id = fields.text("file_id");
+    const std::string id = fields.string("file_id");
     if (!id.empty()) {
       part.url = "file:" + id;
     } else {
-      read_image_url(fields.need_text("image_url"), part);
+      read_image_url(fields.need_string("image_url"), part);
     }
-    part.detail = fields.text("detail");
+    part.detail = fields.string("detail");
   } else if (type == "input_file") {
     part.kind = PartKind::kDocument;
-    part.name = fields.text("filename");
-    const std::string id = fields.text("file_id");
-    const std::string url = fields.text("file_url");
+    part.name = fields.string("filename");
+    const std::string id = fields.string("file_id");
+    const std::string url = fields.string("file_url");
     if (!id.empty()) {
       part.url = "file:" + id;
     } else if (!url.empty()) {
       part.url = url;
     } else {
-      read_image_url(fields.need_text("file_data"), part);
+      read_image_url(fields.need_string("file_data"), part);
       if (part.data.empty()) {  // bare base64
         part.data = std::exchange(part.url, {});
         part.media_type = "application/pdf";
@@ -62,7 +62,8 @@ Part parse_part(ReadContext& context, const Value& value, const Path& path) {
   return part;
 }
 
-void parse_content(ReadContext& context, const Value* content, const Path& path, std::vector<Part>& out) {
+void parse_content(ReadContext& context, const Value* content, const FieldPath& path,
+                   std::vector<Part>& out) {
   if (content == nullptr) return;
   if (content->is_string()) {
     Part part;
@@ -90,19 +91,19 @@ std::string joined_texts(const Value* list) {
   return out;
 }
 
-void parse_tools(ReadContext& context, const Value* list, const Path& path, ChatRequest& out) {
+void parse_tools(ReadContext& context, const Value* list, const FieldPath& path, ChatRequest& out) {
   if (list == nullptr) return;
   for (std::size_t i = 0; i < list->as_list().size() && !context.failed(); ++i) {
     const Value& value = list->as_list()[i];
-    const Path at = path.at(i);
+    const FieldPath at = path.at(i);
     Fields fields(context, value, at);
     Tool tool;
-    const std::string type = fields.need_text("type");
+    const std::string type = fields.need_string("type");
     if (type == "function" || type == "custom") {
       tool.kind = type == "custom" ? ToolKind::kCustom : ToolKind::kFunction;
-      tool.name = fields.need_text("name");
-      tool.description = fields.text("description");
-      if (const Value* schema = fields.map("parameters")) tool.schema = *schema;
+      tool.name = fields.need_string("name");
+      tool.description = fields.string("description");
+      if (const Value* schema = fields.find_map("parameters")) tool.schema = *schema;
       tool.strict = fields.boolean("strict");
       tool.extras = fields.rest();
     } else {
@@ -114,7 +115,7 @@ void parse_tools(ReadContext& context, const Value* list, const Path& path, Chat
   }
 }
 
-void parse_tool_choice(ReadContext& context, const Value* value, const Path& path, ChatRequest& out) {
+void parse_tool_choice(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   ToolChoice choice;
   if (value->is_string()) {
@@ -129,10 +130,10 @@ void parse_tool_choice(ReadContext& context, const Value* value, const Path& pat
     return;
   }
   Fields fields(context, *value, path);
-  const std::string type = fields.need_text("type");
+  const std::string type = fields.need_string("type");
   if (type == "function" || type == "custom") {
     choice.kind = ToolChoiceKind::kNamed;
-    choice.name = fields.need_text("name");
+    choice.name = fields.need_string("name");
     out.tool_choice = choice;
   } else if (type == "allowed_tools") {
     out.extras.set("tool_choice", *value);
@@ -143,24 +144,24 @@ void parse_tool_choice(ReadContext& context, const Value* value, const Path& pat
   }
 }
 
-void parse_text(ReadContext& context, const Value* value, const Path& path, ChatRequest& out) {
+void parse_text(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
-  const Value* body = fields.map("format");
+  const Value* body = fields.find_map("format");
   Value rest = fields.rest();
   if (!rest.is_null()) out.extras.set("text", std::move(rest));  // verbosity
   if (body == nullptr) return;
-  const Path at = path.at("format");
+  const FieldPath at = path.at("format");
   Fields inner(context, *body, at);
-  const std::string type = inner.need_text("type");
+  const std::string type = inner.need_string("type");
   ResponseFormat format;
   if (type == "json_object") {
     format.kind = FormatKind::kJsonObject;
   } else if (type == "json_schema") {
     format.kind = FormatKind::kJsonSchema;
-    format.name = inner.text("name");
-    format.description = inner.text("description");
-    if (const Value* schema = inner.map("schema")) format.schema = *schema;
+    format.name = inner.string("name");
+    format.description = inner.string("description");
+    if (const Value* schema = inner.find_map("schema")) format.schema = *schema;
     format.strict = inner.boolean("strict");
   } else if (type != "text") {
     context.fail(at.at("type"), "text, json_object or json_schema is wanted");
@@ -168,12 +169,12 @@ void parse_text(ReadContext& context, const Value* value, const Path& path, Chat
   out.format = std::move(format);
 }
 
-void parse_reasoning(ReadContext& context, const Value* value, const Path& path, ChatRequest& out) {
+void parse_reasoning(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
   Thinking thinking;
-  thinking.effort = fields.text("effort");
-  thinking.summary = fields.text("summary");
+  thinking.effort = fields.string("effort");
+  thinking.summary = fields.string("summary");
   thinking.enabled = thinking.effort != "none";
   Value rest = fields.rest();
   if (!rest.is_null()) out.extras.set("reasoning", std::move(rest));
@@ -182,12 +183,12 @@ void parse_reasoning(ReadContext& context, const Value* value, const Path& path,
 
 }  // namespace
 
-Message parse_responses_item(ReadContext& context, const Value& item, const Path& path) {
+Message parse_responses_item(ReadContext& context, const Value& item, const FieldPath& path) {
   Message message;
   Fields fields(context, item, path);
-  const std::string type = fields.text("type");
+  const std::string type = fields.string("type");
   if (type.empty() || type == "message") {
-    const std::string role = fields.need_text("role");
+    const std::string role = fields.need_string("role");
     if (role == "assistant") {
       message.role = Role::kAssistant;
     } else if (role == "system" || role == "developer") {
@@ -195,7 +196,7 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Path
     } else if (role != "user") {
       context.fail(path.at("role"), "user, assistant, system or developer is wanted");
     }
-    parse_content(context, fields.any("content"), path.at("content"), message.parts);
+    parse_content(context, fields.find("content"), path.at("content"), message.parts);
     message.extras = fields.rest();
     if (role == "developer") message.extras.set("role", role);
     return message;
@@ -205,24 +206,24 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Path
   if (type == "function_call" || type == "custom_tool_call") {
     part.kind = PartKind::kToolCall;
     part.custom = type == "custom_tool_call";
-    part.id = fields.need_text("call_id");
-    part.name = fields.need_text("name");
-    part.arguments = fields.text(part.custom ? "input" : "arguments");
+    part.id = fields.need_string("call_id");
+    part.name = fields.need_string("name");
+    part.arguments = fields.string(part.custom ? "input" : "arguments");
     part.extras = fields.rest();
   } else if (type == "function_call_output" || type == "custom_tool_call_output") {
     message.role = Role::kUser;
     part.kind = PartKind::kToolResult;
     part.custom = type == "custom_tool_call_output";
-    part.id = fields.need_text("call_id");
-    parse_content(context, fields.any("output"), path.at("output"), part.content);
+    part.id = fields.need_string("call_id");
+    parse_content(context, fields.find("output"), path.at("output"), part.content);
     part.extras = fields.rest();
   } else if (type == "reasoning") {
-    const std::string id = fields.text("id");
+    const std::string id = fields.string("id");
     part.kind = PartKind::kThinking;
-    part.text = joined_texts(fields.list("summary"));
-    const std::string open = joined_texts(fields.list("content"));
+    part.text = joined_texts(fields.find_list("summary"));
+    const std::string open = joined_texts(fields.find_list("content"));
     if (part.text.empty()) part.text = open;
-    const std::string sealed = fields.text("encrypted_content");
+    const std::string sealed = fields.string("encrypted_content");
     if (!sealed.empty()) part.signature = seal(Seal::kOpenAi, id, sealed);
     if (unseal(part.signature).seal == Seal::kAnthropicRedacted) part.kind = PartKind::kRedactedThinking;
     part.id = id;
@@ -235,17 +236,17 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Path
 }
 
 void parse_responses_request(ReadContext& context, const Value& body, ChatRequest& out) {
-  const Path root;
+  const FieldPath root;
   Fields fields(context, body, root);
-  out.model = fields.need_text("model");
-  const std::string instructions = fields.text("instructions");
+  out.model = fields.need_string("model");
+  const std::string instructions = fields.string("instructions");
   if (!instructions.empty()) {
     Part part;
     part.text = instructions;
     out.system.push_back(std::move(part));
   }
-  const Value* input = fields.any("input");
-  const Path input_path = root.at("input");
+  const Value* input = fields.find("input");
+  const FieldPath input_path = root.at("input");
   if (input != nullptr && input->is_string()) {
     Message message;
     Part part;
@@ -263,16 +264,16 @@ void parse_responses_request(ReadContext& context, const Value& body, ChatReques
     context.fail(input_path, "a string or a list of items is wanted");
   }
   return_call_seals(out.messages);
-  parse_tools(context, fields.list("tools"), root.at("tools"), out);
-  const Value* choice = fields.any("tool_choice");
-  const Value* text = fields.map("text");
-  const Value* reasoning = fields.map("reasoning");
+  parse_tools(context, fields.find_list("tools"), root.at("tools"), out);
+  const Value* choice = fields.find("tool_choice");
+  const Value* text = fields.find_map("text");
+  const Value* reasoning = fields.find_map("reasoning");
   out.parallel_tools = fields.boolean("parallel_tool_calls");
   out.max_tokens = fields.integer("max_output_tokens", 1, kMaxTokens);
-  out.temperature = fields.number("temperature");
-  out.top_p = fields.number("top_p");
+  out.temperature = fields.real("temperature");
+  out.top_p = fields.real("top_p");
   out.stream = fields.boolean("stream").value_or(false);
-  out.user = fields.text("user");
+  out.user = fields.string("user");
   out.extras = fields.rest();
   for (const std::string_view stored : {"previous_response_id", "conversation", "prompt"}) {
     const Value* value = body.find(stored);

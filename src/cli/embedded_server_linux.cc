@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/json.h"
+#include "base/own_program.h"
 #include "cli/background_child.h"
 #include "cli/server_file.h"
 

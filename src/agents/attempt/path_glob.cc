@@ -1,0 +1,45 @@
+#include "agents/attempt/path_glob.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+
+namespace ez::agents {
+
+std::vector<std::string> path_parts(std::string_view path) {
+  std::vector<std::string> parts;
+  while (!path.empty()) {
+    const std::size_t slash = std::min(path.find('/'), path.size());
+    parts.emplace_back(path.substr(0, slash));
+    path.remove_prefix(std::min(slash + 1, path.size()));
+  }
+  return parts;
+}
+
+bool matches_parts(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
+  // reach[j]: the pattern so far matches the first j components. Linear in both, whatever the number of `**`.
+  std::vector<bool> reach(path.size() + 1, false);
+  reach[0] = true;
+  for (const std::string& part : pattern) {
+    std::vector<bool> next(path.size() + 1, false);
+    if (part == "**") {
+      bool any = false;
+      for (std::size_t j = 0; j <= path.size(); ++j) {
+        any = any || reach[j];
+        next[j] = any;
+      }
+    } else {
+      for (std::size_t j = 0; j < path.size(); ++j) {
+        next[j + 1] = reach[j] && ::fnmatch(part.c_str(), path[j].c_str(), 0) == 0;
+      }
+    }
+    reach = std::move(next);
+  }
+  return reach[path.size()];
+}
+
+bool matches_glob(std::string_view pattern, std::string_view path) {
+  return matches_parts(path_parts(pattern), path_parts(path));
+}
+
+}  // namespace ez::agents

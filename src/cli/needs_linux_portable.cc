@@ -1,0 +1,62 @@
+// What the client has in place of the parts that cmake/EzClient.cmake leaves out: each says NEEDS_LINUX.
+#include "cli/commands/commands.h"
+#include "cli/embedded_server.h"
+#include "cli/run_checks.h"
+
+namespace ez::cli {
+namespace {
+
+Command on_linux(std::string_view path) { return {path, "Only on Linux", "", {}, {}}; }
+
+}  // namespace
+
+Command up_command() { return on_linux("up"); }
+Command down_command() { return on_linux("down"); }
+Command agent_command() { return on_linux("agent"); }
+Command operator_command() { return on_linux("operator"); }
+Command doctor_command() { return on_linux("doctor"); }
+Command upgrade_command() { return on_linux("upgrade"); }
+Command downgrade_command() { return on_linux("downgrade"); }
+Command new_command() { return on_linux("new"); }
+Command test_command() { return on_linux("test"); }
+Command validate_command() { return on_linux("validate"); }
+Command rollback_command() { return on_linux("rollback"); }
+Command clean_command() { return on_linux("clean"); }
+Command env_list_command() { return on_linux("env list"); }
+Command env_show_command() { return on_linux("env show"); }
+Command env_rm_command() { return on_linux("env rm"); }
+Command env_rebuild_command() { return on_linux("env rebuild"); }
+Command env_try_command() { return on_linux("env try"); }
+Command mcp_login_command() { return on_linux("mcp login"); }
+Command mcp_list_command() { return on_linux("mcp list"); }
+Command mcp_logout_command() { return on_linux("mcp logout"); }
+Command prices_list_command() { return on_linux("prices list"); }
+Command prices_set_command() { return on_linux("prices set"); }
+Command prices_update_command() { return on_linux("prices update"); }
+Command queue_bench_command() { return on_linux("queue bench"); }
+Command bench_api_command() { return on_linux("bench api"); }
+Command bench_flow_command() { return on_linux("bench flow"); }
+Command bench_gateway_command() { return on_linux("bench gateway"); }
+Command bench_scaling_command() { return on_linux("bench scaling"); }
+Command bench_workspace_command() { return on_linux("bench workspace"); }
+Command bench_environment_command() { return on_linux("bench environment"); }
+
+Result<StartedServer> start_server(const std::string&, const std::vector<std::string>&) {
+  return needs_linux("no server is named, and starting one");
+}
+
+void end_own_server(const StartedServer&, Api*, const EndOfServer&) {}
+
+std::vector<OptionSpec> run_check_options() { return {}; }
+
+Result<int> check_run(Session&, const Arguments&, const std::string&, RunCheck) {
+  return needs_linux("repeating checks");
+}
+
+Result<int> validate_listed(Session&, const Arguments&, const Value&, const Value::List&) {
+  return needs_linux("repeating checks");
+}
+
+std::string_view sbom_text() { return {}; }
+
+}  // namespace ez::cli

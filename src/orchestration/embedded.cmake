@@ -1,0 +1,2 @@
+ez_embed(orchestration builtin_agent_types_text ${CMAKE_CURRENT_LIST_DIR}/agent_types/agents.yaml)
+ez_embed(orchestration workflow_json_schema ${CMAKE_SOURCE_DIR}/docs/formats/workflow.schema.json)
