@@ -12,6 +12,11 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 set(EZ_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address,undefined' or 'thread'")
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  option(EZ_CLIENT "Build only the command line of a client, as on other systems" OFF)
+else()
+  set(EZ_CLIENT ON)
+endif()
 option(EZ_TESTS "Build unit tests, suites and benchmarks" ON)
 # Several sources of a program are compiled as one unit (ez_unity in cmake/EzModule.cmake): headers are read and
 # templates instantiated once, which makes a clean build about three times faster.
@@ -25,25 +30,32 @@ set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG")
 # Not optimised: that halves the build, and the unit tests take a minute longer only.
 set(CMAKE_CXX_FLAGS_SANITIZE "-O0 -g1 -fno-omit-frame-pointer")
 
+# For the demo, and for what is only compiled to see that it compiles.
+set(CMAKE_CXX_FLAGS_QUICK "-O0 -g0")
+
 find_program(CCACHE ccache)
 if(CCACHE)
   # Clones and worktrees share what is compiled, and a miss does not run the preprocessor twice.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${CCACHE})
 endif()
 find_program(MOLD mold)
-if(MOLD)
+if(MOLD AND NOT APPLE)
   add_link_options(-fuse-ld=mold)
 endif()
 
 # Builds on other machines must not depend on where the clone lives, and no machine path enters the binary.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/= -ffile-prefix-map=../../=)
+# Warnings are errors with the compilers that the tests use; what a newer one finds must not keep anybody from ez.
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
+  set(EZ_WERROR -Werror)
+endif()
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra>
   $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local> $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
-  $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
+  $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:${EZ_WERROR}>
   # GCC 12 reports false positives of these two inside the standard library (GCC bugs 105329, 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)
 # Clang reports what the standard library of GCC 12 uses itself, in std::stable_sort.
-add_compile_options($<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Sanitize>>:-Wno-deprecated-declarations>)
+add_compile_options($<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Sanitize,Quick>>:-Wno-deprecated-declarations>)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # Bytes and sums as on x86-64: a log is replayed on either.
   add_compile_options(-fsigned-char -ffp-contract=off)
@@ -66,6 +78,12 @@ if(EZ_SANITIZE)
 endif()
 
 find_package(Threads REQUIRED)
+include(cmake/EzModule.cmake)
+if(EZ_CLIENT)
+  include(cmake/EzClient.cmake)
+  return()
+endif()
+
 find_package(Boost 1.81 REQUIRED)
 find_package(Protobuf REQUIRED)
 find_package(OpenSSL REQUIRED)
@@ -77,7 +95,6 @@ if(EZ_TESTS)
   enable_testing()
 endif()
 
-include(cmake/EzModule.cmake)
 include(cmake/EzSbom.cmake)
 foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
                identity secrets models agents engine planning cluster messaging observability knowledge rehearsal

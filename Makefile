@@ -1,7 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
-.PHONY: install package reference screenshots help setup dev build asan demo test lint bench soak mutate clean sim
+.PHONY: client install package reference screenshots help setup dev build asan demo test lint bench soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -11,6 +11,8 @@ dev:           ## Fast incremental build: build/release/bin/ez
 build: setup dev
 install: build ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
 	@scripts/package --install "$(DESTDIR)$(PREFIX)"
+client:        ## The command line alone, which also builds on macOS: build/client-release/bin/ez
+	@scripts/build client-release ez
 package: setup ## Debian packages and a tarball, with checksums, SBOM and signature, in build/packages; ARCH=arm64 cross-builds
 ifeq ($(filter-out $(shell uname -m; dpkg --print-architecture 2> /dev/null),$(ARCH)),)
 	@scripts/build release ez

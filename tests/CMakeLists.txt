@@ -22,6 +22,7 @@ foreach(file ${files})
   string(REGEX REPLACE "test_(.*)\\.py" "\\1" name ${file})
   ez_python_tests(e2e_tests.${name} tests/e2e ${file} 30)
 endforeach()
+set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.

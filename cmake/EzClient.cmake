@@ -1,0 +1,57 @@
+# The client: `ez` without server and worker, made of what needs nothing but POSIX (docs/adr/0151-the-client.md).
+# EZ_PORTABLE is defined, and sources *_portable.cc stand in for *_linux.cc; on Linux too, where tests run it.
+
+# ez_client_part(<module> <glob>... [BUT <glob>...]): the sources of a module that the client has.
+function(ez_client_part module)
+  cmake_parse_arguments(P "" "" "BUT" ${ARGN})
+  list(APPEND P_BUT *_test.cc *_linux.cc)
+  list(TRANSFORM P_UNPARSED_ARGUMENTS PREPEND ${CMAKE_SOURCE_DIR}/src/${module}/)
+  list(TRANSFORM P_BUT PREPEND ${CMAKE_SOURCE_DIR}/src/${module}/)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${P_UNPARSED_ARGUMENTS})
+  file(GLOB_RECURSE others ${P_BUT})
+  list(REMOVE_ITEM sources ${others})
+  ez_unity(units ez_${module} ${sources})
+  file(MAKE_DIRECTORY ${EZ_ROOTS}/${module}.gen/${module})
+  add_library(ez_${module} OBJECT ${units})
+  target_link_libraries(ez_${module} PRIVATE client_libraries)
+  target_link_libraries(ez PRIVATE ez_${module})
+  add_dependencies(objects ez_${module})
+endfunction()
+
+add_library(client_libraries INTERFACE)
+target_include_directories(client_libraries INTERFACE src)
+target_compile_definitions(client_libraries INTERFACE EZ_PORTABLE)
+find_package(Boost 1.81 CONFIG REQUIRED)
+find_package(CLI11 REQUIRED)
+find_package(OpenSSL 3 REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(OTHERS REQUIRED IMPORTED_TARGET re2 yaml-0.1 libzstd)
+target_link_libraries(client_libraries INTERFACE Boost::headers CLI11::CLI11 OpenSSL::SSL PkgConfig::OTHERS Threads::Threads)
+if(EZ_MACOS_FLAGS)  # of scripts/macos-headers: `objects` are then compiled for macOS, on Linux
+  target_compile_options(client_libraries INTERFACE ${EZ_MACOS_FLAGS})
+endif()
+
+add_custom_target(objects)
+add_executable(ez)
+target_link_libraries(ez PRIVATE client_libraries)
+set_target_properties(ez PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+install(TARGETS ez)
+
+ez_client_part(base *.cc BUT own_program.cc thread_turns.cc)
+ez_client_part(expression *.cc)
+ez_client_part(protocol *.cc)
+ez_client_part(orchestration *.cc)
+ez_client_part(security *.cc BUT audit_log.cc)
+ez_client_part(storage zstd_stream.cc)
+ez_client_part(http chunked.cc client.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
+ez_client_part(models glob.cc ready_made.cc)
+ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc path_glob.cc process.cc process_portable.cc
+               protected_paths.cc shortened.cc spool.cc)
+# Each command that is left out here has its line in cli/needs_linux_portable.cc.
+ez_client_part(cli *.cc BUT api_artifacts.cc run_checks.cc
+               agent.cc bench*.cc clean.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc
+               queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
+ez_client_part(app api_over_http.cc main_portable.cc)
+target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")
+include(src/orchestration/embedded.cmake)
+include(src/cli/embedded.cmake)
