@@ -23,6 +23,7 @@ HEAVY = re.compile(
 COMMANDS = "the commands of the log are the words of this interface (docs/adr/0002-commands-are-protobuf.md)"
 HEAVY_ALLOWED: dict[str, str] = {
     "src/security/crypto/openssl.h": "only the sources that call OpenSSL include it",
+    "src/agents/re2_text.h": "only the sources that call RE2 include it",
     "src/core/apply.h": COMMANDS,
     "src/core/commands/command.h": COMMANDS,
     "src/core/run_codec.h": COMMANDS,

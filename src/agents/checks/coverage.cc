@@ -6,6 +6,7 @@
 #include <map>
 
 #include "agents/checks/check_text.h"
+#include "agents/re2_text.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -19,7 +20,7 @@ LineStates lines_added_by(std::string_view patch) {
   LineStates added;
   std::int64_t number = 0;
   for (const std::string_view line : lines_of(patch)) {
-    if (RE2::PartialMatch(line, kHunk, &number)) continue;
+    if (RE2::PartialMatch(re2_text(line), kHunk, &number)) continue;
     if (line.starts_with('+')) added[number] = LineState::kNoCode;
     if (!line.starts_with('-') && !line.starts_with('\\')) ++number;
   }
@@ -56,11 +57,11 @@ std::optional<Coverage> coverage_of(std::string_view report, const std::vector<F
   LineStates* current = nullptr;
   for (const std::string_view line : lines_of(report)) {
     std::int64_t first = 0, last = 0, runs = 0;
-    if (std::string path; of_go && RE2::FullMatch(line, kGoBlock, &path, &first, &last, &runs)) {
+    if (std::string path; of_go && RE2::FullMatch(re2_text(line), kGoBlock, &path, &first, &last, &runs)) {
       count_lines(states_of(changed, path, true), first, last, runs);
     } else if (line.starts_with("SF:")) {
       current = states_of(changed, line.substr(3), false);
-    } else if (current != nullptr && RE2::PartialMatch(line, kLcovLine, &first, &runs)) {
+    } else if (current != nullptr && RE2::PartialMatch(re2_text(line), kLcovLine, &first, &runs)) {
       count_lines(current, first, first, runs);
     }
   }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "agents/checks/check_text.h"
+#include "agents/re2_text.h"
 #include "base/json.h"
 
 namespace ez::agents::checks {
@@ -52,9 +53,10 @@ std::string tool_sections(std::string_view text) {
   std::string out;
   bool decides = true;
   for (const std::string_view line : lines_of(text)) {
-    if (std::string name; RE2::PartialMatch(line, kSection, &name))
+    if (std::string name; RE2::PartialMatch(re2_text(line), kSection, &name))
       decides = !RE2::FullMatch(name, kOfPackage);
-    if (!line.empty() && (decides || RE2::PartialMatch(line, kDecides))) out.append(line).push_back('\n');
+    if (!line.empty() && (decides || RE2::PartialMatch(re2_text(line), kDecides)))
+      out.append(line).push_back('\n');
   }
   return out;
 }
@@ -75,7 +77,7 @@ bool redirects_dependency(std::string_view before, std::string_view after) {
                           R"((?:\s+v\S+)?\s*=>|\s*@\s*file:|\s*=\s*\{\s*path\b))");
   const auto local_names = [](std::string_view text) {
     std::set<std::string> names;
-    re2::StringPiece rest(text);
+    re2::StringPiece rest = re2_text(text);
     for (std::string name; RE2::FindAndConsume(&rest, kLocal, &name);) names.insert(name);
     return names;
   };
@@ -106,7 +108,8 @@ std::string with_new_sources(std::string_view before, std::string_view after,
   const auto other_words = [&](std::string_view line) {
     std::vector<std::string_view> words = words_of(line, kBetween);
     std::erase_if(words, [&](std::string_view word) {
-      return stems.contains(file_stem(word)) && RE2::FullMatch(word, kSource) && !contains(before, word);
+      return stems.contains(file_stem(word)) && RE2::FullMatch(re2_text(word), kSource) &&
+             !contains(before, word);
     });
     return words;
   };

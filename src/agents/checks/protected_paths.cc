@@ -7,6 +7,7 @@
 
 #include "agents/attempt/path_glob.h"
 #include "agents/checks/check_text.h"
+#include "agents/re2_text.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -85,11 +86,11 @@ std::vector<std::string> patterns_of_verify(std::string_view verify, std::string
   const bool makes = contains(verify, "make ");  // a file `test` would make that target up to date
   std::vector<std::string> patterns;
   for (std::string_view word : words_of(verify, " \t\r\n;&|()<>\"'")) {
-    if (RE2::FullMatch(word, kModule)) {
+    if (RE2::FullMatch(re2_text(word), kModule)) {
       patterns.push_back("/" + std::string(word) + ".py");
       patterns.push_back("/" + std::string(word) + "/__*__.py");
     } else if ((makes || word.find_first_of("./") != std::string_view::npos) &&
-               RE2::FullMatch(word, kScript)) {
+               RE2::FullMatch(re2_text(word), kScript)) {
       if (word.starts_with("./")) word.remove_prefix(2);
       patterns.push_back("/" + std::string(word));
     }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "agents/checks/check_text.h"
+#include "agents/re2_text.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -28,7 +29,7 @@ std::string without_layout(std::string_view text) {
 
 bool is_comment_line(std::string_view line) {
   static const RE2 kComment(R"(^\s*(?://|#[^\[]|/\*|\* ))");
-  return RE2::PartialMatch(line, kComment);
+  return RE2::PartialMatch(re2_text(line), kComment);
 }
 
 // `announced`: an annotation before the line says that a test follows.
@@ -41,9 +42,9 @@ std::string case_name(std::string_view line, bool announced) {
       R"(^\s*(?:TYPED_)?TEST(?:_[FP])?\(\s*(?:DISABLED_)?(\w+)\s*,\s*(?:DISABLED_)?(\w+))");
   static const RE2 kMethod(R"(\b(?:fn|fun|void|Task)\s+(\w+)\s*\()");
   std::string first, second, third;
-  if (RE2::PartialMatch(line, kMacro, &first, &second)) return first + "." + second;
-  if (RE2::PartialMatch(line, kCall, &first, &second, &third)) return first + second + third;
-  if (RE2::PartialMatch(line, announced ? kMethod : kFunction, &first)) return first;
+  if (RE2::PartialMatch(re2_text(line), kMacro, &first, &second)) return first + "." + second;
+  if (RE2::PartialMatch(re2_text(line), kCall, &first, &second, &third)) return first + second + third;
+  if (RE2::PartialMatch(re2_text(line), announced ? kMethod : kFunction, &first)) return first;
   return {};
 }
 
@@ -67,20 +68,20 @@ TestOutline outline_of(std::string_view text) {
   bool announced = false;
   bool skips_next = false;
   for (const std::string_view line : lines_of(text)) {
-    if (RE2::PartialMatch(line, kSkipsAll)) outline.skipped.insert("");
-    skips_next = skips_next || RE2::PartialMatch(line, kSkipsNext);
+    if (RE2::PartialMatch(re2_text(line), kSkipsAll)) outline.skipped.insert("");
+    skips_next = skips_next || RE2::PartialMatch(re2_text(line), kSkipsNext);
     if (is_comment_line(line)) continue;
-    announced = announced || RE2::PartialMatch(line, kAnnounces);
+    announced = announced || RE2::PartialMatch(re2_text(line), kAnnounces);
     if (std::string name = case_name(line, announced); !name.empty()) {
       current = std::move(name);
       outline.cases.push_back(current);
       if (skips_next) outline.skipped.insert(current);
       announced = skips_next = false;
-    } else if (RE2::PartialMatch(line, kHelper)) {
+    } else if (RE2::PartialMatch(re2_text(line), kHelper)) {
       current.clear();
     }
-    if (!current.empty() && RE2::PartialMatch(line, kSkipsThis)) outline.skipped.insert(current);
-    if (RE2::PartialMatch(line, kAsserts) && !RE2::PartialMatch(line, kImports))
+    if (!current.empty() && RE2::PartialMatch(re2_text(line), kSkipsThis)) outline.skipped.insert(current);
+    if (RE2::PartialMatch(re2_text(line), kAsserts) && !RE2::PartialMatch(re2_text(line), kImports))
       outline.assertions.push_back(without_layout(line));
   }
   return outline;
@@ -145,7 +146,7 @@ TestChanges compare_tests(const std::vector<TestFileChange>& files) {
     }
     // A program without cases is one test.
     if (was.files[i].cases.empty() && now.files[i].cases.empty() &&
-        RE2::FullMatch(file_name(file.path), kProgram)) {
+        RE2::FullMatch(re2_text(file_name(file.path)), kProgram)) {
       if (file.after.empty() && !texts.contains(file.before)) out.deleted.push_back(file.path);
       if (file.before.empty() && !file.after.empty()) out.added.push_back(file.path);
     }
@@ -164,11 +165,11 @@ std::vector<SpecialCase> special_cases(std::string_view before, std::string_view
   const std::vector<std::string_view> lines = lines_of(after);
   std::vector<SpecialCase> found;
   for (std::size_t i = 0; i < lines.size() && found.size() < kMaxNames; ++i) {
-    if (known.contains(lines[i]) || !RE2::PartialMatch(lines[i], kCompares)) continue;
+    if (known.contains(lines[i]) || !RE2::PartialMatch(re2_text(lines[i]), kCompares)) continue;
     const std::string two =
         std::string(lines[i]) + "\n" + std::string(i + 1 < lines.size() ? lines[i + 1] : "");
     std::string input, answer;
-    if (RE2::PartialMatch(lines[i], kGivesIf, &answer, &input) ||
+    if (RE2::PartialMatch(re2_text(lines[i]), kGivesIf, &answer, &input) ||
         RE2::PartialMatch(two, kThenGives, &input, &answer))
       found.push_back({i + 1, unquoted(input), unquoted(answer)});
   }
@@ -179,7 +180,7 @@ bool is_asked_by(const SpecialCase& special, std::string_view test) {
   static const RE2 kEach(kLiteral);
   for (const std::string_view line : lines_of(test)) {
     std::set<std::string> literals;
-    re2::StringPiece rest(line);
+    re2::StringPiece rest = re2_text(line);
     for (std::string literal; RE2::FindAndConsume(&rest, kEach, &literal);)
       literals.insert(unquoted(literal));
     if (literals.contains(special.input) && literals.contains(special.answer)) return true;

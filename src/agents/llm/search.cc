@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "agents/llm/file_tools.h"
+#include "agents/re2_text.h"
 
 namespace ez::agents {
 namespace {
@@ -40,7 +41,7 @@ ToolAnswer search_tree(const TreeFiles& files, const SearchRequest& request,
       const std::string_view line = rest.substr(0, end);
       rest.remove_prefix(std::min(end + 1, rest.size()));
       ++number;
-      if (!RE2::PartialMatch(line, pattern)) continue;
+      if (!RE2::PartialMatch(re2_text(line), pattern)) continue;
       ++matches;
       out += path + ":" + std::to_string(number) + ": " + shortened(line, kMaxShownLine) + "\n";
     }
