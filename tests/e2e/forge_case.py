@@ -1,4 +1,6 @@
-"""A server beside a forge. Its agents do what a prompt says in DO[…] at the end of a line, and settle a conflict by keeping both sides."""
+"""A server beside a forge. Its agents do what a prompt says in DO[…] at the end of a line, and settle a conflict by keeping both sides.
+
+One that is told that its changes so far are in the workspace takes them back and begins anew, with $AGAIN set."""
 import json
 import threading
 import time
@@ -9,6 +11,7 @@ from forge_stand_in import Item, Json, StandIn
 from harness import Sandbox, Server, ez, git
 
 AGENT = r"""
+if grep -q 'The changes so far are in the workspace' "$0"; then export AGAIN=1; git diff | git apply -R --allow-empty; fi
 conflicts=$(grep -rls '^<<<<<<<' * || true)
 if [ -n "$conflicts" ]; then sed -i '/^[<=>|]\{7\}/d' $conflicts; else sed -n '/^How the work came about/q; s/.*DO\[\(.*\)\]$/\1/p' "$0" | bash -e; fi
 sed "s/^/told: /" "$0" >&2

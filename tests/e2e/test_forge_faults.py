@@ -58,12 +58,13 @@ class ForgeFaultTest(ForgeCase):
         [request] = forge.requests
         self.server.kill()
         forge.say(request, "ada", "/ez fix DO[echo first >> one.txt]")
-        forge.say(request, "ada", "DO[echo second >> one.txt]", path="one.txt")
+        forge.say(request, "ada", "DO[echo second >> one.txt; echo both are $((1 + 1)); test $AGAIN || tail -f /dev/null]", path="one.txt")
         with starting:
             self.server.start()
-            self.until(lambda: self.task("pr-revise-1")["attempt"])
-            self.server.kill()  # and its worker with it
-            self.server.start()
+            for step in (lambda: self.task("pr-revise-1")["attempt"], lambda: "both are 2" in self.ez("logs", "r1", "pr-revise-1")):
+                self.until(step)
+                self.server.kill()  # and its worker with it
+                self.server.start()
         survives(lambda: len(self.answers(request)) == 2)
         request.state = "merged"
         self.succeeds()

@@ -18,6 +18,9 @@
 namespace ez::agents {
 namespace {
 
+constexpr std::string_view kChangesAreThere =
+    "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
 std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
@@ -57,6 +60,8 @@ class SessionBody final : public Attempt::Body {
     attempt.set_conversation(&*talk_);
     if (kept && talk_->has_session()) brief_session(kept->state);
     if (!words.empty()) talk_->brief(words);
+    // It reads its prompt anew, and would do again what is done.
+    if (has_untold_changes_ && !talk_->has_session()) talk_->brief(std::string(kChangesAreThere));
     state_ = Value::Map{{"agent", agent()},
                         {"attempt", static_cast<std::int64_t>(item_.attempt)},
                         {"prompt", sha256_hex(item_.prompt)},
@@ -191,13 +196,13 @@ class SessionBody final : public Attempt::Body {
           "The machine was restarted: files that were written shortly before may be missing, empty or old. "
           "Check them (git status, git diff). ";
     }
+    const bool writes = workspace.request().mode == WorkspaceMode::kWrite;
     // Another word would make it another request, whose answer the gateway does not have.
-    if (is_this_attempt(kept.state)) return words;
-    if (workspace.request().mode != WorkspaceMode::kWrite)
-      return words + "What was written in /workspace is gone.";
-    if (died_while_asking()) return words;  // likewise
-    return words +
-           "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+    if (is_this_attempt(kept.state) || (writes && died_while_asking())) {
+      has_untold_changes_ = writes && !kept.state.string_or("commit", "").empty();
+      return words;
+    }
+    return words + std::string(writes ? kChangesAreThere : "What was written in /workspace is gone.");
   }
 
   // What a new agent would find in its prompt.
@@ -216,6 +221,7 @@ class SessionBody final : public Attempt::Body {
   std::optional<Conversation> talk_;
   Value state_;
   std::string files_;
+  bool has_untold_changes_ = false;
 };
 
 }  // namespace
