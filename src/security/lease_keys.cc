@@ -1,106 +1,78 @@
 #include "security/lease_keys.h"
 
-#include <openssl/crypto.h>
 #include <openssl/evp.h>
 
 #include <array>
+#include <bit>
 #include <charconv>
+#include <cstring>
 
 #include "base/base64.h"
 #include "base/check.h"
+#include "security/crypto/primitives.h"
 #include "security/token_file.h"
 
 namespace ez::security {
 
 namespace {
 
-constexpr std::size_t kBlock = 64;  // of SHA-256
-using Digest = std::array<unsigned char, EVP_MAX_MD_SIZE>;
+constexpr std::size_t kTagCharacters = 22;
 
-class Hash {
+// The cipher of one thread, for one key at a time: a server has one.
+class BlockCipher {
  public:
-  Hash() : context_(EVP_MD_CTX_new()) { EZ_CHECK(context_ != nullptr, "no memory for a hash"); }
-  ~Hash() { EVP_MD_CTX_free(context_); }
-  Hash(const Hash&) = delete;
-  Hash& operator=(const Hash&) = delete;
+  using Block = std::array<unsigned char, 16>;
 
-  Hash& begin() {
-    EZ_CHECK(EVP_DigestInit_ex(context_, EVP_sha256(), nullptr) == 1, "SHA-256 is not available");
-    return *this;
-  }
-  Hash& continue_from(const Hash& other) {
-    EZ_CHECK(EVP_MD_CTX_copy_ex(context_, other.context_) == 1, "a hash cannot be copied");
-    return *this;
-  }
-  Hash& add(const void* bytes, std::size_t size) {
-    EZ_CHECK(EVP_DigestUpdate(context_, bytes, size) == 1, "SHA-256 update failed");
-    return *this;
-  }
-  unsigned int end(Digest& out) {
-    unsigned int size = 0;
-    EZ_CHECK(EVP_DigestFinal_ex(context_, out.data(), &size) == 1, "SHA-256 finish failed");
-    return size;
-  }
-
- private:
-  EVP_MD_CTX* const context_;
-};
-
-// HMAC (RFC 2104) hashes a block made of the secret before anything else, twice. Each task that is handed out
-// has a key, so those two states are kept and copied: a third of the cost of starting from the secret.
-class Keyed {
- public:
-  // Its size.
-  unsigned int mac(std::string_view secret, std::string_view text, Digest& out) {
-    if (secret != secret_) use(secret);
-    const unsigned int size = hash_.continue_from(inner_).add(text.data(), text.size()).end(out);
-    return hash_.continue_from(outer_).add(out.data(), size).end(out);
-  }
-
- private:
-  void use(std::string_view secret) {
-    secret_ = secret;
-    Digest key{};
-    static_assert(EVP_MAX_MD_SIZE >= kBlock);
-    if (secret.size() > kBlock) {
-      inner_.begin().add(secret.data(), secret.size()).end(key);
-    } else {
-      secret.copy(reinterpret_cast<char*>(key.data()), secret.size());
+  Block encrypt(const std::string& key, const Block& block) {
+    if (key != key_) {
+      key_ = key;
+      const auto* bytes = reinterpret_cast<const unsigned char*>(key.data());
+      EZ_CHECK(EVP_EncryptInit_ex(context_.get(), EVP_aes_256_ecb(), nullptr, bytes, nullptr) == 1,
+               "AES is not available");
     }
-    for (std::size_t i = 0; i < kBlock; ++i) key[i] ^= 0x36;
-    inner_.begin().add(key.data(), kBlock);
-    for (std::size_t i = 0; i < kBlock; ++i) key[i] ^= 0x36 ^ 0x5c;
-    outer_.begin().add(key.data(), kBlock);
-    OPENSSL_cleanse(key.data(), key.size());
+    Block out{};
+    int size = 0;
+    EZ_CHECK(EVP_EncryptUpdate(context_.get(), out.data(), &size, block.data(), 16) == 1 && size == 16,
+             "AES failed");
+    return out;
   }
-  std::string secret_;
-  Hash hash_, inner_, outer_;
+
+ private:
+  std::string key_;
+  const std::unique_ptr<EVP_CIPHER_CTX, void (*)(EVP_CIPHER_CTX*)> context_{EVP_CIPHER_CTX_new(),
+                                                                            EVP_CIPHER_CTX_free};
 };
 
 }  // namespace
 
-LeaseKeys::LeaseKeys(std::string secret) : secret_(std::move(secret)) {
+LeaseKeys::LeaseKeys(std::string secret)
+    : secret_(std::move(secret)), cipher_key_(hmac_sha256(secret_, "ez lease key 2")) {
   EZ_CHECK(secret_.size() >= 32, "a secret that can be guessed");
 }
 
-std::string LeaseKeys::mac(RunId run, Fence fence) const {
-  static thread_local Keyed keyed;  // of one secret at a time: a server has one
-  std::string text;
-  text.reserve(64);
-  text.append("ez lease key 1\n").append(to_text(run)).append("\n").append(std::to_string(fence.value));
-  Digest bytes{};
-  const unsigned int size = keyed.mac(secret_, text, bytes);
-  return to_base64url({reinterpret_cast<const char*>(bytes.data()), size});
+std::string LeaseKeys::tag(RunId run, Fence fence) const {
+  static thread_local BlockCipher cipher;
+  BlockCipher::Block block{};
+  static_assert(std::endian::native == std::endian::little, "members of a cluster make the same keys");
+  std::memcpy(block.data(), &run.value, 8);
+  std::memcpy(block.data() + 8, &fence.value, 8);
+  block = cipher.encrypt(cipher_key_, block);
+  return to_base64url({reinterpret_cast<const char*>(block.data()), block.size()});
+}
+
+std::string LeaseKeys::earlier_tag(RunId run, Fence fence) const {
+  return to_base64url(
+      hmac_sha256(secret_, "ez lease key 1\n" + to_text(run) + "\n" + std::to_string(fence.value)));
 }
 
 std::string LeaseKeys::make(RunId run, Fence fence) const {
-  std::string key(kPrefix);
-  key.reserve(96);
-  key.append(to_text(run))
-      .append("_")
-      .append(std::to_string(fence.value))
-      .append("_")
-      .append(mac(run, fence));
+  std::string key;
+  key.reserve(80);
+  char digits[22] = {'_'};
+  char* const end = std::to_chars(digits + 1, digits + 21, fence.value).ptr;
+  *end = '_';
+  key.append(kPrefix).append(to_text(run)).append(digits, static_cast<std::size_t>(end + 1 - digits));
+  key.append(tag(run, fence));
   return key;
 }
 
@@ -116,7 +88,9 @@ std::optional<LeaseKeys::Lease> LeaseKeys::read(std::string_view key) const {
   Fence fence;
   const auto [end, error] = std::from_chars(rest.data(), rest.data() + second, fence.value);
   if (error != std::errc() || end != rest.data() + second || !fence.valid()) return std::nullopt;
-  if (!same_secret(mac(*run, fence), rest.substr(second + 1))) return std::nullopt;
+  const std::string_view given = rest.substr(second + 1);
+  if (!same_secret(given.size() == kTagCharacters ? tag(*run, fence) : earlier_tag(*run, fence), given))
+    return std::nullopt;
   return Lease{*run, fence};
 }
 

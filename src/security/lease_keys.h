@@ -1,7 +1,7 @@
 // Keys of tasks: what an agent uses instead of a provider's key while it holds a lease. A key is derived, not
-// stored: "ezl_r12_345_" and an HMAC-SHA-256 of run and fence under the server's secret, so it survives a
-// restart, cannot be guessed and says nothing about any other. Whether its lease still lives is asked when it
-// is used.
+// stored: "ezl_r12_345_" and a tag of run and fence under the server's secret (docs/adr/0030), so it survives
+// a restart, cannot be guessed and says nothing about any other. Whether its lease still lives is asked when
+// it is used.
 //
 // Immutable and thread-safe.
 #pragma once
@@ -32,8 +32,11 @@ class LeaseKeys {
   [[nodiscard]] std::optional<Lease> read(std::string_view key) const;
 
  private:
-  [[nodiscard]] std::string mac(RunId run, Fence fence) const;
+  [[nodiscard]] std::string tag(RunId run, Fence fence) const;
+  // Of a lease that an earlier ez gave, and that outlives the upgrade.
+  [[nodiscard]] std::string earlier_tag(RunId run, Fence fence) const;
   const std::string secret_;
+  const std::string cipher_key_;
 };
 
 // Keys of tasks are principals of their own ("task:r12:345", role task); everything else is asked of

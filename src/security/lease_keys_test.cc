@@ -1,10 +1,7 @@
 #include "security/lease_keys.h"
 
 #include <gtest/gtest.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
-#include "base/base64.h"
 #include "security/authorizer.h"
 
 namespace ez::security {
@@ -22,21 +19,21 @@ TEST(LeaseKeys, AKeyReadsBackAndStaysTheSame) {
   EXPECT_EQ(lease->fence, Fence{345});
 }
 
-TEST(LeaseKeys, TheEndOfAKeyIsAnHmacOfRunAndFence) {
-  for (const std::size_t size : {32, 43, 64, 65, 200}) {
-    const std::string secret(size, 'k');
-    const std::string run = to_text(RunId{UINT64_MAX});
-    const std::string text = "ez lease key 1\n" + run + "\n18446744073709551615";
-    unsigned char bytes[EVP_MAX_MD_SIZE];
-    unsigned int length = 0;
-    ASSERT_NE(HMAC(EVP_sha256(), secret.data(), static_cast<int>(size),
-                   reinterpret_cast<const unsigned char*>(text.data()), text.size(), bytes, &length),
-              nullptr);
-    const LeaseKeys keys(secret);
-    EXPECT_EQ(keys.make(RunId{UINT64_MAX}, Fence{UINT64_MAX}),
-              "ezl_" + run + "_18446744073709551615_" +
-                  to_base64url({reinterpret_cast<const char*>(bytes), length}));
-  }
+// The expected keys were computed with the command line of OpenSSL.
+TEST(LeaseKeys, TheEndOfAKeyIsRunAndFenceUnderAes) {
+  EXPECT_EQ(LeaseKeys(kSecret).make(RunId{12}, Fence{345}), "ezl_r12_345_0kIaf2tFXElakc_eEdy1ng");
+  const LeaseKeys keys(std::string(200, 'k'));
+  const auto largest = keys.read(keys.make(RunId{UINT64_MAX}, Fence{UINT64_MAX}));
+  ASSERT_TRUE(largest);
+  EXPECT_EQ(largest->run, RunId{UINT64_MAX});
+  EXPECT_EQ(largest->fence, Fence{UINT64_MAX});
+}
+
+TEST(LeaseKeys, AKeyOfAnEarlierEzStaysGood) {
+  const std::string tag = "oGpXJ_F-LqQAj6J3FXGadzCDPhYL8XKb5kWYdBcxTv4";
+  EXPECT_TRUE(LeaseKeys(kSecret).read("ezl_r12_345_" + tag));
+  EXPECT_FALSE(LeaseKeys(kSecret).read("ezl_r12_346_" + tag));
+  EXPECT_FALSE(LeaseKeys(kSecret).read("ezl_r12_345_" + tag.substr(0, 22)));
 }
 
 TEST(LeaseKeys, NothingElseIsAccepted) {
