@@ -25,8 +25,9 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
                           {one.used_memory_mb, one.used_millicores}});
     }
     const Value spans = request.results[i].spans;
-    EZ_ASSIGN(engine::WorkResult && result, engine::take_result(std::move(request.results[i]),
-                                                                "results[" + std::to_string(i) + "]", blobs));
+    engine::WorkResult result;
+    EZ_TRY(engine::take_result(result, std::move(request.results[i]), "results[" + std::to_string(i) + "]",
+                               blobs));
     if (!spans.is_null()) out.steps.push_back({result.attempt, result.merge, spans});
     if (result.ends) out.endings.push_back({Fence{result.report.fence()}, std::move(result.attempt)});
     out.request.results.push_back(std::move(result.report));

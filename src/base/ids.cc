@@ -1,6 +1,7 @@
 #include "base/ids.h"
 
 #include <charconv>
+#include <iterator>
 
 namespace ez {
 namespace {
@@ -19,8 +20,13 @@ std::optional<std::uint64_t> parse_number(std::string_view text) {
 std::string to_text(RunId id) {
   const std::uint64_t shard = id.value >> kShardShift;
   const std::uint64_t number = id.value & ((1ULL << kShardShift) - 1);
-  return shard == 0 ? "r" + std::to_string(number)
-                    : "r" + std::to_string(shard) + "-" + std::to_string(number);
+  char text[32] = {'r'};  // five digits of a shard, fifteen of a number
+  char* end = text + 1;
+  if (shard != 0) {
+    end = std::to_chars(end, text + 8, shard).ptr;
+    *end++ = '-';
+  }
+  return {text, std::to_chars(end, std::end(text), number).ptr};
 }
 
 std::string to_text(AgentId id) { return "a" + std::to_string(id.value); }

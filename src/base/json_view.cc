@@ -43,10 +43,10 @@ class Scanner {
 
  private:
   [[nodiscard]] std::uint32_t place() const { return static_cast<std::uint32_t>(at_ - begin_); }
-  [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(nodes_.size()); }
+  [[nodiscard]] std::uint32_t count() const { return count_; }
 
   void skip_space() {
-    while (at_ != end_ && (*at_ == ' ' || *at_ == '\n' || *at_ == '\r' || *at_ == '\t')) ++at_;
+    while (at_ != end_ && *at_ <= ' ' && (*at_ == ' ' || *at_ == '\n' || *at_ == '\r' || *at_ == '\t')) ++at_;
   }
   bool take(char wanted) {
     if (at_ == end_ || *at_ != wanted) return false;
@@ -74,8 +74,14 @@ class Scanner {
     }
   }
 
+  // Unlike a temporary, a named node takes the way of push_back() that is inlined.
+  void add(const Node& node) {
+    nodes_.push_back(node);
+    ++count_;
+  }
+
   bool leaf(const char* start, Kind kind) {
-    nodes_.push_back({static_cast<std::uint32_t>(start - begin_), place(), count() + 1, kind});
+    add({static_cast<std::uint32_t>(start - begin_), place(), count() + 1, kind});
     return true;
   }
 
@@ -121,7 +127,7 @@ class Scanner {
         at_ += length;
       }
     }
-    nodes_.push_back({start, place(), count() + 1, Kind::kString, escaped});
+    add({start, place(), count() + 1, Kind::kString, escaped});
     ++at_;
     return true;
   }
@@ -190,7 +196,7 @@ class Scanner {
   }
 
   std::uint32_t open(Kind kind) {
-    nodes_.push_back({place(), 0, 0, kind});
+    add({place(), 0, 0, kind});
     ++at_;
     skip_space();
     return count() - 1;
@@ -207,6 +213,7 @@ class Scanner {
   const JsonLimits& limits_;
   const bool canonical_;
   std::size_t values_ = 0;
+  std::uint32_t count_ = 0;  // of nodes
   std::vector<Node>& nodes_;
 };
 
@@ -266,17 +273,18 @@ Value JsonView::value() const {
   return std::move(parsed).value();
 }
 
-std::optional<JsonView> JsonView::search(std::string_view key, std::uint32_t& near) const {
+std::optional<JsonView> JsonView::find(std::string_view key, std::uint32_t& near) const {
   const std::uint32_t first = index_ + 1;
   const std::uint32_t end = node().next;
   if (!is(Kind::kMap) || first == end) return std::nullopt;
-  const std::string_view text = document_->shown();
+  const char* const text = document_->shown().data();
+  const JsonDocument::Node* const nodes = document_->nodes_.data();
   const std::uint32_t start = near > first && near < end ? near : first;
   std::uint32_t at = start;
   do {
-    const JsonDocument::Node& name = document_->nodes_[at];
-    const std::uint32_t after = document_->nodes_[at + 1].next;
-    if (name.end - name.begin == key.size() && !name.escaped && text.substr(name.begin, key.size()) == key) {
+    const JsonDocument::Node& name = nodes[at];
+    const std::uint32_t after = nodes[at + 1].next;
+    if (std::string_view(text + name.begin, name.end - name.begin) == key && !name.escaped) {
       near = after;
       return JsonView(*document_, at + 1);
     }

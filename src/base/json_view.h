@@ -71,12 +71,11 @@ class JsonView {
   [[nodiscard]] std::string_view json() const;
   [[nodiscard]] Value value() const;
 
+  // name_bit() of all members of a map.
+  [[nodiscard]] std::uint64_t name_bits() const { return node().names; }
   // The member of a map; `near` is where the search begins, and then the place after the member: whoever asks
   // in the order of the text finds each at once.
-  [[nodiscard]] std::optional<JsonView> find(std::string_view key, std::uint32_t& near) const {
-    if ((node().names & JsonDocument::name_bit(key)) == 0) return std::nullopt;
-    return search(key, near);
-  }
+  [[nodiscard]] std::optional<JsonView> find(std::string_view key, std::uint32_t& near) const;
   [[nodiscard]] std::optional<JsonView> find(std::string_view key) const {
     std::uint32_t near = 0;
     return find(key, near);
@@ -98,7 +97,6 @@ class JsonView {
  private:
   friend class JsonDocument;
   JsonView(const JsonDocument& document, std::uint32_t index) : document_(&document), index_(index) {}
-  [[nodiscard]] std::optional<JsonView> search(std::string_view key, std::uint32_t& near) const;
   [[nodiscard]] const JsonDocument::Node& node() const { return document_->nodes_[index_]; }
   const JsonDocument* document_;
   std::uint32_t index_;

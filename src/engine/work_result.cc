@@ -124,11 +124,10 @@ Status check_stored(const storage::BlobStore& blobs, const std::string& where, c
 
 }  // namespace
 
-Result<WorkResult> take_result(TaskResult&& result, const std::string& where,
-                               const storage::BlobStore& blobs) {
+Status take_result(WorkResult& out, TaskResult&& result, const std::string& where,
+                   const storage::BlobStore& blobs) {
   const auto run = parse_run_id(result.run);
   if (!run) return Error(Code::RequestInvalid, where + ".run: must be the id of a run, such as r12");
-  WorkResult out;
   out.attempt = {*run, std::move(result.task), static_cast<std::uint32_t>(result.attempt)};
   out.merge = result.kind == protocol::WorkKind::kMerge;
   const bool goes_on =
@@ -142,7 +141,7 @@ Result<WorkResult> take_result(TaskResult&& result, const std::string& where,
     if (auto text = blobs.get(out.report.output_blob(), protocol::kMaxOutputBytes); text.ok())
       out.report.set_output_whole(std::move(text).value());
   }
-  return out;
+  return {};
 }
 
 void fit_whole_output(const core::State& state, ReportResult& result) {

@@ -23,10 +23,10 @@ struct WorkResult {
   bool ends = true;  // once it is accepted the attempt is over; a merge may still follow otherwise
 };
 
-// Blobs that it names must be stored. `where` stands before the names of fields in errors: "results[2]".
-// Errors: BLOB_NOT_FOUND.
-[[nodiscard]] Result<WorkResult> take_result(protocol::TaskResult&& result, const std::string& where,
-                                             const storage::BlobStore& blobs);
+// Fills `out`, which is new. Blobs that it names must be stored. `where` stands before the names of fields in
+// errors: "results[2]". Errors: BLOB_NOT_FOUND.
+[[nodiscard]] Status take_result(WorkResult& out, protocol::TaskResult&& result, const std::string& where,
+                                 const storage::BlobStore& blobs);
 
 // A large output stays whole only for a task whose output expressions of its workflow ask for. When those of
 // a run would have more than kMaxWholeBytes together, the attempt has failed. For the thread that owns the

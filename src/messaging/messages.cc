@@ -66,14 +66,11 @@ Result<Reply> read_reply(std::string_view payload, const storage::BlobStore& blo
   out.log = std::move(read.log);
   out.refused = std::move(read.refused);
   if (!read.result) return out;
-  auto result = engine::take_result(std::move(*read.result), "reply", blobs);
-  if (result.ok()) {
-    out.result = std::move(result).value();
-  } else if (result.error().code() == Code::BlobNotFound) {
-    out.refused = result.error();
-  } else {
-    return result.error();
-  }
+  const Status taken = engine::take_result(out.result.emplace(), std::move(*read.result), "reply", blobs);
+  if (taken.ok()) return out;
+  if (taken.error().code() != Code::BlobNotFound) return taken.error();
+  out.result.reset();
+  out.refused = taken.error();
   return out;
 }
 

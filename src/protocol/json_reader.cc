@@ -11,7 +11,7 @@ using Kind = Value::Kind;
 
 JsonReader::JsonReader(JsonView json, const JsonReader* above, std::string_view name, std::int64_t index,
                        std::optional<Error>& error)
-    : json_(json), above_(above), name_(name), index_(index), error_(error) {
+    : json_(json), name_bits_(json.name_bits()), above_(above), name_(name), index_(index), error_(error) {
   if (json.is(Kind::kMap)) return;
   const std::string where = name_of("");
   fail(Error(Code::RequestInvalid, (where.empty() ? "the body" : where) + " must be an object"));
@@ -28,20 +28,14 @@ void JsonReader::fail(std::string_view key, std::string_view what) {
   if (!error_) error_ = Error(Code::RequestInvalid, name_of(key) + ": " + std::string(what));
 }
 
-std::optional<JsonView> JsonReader::find(std::string_view key) {
-  auto found = json_.find(key, near_);
-  if (found && found->is(Kind::kNull)) found.reset();
-  return found;
-}
-
-std::optional<JsonView> JsonReader::string_at(std::string_view key) {
+std::optional<JsonView> JsonReader::string_at(const Key& key) {
   auto found = find(key);
   if (!found || found->is(Kind::kString)) return found;
   fail(key, no_string(found->kind()));
   return std::nullopt;
 }
 
-std::optional<JsonView> JsonReader::list_at(std::string_view key, std::size_t max_items) {
+std::optional<JsonView> JsonReader::list_at(const Key& key, std::size_t max_items) {
   const auto found = find(key);
   if (!found) return std::nullopt;
   if (!found->is(Kind::kList)) return fail(key, "must be a list"), std::nullopt;
@@ -50,7 +44,7 @@ std::optional<JsonView> JsonReader::list_at(std::string_view key, std::size_t ma
   return found;
 }
 
-std::optional<JsonView> JsonReader::map_at(std::string_view key, std::size_t max_items) {
+std::optional<JsonView> JsonReader::map_at(const Key& key, std::size_t max_items) {
   const auto found = find(key);
   if (!found) return std::nullopt;
   if (!found->is(Kind::kMap)) return fail(key, "must be an object"), std::nullopt;
@@ -59,7 +53,7 @@ std::optional<JsonView> JsonReader::map_at(std::string_view key, std::size_t max
   return found;
 }
 
-std::optional<std::int64_t> JsonReader::integer(std::string_view key, std::int64_t least, std::int64_t most) {
+std::optional<std::int64_t> JsonReader::integer(const Key& key, std::int64_t least, std::int64_t most) {
   const auto found = find(key);
   if (!found) return std::nullopt;
   if (found->is(Kind::kInt)) {
@@ -70,34 +64,39 @@ std::optional<std::int64_t> JsonReader::integer(std::string_view key, std::int64
   return std::nullopt;
 }
 
-void JsonReader::text(std::string_view key, std::string& out, Unset) {
+void JsonReader::text(const Key& key, std::string& out, Unset) {
   if (const auto found = string_at(key)) out = found->as_string();
 }
 
-void JsonReader::text(std::string_view key, OptionalText& out) {
+void JsonReader::text(const Key& key, OptionalText& out) {
   if (const auto found = string_at(key)) out = found->as_string();
 }
 
-void JsonReader::line(std::string_view key, std::string& out, std::size_t max_bytes, Unset) {
-  const auto found = string_at(key);
-  if (!found) return;
+std::string_view JsonReader::line_of(JsonView text, const Key& key, std::size_t max_bytes,
+                                     std::string& unescaped) {
   // Without escape sequences there is only one control character that it can have.
-  if (const auto plain = found->plain_string();
-      plain && plain->size() <= max_bytes && plain->find('\x7f') == std::string_view::npos) {
-    out = *plain;
-    return;
+  if (const auto plain = text.plain_string();
+      plain && plain->size() <= max_bytes && plain->find('\x7f') == std::string_view::npos)
+    return *plain;
+  unescaped = text.as_string();
+  if (const std::string problem = line_problem(unescaped, max_bytes); !problem.empty()) {
+    fail(key, problem);
+    return {};
   }
-  std::string text = found->as_string();
-  if (const std::string problem = line_problem(text, max_bytes); !problem.empty()) return fail(key, problem);
-  out = std::move(text);
+  return unescaped;
 }
 
-void JsonReader::need_line(std::string_view key, std::string& out, std::size_t max_bytes) {
+void JsonReader::read_line(const Key& key, std::string& out, std::size_t max_bytes) {
+  std::string unescaped;
+  if (const auto found = string_at(key)) out = line_of(*found, key, max_bytes, unescaped);
+}
+
+void JsonReader::need_line(const Key& key, std::string& out, std::size_t max_bytes) {
   line(key, out, max_bytes);
   if (out.empty()) fail(key, "is missing or empty");
 }
 
-void JsonReader::prose(std::string_view key, std::string& out, std::size_t max_bytes, Unset) {
+void JsonReader::read_prose(const Key& key, std::string& out, std::size_t max_bytes) {
   const auto found = string_at(key);
   if (!found) return;
   out = found->as_string();
@@ -105,7 +104,7 @@ void JsonReader::prose(std::string_view key, std::string& out, std::size_t max_b
   std::replace(out.begin(), out.end(), '\0', ' ');
 }
 
-void JsonReader::prose_list(std::string_view key, std::vector<std::string>& out, std::size_t max_items,
+void JsonReader::prose_list(const Key& key, std::vector<std::string>& out, std::size_t max_items,
                             std::size_t keep, std::size_t max_bytes) {
   const auto found = list_at(key, max_items);
   if (!found) return;
@@ -115,7 +114,7 @@ void JsonReader::prose_list(std::string_view key, std::vector<std::string>& out,
   });
 }
 
-void JsonReader::texts(std::string_view key, std::vector<std::string>& out, std::size_t max_items) {
+void JsonReader::texts(const Key& key, std::vector<std::string>& out, std::size_t max_items) {
   const auto found = list_at(key, max_items);
   if (!found) return;
   found->for_each_element([&](JsonView element) {
@@ -125,7 +124,7 @@ void JsonReader::texts(std::string_view key, std::vector<std::string>& out, std:
   });
 }
 
-void JsonReader::text_map(std::string_view key, std::vector<std::pair<std::string, std::string>>& out,
+void JsonReader::text_map(const Key& key, std::vector<std::pair<std::string, std::string>>& out,
                           std::size_t max_items) {
   const auto found = map_at(key, max_items);
   if (!found) return;
@@ -136,12 +135,12 @@ void JsonReader::text_map(std::string_view key, std::vector<std::pair<std::strin
   });
 }
 
-void JsonReader::json_list(std::string_view key, std::vector<std::string>& out, std::size_t max_items) {
+void JsonReader::json_list(const Key& key, std::vector<std::string>& out, std::size_t max_items) {
   if (const auto found = list_at(key, max_items))
     found->for_each_element([&](JsonView element) { out.emplace_back(element.json()); });
 }
 
-void JsonReader::fences(std::string_view key, std::vector<Fence>& out, std::size_t max_items) {
+void JsonReader::fences(const Key& key, std::vector<Fence>& out, std::size_t max_items) {
   const auto found = list_at(key, max_items);
   if (!found) return;
   found->for_each_element([&](JsonView element) {
@@ -151,7 +150,7 @@ void JsonReader::fences(std::string_view key, std::vector<Fence>& out, std::size
   });
 }
 
-void JsonReader::sha256(std::string_view key, std::string& out) {
+void JsonReader::read_sha256(const Key& key, std::string& out) {
   const auto found = string_at(key);
   if (!found) return;
   out = found->as_string();
@@ -159,12 +158,12 @@ void JsonReader::sha256(std::string_view key, std::string& out) {
   if (const std::string problem = sha256_problem(out); !problem.empty()) fail(key, problem);
 }
 
-void JsonReader::need_sha256(std::string_view key, std::string& out) {
+void JsonReader::need_sha256(const Key& key, std::string& out) {
   sha256(key, out);
   if (out.empty()) fail(key, "is missing");
 }
 
-void JsonReader::object_name(std::string_view key, std::string& out) {
+void JsonReader::read_object_name(const Key& key, std::string& out) {
   line(key, out, 64);
   if (out.empty()) return;
   const bool digits = out.find_first_not_of("0123456789abcdef") == std::string::npos;
@@ -172,24 +171,20 @@ void JsonReader::object_name(std::string_view key, std::string& out) {
     fail(key, "must be a git object name of 40 or 64 lower-case hexadecimal digits");
 }
 
-void JsonReader::flag(std::string_view key, bool& out, Unset) {
+void JsonReader::read_flag(const Key& key, bool& out) {
   const auto found = find(key);
   if (!found) return;
   if (!found->is(Kind::kBool)) return fail(key, "must be true or false");
   out = found->as_bool();
 }
 
-void JsonReader::time(std::string_view key, std::int64_t& out) {
+void JsonReader::read_time(const Key& key, std::int64_t& out) {
   std::string text;
   line(key, text, 64);
   if (text.empty()) return;
   const auto time = parse_rfc3339(text);
   if (!time || *time <= 0) return fail(key, "must be a time like 2026-12-24T08:00:00+01:00");
   out = *time;
-}
-
-void JsonReader::value(std::string_view key, Value& out, Unset) {
-  if (const auto found = find(key)) out = found->value();
 }
 
 }  // namespace ez::protocol

@@ -23,8 +23,9 @@ Result<Message> parse(std::string_view json, const JsonLimits& limits = {}) {
 }
 
 template <typename Message>
-std::string text_of(const Message& message) {
+std::string text_of(const Message& message, std::size_t likely_bytes = 0) {
   std::string out;
+  out.reserve(likely_bytes);
   append_message(out, message);
   return out;
 }
@@ -76,7 +77,11 @@ void describe(Io& io, Message& reply) {
 Result<WorkRequest> parse_work_request(std::string_view json) { return parse<WorkRequest>(json); }
 std::string to_json(const WorkRequest& request) { return text_of(request); }
 Result<WorkReply> parse_work_reply(std::string_view json) { return parse<WorkReply>(json, kAnswerLimits); }
-std::string to_json(const WorkReply& reply) { return text_of(reply); }
+std::string to_json(const WorkReply& reply) {
+  std::size_t bytes = 64 * (1 + reply.accepted.size());
+  for (const std::string& task : reply.tasks) bytes += task.size() + 1;
+  return text_of(reply, bytes);
+}
 Result<HeartbeatRequest> parse_heartbeat_request(std::string_view json) {
   return parse<HeartbeatRequest>(json);
 }

@@ -5,6 +5,7 @@
 #include "base/base64.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/json_text.h"
 #include "base/rfc3339.h"
 #include "base/sha256.h"
 
@@ -17,11 +18,6 @@ constexpr std::string_view kSignatureStart = ",\"signature\":\"";
 constexpr std::string_view kLineClose = "\"}";
 constexpr std::size_t kHashDigits = 64;
 constexpr std::size_t kMaxFieldBytes = 512;
-
-void append_audit_field(std::string& out, std::string_view name, std::string_view text) {
-  out.append(",\"").append(name).append("\":");
-  append_json_string(out, text.substr(0, kMaxFieldBytes));
-}
 
 // Removes the number that `text` starts with.
 std::optional<std::uint64_t> take_seq(std::string_view& text) {
@@ -47,19 +43,19 @@ std::optional<ChainLink> parse_link(std::string_view text) {
 std::string record_fields(const AuditEvent& event, std::int64_t at_ms) {
   std::string out;
   out.reserve(512);
-  append_audit_field(out, "at", format_time(at_ms));
-  append_audit_field(out, "principal", event.principal);
-  append_audit_field(out, "action", event.action);
-  append_audit_field(out, "resource", event.resource);
-  append_audit_field(out, "namespace", event.name_space);
-  append_audit_field(out, "decision", event.allowed ? "allow" : "deny");
-  append_audit_field(out, "reason", event.reason);
-  append_audit_field(out, "address", event.address);
-  append_audit_field(out, "request_id", event.request_id);
+  const auto cut = [](std::string_view text) { return text.substr(0, kMaxFieldBytes); };
+  JsonText json(out);
+  json.begin('{').key("at").text(format_time(at_ms));
+  json.key("principal").text(cut(event.principal)).key("action").text(cut(event.action));
+  json.key("resource").text(cut(event.resource)).key("namespace").text(cut(event.name_space));
+  json.key("decision").text(event.allowed ? "allow" : "deny").key("reason").text(cut(event.reason));
+  json.key("address").text(cut(event.address)).key("request_id").text(cut(event.request_id)).end('}');
+  out.front() = ',';  // they stand inside of the record's object
+  out.pop_back();
   if (!event.details.is_map()) return out;
   out += ",\"details\":";
   const std::size_t begin = out.size();
-  append_json(out, event.details);
+  JsonText(out).value(event.details);
   if (out.size() > kMaxAuditLineBytes / 2)
     out = out.substr(0, begin) + "{\"sha256\":\"" + sha256_hex(std::string_view(out).substr(begin)) + "\"}";
   return out;
@@ -94,9 +90,9 @@ std::optional<RecordLine> parse_record_line(std::string_view line) {
 
 std::string seal_line(const Seal& seal, const Key& key) {
   std::string line = "{\"" + seal_name(seal.kind) + "\":" + std::to_string(seal.link.seq) +
-                     ",\"first\":" + std::to_string(seal.first);
-  append_audit_field(line, "at", format_time(seal.at_ms));
-  append_audit_field(line, "hash", seal.link.hash);
+                     ",\"first\":" + std::to_string(seal.first) + ",\"at\":\"" + format_time(seal.at_ms) +
+                     "\",\"hash\":";
+  append_json_string(line, seal.link.hash);
   const std::string signature = to_base64(key.sign(SignatureAlgorithm::kEdDsa, line).value());
   line.append(kSignatureStart).append(signature).append(kLineClose).push_back('\n');
   return line;
