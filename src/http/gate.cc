@@ -61,7 +61,7 @@ std::string_view host_of(std::string_view authority) {
 
 bool is_loopback_name(std::string_view host) {
   constexpr std::string_view kSuffix = ".localhost";  // RFC 6761 section 6.3: always loopback
-  if (same_name(host, "localhost") || host == "::1") return true;
+  if (host == "127.0.0.1" || host == "::1" || same_name(host, "localhost")) return true;
   if (host.size() > kSuffix.size() && same_name(host.substr(host.size() - kSuffix.size()), kSuffix))
     return true;
   in_addr address{};

@@ -27,7 +27,7 @@ Method parse_method(std::string_view name) {
 bool same_name(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   for (std::size_t i = 0; i < a.size(); ++i) {
-    if (lower(a[i]) != lower(b[i])) return false;
+    if (a[i] != b[i] && lower(a[i]) != lower(b[i])) return false;
   }
   return true;
 }
@@ -48,18 +48,18 @@ std::pair<std::string_view, std::string_view> Headers::at(std::size_t index) con
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const {
-  for (std::size_t i = 0; i < entries_.size(); ++i) {
-    if (entries_[i].name_size != name.size()) continue;
-    const auto field = at(i);
-    if (same_name(field.first, name)) return field.second;
+  for (const Entry& entry : entries_) {
+    const char* const at = bytes_.data() + entry.name_at;
+    if (same_name({at, entry.name_size}, name))
+      return std::string_view(at + entry.name_size, entry.value_size);
   }
   return std::nullopt;
 }
 
 std::size_t Headers::count(std::string_view name) const {
   std::size_t found = 0;
-  for (std::size_t i = 0; i < entries_.size(); ++i) {
-    if (entries_[i].name_size == name.size() && same_name(at(i).first, name)) ++found;
+  for (const Entry& entry : entries_) {
+    if (same_name({bytes_.data() + entry.name_at, entry.name_size}, name)) ++found;
   }
   return found;
 }

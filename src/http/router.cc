@@ -112,17 +112,19 @@ std::variant<Router::Found, Router::Missing> Router::match(Method method, std::s
   }
   const Route* found = nullptr;
   const Route* get = nullptr;
-  std::string allow;
   for (const Route* route : node->routes) {
     if (route->method == method) found = route;
     if (route->method == Method::kGet) get = route;
-    if (!allow.empty()) allow += ", ";
-    allow += method_name(route->method);
-    if (route->method == Method::kGet) allow += ", HEAD";
   }
   const bool head_of_get = found == nullptr && method == Method::kHead && get != nullptr;
   if (head_of_get) found = get;
   if (found == nullptr) {
+    std::string allow;
+    for (const Route* route : node->routes) {
+      if (!allow.empty()) allow += ", ";
+      allow += method_name(route->method);
+      if (route->method == Method::kGet) allow += ", HEAD";
+    }
     return Missing{
         Error(Code::MethodNotAllowed, std::string(path.substr(0, 256)) + " knows " + allow + " only"), allow};
   }

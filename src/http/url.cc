@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "base/utf8.h"
+
 namespace ez::http {
 namespace {
 
@@ -22,21 +24,8 @@ bool is_clean_text(std::string_view text) {
   for (std::size_t i = 0; i < text.size();) {
     const auto lead = static_cast<unsigned char>(text[i]);
     if (lead < 0x20 || lead == 0x7f) return false;
-    if (lead < 0x80) {
-      ++i;
-      continue;
-    }
-    const std::size_t length = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-    if (lead < 0xc2 || lead > 0xf4 || i + length > text.size()) return false;
-    for (std::size_t k = 1; k < length; ++k) {
-      if ((static_cast<unsigned char>(text[i + k]) & 0xc0) != 0x80) return false;
-    }
-    const auto second = static_cast<unsigned char>(text[i + 1]);
-    // Overlong forms, surrogates and what lies beyond U+10FFFF.
-    if ((lead == 0xe0 && second < 0xa0) || (lead == 0xed && second > 0x9f) ||
-        (lead == 0xf0 && second < 0x90) || (lead == 0xf4 && second > 0x8f)) {
-      return false;
-    }
+    const std::size_t length = lead < 0x80 ? 1 : utf8_sequence_length(text.substr(i));
+    if (length == 0) return false;
     i += length;
   }
   return true;
@@ -49,8 +38,8 @@ Error bad_parameter(std::string_view name, const std::string& what) {
 }  // namespace
 
 std::optional<std::string> percent_decode(std::string_view text, bool plus_is_space) {
-  std::string out;
-  out.reserve(text.size());
+  std::optional<std::string> out(text);
+  char* end = out->data();
   for (std::size_t i = 0; i < text.size(); ++i) {
     char c = text[i];
     if (c == '%') {
@@ -63,9 +52,10 @@ std::optional<std::string> percent_decode(std::string_view text, bool plus_is_sp
     } else if (c == '+' && plus_is_space) {
       c = ' ';
     }
-    out.push_back(c);
+    *end++ = c;
   }
-  if (!is_clean_text(out)) return std::nullopt;
+  out->resize(static_cast<std::size_t>(end - out->data()));
+  if (!is_clean_text(*out)) out.reset();
   return out;
 }
 
