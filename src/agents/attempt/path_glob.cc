@@ -4,17 +4,11 @@
 
 #include <algorithm>
 
+#include "base/split.h"
+
 namespace ez::agents {
 
-std::vector<std::string> path_parts(std::string_view path) {
-  std::vector<std::string> parts;
-  while (!path.empty()) {
-    const std::size_t slash = std::min(path.find('/'), path.size());
-    parts.emplace_back(path.substr(0, slash));
-    path.remove_prefix(std::min(slash + 1, path.size()));
-  }
-  return parts;
-}
+std::vector<std::string> path_parts(std::string_view path) { return split_ended(path, '/'); }
 
 bool matches_parts(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
   // reach[j]: the pattern so far matches the first j components. Linear in both, whatever the number of `**`.

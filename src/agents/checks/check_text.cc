@@ -3,16 +3,14 @@
 #include <algorithm>
 
 #include "agents/llm/shortened.h"
+#include "base/split.h"
 
 namespace ez::agents::checks {
 
 std::vector<std::string_view> lines_of(std::string_view text) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    lines.push_back(text.substr(0, end));
-    if (lines.back().ends_with('\r')) lines.back().remove_suffix(1);
-    text.remove_prefix(std::min(end + 1, text.size()));
+  std::vector<std::string_view> lines = split_ended<std::string_view>(text, '\n');
+  for (std::string_view& line : lines) {
+    if (line.ends_with('\r')) line.remove_suffix(1);
   }
   return lines;
 }

@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "agents/sandbox/files.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -41,12 +42,8 @@ bool is_object_id(std::string_view text) {
 std::string object_format(std::string_view id) { return id.size() == 64 ? "sha256" : "sha1"; }
 
 std::vector<std::string> split_lines(std::string_view text) {
-  std::vector<std::string> lines;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    if (end > 0) lines.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  std::vector<std::string> lines = split_ended(text, '\n');
+  std::erase(lines, "");
   return lines;
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agents/sandbox/process.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -36,23 +37,13 @@ bool lists(std::string_view list, std::string_view word) {
   return false;
 }
 
-std::vector<std::string_view> words_of(std::string_view line) {
-  std::vector<std::string_view> words;
-  while (!line.empty()) {
-    const std::size_t space = line.find(' ');
-    words.push_back(line.substr(0, space));
-    line = space == std::string_view::npos ? std::string_view() : line.substr(space + 1);
-  }
-  return words;
-}
-
 // /proc/self/mountinfo, proc(5): … root(3) mountpoint(4) options(5) [tags…] "-" type source super-options.
 // Where the hierarchy is mounted, "" when it is not or only a part of it is.
 std::string mount_point(bool version_2) {
   std::ifstream file("/proc/self/mountinfo");
   std::string line;
   for (int i = 0; i < kMaxLines && std::getline(file, line); ++i) {
-    const std::vector<std::string_view> words = words_of(line);
+    const std::vector<std::string_view> words = split_ended<std::string_view>(line, ' ');
     std::size_t dash = 6;
     while (dash < words.size() && words[dash] != "-") ++dash;
     if (dash + 3 >= words.size() || words[3] != "/") continue;

@@ -17,6 +17,7 @@
 
 #include "agents/sandbox/files.h"
 #include "agents/workspace/spool.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -186,18 +187,6 @@ Error failed(const GitCall& call, const std::string& what) {
 // Of the repository's configuration, what is asked for later.
 constexpr std::string_view kKnownSettings[] = {"commit.gpgsign", "core.worktree", "ez.cache", "lfs.storage"};
 
-std::vector<std::string> lines_of(const std::string& text) {
-  std::vector<std::string> lines(1);
-  for (const char c : text) {
-    if (c == '\n') {
-      lines.emplace_back();
-    } else {
-      lines.back() += c;
-    }
-  }
-  return lines;
-}
-
 std::string user_name(uid_t id) {
   passwd entry{};
   passwd* found = nullptr;
@@ -292,7 +281,7 @@ Result<Git> Git::open(const std::string& repository) {
   // Four lines: two folders, whether it is a working tree, and where in it.
   EZ_ASSIGN(const std::string all,
             ask({"--git-common-dir", "--git-dir", "--is-inside-work-tree", "--show-prefix"}));
-  const std::vector<std::string> lines = lines_of(all);
+  const std::vector<std::string> lines = split_between(all, '\n');
   char resolved[PATH_MAX];
   if (lines.size() == 4 && ::realpath(repository.c_str(), resolved) != nullptr) {
     git.common_dir_ = lines[0];

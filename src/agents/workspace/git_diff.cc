@@ -2,17 +2,11 @@
 
 #include <algorithm>
 
+#include "base/split.h"
+
 namespace ez::agents {
 
-std::vector<std::string> split_zero(std::string_view text) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\0'), text.size());
-    parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return parts;
-}
+std::vector<std::string> split_zero(std::string_view text) { return split_ended(text, '\0'); }
 
 // `git diff-tree -r -z`: ":<mode> <mode> <blob> <blob> <letter>", NUL, path, NUL.
 Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before, const std::string& after) {

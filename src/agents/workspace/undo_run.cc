@@ -7,21 +7,12 @@
 #include "agents/sandbox/files.h"
 #include "agents/workspace/file_lock.h"
 #include "agents/workspace/workspace.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
 
 std::string short_id(const std::string& commit) { return commit.substr(0, 12); }
-
-std::vector<std::string> parts_of(const std::string& text, char separator) {
-  std::vector<std::string> parts;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(separator, at), text.size());
-    parts.push_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return parts;
-}
 
 Error refused(const std::string& what, const std::string& hint = "") {
   return hint.empty() ? Error(Code::RollbackRefused, what) : Error(Code::RollbackRefused, what, hint);
@@ -89,10 +80,10 @@ class Undoing {
                       "^" + merges_.back().before};
     list.max_output_bytes = kMaxMergeListBytes;
     EZ_ASSIGN(const std::string text, git_.text(list));
-    const std::vector<std::string> parts = parts_of(text, '\0');
+    const std::vector<std::string> parts = split_ended(text, '\0');
     constexpr std::string_view kTakenBack = "This reverts commit ", kUndoes = "Ez-Undoes: ";
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
-      for (const std::string& line : parts_of(parts[i + 1], '\n')) {
+      for (const std::string& line : split_ended(parts[i + 1], '\n')) {
         if (line.starts_with(kUndoes)) undone_[line.substr(kUndoes.size())] = parts[i];
         if (!line.starts_with(kTakenBack)) continue;
         const std::string back = line.substr(kTakenBack.size(), line.find('.') - kTakenBack.size());
@@ -113,7 +104,7 @@ class Undoing {
     call.index_file = place_.path() + "/index";
     call.arguments = {"merge-tree", "--write-tree", "--no-messages", "-z", "--name-only", head, undone};
     EZ_ASSIGN(const ProcessOutcome outcome, git_.run(call));
-    std::vector<std::string> parts = parts_of(outcome.out, '\0');
+    std::vector<std::string> parts = split_ended(outcome.out, '\0');
     if (outcome.exit_code > 1 || parts.empty())
       return Error(Code::GitFailed, "git merge-tree " + head + " " + undone + ": " + outcome.err);
     if (outcome.exit_code == 0) return Merged{parts[0], {}};
@@ -206,7 +197,7 @@ class Undoing {
     list.input = result_.before + "\n^" + merge.commit + "\n";
     for (const RunMerge& own : merges_) list.input += "^" + own.work + "\n";
     EZ_ASSIGN(const std::string text, git_.text(list));
-    const std::vector<std::string> parts = parts_of(text, '\0');
+    const std::vector<std::string> parts = split_ended(text, '\0');
     std::vector<std::string> out;
     for (std::size_t i = 0; i + 2 < parts.size(); i += 3) {
       EZ_ASSIGN(const bool clean_after, is_clean(parts[i], place + 1));
@@ -223,7 +214,7 @@ class Undoing {
     const std::string& begin = merges_.back().before;
     EZ_ASSIGN(const std::string since,
               git_.text({"rev-list", "--first-parent", begin + ".." + result_.before}));
-    std::vector<std::string> all = parts_of(since, '\n');
+    std::vector<std::string> all = split_ended(since, '\n');
     std::sort(own.begin(), own.end());
     std::sort(all.begin(), all.end());
     if (own != all) return {};

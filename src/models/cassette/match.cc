@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "base/sha256.h"
+#include "base/split.h"
 #include "base/utf8.h"
 #include "models/cassette/codec.h"
 
@@ -24,16 +25,6 @@ constexpr std::string_view kAlwaysIgnored[] = {
 
 Error bad_rules(std::string_view what) {
   return {Code::CassetteDamaged, "the rules of the cassette: " + std::string(what)};
-}
-
-std::vector<std::string> split(std::string_view text) {
-  std::vector<std::string> out;
-  while (true) {
-    const std::size_t dot = text.find('.');
-    out.emplace_back(text.substr(0, dot));
-    if (dot == std::string_view::npos) return out;
-    text.remove_prefix(dot + 1);
-  }
 }
 
 }  // namespace
@@ -59,7 +50,7 @@ Result<MatchRules> MatchRules::parse(const Value& rules) {
         return bad_rules(key + ": texts of at most 1000 bytes are wanted");
       }
       if (key == "ignore") {
-        out.ignore_.push_back(split(each.as_string()));
+        out.ignore_.push_back(split_between(each.as_string(), '.'));
         continue;
       }
       re2::RE2::Options options;

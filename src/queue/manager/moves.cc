@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/split.h"
 #include "queue/topic.h"
 
 namespace ez::queue {
@@ -12,16 +13,6 @@ std::pair<std::string_view, std::string_view> namespace_and_words(std::string_vi
   const std::size_t slash = pattern.find('/');
   if (slash == std::string_view::npos) return {"", pattern};
   return {pattern.substr(0, slash), pattern.substr(slash + 1)};
-}
-
-std::vector<std::string_view> words_of(std::string_view text) {
-  std::vector<std::string_view> out;
-  while (true) {
-    const std::size_t dot = text.find('.');
-    out.push_back(text.substr(0, dot));
-    if (dot == std::string_view::npos) return out;
-    text.remove_prefix(dot + 1);
-  }
 }
 
 // The rules after a move; `held` makes it one that is under way.
@@ -118,8 +109,8 @@ bool overlap(std::string_view one, std::string_view other) {
   const auto [space_a, text_a] = namespace_and_words(one);
   const auto [space_b, text_b] = namespace_and_words(other);
   if (space_a != space_b) return false;
-  const std::vector<std::string_view> a = words_of(text_a);
-  const std::vector<std::string_view> b = words_of(text_b);
+  const std::vector<std::string_view> a = split_between<std::string_view>(text_a, '.');
+  const std::vector<std::string_view> b = split_between<std::string_view>(text_b, '.');
   // possible[i][j]: what follows word i of one and word j of the other can be the same.
   std::vector<std::vector<char>> possible(a.size() + 1, std::vector<char>(b.size() + 1, 0));
   for (std::size_t i = a.size() + 1; i-- > 0;) {
