@@ -27,6 +27,8 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Assertions of the house (EZ_CHECK) stay on in every build; NDEBUG only silences third-party ones.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG")
+# Without this GCC inlines no function of position-independent code that has a name outside of its file.
+add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-fno-semantic-interposition>)
 # Not optimised: that halves the build, and the unit tests take a minute longer only.
 set(CMAKE_CXX_FLAGS_SANITIZE "-O0 -g1 -fno-omit-frame-pointer")
 
@@ -102,6 +104,10 @@ foreach(module base expression protocol orchestration core fleet telemetry secur
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()
+endforeach()
+# Every request passes through these, and they are small: more inlining pays here, and costs the build little.
+foreach(module base protocol http)
+  target_compile_options(ez_${module} PRIVATE $<$<CONFIG:RelWithDebInfo>:-O3>)
 endforeach()
 if(EZ_TESTS)
   foreach(dir tests bench)

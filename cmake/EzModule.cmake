@@ -1,4 +1,4 @@
-# ez_module(<name> TIER <n> [DEPS <module>...] [LIBS <lib>...] [PROTO <file.proto>...])
+# ez_module(<name> TIER <n> [DEPS <module>...] [LIBS <lib>...] [TEST_LIBS <lib>...] [PROTO <file.proto>...])
 #
 # One folder of src/ becomes one static library `ez_<name>`. Its sources are all *.cc of the folder, its tests all
 # *_test.cc (one program `<name>_tests`). Each module has an include root of its own that holds only its own folder,
@@ -39,7 +39,7 @@ function(ez_unity out target)
 endfunction()
 
 function(ez_module name)
-  cmake_parse_arguments(M "" "TIER" "DEPS;LIBS;PROTO" ${ARGN})
+  cmake_parse_arguments(M "" "TIER" "DEPS;LIBS;TEST_LIBS;PROTO" ${ARGN})
   if(NOT DEFINED M_TIER)
     message(FATAL_ERROR "ez_module(${name}): TIER is missing")
   endif()
@@ -93,7 +93,7 @@ function(ez_module name)
     ez_unity(units ${name}_tests ${tests})
     add_executable(${name}_tests ${units})
     ez_use_modules(${name}_tests ${name} ${M_DEPS})
-    target_link_libraries(${name}_tests PRIVATE GTest::gmock GTest::gtest_main)
+    target_link_libraries(${name}_tests PRIVATE GTest::gmock GTest::gtest_main ${M_TEST_LIBS})
     # Unit tests run under the sanitizers; in the release build they only have to be built quickly.
     target_compile_options(${name}_tests PRIVATE $<$<CONFIG:RelWithDebInfo>:-O0;-g0>)
     ez_add_test(${name}_tests)
