@@ -7,6 +7,7 @@ import subprocess
 import unittest
 import zlib
 from contextlib import closing
+from pathlib import Path
 from unittest import mock
 
 import harness
@@ -23,6 +24,14 @@ tasks:
 """ + "".join(f"""  - {{id: gate{n}, dependencies: [work{n - 1}], approval: {{message: next}}}}
   - {{id: work{n}, dependencies: [gate{n}], workspace: write, run: echo {n} > {n}, verify: test -s {n}}}
 """ for n in (1, 2, 3))
+UNDER_WAY = """name: held
+inputs: {repo: {type: git}}
+repository: ${{ inputs.repo }}
+branch: result
+defaults: {on_failure: fail}
+tasks:
+""" + "".join(f"""  - {{id: {name}, workspace: write, run: 'echo $EZ_ATTEMPT > {name}; until rm go; do sleep 0.1; done 2> /dev/null'}}
+""" for name in ("kept", "handed"))
 
 
 class UpgradeCase(unittest.TestCase):
@@ -153,6 +162,34 @@ class TwoVersions(UpgradeCase):
         self.json("downgrade", "--yes")
         self.server.binary = PREVIOUS
         self.assertEqual(self.server.start().call("GET", "/v1/runs/r1/tasks/gate2")["state"], "approval")
+
+    def test_tasks_under_way_outlive_the_replacement_of_server_and_worker(self) -> None:
+        def worker_of(binary: str, name: str) -> Worker:
+            with mock.patch.object(harness, "EZ", binary):
+                worker = Worker(self.server, name, 3, self.box.root / name).start()
+            self.addCleanup(worker.stop)
+            return worker
+
+        def place_of(task: str, worker: Worker) -> Path:
+            return wait_until(lambda: list(worker.workspaces.glob(f"*/*/{task}")), f"{task} at {worker.name}", 180)[0].parent
+
+        repository = make_repository(self.box.root / "repo")
+        self.server.binary = PREVIOUS
+        self.server.start().register(UNDER_WAY)
+        old = worker_of(PREVIOUS, "old")
+        run = self.server.start_run("held", {"repo": str(repository)})
+        kept = place_of("kept", old)
+        place_of("handed", old)
+        self.server.stop()
+        self.server.binary, self.server.listen = EZ, self.server.url.removeprefix("http://")
+        self.server.start()
+        (kept / "go").touch()
+        wait_until(lambda: self.server.call("GET", f"/v1/runs/{run}/tasks/kept")["state"] == "succeeded", "kept", 180)
+        new = worker_of(EZ, "new")
+        old.stop()
+        (place_of("handed", new) / "go").touch()
+        self.assertEqual(self.server.wait_for_run(run)["state"], "succeeded")
+        self.assertEqual(git(repository, "show", "result:kept", "result:handed"), "1\n2\n")
 
 
 if __name__ == "__main__":
