@@ -28,6 +28,7 @@
 #include "app/retention_rules.h"
 #include "app/served_types.h"
 #include "app/server_tls.h"
+#include "app/service_manager.h"
 #include "app/stores.h"
 #include "base/json.h"
 #include "base/random.h"
@@ -386,6 +387,7 @@ class Running final : public Role {
 
 void say_ready(const cli::ServeOptions& options, const std::string& url) {
   EZ_LOG(kInfo, "up", "ready", {"url", url}, {"data", options.data}, {"version", options.version});
+  tell_service_manager_ready();
   if (options.report_fd >= 0) {
     report(options.report_fd, "ready " + url);
   } else {

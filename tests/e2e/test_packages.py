@@ -3,12 +3,15 @@ import gzip
 import json
 import os
 import re
+import shlex
 import shutil
+import socket
 import subprocess
 import tarfile
 import unittest
 from pathlib import Path
 
+from arm64_machine import on_arm64
 from conda import conda_prefix
 from harness import EZ, ROOT, Sandbox, Server, Worker
 from root_file_systems import MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside
@@ -28,6 +31,32 @@ mkfifo /tmp/ready
 EZ_OPTIONS='--listen 127.0.0.1:0' start server > /tmp/ready &
 read < /tmp/ready
 start worker >&2 &
+"""
+# What docs/operate/packages.md says of them, with systemd.
+LIFE_OF_SERVICES = """
+pid() { systemctl show --value -p MainPID ez-$1; }
+job() {
+  install -d -o ez /srv/ez
+  sudo -u ez TMPDIR=/srv/ez EZ_DATA=/var/lib/ez bash -ec "$MAIN_JOB" > /tmp/made
+  echo "$1: $(xargs < /tmp/made) on $(uname -m)"
+}
+dpkg --install /mnt/*.deb
+systemctl enable --now ez-server ez-worker
+job installed
+echo "restarts of the worker: $(systemctl show --value -p NRestarts ez-worker)"
+systemctl list-dependencies --plain multi-user.target | grep -c ez- | sed 's/^/start with the machine: /'
+server=$(pid server) worker=$(pid worker)
+dpkg --install /mnt/*.deb
+test $server != $(pid server) -a $worker != $(pid worker)
+job upgraded
+server=$(pid server)
+kill -9 $server
+until test $(pid server) != $server && systemctl is-active ez-server; do sleep 1; done
+job killed
+sudo -u ez ez ps --all --json --data /var/lib/ez | grep -o '"state": *"succeeded"' | wc -l | sed 's/^/runs that it knows: /'
+dpkg --purge ez-aigent
+test -d /var/lib/ez/log -a ! -L /etc/systemd/system/multi-user.target.wants/ez-server.service
+echo "purged: $(pid server) $(pid worker)"
 """
 
 
@@ -85,6 +114,19 @@ class Declarations(unittest.TestCase):
             said = subprocess.run(["systemd-analyze", "verify", "--man=no", unit], capture_output=True, text=True, check=True)
             self.assertNotIn(name, said.stderr)
             output_of(["systemd-analyze", "security", "--offline=yes", f"--threshold={exposure}", unit], box.root)
+
+    def test_the_server_tells_its_service_manager_when_it_is_ready(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        for name in (str(box.root / "notify"), f"@{box.root}"):
+            with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
+                manager.bind(name.replace("@", "\0"))
+                manager.settimeout(60)
+                server = Server(box.data, wrapper=["env", f"NOTIFY_SOCKET={name}"])
+                self.addCleanup(server.stop)
+                server.start()
+                self.assertEqual(manager.recv(100), b"READY=1")
+                server.stop()
 
     def test_compose_takes_its_file(self) -> None:
         compose = next(path for path in conda_prefix("docker-compose").rglob("docker-compose") if path.is_file())
@@ -167,6 +209,15 @@ class Emulated(unittest.TestCase):
         server.kill()
         server.binary = EZ
         self.assertEqual(server.start().run("r1")["state"], "succeeded")
+
+    def test_the_services_of_the_deb_on_a_machine_of_their_own(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        deb, = Path(ROOT, CROSS_PACKAGES).glob("ez-aigent_*.deb")
+        console = on_arm64(box.root, deb, f"MAIN_JOB={shlex.quote(MAIN_JOB)}\n{LIFE_OF_SERVICES}")
+        for line in (*(f"{after}: main job on aarch64" for after in ("installed", "upgraded", "killed")),
+                     "restarts of the worker: 0", "start with the machine: 2", "runs that it knows: 3", "purged: 0 0"):
+            self.assertTrue(f"\n{line}\n" in console, f"no line '{line}' in:\n{console[-12000:]}")
 
 
 if __name__ == "__main__":

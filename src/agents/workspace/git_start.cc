@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <vector>
 
 namespace ez::agents {
@@ -15,9 +16,13 @@ Status check_rights(const Git& git) {
   for (const char* part : {"", "/objects", "/refs"}) {
     const std::string path = git.common_dir() + part;
     if (::access(path.c_str(), F_OK) != 0 || ::access(path.c_str(), W_OK | X_OK) == 0) continue;
-    return Error(Code::RepositoryInvalid,
-                 "ez may not write into " + path + ", where the work of a run is kept",
-                 "Give the user that runs ez the right to write there, or run ez as the repository's owner.");
+    const bool read_only = errno == EROFS;
+    return Error(
+        Code::RepositoryInvalid, "ez may not write into " + path + ", where the work of a run is kept",
+        read_only
+            ? "For ez that file system is read-only. The services of its package write only below /srv; name "
+              "another place with ReadWritePaths= in `systemctl edit`."
+            : "Give the user that runs ez the right to write there, or run ez as the repository's owner.");
   }
   return {};
 }
