@@ -74,7 +74,6 @@ class Scanner {
     }
   }
 
-  // Unlike a temporary, a named node takes the way of push_back() that is inlined.
   void add(const Node& node) {
     nodes_.push_back(node);
     ++count_;
