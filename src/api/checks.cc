@@ -2,6 +2,7 @@
 #include "api/context.h"
 #include "api/task_control.h"
 #include "base/json.h"
+#include "core/final_check.h"
 #include "engine/work_item.h"
 
 namespace ez::api {
@@ -25,6 +26,7 @@ Result<Value> check_view(const core::Run& run, std::uint32_t index, std::size_t&
                           {"commit", detail.commit.empty() ? Value() : Value(detail.commit)},
                           {"merged_head", Value(detail.head)},
                           {"merge_check", verdict.ok() ? *verdict : Value()},
+                          {"final_check", core::final_verdict(task)},
                           {"work", std::move(work)}});
 }
 

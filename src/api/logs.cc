@@ -237,7 +237,12 @@ Status append_log(Context& context, Request& request, const DeferredPtr& answer)
                                                   std::to_string(id.attempt) + " of that task"));
       return;
     }
-    transfer(context, answer, [&context, answer, id, offset, bytes] {
+    // A final check writes into the log of an attempt that is over. For a task that was taken over from an
+    // earlier run, that is the log of its first attempt here.
+    const core::Run* owner = state.find_run(id.run);
+    const bool reopens = owner != nullptr && (owner->final_check || owner->resumed_from.valid());
+    transfer(context, answer, [&context, answer, id, offset, bytes, reopens] {
+      if (reopens) (void)context.services.logs.reopen(id);  // the append says what is wrong
       const auto appended = context.services.logs.append(id, static_cast<std::uint64_t>(offset), *bytes);
       if (appended.ok()) {
         context.open_logs.opened(id);

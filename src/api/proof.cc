@@ -51,6 +51,7 @@ Result<Value> proven_change(const core::Run& run, std::uint32_t index, const Tas
                           {"verify", or_null(item.verify)},
                           {"evidence", stored_evidence(detail.evidence)},
                           {"merge_check", stored_evidence(detail.merge_evidence)},
+                          {"final_check", stored_evidence(detail.final_evidence)},
                           {"agent_type", item.agent_type},
                           {"resolver", detail.resolution ? Value(detail.resolution->agent_type) : Value()},
                           {"models", Value::List(spent.models.begin(), spent.models.end())},

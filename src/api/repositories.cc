@@ -5,11 +5,13 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "agents/mirror/bare.h"
 #include "agents/mirror/bundle.h"
 #include "agents/mirror/own_folders.h"
 #include "agents/remote/served_repository.h"
 #include "agents/workspace/linked_content.h"
 #include "agents/workspace/spool.h"
+#include "base/fields.h"
 #include "base/future.h"
 #include "base/sha256.h"
 #include "security/confinement.h"
@@ -22,6 +24,8 @@ namespace {
 using security::Permission;
 
 constexpr std::uint64_t kMaxFetchRequestBytes = 8 << 20;
+constexpr std::size_t kMaxBranchBytes = 1024;
+constexpr std::size_t kMaxCommitBytes = 64;
 constexpr std::uint64_t kMaxPushedBytes = 4ULL << 30;
 
 struct RepositoryLease {
@@ -55,7 +59,11 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
   out.work.origin = out.run.origin;
   out.work.branch = "ez/" + to_text(run->id) + "/" + lease.task_key + "." + std::to_string(lease.attempt);
   out.work.writes = mode == orchestration::WorkspaceMode::kWrite;
-  if (lease.merge) {
+  out.work.task = lease.task_key;
+  if (task.rechecks) {
+    out.work.writes = false;
+    out.work.merge_commit = run->final_check->commit;
+  } else if (lease.merge) {
     const core::TaskDetail& detail = task.get();
     out.work.merge_branch = detail.branch;
     out.work.merge_commit = detail.commit.empty() ? "refs/heads/" + detail.branch : detail.commit;
@@ -189,6 +197,54 @@ Status confirm_repository_lease(engine::Engine& engine, Fence fence) {
   return {};
 }
 
+// Blocks until the log has the landing.
+agents::RecordMerge merge_recorder(engine::Engine& engine, Fence fence) {
+  return [&engine, fence](const std::string& branch, const std::string& head) -> Status {
+    core::pb::Command command;
+    core::pb::LandMerge& landing = *command.mutable_land_merge();
+    landing.set_fence(fence.value);
+    landing.set_branch(branch);
+    landing.set_head(head);
+    const auto ask = [&](auto done) { engine.propose(std::move(command), std::move(done)); };
+    const Result<core::Reply> reply = future_of<core::Reply>(ask).get();
+    if (!reply.ok()) return reply.error();
+    return reply->error ? Status(*reply->error) : Status();
+  };
+}
+
+Status land_merge(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body);
+  const std::string branch = fields.need_line("branch", kMaxBranchBytes);
+  const std::string before = fields.line("before", kMaxCommitBytes);
+  const std::string head = fields.line("head", kMaxCommitBytes);
+  const bool record_only = fields.flag("record_only", false);
+  EZ_TRY(fields.done());
+  if (!before.empty() && !agents::is_object_id(before))
+    return Error(Code::RequestInvalid, "before: must be a commit");
+  if (!agents::is_object_id(head) && !(record_only && head.empty()))
+    return Error(Code::RequestInvalid, "head: must be a commit");
+  const auto step = [=, &context](const RepositoryLease& lease) -> Status {
+    const agents::RecordMerge record = merge_recorder(context.services.engine, lease.fence);
+    EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
+    std::string_view result = "not_here";
+    if (!there.place.empty()) {
+      if (record_only)
+        return Error(Code::PermissionDenied, "the server moves the branches of this repository");
+      EZ_ASSIGN(const auto served, open_leased(context, lease));
+      EZ_ASSIGN(const bool moved, served.land_merge(branch, before, head, record));
+      result = moved ? "moved" : "outdated";
+    } else if (record_only) {
+      EZ_TRY(record(branch, head));
+      result = "recorded";
+    }
+    answer->json(200, Value(Value::Map{{"result", result}}));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
 Status receive_pack(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const auto body, open_request_body(request));
@@ -196,7 +252,8 @@ Status receive_pack(Context& context, Request& request, const DeferredPtr& answe
     EZ_ASSIGN(const auto served, open_leased(context, lease));
     EZ_TRY(record_transfer(context, answer, lease, "repository.push"));
     const auto still_leased = [&] { return confirm_repository_lease(context.services.engine, lease.fence); };
-    EZ_ASSIGN(std::string report, served.receive_pack(body->get(), still_leased));
+    EZ_ASSIGN(std::string report, served.receive_pack(body->get(), still_leased,
+                                                      merge_recorder(context.services.engine, lease.fence)));
     answer->responder().bytes(200, "application/x-git-receive-pack-result", std::move(report));
     return {};
   };
@@ -325,6 +382,8 @@ void add_repository_routes(Router& router, Context& context) {
        get_large_file},
       {Method::kPut, "/v1/work/repository/lfs/{sha256}", Permission::kAgentWork, "Store a large file",
        put_large_file, kMaxPushedBytes, BodyMode::kFile},
+      {Method::kPost, "/v1/work/repository/merge", Permission::kAgentWork,
+       "Move the run's branch to a merge that has passed its check", land_merge},
       {Method::kPost, "/v1/work/repository/parts", Permission::kAgentWork,
        "Bring a merge into each repository of its run", show_repository_parts},
       {Method::kGet, "/v1/runs/{run}/bundle", Permission::kRunRead,

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <cstdlib>
 #include <deque>
@@ -288,6 +289,7 @@ class RunFollower {
       const auto view = fetch ? api_.get(run_target(run_)) : Result<Value>(Value());
       look_for_agents();
       look_for_people();
+      look_for_final_check();
       look_ahead();
       lock.lock();
       if (fetch && view.ok()) take_details(*view);
@@ -338,6 +340,26 @@ class RunFollower {
     if (!view.ok() || !stands_still(api_, *view)) return;
     std::lock_guard lock(mutex_);
     stands_ = true;
+    signals_.wake();
+  }
+
+  // No event tells of it, and no task is at work meanwhile.
+  void look_for_final_check() {
+    {
+      std::lock_guard lock(mutex_);
+      const auto rests = [](const TaskPicture& task) {
+        return is_done(task.state) || task.state == "waiting";
+      };
+      if (choice_.show == FollowChoice::Show::kNothing || picture_.state != "running" ||
+          !std::ranges::all_of(picture_.tasks, rests))
+        return;
+    }
+    const auto view = api_.get(run_target(run_, "?tasks=false"));
+    const Value* check = view.ok() ? view->find("final_check") : nullptr;
+    if (check == nullptr || check->string_or("state", "") != "running") return;
+    const std::string commit(check->string_or("commit", ""));
+    if (std::exchange(told_final_tree_, commit) == commit) return;
+    note(stamped("the checks of the merged tasks run on the final tree " + printable(commit.substr(0, 12))));
     signals_.wake();
   }
 
@@ -434,6 +456,7 @@ class RunFollower {
   // Of the thread that looks closer:
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
+  std::string told_final_tree_;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_ = kFirstForecastMs;
   Dangers dangers_ = choice_.told_dangers;

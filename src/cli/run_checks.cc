@@ -9,6 +9,7 @@
 
 #include "agents/attempt/attempt.h"
 #include "agents/attempt/environments.h"
+#include "agents/attempt/final_check.h"
 #include "agents/workspace/run_merges.h"
 #include "base/json.h"
 #include "cli/api_artifacts.h"
@@ -61,6 +62,7 @@ struct Check {
   std::string commit;  // the work
   std::string head;    // of the branch after the merge, as recorded
   protocol::WorkItem work;
+  std::string superseded_by;
   std::string at;       // the commit whose tree is checked; empty: there is none
   std::string verdict;  // passed, failed, unchecked, missing
   std::string why;      // of failed and missing: "CODE: message"
@@ -76,14 +78,6 @@ struct Place {
   std::string head;  // of what is tested; of the run's branch when tasks are validated, empty: it is gone
 };
 
-// Codes that are a verdict about the work; any other keeps this machine from checking at all.
-bool is_verdict(std::string_view code) {
-  constexpr std::string_view kVerdicts[] = {"VERIFY_FAILED", "COMMAND_TIMEOUT", "OUTPUT_LIMIT",
-                                            "MEMORY_LIMIT",  "PROCESS_LIMIT",   "DISK_LIMIT",
-                                            "CPU_LIMIT"};
-  return std::find(std::begin(kVerdicts), std::end(kVerdicts), code) != std::end(kVerdicts);
-}
-
 Result<std::vector<Check>> read_checks(const Value::List& items, const std::string& run,
                                        const std::vector<std::string>& tasks) {
   std::vector<Check> checks;
@@ -93,6 +87,8 @@ Result<std::vector<Check>> read_checks(const Value::List& items, const std::stri
     check.task = item.string_or("task", "");
     check.commit = item.string_or("commit", "");
     check.head = item.string_or("merged_head", "");
+    if (const Value* last = item.find("final_check"))
+      check.superseded_by = last->string_or("superseded_by", "");
     if (!tasks.empty()) {
       // A for_each is meant with all of its instances.
       const auto wanted = std::find_if(tasks.begin(), tasks.end(), [&](const std::string& task) {
@@ -185,7 +181,10 @@ Status choose_commits(const agents::Git& git, const Arguments& arguments, const 
         place.repository + " has no " + (arguments.has("at") ? "commit " + at : "branch " + place.branch),
         "Give the commit or the branch that is to be tested: --at main.");
   }
-  for (Check& check : checks) check.at = place.head;
+  for (Check& check : checks) {
+    check.at = place.head;
+    if (!check.superseded_by.empty()) check.verdict = "unchecked";
+  }
   return {};
 }
 
@@ -289,7 +288,7 @@ class Checker {
       check.verdict = "passed";
       return {};
     }
-    if (!is_verdict(result.error_code)) {
+    if (!agents::is_check_verdict(result.error_code)) {
       const CodeInfo* code = find_code(result.error_code);
       return Error(code == nullptr ? Code::Internal : code->code, result.error_message)
           .in("the check of " + check.task);
@@ -310,7 +309,11 @@ class Checker {
       session_.out << "  " << padded(duration_text(check.duration_ms), 6) << "  on "
                    << check.at.substr(0, 12);
     }
-    if (check.verdict == "unchecked") session_.out << "  it has no verify";
+    if (check.verdict == "unchecked") {
+      session_.out << (check.superseded_by.empty()
+                           ? "  it has no verify"
+                           : "  " + printable(check.superseded_by) + " supersedes it");
+    }
     if (!check.why.empty()) session_.out << "  " << printable(check.why);
     session_.out << "\n";
     if (check.verdict == "failed" && !arguments_.has("verbose")) {

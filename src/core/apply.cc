@@ -40,6 +40,9 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
     case pb::Command::kReportResult:
       apply_report_result(context, command.report_result());
       break;
+    case pb::Command::kLandMerge:
+      apply_land_merge(context, command.land_merge());
+      break;
     case pb::Command::kExpireLeases:
       apply_expire_leases(context, command.expire_leases());
       break;

@@ -5,7 +5,9 @@
 #include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/delay.h"
+#include "core/final_check.h"
 #include "core/held_work.h"
+#include "core/merges.h"
 #include "core/progress.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
@@ -199,6 +201,7 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
   switch (command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
       detail->head = command.head();
+      detail->head_index = 0;
       detail->merge_evidence = command.evidence();
       detail->conflict.clear();
       run.head = command.head();
@@ -226,7 +229,9 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
 }  // namespace
 
 void end_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
-  if (lease.merge) {
+  if (run.tasks[lease.task].rechecks) {
+    end_final_check(context, run, lease.task, command, lost(command));
+  } else if (lease.merge) {
     merged(context, run, lease.task, command);
   } else {
     executed(context, run, lease, command);

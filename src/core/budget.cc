@@ -71,7 +71,7 @@ void free_reserve(Context& context, Run& run, const Lease& lease) {
 // What could be lent to the lease of a merge.
 std::int64_t lendable(const Run& run, const Lease& lease) {
   const auto& resolver = run.definition_of(run.tasks[lease.task]).resolver;
-  if (!lease.merge || !resolver || run.budget_microusd == 0) return 0;
+  if (!lease.merge || !resolver || run.budget_microusd == 0 || run.tasks[lease.task].rechecks) return 0;
   const std::int64_t free = run.budget_microusd - run.cost_microusd - run.reserved_microusd;
   const std::int64_t cap = resolver->budget_microusd.value_or(kMaxCost) - lease.lent_microusd;
   return std::max<std::int64_t>(std::min(free, cap), 0);

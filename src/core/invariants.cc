@@ -6,6 +6,7 @@
 #include "core/compensation.h"
 #include "core/conversation.h"
 #include "core/family.h"
+#include "core/final_check.h"
 #include "core/ready.h"
 #include "core/selection.h"
 
@@ -54,7 +55,7 @@ class Scan {
     expect(!is_terminal(run.state), name + " is over but still live");
     // Before the next compensation agents have to stop what was cancelled, or a person to resume the run.
     const bool stops = rolls_back(run) && (run.state == RunState::kPaused || is_stopping(state_, run));
-    expect(run.open > 0 || stops, name + " has nothing open but is live");
+    expect(run.open > 0 || stops || is_checking(run), name + " has nothing open but is live");
     check_rollback(run, name);
     std::array<std::uint32_t, kTaskStates> counts{};
     std::uint32_t open = 0;
@@ -65,8 +66,9 @@ class Scan {
       if (!is_terminal(task.state)) ++open;
       check_task(run, i, task, name + "/" + run.key_of(task));
       // Every open task but those that wait for others must be somewhere from where it will go on.
-      can_move = can_move || (!is_terminal(task.state) && task.state != TaskState::kWaiting &&
-                              task.state != TaskState::kExpanded && task.state != TaskState::kMergeQueued);
+      can_move = can_move || task.rechecks ||
+                 (!is_terminal(task.state) && task.state != TaskState::kWaiting &&
+                  task.state != TaskState::kExpanded && task.state != TaskState::kMergeQueued);
     }
     expect(counts == run.counts, name + ": counts by state are wrong");
     expect(open == run.open, name + ": the count of open tasks is wrong");
@@ -145,7 +147,13 @@ class Scan {
   }
 
   void check_task(const Run& run, std::uint32_t index, const Task& task, const std::string& name) {
-    const bool leased = holds_agent(task.state);
+    const bool leased = task.is_leased();
+    const bool its_turn = is_checking(run) && run.final_check->repairing.empty() &&
+                          run.final_check->pending.back().front() == run.key_of(task);
+    expect(task.rechecks == its_turn && (!its_turn || task.state == TaskState::kSucceeded),
+           name + ": it and the final check of its run disagree");
+    expect(task.get().landing_head.empty() || task.state == TaskState::kMerging,
+           name + " lands a merge without a lease");
     expect(leased == task.fence.valid(), name + ": lease and state disagree");
     if (leased) {
       const auto lease = state_.leases.find(task.fence);
@@ -167,7 +175,7 @@ class Scan {
     const bool active = run.state == RunState::kRunning;
     if (task.state == TaskState::kReady && task.get().selection) {
       if (active) check_selected(run, index, name);
-    } else if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady) {
+    } else if (task.state == TaskState::kReady || task.waits_for_merger()) {
       const auto merge = state_.class_ids.find("merge");
       const bool known = task.state == TaskState::kReady || merge != state_.class_ids.end();
       expect(known || !active, name + ": merges have no class");
@@ -185,7 +193,7 @@ class Scan {
         if (!is_terminal(run.tasks[dependency].state)) ++missing;
       }
       expect(missing == task.missing, name + ": missing dependencies are counted wrongly");
-      expect(missing > 0 || !run.admitted, name + " waits for nothing");
+      expect(missing > 0 || !run.admitted || waits_for_final_check(run, index), name + " waits for nothing");
     }
     if (task.state == TaskState::kExpanded) {
       for (std::uint32_t i = 0; i < task.child_count; ++i) {

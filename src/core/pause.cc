@@ -18,7 +18,7 @@ std::array<const Pause*, 3> pauses_of(const State& state, const Run& run, const 
     return found == state.pauses.end() ? nullptr : &found->second;
   };
   const WorkflowVersion& workflow = *run.workflow;
-  const bool merge = task.state == TaskState::kMergeReady;
+  const bool merge = task.waits_for_merger();
   out[0] = find(PauseKind::kNamespace, "", workflow.namespace_name);
   out[1] = find(PauseKind::kWorkflow, workflow.namespace_name, workflow.definition->name);
   out[2] = find(PauseKind::kAgentType, "", merge ? serving_type("merge") : agent_need(run, task).type);

@@ -5,6 +5,8 @@
 #include "base/json.h"
 #include "core/budget.h"
 #include "core/compensation.h"
+#include "core/final_check.h"
+#include "core/merges.h"
 #include "core/rate.h"
 #include "core/ready.h"
 #include "core/schedule.h"
@@ -495,6 +497,7 @@ void fail_task(Context& context, Run& run, std::uint32_t index, TaskError error)
 void cancel_open(Context& context, Run& run) {
   context.activate.clear();
   run.merge_queue.clear();
+  stop_final_check(context, run);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (is_terminal(run.tasks[i].state)) continue;
     end_lease(context, run, i, true);
@@ -519,6 +522,8 @@ void end_lease(Context& context, Run& run, std::uint32_t index, bool tell) {
   const auto lease = context.state.leases.find(task.fence);
   EZ_CHECK(lease != context.state.leases.end(), "a task names a lease that does not exist");
   task.fence = Fence{};
+  keep_landing(run, task);
+  if (task.rechecks) --context.state.namespaces[run.workflow->name_space].running;
   if (tell) {
     context.state.cancel_lease(lease->second);
     context.effects.cancelled.push_back(lease->second);
@@ -528,40 +533,19 @@ void end_lease(Context& context, Run& run, std::uint32_t index, bool tell) {
   }
 }
 
-void queue_merge(Context& context, Run& run, std::uint32_t index) {
-  if (run.tasks[index].state != TaskState::kMergeQueued) {
-    move(context, run, index, TaskEvent::kQueueMerge);
-    if (std::find(run.merge_queue.begin(), run.merge_queue.end(), index) == run.merge_queue.end()) {
-      run.merge_queue.push_back(index);
-    }
-  }
-  if (run.merge_queue.front() != index) return;
-  run.tasks.write(index).ready_ms = context.now_ms;
-  move(context, run, index, TaskEvent::kEnqueueMerge);
-  if (run.state != RunState::kPaused) {
-    push_ready(context.state, run, index);
-    context.effects.ready_grew = true;
-  }
-}
-
-void leave_merge_queue(Context& context, Run& run, std::uint32_t index) {
-  const auto place = std::find(run.merge_queue.begin(), run.merge_queue.end(), index);
-  if (place == run.merge_queue.end()) return;
-  const bool front = place == run.merge_queue.begin();
-  run.merge_queue.erase(place);
-  if (front && !run.merge_queue.empty()) queue_merge(context, run, run.merge_queue.front());
-}
-
 void settle(Context& context, Run& run) {
   while (true) {
     for (std::size_t i = 0; i < context.activate.size(); ++i) {
-      if (is_terminal(run.state)) break;
+      advance_final_check(context, run);
+      if (is_terminal(run.state) || i >= context.activate.size()) break;
       const std::uint32_t index = context.activate[i];
-      activate(context, run, index);
+      if (!waits_for_final_check(run, index)) activate(context, run, index);
     }
     context.activate.clear();
+    advance_final_check(context, run);
+    if (!context.activate.empty()) continue;
     check_budget(context, run);
-    if (is_terminal(run.state) || run.open != 0) break;
+    if (is_terminal(run.state) || run.open != 0 || is_checking(run)) break;
     if (rolls_back(run)) {
       if (!go_on_rollback(context, run)) break;
       continue;

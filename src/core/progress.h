@@ -75,10 +75,6 @@ void end_lease(Context& context, Run& run, std::uint32_t index, bool tell);
 void record_attempt(Context& context, TaskDetail& detail, const Task& task, const TaskError& error,
                     std::int32_t exit_code);
 
-// Puts the accepted work of a task in line for the merge, or the front of that line before an agent.
-void queue_merge(Context& context, Run& run, std::uint32_t index);
-void leave_merge_queue(Context& context, Run& run, std::uint32_t index);
-
 // Works off context.activate and ends the run when nothing is open. `run` may be gone afterwards.
 void settle(Context& context, Run& run);
 

@@ -49,7 +49,7 @@ void hold(State& state, const Place& place, const Run& run, const Task& task, st
 }
 
 ClassId ready_class(State& state, const Run& run, const Task& task) {
-  if (task.state == TaskState::kMergeReady) return state.merge_class();
+  if (task.waits_for_merger()) return state.merge_class();
   if (has_defined_agent(task)) return run.workflow->classes[task.definition];
   const orchestration::AgentNeed need = agent_need(run, task);
   return state.class_of(need.type, need.capabilities);
@@ -203,7 +203,7 @@ void derive_places(State& state, const Run& run, std::uint32_t index) {
     }
   }
   if (run.state != RunState::kRunning) return;
-  if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady) push_ready(state, run, index);
+  if (task.state == TaskState::kReady || task.waits_for_merger()) push_ready(state, run, index);
   // With a timer it waits for its rate, not in a line.
   if (task.state == TaskState::kThrottled && task.due_ms == 0) {
     Place places[kMaxPlaces];
@@ -220,8 +220,7 @@ void derive_places(State& state, const Run& run, std::uint32_t index) {
 void underive_places(State& state, const Run& run, std::uint32_t index, std::vector<std::string>& keys) {
   const Task& task = run.tasks[index];
   const bool active = run.state == RunState::kRunning;
-  if (active && (task.state == TaskState::kReady || task.state == TaskState::kMergeReady))
-    erase_ready(state, run, index);
+  if (active && (task.state == TaskState::kReady || task.waits_for_merger())) erase_ready(state, run, index);
   const bool in_line = active && task.state == TaskState::kThrottled && task.due_ms == 0;
   if (task.held == 0 && !in_line) return;
   Place places[kMaxPlaces];

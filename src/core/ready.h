@@ -12,7 +12,7 @@ namespace ez::core {
 // Its place among what is ready for agents (orchestration/rank.h): only the leader's choice depends on it.
 [[nodiscard]] ReadyKey serve_key(const Run& run, std::uint32_t index);
 
-// Into and out of the ready set of its class; state kReady or kMergeReady, run not paused.
+// Into and out of the ready set of its class; state kReady or waits_for_merger(), run not paused.
 void push_ready(State& state, const Run& run, std::uint32_t index);
 void erase_ready(State& state, const Run& run, std::uint32_t index);
 

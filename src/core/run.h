@@ -47,8 +47,9 @@ struct WorkflowVersion {
   std::string source;
   std::vector<ShippedFile> files;
   std::int64_t registered_ms = 0;
-  std::vector<ClassId> classes;    // of each task
-  std::vector<bool> used_outputs;  // of each task: expressions ask for it
+  std::vector<ClassId> classes;        // of each task
+  std::vector<bool> used_outputs;      // of each task: expressions ask for it
+  std::vector<std::uint32_t> authors;  // tasks that may change the final tree (final_check.h)
   NamespaceId name_space = 0;
   QueueId queue = 0;
 };
@@ -99,7 +100,8 @@ struct TaskDetail {
   std::string branch;  // of the accepted attempt
   std::string commit;
   std::string base;
-  std::string head;  // of the run branch after the merge
+  std::string head;              // of the run branch after the merge
+  std::uint64_t head_index = 0;  // log index of that merge, where a repair has ended the task later; else 0
   std::uint32_t changed_files = 0;
   std::string conflict;
   std::shared_ptr<const Resolution> resolution;  // null: none was needed
@@ -114,7 +116,10 @@ struct TaskDetail {
 
   std::string evidence;        // JSON text: what the checks of the accepted attempt said
   std::string merge_evidence;  // and that of its merge
-  std::string approved_test;   // the branch with the test that a person approved before the work
+  std::string final_evidence;  // and that of the final check (final_check.h)
+  std::string landing_head;    // the merge that its present lease was allowed to put on the branch (merges.h)
+  std::string landing_branch;
+  std::string approved_test;  // the branch with the test that a person approved before the work
 
   // JSON texts by attempt, the newest kMaxAttemptRecords: what they told the knowledge graph.
   std::map<std::uint32_t, std::string> knowledge;
@@ -141,6 +146,7 @@ struct Task {
   bool approved = false;
   bool paid = false;      // its next start was taken out of its rate
   bool seeded = false;    // taken over from the run that this one resumes
+  bool rechecks = false;  // it has succeeded, and its check is ready or leased for the final tree
   std::uint8_t held = 0;  // places held: bit 0 max_parallel, 1 concurrency key, 2 budget
   std::uint32_t attempt = 0;
   std::uint32_t failures = 0;
@@ -160,6 +166,13 @@ struct Task {
   AgentId agent;                             // that has or last had it
   std::uint64_t done_index = 0;              // log index that completed it
   std::shared_ptr<const TaskDetail> detail;  // may be null
+
+  // Ready for an agent of the class "merge".
+  [[nodiscard]] bool waits_for_merger() const {
+    return state == TaskState::kMergeReady || (rechecks && !fence.valid());
+  }
+  // It counts as a running task of its namespace.
+  [[nodiscard]] bool is_leased() const { return holds_agent(state) || (rechecks && fence.valid()); }
 
   [[nodiscard]] const TaskDetail& get() const;
   // A changeable copy of the detail; put it back with `detail = …`.
@@ -210,6 +223,17 @@ struct Rollback {
   bool over = false;
 };
 
+// The checks of the merged tasks on the run's final tree (core/final_check.h).
+struct FinalCheck {
+  std::string commit;  // the final tree
+  // Keys of tasks, one list for each distinct check; the first of a list runs it. The last list is under way,
+  // or is the red one during a repair. Empty: all have a verdict.
+  std::vector<std::vector<std::string>> pending;
+  std::uint32_t tries = 0;    // of the present check that gave no verdict
+  std::string repairing;      // key of the task that broke it; empty: nothing is red
+  std::string merged_commit;  // that task's work, which is on the branch
+};
+
 // A live run was moved from one version of its workflow to another.
 struct Migration {
   std::uint32_t from_version = 0;
@@ -250,6 +274,7 @@ struct Run {
   bool admitted = true;                                      // it has its place under that key
   std::shared_ptr<const std::map<std::string, Seed>> seeds;  // by task key; null: not resumed
   std::shared_ptr<const Rollback> rollback;                  // null: none; replaced as a whole
+  std::shared_ptr<const FinalCheck> final_check;             // likewise; null: it has not begun
   std::shared_ptr<const std::vector<Migration>> migrations;  // likewise; oldest first
   std::shared_ptr<const pb::RunPlan> plan;                   // likewise; run_plan.h
   std::vector<std::uint32_t> merge_queue;                    // front: the one being merged

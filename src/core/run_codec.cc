@@ -41,6 +41,7 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   out.set_commit(detail.commit);
   out.set_base(detail.base);
   out.set_head(detail.head);
+  out.set_head_index(detail.head_index);
   out.set_changed_files(detail.changed_files);
   out.set_conflict(detail.conflict);
   if (detail.resolution) {
@@ -75,6 +76,11 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
     slot->set_attempt(attempt);
     slot->set_report(report);
   }
+  if (!detail.final_evidence.empty()) out.set_final_evidence(detail.final_evidence);
+  if (!detail.landing_head.empty()) {
+    out.set_landing_head(detail.landing_head);
+    out.set_landing_branch(detail.landing_branch);
+  }
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
   if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
   if (detail.conversation) *out.mutable_conversation() = *detail.conversation;
@@ -94,11 +100,15 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->commit = in.commit();
   detail->base = in.base();
   detail->head = in.head();
+  detail->head_index = in.head_index();
   detail->changed_files = in.changed_files();
   detail->conflict = in.conflict();
   detail->evidence = in.evidence();
   detail->merge_evidence = in.merge_evidence();
   for (const auto& slot : in.knowledge()) detail->knowledge[slot.attempt()] = slot.report();
+  detail->final_evidence = in.final_evidence();
+  detail->landing_head = in.landing_head();
+  detail->landing_branch = in.landing_branch();
   detail->approved_test = in.approved_test();
   detail->named_agent = in.named_agent();
   if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());
@@ -151,6 +161,7 @@ void encode_task(const Task& task, pb::Task& out) {
   out.set_agent(task.agent.value);
   out.set_approved(task.approved);
   out.set_seeded(task.seeded);
+  out.set_rechecks(task.rechecks);
   out.set_reserve_microusd(task.reserve_microusd);
   out.set_paid(task.paid);
   if (task.detail) {
@@ -186,6 +197,7 @@ Result<Task> decode_task(const pb::Task& in, const orchestration::Workflow& defi
   task.agent = AgentId{in.agent()};
   task.approved = in.approved();
   task.seeded = in.seeded();
+  task.rechecks = in.rechecks();
   task.reserve_microusd = in.reserve_microusd();
   task.paid = in.paid();
   if (in.has_detail()) {
@@ -218,6 +230,29 @@ Cow<Mail> decode_mail(const pb::Run& in) {
   }
   for (const pb::SeenSignal& signal : in.seen_signals()) mail.seen.push_back({signal.id(), signal.hash()});
   return Cow<Mail>(std::move(mail));
+}
+
+void encode_final_check(const FinalCheck& check, pb::FinalCheckRecord& out) {
+  out.set_commit(check.commit);
+  for (const std::vector<std::string>& keys : check.pending)
+    out.add_pending()->mutable_tasks()->Add(keys.begin(), keys.end());
+  out.set_tries(check.tries);
+  out.set_repairing(check.repairing);
+  out.set_merged_commit(check.merged_commit);
+}
+
+Status decode_final_check(const pb::FinalCheckRecord& in, Run& run) {
+  FinalCheck check{in.commit(), {}, in.tries(), in.repairing(), in.merged_commit()};
+  bool known = check.repairing.empty() || (in.pending_size() > 0 && run.find(check.repairing) != UINT32_MAX);
+  for (const auto& pending : in.pending()) {
+    check.pending.emplace_back(pending.tasks().begin(), pending.tasks().end());
+    known = known && pending.tasks_size() > 0;
+    for (const std::string& key : pending.tasks()) known = known && run.find(key) != UINT32_MAX;
+  }
+  if (!known)
+    return Error(Code::SnapshotDamaged, "the final check of " + to_text(run.id) + " names no tasks");
+  run.final_check = std::make_shared<const FinalCheck>(std::move(check));
+  return {};
 }
 
 void decode_costs(const pb::Run& in, Run& run) {
@@ -311,6 +346,7 @@ void encode_run(const Run& run, pb::Run& out) {
     record.set_next(run.rollback->next);
     record.set_over(run.rollback->over);
   }
+  if (run.final_check) encode_final_check(*run.final_check, *out.mutable_final_check());
   if (run.migrations) {
     for (const Migration& migration : *run.migrations) {
       pb::MigrationRecord* slot = out.add_migrations();
@@ -421,6 +457,7 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
     if (!known) return Error(Code::SnapshotDamaged, "the rollback of " + to_text(run.id) + " names no tasks");
     run.rollback = std::make_shared<const Rollback>(std::move(rollback));
   }
+  if (in.has_final_check()) EZ_TRY(decode_final_check(in.final_check(), run));
   if (!in.migrations().empty()) {
     auto migrations = std::make_shared<std::vector<Migration>>();
     for (const pb::MigrationRecord& migration : in.migrations()) {

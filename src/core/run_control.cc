@@ -10,7 +10,7 @@ void pause_run(Context& context, Run& run) {
   // Ready and throttled tasks leave their lines and give back their places; what runs is left to finish.
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const TaskState state = run.tasks[i].state;
-    if (state == TaskState::kMergeReady) erase_ready(context.state, run, i);
+    if (run.tasks[i].waits_for_merger()) erase_ready(context.state, run, i);
     if (state == TaskState::kReady) {
       erase_ready(context.state, run, i);
       Task& task = run.tasks.write(i);
@@ -46,7 +46,7 @@ void resume_run(Context& context, Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const TaskState state = run.tasks[i].state;
     if (state == TaskState::kThrottled) enqueue(context, run, i);
-    if (state == TaskState::kReady || state == TaskState::kMergeReady) {
+    if (state == TaskState::kReady || run.tasks[i].waits_for_merger()) {
       push_ready(context.state, run, i);
       context.effects.ready_grew = true;
     }

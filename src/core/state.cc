@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/final_check.h"
 #include "core/ready.h"
 #include "orchestration/file/used_outputs.h"
 #include "orchestration/rank.h"
@@ -115,6 +116,7 @@ void State::add_workflow(std::shared_ptr<WorkflowVersion> version) {
     version->classes.push_back(class_of(task.agent.type, task.agent.capabilities));
   }
   version->used_outputs = orchestration::used_outputs(*version->definition);
+  version->authors = find_authors(*version->definition);
   auto& versions = workflows[{version->namespace_name, version->definition->name}];
   version->name_space = namespace_of(version->namespace_name);
   if (versions.empty()) {
@@ -185,7 +187,7 @@ void State::derive_run(const Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
     if (task.due_ms != 0) timers.insert({task.due_ms, run.id, i});
-    if (holds_agent(task.state)) ++namespaces[run.workflow->name_space].running;
+    if (task.is_leased()) ++namespaces[run.workflow->name_space].running;
     derive_places(*this, run, i);
   }
 }

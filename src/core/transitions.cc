@@ -137,6 +137,10 @@ constexpr Row kTable[] = {
     {S::kFailed, E::kRestart, S::kWaiting},
     {S::kSkipped, E::kRestart, S::kWaiting},
     {S::kCancelled, E::kRestart, S::kWaiting},
+    {S::kSucceeded, E::kBackOff, S::kBackoff},  // its merge broke a check on the final tree
+    {S::kSucceeded, E::kPause, S::kPaused},
+    {S::kSucceeded, E::kFail, S::kFailed},
+    {S::kPaused, E::kSucceed, S::kSucceeded},  // a person agrees that this check is outdated
     {S::kSucceeded, E::kReopen, S::kExpanded},
     {S::kFailed, E::kReopen, S::kExpanded},
     {S::kCancelled, E::kReopen, S::kExpanded},

@@ -5,6 +5,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/conversation.h"
+#include "core/final_check.h"
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -46,6 +47,11 @@ std::string approval_message(const Run& run, const Task& task) {
     return "The work of this task does not merge into " + run.branch +
            (check ? ": its check fails on the merged tree. Settle it on " : ". Settle the conflict on ") +
            task.get().branch + " and approve, or retry the task.";
+  }
+  if (task.state == TaskState::kPaused && is_repairing(run, task)) {
+    return "Its work is merged, and " + broken_check_text(run) +
+           ". Retry the task to repair that, approve it if that check is outdated, or reject it to fail the "
+           "run.";
   }
   if (task.state == TaskState::kPaused) {
     return "All attempts failed: " + task.get().error.message +
@@ -187,6 +193,7 @@ Value run_summary(const Run& run) {
                  {"repository", run.repository.empty() ? Value() : Value(run.repository)},
                  {"branch", run.branch.empty() ? Value() : Value(run.branch)},
                  {"head", run.head.empty() ? Value() : Value(run.head)},
+                 {"final_check", final_check_view(run)},
                  {"error", error_view(run.error)},
                  {"rollback", rollback_view(run)},
                  {"migrations", migrations_view(run)},
@@ -259,6 +266,8 @@ Value task_view(const Run& run, std::uint32_t index) {
     if (auto evidence = parse_json(detail.evidence); evidence.ok())
       map.emplace_back("evidence", std::move(*evidence));
   }
+  if (Value verdict = final_verdict(task); !verdict.is_null())
+    map.emplace_back("final_check", std::move(verdict));
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "core/budget.h"
 #include "core/conversation.h"
+#include "core/final_check.h"
 #include "core/held_work.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -30,6 +31,7 @@ class Why {
   Value view() {
     if (!is_terminal(task_.state)) of_run();
     of_task();
+    final_check();
     if (const auto& selection = task_.get().selection)
       add("selection", selection_text(*selection), {{"selection", selection_view(*selection)}});
     std::string summary;
@@ -68,6 +70,18 @@ class Why {
         "The run waits for a place under the concurrency key '" + run_.concurrency_key + "' (limit " +
             std::to_string(limit) + "), which is held by " + names + ".",
         {{"key", text(run_.concurrency_key)}, {"limit", number(limit)}, {"held_by", Value(std::move(runs))}});
+  }
+
+  void final_check() {
+    if (is_repairing(run_, task_)) {
+      add("repair", "Its work is merged, and " + broken_check_text(run_) + ".");
+    } else if (task_.rechecks) {
+      add("final_check", task_.fence.valid() ? "Its check runs on the final tree of the run."
+                                             : "Its check waits to run on the final tree of the run.");
+      if (task_.waits_for_merger()) ready();
+    } else if (task_.state == TaskState::kWaiting && waits_for_final_check(run_, index_)) {
+      add("final_check", "It waits until the checks of the merged tasks have passed on the final tree.");
+    }
   }
 
   void of_task() {
@@ -243,7 +257,7 @@ class Why {
     }
     if (is_unchosen(task_)) return unchosen();
     ClassId ability = own_class();
-    if (task_.state == TaskState::kMergeReady) {
+    if (task_.waits_for_merger()) {
       const auto merge = state_.class_ids.find("merge");
       if (merge == state_.class_ids.end()) return;
       ability = merge->second;

@@ -43,10 +43,11 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     if (!kept || task.done_index > keep.up_to || definition.compensates) continue;
     if (!keep.again.empty() && keep.again[task.definition]) continue;
     if (!keep.keys.empty() && keep.keys.contains(run.key_of(task))) continue;
-    // The branch starts at the last merge that is kept; merges are complete in the order of their commits.
-    if (!task.get().head.empty() && task.done_index >= base_index) {
+    // The branch starts at the last merge that is kept.
+    const std::uint64_t merged_at = task.get().head_index != 0 ? task.get().head_index : task.done_index;
+    if (!task.get().head.empty() && merged_at >= base_index) {
       base = task.get().head;
-      base_index = task.done_index;
+      base_index = merged_at;
     }
     // Groups are expanded again from their (kept) inputs; their instances are taken over one by one.
     if (group && task.state != core::TaskState::kSkipped) continue;

@@ -1,15 +1,16 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
-#include "base/untrusted.h"
 #include "core/auction.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
+#include "core/final_check.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
+#include "engine/check_items.h"
 #include "orchestration/file/check_rules.h"
 #include "protocol/session.h"
 
@@ -57,14 +58,6 @@ void set_agent(Needing& out, const orchestration::AgentNeed& need) {
   out.agent_model = need.model;
   out.max_turns = need.max_turns;
   out.max_tokens = need.max_tokens;
-}
-
-// Quoting would not stop a script that hands its words to another shell.
-Status keep_from_shell(std::string_view text, std::string_view key) {
-  if (!holds_untrusted(text)) return {};
-  return Error(Code::InputInvalid, std::string(key) +
-                                       ": the text of a stranger may stand in a prompt only; "
-                                       "a program reads it from the file $EZ_INPUT");
 }
 
 Status render(protocol::OptionalText& out, const core::Run& run, const core::Task& task,
@@ -250,8 +243,11 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   item.files.reserve(run.workflow->files.size());
   for (const core::ShippedFile& file : run.workflow->files)
     item.files.push_back({file.path, file.sha256, file.mode});
+  const bool leased = lease.fence.valid();  // check_item() has no lease
+  if (leased && task.rechecks) return make_final_check(item, run, task);
+  if (leased && core::is_repairing(run, task)) EZ_TRY(add_broken_check(item, run, task));
   if (task.get().selection) set_selection(item, run, task);
-  return {};
+  return lease.merge ? add_gate(item, run) : Status();
 }
 
 Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {

@@ -82,4 +82,7 @@ class Template {
   std::vector<Expression> expressions_;
 };
 
+// Appends the text as one POSIX shell word.
+void append_shell_word(std::string& out, std::string_view text);
+
 }  // namespace ez

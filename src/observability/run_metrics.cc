@@ -137,7 +137,7 @@ void RunMetrics::survey(const core::State& state, std::int64_t now_ms, std::int6
       const bool ready = task.state == core::TaskState::kReady || task.state == core::TaskState::kMergeReady;
       if (ready && running) ready_since_ms = std::min(ready_since_ms, task.ready_ms);
       if (core::waits_for_person(task.state)) ++asking;
-      has_work = has_work || ready || core::holds_agent(task.state);
+      has_work = has_work || ready || core::holds_agent(task.state) || task.waits_for_merger();
       moved_ms = std::max({moved_ms, task.ready_ms, task.started_ms, task.finished_ms});
     }
     if (running && has_work && now_ms - moved_ms > stuck_ms) ++stuck;

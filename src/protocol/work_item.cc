@@ -95,6 +95,8 @@ void describe_merge(Io& io, Merge& merge) {
   io.text("into", merge.into, Unset::kWritten);
   io.text("message", merge.message, Unset::kWritten);
   io.text("verify", merge.verify);
+  io.flag("final_check", merge.final_check, Unset::kLeftOut);
+  io.text("green_at", merge.green_at);
   io.object("resolver", merge.resolver.has_value(), [&](auto& resolver) {
     if constexpr (Io::kReads) merge.resolver.emplace();
     describe_resolver(resolver, *merge.resolver);

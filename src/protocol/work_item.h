@@ -132,7 +132,10 @@ struct WorkItem {
     std::string message;
     OptionalText verify;
     std::optional<ResolverNeed> resolver = std::nullopt;
-  } merge;                             // kind merge
+    bool final_check = false;  // nothing is merged: `commit` is the run's final tree, and is only checked
+    std::string green_at =
+        "";  // of a final check: where the search for a red check's cause begins; empty: none
+  } merge;   // kind merge
   std::vector<std::string> artifacts;  // globs
   SandboxLimits sandbox;
   Value environment;  // as the workflow has it; null: the repository says it

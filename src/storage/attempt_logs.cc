@@ -398,6 +398,22 @@ Status AttemptLogs::finish(const AttemptId& id) {
   return {};
 }
 
+Status AttemptLogs::reopen(const AttemptId& id) {
+  EZ_TRY(check_id(id));
+  Shard& shard = state_->shard(id);
+  std::lock_guard lock(shard.mutex);
+  EZ_ASSIGN(Entry * entry, state_->find(shard, id));
+  if (!entry->state.finished) return {};
+  if (!entry->path.empty()) {
+    const std::string name = entry->path.substr(0, entry->path.rfind('.')) + ".open";
+    EZ_ASSIGN(entry->truncated, ends_with_marker(entry->path, entry->state.size));
+    if (::rename(entry->path.c_str(), name.c_str()) != 0) return file_error("rename", entry->path, errno);
+    entry->path = name;
+  }
+  entry->state.finished = false;
+  return {};
+}
+
 Result<LogSubscription> AttemptLogs::subscribe(const AttemptId& id, LogListener listener) {
   EZ_TRY(check_id(id));
   if (state_->subscriptions->fetch_add(1) >= kMaxSubscriptions) {

@@ -114,6 +114,9 @@ class AttemptLogs {
   // only.
   [[nodiscard]] Status finish(const AttemptId& id);
 
+  // Undoes finish(): the attempt has a lease again, for its check on the run's final tree.
+  [[nodiscard]] Status reopen(const AttemptId& id);
+
   // To follow without polling: subscribe, then read until the end of the state, then read again at each call.
   [[nodiscard]] Result<LogSubscription> subscribe(const AttemptId& id, LogListener listener);
 

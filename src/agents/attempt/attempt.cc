@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "agents/attempt/environment_plan.h"
+#include "agents/attempt/final_check.h"
 #include "agents/attempt/leftovers.h"
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
@@ -532,8 +533,9 @@ protocol::TaskResult run_made(const AttemptPorts& ports, const protocol::WorkIte
 
 protocol::TaskResult run_merge(const AttemptPorts& ports, const protocol::WorkItem& item, LogPort& log,
                                const Cancellation& cancel, const Attempt::MakeBody& bodies) {
-  return run_with_log(ports, item, log, cancel,
-                      [&bodies](Attempt& attempt) { return attempt.merge(bodies); });
+  return run_with_log(ports, item, log, cancel, [&bodies](Attempt& attempt) {
+    return attempt.item().merge.final_check ? check_final_tree(attempt) : attempt.merge(bodies);
+  });
 }
 
 protocol::TaskResult recheck_item(const AttemptPorts& ports, const protocol::WorkItem& item,

@@ -9,7 +9,9 @@
 #include "agents/attempt/steps.h"
 #include "agents/checks/work_judge.h"
 #include "agents/collaboration/conflict_brief.h"
+#include "agents/collaboration/server_calls.h"
 #include "agents/llm/tool_box.h"
+#include "agents/remote/repository_client.h"
 
 namespace ez::agents {
 namespace {
@@ -27,6 +29,15 @@ std::string names_of(const std::vector<std::string>& paths) {
 
 std::string first_line(const std::string& text) {
   return text.substr(0, std::min<std::size_t>(text.find('\n'), 200));
+}
+
+// Empty where no server holds a lease for the merge.
+decltype(MergeRequest::land) landing_of(const Attempt& attempt) {
+  const std::string& key = attempt.item().workspace.key;
+  if (attempt.ports().server == nullptr || key.empty()) return {};
+  return [&attempt, &key](const Git& git, const Landing& landing) {
+    return RepositoryClient(attempt.ports().server->client(), key, attempt.cancel()).land_merge(git, landing);
+  };
 }
 
 }  // namespace
@@ -58,7 +69,9 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
                              [this](const std::string& commit) {
                                WorkspaceRequest look = request_of(commit);
                                return ground_for(look);
-                             }};
+                             },
+                             landing_of(*this),
+                             &cancel_};
   std::optional<Resolver> resolver;
   if (item_.merge.resolver) resolver.emplace(*this, bodies);
   std::string printed;  // by the check
@@ -137,7 +150,10 @@ protocol::TaskResult Attempt::recheck(const std::string& commit) {
     EZ_ASSIGN(Workspace made, ports_.workspaces.create(request, std::move(ground)));
     workspace_.emplace(std::move(made));
     Status checked = move_in();
-    if (checked.ok()) checked = run_script(item_.merge.verify, Code::VerifyFailed, "the check failed");
+    if (checked.ok())
+      checked = run_script(item_.merge.verify, Code::VerifyFailed, "the check failed", &findings_);
+    if (const WorkspaceGround* stands_on = workspace_->ground())
+      result_.evidence = Value::Map{{"environment", stands_on->key()}};
     end_services();
     const Status gone = ports_.workspaces.remove(std::move(*workspace_));
     workspace_.reset();
@@ -147,6 +163,7 @@ protocol::TaskResult Attempt::recheck(const std::string& commit) {
     succeed();
   } else {
     fail(done.error());
+    result_.findings = std::move(findings_);
   }
   return std::move(result_);
 }

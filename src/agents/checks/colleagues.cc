@@ -134,7 +134,7 @@ void add_share(protocol::TaskResult& result, const protocol::TaskResult& part, c
 }
 
 Status rename_branch(const Git& git, const protocol::TaskResult& of, const std::string& name) {
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", std::chrono::minutes(1)));
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(std::chrono::minutes(1)));
   EZ_ASSIGN(const std::string where, git.checked_out_at(of.branch, lock));
   if (!where.empty()) return Error(Code::BranchCheckedOut, of.branch + " is checked out at " + where);
   if (!name.empty()) {

@@ -17,6 +17,8 @@ class ServerCalls {
   // POST, or GET with a null body.
   [[nodiscard]] Result<Value> call(const std::string& target, const Value& body, const Cancellation& cancel);
 
+  [[nodiscard]] http::Client& client() { return *client_; }
+
  private:
   const std::unique_ptr<http::Client> client_;
 };

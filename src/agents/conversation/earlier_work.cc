@@ -16,7 +16,7 @@ std::string object_in(const Value& work, std::string_view key) {
 // The same attempt before its worker died: its branch was put aside for this workspace.
 Status drop_branch_aside(const Workspace& workspace, const std::string& commit) {
   const Git& git = *workspace.git();
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", std::chrono::minutes(1)));
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(std::chrono::minutes(1)));
   EZ_TRY(
       git.move_branch(workspace.branch() + "-kept-" + commit.substr(0, 10), "", commit, "ez: goes on", lock));
   return {};
@@ -40,6 +40,8 @@ std::string diff_of_work(const Workspace& workspace, const Value& work) {
   const std::string base = object_in(work, "base");
   const std::string commit = object_in(work, "commit");
   if (base.empty() || commit.empty() || workspace.git() == nullptr) return "";
+  if (const auto merged = workspace.git()->is_ancestor(commit, workspace.start()); merged.ok() && *merged)
+    return "";
   GitCall call;
   call.arguments = {"diff-tree", "--stat", "--patch", "--no-ext-diff", "--no-textconv", base, commit};
   call.max_output_bytes = kMaxEarlierDiff;

@@ -69,9 +69,7 @@ Result<FileLock> lock_transfers(const Git& git) {
   return lock;
 }
 
-Result<FileLock> lock_branches(const Git& git) {
-  return FileLock::acquire(git.common_dir() + "/ez.lock", kBranchLockWait);
-}
+Result<FileLock> lock_branches(const Git& git) { return git.lock_branches(kBranchLockWait); }
 
 void join_packs(const Git& git) {
   if (!git.top().empty() || list_files(git.common_dir() + "/objects/pack", kMaxPackFiles).complete) return;

@@ -7,6 +7,7 @@
 
 #include "agents/mirror/bare.h"
 #include "agents/workspace/spool.h"
+#include "base/json.h"
 
 namespace ez::agents {
 namespace {
@@ -58,6 +59,34 @@ Result<protocol::RepositoryState> RepositoryClient::state(bool with_tags) const 
 Status RepositoryClient::show_parts() const {
   EZ_TRY(insist(request_for(http::Method::kPost, "/parts")));
   return {};
+}
+
+Result<bool> RepositoryClient::land_merge(const Git& git, const Landing& landing) const {
+  const auto ask = [&](const std::string& head, bool record_only) -> Result<Value> {
+    auto call = request_for(http::Method::kPost, "/merge");
+    call.body = to_json(Value(Value::Map{{"branch", landing.branch},
+                                         {"before", landing.before},
+                                         {"head", head},
+                                         {"record_only", record_only}}));
+    EZ_ASSIGN(const auto answer, insist(call));
+    return parse_json(answer.body);
+  };
+  if (cancel_.cancelled()) return Error(Code::TaskCancelled, "cancelled before the branch was moved");
+  const Result<Value> answer = ask(landing.head, false);
+  const bool older_server = !answer.ok() && answer.error().code() == Code::EndpointNotFound;
+  if (!older_server) {
+    if (!answer.ok() && cancel_.cancelled())
+      return Error(Code::TaskCancelled, "cancelled while the branch was moved");
+    if (!answer.ok()) return answer.error();
+    const std::string_view result = answer->string_or("result", "");
+    if (result != "not_here") return result == "moved";
+  }
+  const RecordLanding record = [&](const std::string& head) -> Status {
+    EZ_TRY(ask(head, true));
+    return {};
+  };
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  return land(git, landing, lock, older_server ? RecordLanding() : record);
 }
 
 Status RepositoryClient::download(http::ClientRequest request, bool is_pack, const UniqueFd& file) const {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "agents/remote/git_wire.h"
+#include "agents/workspace/landing.h"
 #include "base/unique_fd.h"
 #include "http/client.h"
 #include "protocol/repository_calls.h"
@@ -25,6 +26,9 @@ class RepositoryClient {
   [[nodiscard]] Result<protocol::RepositoryState> locate() const;
   [[nodiscard]] Result<protocol::RepositoryState> state(bool with_tags) const;
   [[nodiscard]] Status show_parts() const;
+  // For a merge in the repository itself, as land() of landing.h. The server moves the branch; where it does
+  // not have the repository, this process does after the server has recorded it. LEASE_STALE.
+  [[nodiscard]] Result<bool> land_merge(const Git& git, const Landing& landing) const;
 
   [[nodiscard]] Status fetch(std::string request, bool of_modules, const UniqueFd& pack) const;
   [[nodiscard]] Status push(const UniqueFd& request) const;

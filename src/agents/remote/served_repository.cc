@@ -8,8 +8,10 @@
 
 #include "agents/mirror/bare.h"
 #include "agents/sandbox/files.h"
+#include "agents/workspace/git_locks.h"
 #include "agents/workspace/linked_content.h"
 #include "base/sha256.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -138,23 +140,61 @@ Status ServedRepository::drop_merged_branch(const std::string& head, const FileL
   return {};
 }
 
+// Whether the update would move the run's branch from where it is to another commit than its start.
+Result<bool> ServedRepository::is_new_head(const RefUpdate& update) const {
+  EZ_ASSIGN(const RunBranch run, find_run_branch(git_, work_.origin));
+  EZ_ASSIGN(const std::string start, run_start(git_, work_.origin, run));
+  return update.before == run.head && update.after != start;
+}
+
+Result<bool> ServedRepository::land_merge(const std::string& branch, const std::string& before,
+                                          const std::string& head, const RecordMerge& record) const {
+  if (work_.merge_commit.empty()) return Error(Code::PermissionDenied, "this is not the lease of a merge");
+  EZ_TRY(git_.check_branch_name(branch));
+  // "<head> <first parent> <second parent>"
+  EZ_ASSIGN(const std::string listed, git_.text({"rev-list", "--parents", "--max-count=1", head, "--"}));
+  const std::vector<std::string> ids = split_between(listed, ' ');
+  if (ids.size() != 3 || (!before.empty() && ids[1] != before))
+    return Error(Code::RequestInvalid, "head: must be a merge commit whose first parent is `before`");
+  EZ_ASSIGN(const FileLock lock, lock_branches(git_));
+  EZ_ASSIGN(const RunBranch run, find_run_branch(git_, work_.origin));
+  if (run.name != branch) return false;  // another run has taken the name meanwhile
+  const bool own = run_of_branch(work_.merge_branch) == work_.origin.run ||
+                   work_.merge_branch.starts_with(branch + ".tasks/");
+  return land(git_, {branch, before, head, work_.task, own ? work_.merge_branch : "", ids[2]}, lock,
+              [&](const std::string& recorded) { return record(branch, recorded); });
+}
+
 Result<std::string> ServedRepository::receive_pack(int request_fd,
-                                                   const std::function<Status()>& still_leased) const {
+                                                   const std::function<Status()>& still_leased,
+                                                   const RecordMerge& record) const {
   std::string first(kMaxPushCommandBytes, '\0');
   first.resize(
       static_cast<std::size_t>(std::max<ssize_t>(::pread(request_fd, first.data(), first.size(), 0), 0)));
   EZ_ASSIGN(const std::vector<RefUpdate> updates, read_push_commands(first));
   EZ_ASSIGN(const FileLock lock, lock_branches(git_));
   EZ_TRY(check_updates(updates, lock));
-  EZ_TRY(still_leased());
+  // receive-pack names such a lock only in its report.
+  (void)clear_orphaned_lock(git_, git_.common_dir() + "/HEAD.lock");
+  for (const RefUpdate& update : updates)
+    (void)clear_orphaned_lock(git_, git_.common_dir() + "/" + update.ref + ".lock");
   const bool merges = !work_.merge_commit.empty();
+  // After a conflict the branch is only made, for the person who settles it.
+  EZ_ASSIGN(const bool lands,
+            merges && !updates.empty() ? is_new_head(updates.front()) : Result<bool>(false));
+  const std::string branch = lands ? updates.front().ref.substr(kBranchRefs.size()) : "";
+  EZ_TRY(lands ? record(branch, updates.front().after) : still_leased());
   GitCall call = service_call(git_, "receive-pack",
                               {"receive.fsckObjects=true", "receive.autogc=false",
                                "receive.denyCurrentBranch=refuse", "core.alternateRefsCommand=true",
                                std::string("receive.denyNonFastForwards=") + (merges ? "true" : "false")});
   call.input_fd = request_fd;
   call.lock = &lock;
-  EZ_ASSIGN(ProcessOutcome outcome, git_.run(call));
+  auto received = git_.run(call);
+  if (lands && (!received.ok() || !read_push_report(received->out).ok())) {
+    [[maybe_unused]] const Status taken_back = record(branch, "");
+  }
+  EZ_ASSIGN(ProcessOutcome outcome, std::move(received));
   if (outcome.exit_code != 0 || outcome.out.find("unpack ok") == std::string::npos)
     return Error(Code::GitFailed, "the server's git does not take the work: " + outcome.err.substr(0, 600));
   if (merges && read_push_report(outcome.out).ok()) {

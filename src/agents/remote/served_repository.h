@@ -9,6 +9,7 @@
 
 #include "agents/remote/git_wire.h"
 #include "agents/workspace/git_run_branch.h"
+#include "agents/workspace/landing.h"
 #include "protocol/repository_calls.h"
 
 namespace ez::agents {
@@ -23,7 +24,11 @@ struct LeasedWork {
   bool writes = false;
   std::string merge_commit;  // empty: it is no merge
   std::string merge_branch;
+  std::string task;
 };
+
+// As RecordLanding, with the branch.
+using RecordMerge = std::function<Status(const std::string& branch, const std::string& head)>;
 
 class ServedRepository {
  public:
@@ -36,16 +41,20 @@ class ServedRepository {
   [[nodiscard]] Result<protocol::RepositoryState> state(bool with_tags) const;
   // Writes git's answer to a request of version 2. `of_modules`: it may want commits of submodules.
   [[nodiscard]] Status upload_pack(std::string request, bool of_modules, int answer_fd) const;
-  // Git's report. `still_leased` is asked when nobody else can move a branch any more. REQUEST_INVALID,
-  // PERMISSION_DENIED, BRANCH_CHECKED_OUT.
-  [[nodiscard]] Result<std::string> receive_pack(int request_fd,
-                                                 const std::function<Status()>& still_leased) const;
+  // Git's report. `still_leased`, or `record` for a merge, is called when nobody else can move a branch any
+  // more. REQUEST_INVALID, PERMISSION_DENIED, BRANCH_CHECKED_OUT.
+  [[nodiscard]] Result<std::string> receive_pack(int request_fd, const std::function<Status()>& still_leased,
+                                                 const RecordMerge& record) const;
+  // As land() of landing.h, for a merge commit that the repository has. REQUEST_INVALID, PERMISSION_DENIED.
+  [[nodiscard]] Result<bool> land_merge(const std::string& branch, const std::string& before,
+                                        const std::string& head, const RecordMerge& record) const;
   // Its own or a submodule's. BLOB_NOT_FOUND.
   [[nodiscard]] Result<UniqueFd> open_large(const std::string& sha256) const;
 
  private:
   [[nodiscard]] Status add_refs(std::vector<std::string> arguments, protocol::RepositoryState& state) const;
   [[nodiscard]] Status check_updates(const std::vector<RefUpdate>& updates, const FileLock& lock) const;
+  [[nodiscard]] Result<bool> is_new_head(const RefUpdate& update) const;
   [[nodiscard]] Status drop_merged_branch(const std::string& head, const FileLock& lock) const;
 
   const Git git_;

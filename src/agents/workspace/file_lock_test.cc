@@ -14,6 +14,20 @@ namespace {
 
 using std::chrono::milliseconds;
 
+TEST(FileLock, IsTakenFromASilentHolderButNotFromALivingOne) {
+  const TempDir dir;
+  const std::string path = dir / "lock";
+  constexpr milliseconds kSilence{1'000};
+  auto frozen = FileLock::acquire(path, milliseconds(0));  // renews nothing
+  ASSERT_TRUE(frozen.ok());
+  const auto living = FileLock::acquire_revocable(path, milliseconds(60'000), nullptr, kSilence);
+  ASSERT_TRUE(living.ok());
+  frozen->remove();  // it wakes up: the file is no longer its own
+  const auto third = FileLock::acquire_revocable(path, 2 * kSilence, nullptr, kSilence);
+  ASSERT_FALSE(third.ok());
+  EXPECT_EQ(third.error().code(), Code::RepositoryBusy);
+}
+
 TEST(FileLock, IsHeldByOneAtATime) {
   const TempDir dir;
   const std::string path = dir / "lock";

@@ -12,50 +12,21 @@
 #include <chrono>
 #include <climits>
 #include <cstdlib>
-#include <ctime>
 #include <thread>
 
 #include "agents/sandbox/files.h"
+#include "agents/workspace/git_locks.h"
 #include "agents/workspace/spool.h"
 #include "base/split.h"
 
 namespace ez::agents {
 namespace {
 
-// A git that was killed (the machine lost its power) leaves the lock of its reference behind for ever. Git
-// holds such a lock for milliseconds, and everything below ez/ is written under our own lock: one this old
-// has no owner.
-constexpr std::int64_t kStaleLockSeconds = 3;
-constexpr std::int64_t kStalePackingSeconds = 600;
-constexpr auto kStaleLockPause = std::chrono::milliseconds(100);
-
-// True when the lock of that reference was orphaned and is gone now. Waits at most a little over
-// kStaleLockSeconds for one that is young.
-bool clear_orphaned_lock(const std::string& common_dir, const std::string& branch) {
-  if (!branch.starts_with("ez/")) return false;
-  const std::string path = common_dir + "/refs/heads/" + branch + ".lock";
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(kStaleLockSeconds + 1);
-  while (std::chrono::steady_clock::now() < limit) {
-    struct stat found {};
-    if (::lstat(path.c_str(), &found) != 0) return true;  // its owner has finished
-    if (std::time(nullptr) - found.st_mtime >= kStaleLockSeconds) return ::unlink(path.c_str()) == 0;
-    std::this_thread::sleep_for(kStaleLockPause);
-  }
-  return false;
-}
-
-// The lock of packed-refs belongs to everybody's git, which may hold it for seconds in a large repository.
-bool clear_orphaned_packing(const std::string& common_dir) {
-  const std::string path = common_dir + "/packed-refs.lock";
-  struct stat found {};
-  if (::lstat(path.c_str(), &found) != 0) return false;
-  return std::time(nullptr) - found.st_mtime >= kStalePackingSeconds && ::unlink(path.c_str()) == 0;
-}
-
 // Records of worktrees are not written at once: one that another git is making cannot be read for a moment.
 constexpr int kRecordTries = 6;
 constexpr auto kRecordPause = std::chrono::milliseconds(10);  // twice as long each time
 
+constexpr int kMaxOrphanedLocks = 16;  // that one call removes
 constexpr int kLockFd = 3;
 constexpr std::string_view kPath = "/usr/local/bin:/usr/bin:/bin";
 
@@ -362,6 +333,16 @@ std::string Git::setting(std::string_view name) const {
 }
 
 Result<ProcessOutcome> Git::run(const GitCall& call, const Cancellation* cancel) const {
+  const bool may_repeat = !call.as_owner && call.input_fd < 0 && call.output_fd < 0;
+  for (int removed = 0;; ++removed) {
+    auto outcome = run_once(call, cancel);
+    if (!may_repeat || !outcome.ok() || outcome->exit_code == 0 || removed == kMaxOrphanedLocks ||
+        !clear_orphaned_lock(*this, lock_in_the_way(outcome->err)))
+      return outcome;
+  }
+}
+
+Result<ProcessOutcome> Git::run_once(const GitCall& call, const Cancellation* cancel) const {
   ProcessSpec spec;
   spec.argv = {program_};
   spec.argv.insert(spec.argv.end(), call.arguments.begin(), call.arguments.end());
@@ -482,21 +463,17 @@ Result<bool> Git::move_branch(const std::string& branch, const std::string& afte
   } else {
     call.arguments.insert(call.arguments.end(), {ref, after, before.empty() ? zero : before});
   }
-  EZ_ASSIGN(ProcessOutcome outcome, run(call));
+  EZ_ASSIGN(const ProcessOutcome outcome, run(call));
   if (outcome.exit_code == 0) return true;
   EZ_ASSIGN(const std::string now, commit_of(ref));
   if (now != before) return false;
-  if (clear_orphaned_lock(common_dir(), branch) || clear_orphaned_packing(common_dir())) {
-    EZ_ASSIGN(outcome, run(call));
-    if (outcome.exit_code == 0) return true;
-  }
   return failed(call, first_lines(outcome));
 }
 
 Result<std::string> Git::checked_out_at(const std::string& branch, std::chrono::milliseconds wait) const {
   auto found = text({"for-each-ref", "--format=%(worktreepath)", "refs/heads/" + branch});
   if (found.ok()) return found;
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(common_dir() + "/ez.lock", wait));
+  EZ_ASSIGN(const FileLock lock, lock_branches(wait));
   return checked_out_at(branch, lock);
 }
 

@@ -72,6 +72,7 @@ class Git {
   // A worker's copy of a server's repository (agents/remote/cache.h): the branches of runs are not in it.
   [[nodiscard]] bool is_cache() const { return !setting("ez.cache").empty(); }
 
+  // A call that meets the lock file of a git that was killed removes it and is repeated (git_locks.h).
   // Any exit status; errors only when git could not run to its end: GIT_FAILED, TASK_CANCELLED.
   [[nodiscard]] Result<ProcessOutcome> run(const GitCall& call, const Cancellation* cancel = nullptr) const;
   // Its output without the last line end; GIT_FAILED (command and what git said) on any exit status but 0.
@@ -84,6 +85,10 @@ class Git {
   // name.
   [[nodiscard]] Result<std::string> start_of(const std::string& base) const;
   [[nodiscard]] Result<bool> is_ancestor(const std::string& older, const std::string& newer) const;
+  // The repository's lock, under which ez writes references and records of worktrees. REPOSITORY_BUSY.
+  [[nodiscard]] Result<FileLock> lock_branches(std::chrono::milliseconds wait) const {
+    return FileLock::acquire_revocable(common_dir_ + "/ez.lock", wait);
+  }
   // Compare-and-swap of refs/heads/<branch>. An empty `before` means that it must not exist, an empty `after`
   // deletes it. False when it was not at `before`. GIT_FAILED otherwise (for example a branch a/b where a
   // exists). The caller holds the repository's lock.
@@ -102,6 +107,7 @@ class Git {
 
  private:
   Git() = default;
+  [[nodiscard]] Result<ProcessOutcome> run_once(const GitCall& call, const Cancellation* cancel) const;
   [[nodiscard]] Status read_settings();
   void take_setting(const std::string& key, const std::string& value);
   std::string program_;

@@ -69,7 +69,7 @@ Status drop_stale_records(const Git& git, std::int64_t age_s) {
     stale.push_back(record);
   }
   if (stale.empty()) return {};
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", kLockWait));
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(kLockWait));
   for (const std::string& record : stale) EZ_TRY(remove_tree(record));
   return {};
 }
@@ -121,7 +121,7 @@ Result<std::vector<CleanBranch>> clean_branches(const CleanRequest& request) {
     }
     branch.removed = branch.why.empty();
     if (branch.removed && !request.dry_run) {
-      EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", kLockWait));
+      EZ_ASSIGN(const FileLock lock, git.lock_branches(kLockWait));
       EZ_ASSIGN(const bool gone, git.move_branch(branch.name, "", branch.commit, "ez: clean", lock));
       if (!gone) branch.why = "somebody moved it just now";
       branch.removed = gone;

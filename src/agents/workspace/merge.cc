@@ -261,29 +261,14 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
   result.changed_files = std::count(names.out.begin(), names.out.end(), '\0');
   result.merged = true;
   result.head = head;
-  if (git.is_cache()) return std::optional(result);  // the branch is the server's to move
-  auto lock = FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait);
-  if (!lock.ok()) return lock.error();
-  // Once more: a person may have checked it out while the check ran, and moving it would make their tree look
-  // changed.
-  const std::string& into = branch.name;
-  EZ_ASSIGN(const std::string now_at, git.checked_out_at(into, *lock));
-  if (!now_at.empty()) {
-    return Error(Code::BranchCheckedOut, "the run's branch " + into + " is checked out at " + now_at);
-  }
-  EZ_ASSIGN(const bool moved,
-            git.move_branch(into, head, branch.head, "ez: merge of " + request.task, *lock));
-  if (!moved) return std::optional<MergeResult>();
-  if (!request.branch.empty()) {
-    // Already safe in the run's branch; a failure to tidy up is no failure of the merge. A person who settled
-    // a conflict may still stand on it.
-    const auto where = git.checked_out_at(request.branch, *lock);
-    if (where.ok() && where->empty()) {
-      [[maybe_unused]] const auto gone =
-          git.move_branch(request.branch, "", request.commit, "ez: merged", *lock);
-    }
-  }
-  return std::optional(result);
+  if (git.is_cache()) return std::optional(result);  // the merge is pushed to the server
+  const Landing landing{branch.name, branch.head, head, request.task, request.branch, request.commit};
+  const auto land_here = [&]() -> Result<bool> {
+    EZ_ASSIGN(const FileLock lock, git.lock_branches(options_.lock_wait));
+    return land(git, landing, lock, {});
+  };
+  EZ_ASSIGN(const bool moved, request.land ? request.land(git, landing) : land_here());
+  return moved ? std::optional(std::move(result)) : std::nullopt;
 }
 
 // A person who is to settle a conflict merges the run's branch: it has to be there, also before a first
@@ -291,7 +276,7 @@ Result<std::optional<MergeResult>> WorkspaceManager::move_run_branch(
 Status WorkspaceManager::show_branch(const Git& git, const RunBranch& branch,
                                      const std::string& commit) const {
   if (!branch.head.empty()) return {};
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait));
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(options_.lock_wait));
   EZ_ASSIGN([[maybe_unused]] const bool made,
             git.move_branch(branch.name, commit, "", "ez: for the one who settles a conflict", lock));
   return {};
@@ -371,7 +356,8 @@ Result<MergeResult> WorkspaceManager::merge(const MergeRequest& request, const V
   EZ_ASSIGN(exact.commit, git.commit_of(request.commit));
   if (exact.commit.empty())
     return Error(Code::GitFailed, "no commit " + request.commit + " in " + request.repository);
-  auto lock = FileLock::acquire(merge_turn_path(git, request.into), options_.merge_wait);
+  auto lock =
+      FileLock::acquire_revocable(merge_turn_path(git, request.into), options_.merge_wait, request.cancel);
   if (!lock.ok()) return lock.error();
   struct Release {
     FileLock& turn;

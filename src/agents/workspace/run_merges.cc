@@ -5,6 +5,8 @@
 #include <set>
 #include <string_view>
 
+#include "base/clock.h"
+
 namespace ez::agents {
 namespace {
 
@@ -101,6 +103,14 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
     if (!found) out.missing.push_back(task.task);
   }
   return out;
+}
+
+Result<std::string> task_of_merge(const Git& git, const std::string& commit, const std::string& run,
+                                  std::int64_t created_ms) {
+  EZ_ASSIGN(const std::string message, git.text({"log", "--max-count=1", "--format=%B", commit, "--"}));
+  const bool own = trailer_of(message, "Ez-Run") == run &&
+                   trailer_of(message, "Ez-Run-Created") == format_time(created_ms);
+  return own ? trailer_of(message, "Ez-Task") : "";
 }
 
 }  // namespace ez::agents

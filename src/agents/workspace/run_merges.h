@@ -44,4 +44,8 @@ struct RunMerges {
 [[nodiscard]] Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
                                                 const std::vector<MergedTask>& tasks, std::int64_t since_s);
 
+// The task that this commit merged for the run that was created then; empty: it is no merge of that run.
+[[nodiscard]] Result<std::string> task_of_merge(const Git& git, const std::string& commit,
+                                                const std::string& run, std::int64_t created_ms);
+
 }  // namespace ez::agents

@@ -229,7 +229,7 @@ class Undoing {
   }
 
   Status move() {
-    EZ_ASSIGN(const FileLock lock, FileLock::acquire(git_.common_dir() + "/ez.lock", request_.wait));
+    EZ_ASSIGN(const FileLock lock, git_.lock_branches(request_.wait));
     const std::string reason = "ez: rollback of " + request_.run;
     if (!request_.into.empty()) {
       EZ_ASSIGN(const bool made, git_.move_branch(request_.into, result_.after, "", reason, lock));
@@ -264,7 +264,7 @@ Result<UndoResult> undo_run(const UndoRequest& request) {
   EZ_ASSIGN(const Git git, Git::open(request.repository));
   EZ_TRY(git.check_branch_name(request.branch));
   if (!request.into.empty()) EZ_TRY(git.check_branch_name(request.into));
-  EZ_ASSIGN(FileLock turn, FileLock::acquire(merge_turn_path(git, request.branch), request.wait));
+  EZ_ASSIGN(FileLock turn, FileLock::acquire_revocable(merge_turn_path(git, request.branch), request.wait));
   Result<UndoResult> result = Undoing(request, git).undo();
   turn.remove();
   return result;

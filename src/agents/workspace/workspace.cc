@@ -208,7 +208,7 @@ Status WorkspaceManager::claim_branch(const Git& git, Workspace& workspace, cons
 Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
   const WorkspaceRequest& request = workspace.request_;
   const Git& git = *workspace.git_;
-  auto lock = FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait);
+  auto lock = git.lock_branches(options_.lock_wait);
   if (!lock.ok()) return lock.error();
   GitCall add;
   add.lock = &*lock;
@@ -389,7 +389,7 @@ Status WorkspaceManager::discard(Workspace& workspace) {
   keep_first(remove_tree(workspace.root_));
   if (workspace.git_) {
     const Git& git = *workspace.git_;
-    auto lock = FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait);
+    auto lock = git.lock_branches(options_.lock_wait);
     if (!lock.ok()) return lock.error();
     if (is_our_git_dir(workspace.git_dir_, git.common_dir())) keep_first(remove_tree(workspace.git_dir_));
     keep_first(drop_branch(workspace, *lock));
@@ -486,7 +486,7 @@ Result<std::size_t> WorkspaceManager::recover() {
     }
     if (workspace.git_) {
       // Its last git may still be at work, and hold this lock.
-      auto lock = FileLock::acquire(workspace.git_->common_dir() + "/ez.lock", options_.lock_wait);
+      auto lock = workspace.git_->lock_branches(options_.lock_wait);
       if (!lock.ok()) {
         if (first_failure.ok()) first_failure = lock.error();
         continue;

@@ -33,6 +33,7 @@
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/git.h"
 #include "agents/workspace/git_run_branch.h"
+#include "agents/workspace/landing.h"
 #include "base/result.h"
 #include "environments/place.h"
 #include "environments/store.h"
@@ -183,6 +184,9 @@ struct MergeRequest {
   std::int64_t run_created_ms = 0;
   // What the check of the merged commit stands on; empty: nothing.
   std::function<Result<std::optional<WorkspaceGround>>(const std::string& commit)> ground = {};
+  // Moves the branch under the merge's lease, as land() does; empty: there is no server to ask.
+  std::function<Result<bool>(const Git& git, const Landing& landing)> land = {};
+  const Cancellation* cancel = nullptr;  // ends the wait for other merges
   [[nodiscard]] RunOrigin origin() const { return {run, into, run_head, base, run_created_ms}; }
 };
 
@@ -203,7 +207,7 @@ inline constexpr std::chrono::seconds kLeftPause{60};
 inline constexpr std::chrono::hours kBranchAge{30 * 24};
 inline constexpr std::chrono::hours kTidyPause{24};  // between two looks at a repository
 
-// The lock on which those who move that branch queue; whoever held it takes its file away.
+// The revocable lock on which those who move that branch queue; whoever held it takes its file away.
 [[nodiscard]] std::string merge_turn_path(const Git& git, const std::string& branch);
 
 class WorkspaceManager {

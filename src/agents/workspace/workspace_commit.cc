@@ -423,7 +423,7 @@ Status WorkspaceManager::mend_record(const Workspace& workspace) const {
 // Puts the commit on the attempt's branch, or beside it when somebody else has moved that.
 Status WorkspaceManager::store_commit(Workspace& workspace, const std::string& id) {
   const Git& git = *workspace.git_;
-  EZ_ASSIGN(const FileLock lock, FileLock::acquire(git.common_dir() + "/ez.lock", options_.lock_wait));
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(options_.lock_wait));
   const std::string reason = "ez: work of an attempt";
   EZ_ASSIGN(bool moved, git.move_branch(workspace.branch_, id, workspace.start_, reason, lock));
   if (!moved) {

@@ -91,6 +91,15 @@ std::string check_results_text(const Value& change) {
   return out;
 }
 
+std::string final_check_text(const Value& verdict) {
+  const auto text = [&](std::string_view name) { return std::string(verdict.string_or(name, "")); };
+  if (!text("superseded_by").empty()) return "not run: " + text("superseded_by") + " supersedes it";
+  if (text("commit").empty()) return "";
+  const std::string tree = text("commit").substr(0, 12);
+  if (verdict.bool_or("passed", false)) return "passed on " + tree;
+  return "warning: failed on " + tree + (text("waived_by").empty() ? "" : "; waived by " + text("waived_by"));
+}
+
 void print_proven_change(std::ostream& out, const Value& change) {
   const auto line = [&](std::string_view title, std::string_view text) {
     if (!text.empty()) out << "  " << padded(title, 13) << clipped(printable(text), 300) << "\n";
@@ -105,6 +114,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
   if (evidence.bool_or("protected", false))
     line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
   line("results", check_results_text(change));
+  line("final tree", final_check_text(proof_part(change, "final_check")));
   line("environment", proof_part(change, "merge_check").string_or("environment", ""));
   if (!evidence.is_null()) {
     line("red before", evidence.bool_or("red_before", false) ? "yes"

@@ -3,6 +3,7 @@
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/final_check.h"
 #include "core/selection.h"
 
 namespace ez::core {
@@ -22,7 +23,7 @@ std::optional<ClassId> takeable(const State& state, const Agent& agent, const Ru
     const std::optional<ClassId> found = find_class(state, run, task);
     if (!found) return std::nullopt;
     ability = *found;
-  } else if (task.state == TaskState::kMergeReady) {
+  } else if (task.waits_for_merger()) {
     const auto merge = state.class_ids.find("merge");
     if (merge == state.class_ids.end()) return std::nullopt;
     ability = merge->second;
@@ -59,6 +60,11 @@ void apply_assign(Context& context, const pb::Assign& command) {
     if (!ability) continue;
     Run& run = *state.write_run(id);
     const std::uint32_t index = item.task();
+    if (run.tasks[index].rechecks) {
+      reply.granted.push_back(lease_final_check(context, run, index, agent.id));
+      charge_share(state, *ability, run.workflow->name_space);
+      continue;
+    }
     const orchestration::Task& definition = run.definition_of(run.tasks[index]);
     const bool merge = run.tasks[index].state == TaskState::kMergeReady;
     if (!merge) ++run.tasks.write(index).attempt;

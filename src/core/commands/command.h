@@ -15,6 +15,7 @@ void apply_register_agent(Context& context, const pb::RegisterAgent& command);
 void apply_remove_agent(Context& context, const pb::RemoveAgent& command);
 void apply_assign(Context& context, const pb::Assign& command);
 void apply_report_result(Context& context, const pb::ReportResult& command);
+void apply_land_merge(Context& context, const pb::LandMerge& command);
 void apply_expire_leases(Context& context, const pb::ExpireLeases& command);
 void apply_tick(Context& context, const pb::Tick& command);
 void apply_restart_task(Context& context, const pb::RestartTask& command);

@@ -1,6 +1,8 @@
 #include "core/attempt_end.h"
 #include "core/commands/command.h"
+#include "core/final_check.h"
 #include "core/held_work.h"
+#include "core/merges.h"
 #include "core/ready.h"
 #include "core/selection.h"
 
@@ -15,8 +17,12 @@ void note_decision(Run& run, std::uint32_t index, const pb::ControlTask& command
   task.detail = std::move(detail);
 }
 
-std::optional<Error> approve(Context& context, Run& run, std::uint32_t index) {
+std::optional<Error> approve(Context& context, Run& run, std::uint32_t index, const std::string& principal) {
   Task& task = run.tasks.write(index);
+  if (task.state == TaskState::kPaused && is_repairing(run, task)) {
+    waive_broken_check(context, run, index, principal);
+    return std::nullopt;
+  }
   if (task.state == TaskState::kConflict) {
     // The person settled it on the task's branch: whatever stands there now is merged.
     auto detail = task.edit();
@@ -115,7 +121,7 @@ void apply_control_task(Context& context, const pb::ControlTask& command) {
   }
   switch (command.action()) {
     case pb::ControlTask::APPROVE:
-      reply.error = approve(context, *run, index);
+      reply.error = approve(context, *run, index, command.principal());
       break;
     case pb::ControlTask::REJECT:
       reply.error = reject(context, *run, index, command);

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "core/commands/command.h"
+#include "core/final_check.h"
 #include "core/migration.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
@@ -72,6 +73,7 @@ void wait_anew(Context& context, Run& run) {
 
 void move_to(Context& context, Run& run, const MigrationPlan& plan) {
   State& state = context.state;
+  if (!run.final_check || run.final_check->repairing.empty()) stop_final_check(context, run);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].due_ms != 0) state.timers.erase({run.tasks[i].due_ms, run.id, i});
     underive_places(state, run, i, context.freed_keys);

@@ -1,5 +1,8 @@
 #include "core/commands/command.h"
+#include "core/final_check.h"
+#include "core/merges.h"
 #include "core/ready.h"
+#include "core/reopen.h"
 
 namespace ez::core {
 namespace {
@@ -78,25 +81,6 @@ void forget_seeds(Run& run, const std::vector<std::uint32_t>& tasks) {
   run.seeds = std::move(seeds);
 }
 
-// Those who wait for the task have one more to wait for.
-void wait_again(Run& run, std::uint32_t definition) {
-  for (const std::uint32_t dependent : run.definition().tasks[definition].dependents) {
-    if (run.tasks[dependent].state == TaskState::kWaiting) ++run.tasks.write(dependent).missing;
-  }
-}
-
-void reopen_group(Context& context, Run& run, std::uint32_t group) {
-  if (run.tasks[group].state != TaskState::kExpanded) {
-    move(context, run, group, TaskEvent::kReopen);
-    Task& task = run.tasks.write(group);
-    task.finished_ms = 0;
-    task.done_index = 0;
-    task.missing = 0;
-    wait_again(run, group);
-  }
-  ++run.tasks.write(group).missing;
-}
-
 }  // namespace
 
 void apply_restart_task(Context& context, const pb::RestartTask& command) {
@@ -117,14 +101,10 @@ void apply_restart_task(Context& context, const pb::RestartTask& command) {
   if (reply.error) return;
   const bool was_over = is_terminal(run->tasks[chosen].state);
   forget_seeds(*run, tasks);
+  const bool held = is_checking(*run) && !is_repairing(*run, run->tasks[chosen]);
+  if (!is_repairing(*run, run->tasks[chosen])) stop_final_check(context, *run);
   for (const std::uint32_t index : tasks) reset(context, *run, index);
-  if (was_over) {
-    if (run->tasks[chosen].instance == kNoInstance) {
-      wait_again(*run, run->tasks[chosen].definition);
-    } else {
-      reopen_group(context, *run, run->tasks[chosen].definition);
-    }
-  }
+  if (was_over) wait_for_task_again(context, *run, chosen);
   for (const std::uint32_t index : tasks) {
     if (run->tasks[index].instance != kNoInstance) continue;
     std::uint32_t missing = 0;
@@ -141,6 +121,7 @@ void apply_restart_task(Context& context, const pb::RestartTask& command) {
     task.detail = std::move(detail);
     if (task.missing == 0) context.activate.push_back(chosen);
   }
+  if (held) release_held_tasks(context, *run);
   settle(context, *run);
 }
 

@@ -3,6 +3,8 @@
 #include "core/commands/command.h"
 #include "core/compensation.h"
 #include "core/conversation.h"
+#include "core/final_check.h"
+#include "core/merges.h"
 #include "core/pause.h"
 #include "core/schedule.h"
 #include "core/selection.h"
@@ -87,6 +89,8 @@ void fire(Context& context, Run& run, std::uint32_t index) {
           context, run, index,
           {"TASK_TIMEOUT", closed ? close_text : "start_to_close of " + std::to_string(limit) + " ms passed"},
           closed);
+    case TaskState::kSucceeded:
+      return time_out_final_check(context, run, index);
     default:
       EZ_CHECK(false, "a timer fired for a task that has none");
   }

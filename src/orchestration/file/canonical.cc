@@ -185,6 +185,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.source("prompt", task.prompt);
   io.named("env", task.env);
   io.source("verify", task.verify);
+  io.texts_if_set("supersedes", task.supersedes);
   io.source("merges", task.merges);
   io.word("workspace", task.workspace, WorkspaceMode::kWrite);
   io.texts_if_set("repositories", task.repositories);
@@ -253,6 +254,7 @@ void describe_head(Io& io, T& workflow) {
   io.texts_if_set("repositories", workflow.repositories);
   io.source("branch", workflow.branch);
   io.source("base", workflow.base);
+  io.source("gate", workflow.gate);
   io.text("files", workflow.files);
   io.word("priority", workflow.priority, Priority::kDeferred);
   io.flag_if_set("optimizer", workflow.optimizer);

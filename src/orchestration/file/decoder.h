@@ -180,6 +180,8 @@ void settle_checks(Decoder& decoder, const Fields& fields, Task& task);
 // is the node of the tasks; with `is_complete` false some dependencies were wrong, and what is upstream
 // cannot be told.
 void check_graph(Decoder& decoder, NodeId list, bool is_complete, Workflow& workflow);
+// decode_supersedes.cc: after all tasks are known.
+void read_supersedes(Decoder& decoder, NodeId list, Workflow& workflow);
 // inputs.cc: a value as an input of that type: texts become what is declared. Errors: INPUT_INVALID.
 [[nodiscard]] Result<Value> convert_input(std::string_view name, InputType type, const Value& value);
 

@@ -177,6 +177,7 @@ struct Task {
   std::vector<std::pair<std::string, Template>> env;
   std::vector<SecretNeed> secrets;
   std::optional<Template> verify;
+  std::vector<std::string> supersedes;  // ids of tasks whose checks no longer hold once it has succeeded
   Value checks;  // how its work is judged, as check_rules.h writes it; null: the file says nothing
   WorkspaceMode workspace = WorkspaceMode::kNone;
   std::vector<std::string> repositories;  // that it may change; empty: all of the workflow
@@ -244,6 +245,7 @@ struct Workflow {
   std::vector<std::string> repositories;  // names, where `repository` lists several (repository_source.h)
   std::optional<Template> branch;
   std::optional<Template> base;
+  std::optional<Template> gate;              // a check that every merge has to pass
   std::shared_ptr<const Value> environment;  // of the top level, for its tasks; not in the canonical form
   std::string files;                         // folder beside the workflow file; empty: none
   Priority priority = Priority::kNormal;

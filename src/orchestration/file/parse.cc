@@ -183,9 +183,12 @@ class WorkflowReader {
     read_repositories(decoder_, fields_, workflow_);
     fields_.read_template("branch", workflow_.branch, scope("`branch`"));
     fields_.read_template("base", workflow_.base, scope("`base`"));
+    fields_.read_script("gate", workflow_.gate, scope("`gate`"));
+    if (workflow_.gate && workflow_.gate->source().find_first_not_of(" \t\r\n") == std::string::npos)
+      decoder_.error(*fields_.key("gate"), "`gate` is empty", "Write a command, for example `make test`.");
     workflow_.environment = read_prepared_environment(decoder_, fields_);
     if (names_repository()) return;
-    for (const std::string_view key : {"branch", "base", "environment"}) {
+    for (const std::string_view key : {"branch", "base", "gate", "environment"}) {
       if (key == "environment" && workflow_.environment == nullptr) continue;  // it has been reported
       if (const auto node = fields_.key(key)) {
         decoder_.error(*node, in_quotes(key) + " has no meaning without `repository`",
@@ -307,6 +310,7 @@ class WorkflowReader {
     }
     const bool is_complete = decode_tasks(decoder_, *list, fields_.get("defaults"), workflow_);
     check_graph(decoder_, *list, is_complete, workflow_);
+    if (is_complete) read_supersedes(decoder_, *list, workflow_);
   }
 
   Decoder& decoder_;

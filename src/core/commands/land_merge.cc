@@ -1,0 +1,24 @@
+#include "core/commands/command.h"
+
+namespace ez::core {
+
+void apply_land_merge(Context& context, const pb::LandMerge& command) {
+  const auto found = context.state.leases.find(Fence{command.fence()});
+  if (found == context.state.leases.end() || !found->second.merge || found->second.cancelled) {
+    context.effects.reply.error = Error(Code::LeaseStale, "the lease of this merge has ended");
+    return;
+  }
+  Run& run = *context.state.write_run(found->second.run);
+  Task& task = run.tasks.write(found->second.task);
+  if (task.rechecks) {
+    context.effects.reply.error = Error(Code::PermissionDenied, "the lease of a final check merges nothing");
+    return;
+  }
+  if (context.semantics < 6) return;  // older members of a cluster skip this command
+  auto detail = task.edit();
+  detail->landing_head = command.head();
+  detail->landing_branch = command.head().empty() ? "" : command.branch();
+  task.detail = std::move(detail);
+}
+
+}  // namespace ez::core

@@ -1,0 +1,396 @@
+#include "core/final_check.h"
+
+#include <algorithm>
+#include <map>
+
+#include "base/field_rules.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "core/command.pb.h"
+#include "core/compensation.h"
+#include "core/ready.h"
+#include "core/reopen.h"
+#include "core/variables.h"
+#include "orchestration/file/parse.h"
+#include "orchestration/publishing.h"
+
+namespace ez::core {
+namespace {
+
+constexpr std::uint32_t kMaxCheckErrors = 3;  // in a row, of a check that could not be run
+// A lease has time for the check, its repetition, and a bisection of all merges that a run may have.
+constexpr std::int64_t kChecksPerLease = 20;
+constexpr std::size_t kMaxCheckError = 500;
+constexpr std::size_t kShortCommit = 12;
+constexpr std::string_view kFinalRemark = "final_check";
+constexpr const char* kCheckFailed = "VERIFY_FAILED";
+
+bool is_author(const orchestration::Workflow& workflow, const orchestration::Task& task) {
+  return task.workspace == orchestration::WorkspaceMode::kWrite && !task.compensates &&
+         !orchestration::is_publishing_task(workflow, task.id);
+}
+
+Value parsed_or_null(const std::string& json) {
+  auto value = parse_json(json.empty() ? "null" : json);
+  return value.ok() ? std::move(*value) : Value();
+}
+
+FinalCheck& edit_final_check(Run& run) {
+  const auto copy = std::make_shared<FinalCheck>(*run.final_check);
+  run.final_check = copy;
+  return *copy;
+}
+
+// `remark` replaces an earlier one of the final check; empty: there is none.
+void give_verdict(Run& run, std::uint32_t index, const Value& verdict, const std::string& remark = "") {
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  detail->final_evidence = to_json(verdict);
+  std::erase_if(detail->remarks, [](const Remark& one) { return one.kind == kFinalRemark; });
+  if (!remark.empty()) {
+    detail->remarks.resize(std::min(detail->remarks.size(), kMaxRemarks - 1));
+    detail->remarks.push_back({std::string(kFinalRemark), remark, {}});
+  }
+  task.detail = std::move(detail);
+}
+
+// A resumed run that has merged nothing itself ends with the tree that it took over.
+std::string final_commit(const Run& run) {
+  if (!run.head.empty() || !run.resumed_from.valid()) return run.head;
+  return run.start_commit.empty() ? run.base : run.start_commit;
+}
+
+bool is_final_check_due(const Context& context, const Run& run) {
+  if (context.semantics < 6 || run.repository.empty() || run.final_check || run.rollback || !run.admitted ||
+      is_terminal(run.state) || final_commit(run).empty())
+    return false;
+  const auto& authors = run.workflow->authors;
+  const auto is_over = [&](std::uint32_t index) { return is_terminal(run.tasks[index].state); };
+  if (!std::all_of(authors.rbegin(), authors.rend(), is_over)) return false;
+  // From there on the pull request has the checks.
+  if (run.definition().publish.is_null()) return true;
+  const auto opens = run.definition().find_task(orchestration::kOpenTask);
+  return !opens || run.tasks[*opens].state == TaskState::kWaiting;
+}
+
+// By id, the tasks whose checks are outdated, and who made them so.
+std::map<std::string, std::string> superseded_checks(const Run& run) {
+  std::map<std::string, std::string> out;
+  for (const std::uint32_t index : run.workflow->authors) {
+    if (run.tasks[index].state != TaskState::kSucceeded) continue;
+    const orchestration::Task& definition = run.definition().tasks[index];
+    for (const std::string& id : definition.supersedes) out.emplace(id, definition.id);
+  }
+  return out;
+}
+
+bool has_check_on(const Run& run, const Task& task, const std::string& commit) {
+  const orchestration::Task& definition = run.definition_of(task);
+  if (task.state != TaskState::kSucceeded || !is_author(run.definition(), definition)) return false;
+  if (task.get().head.empty() && !task.seeded) return false;
+  return definition.verify || (run.definition().gate && task.get().head == commit);
+}
+
+// Its merge made that tree, and the worker was certain of the environment.
+bool passed_at_merge(const Task& task, const std::string& commit) {
+  return task.get().head == commit &&
+         !parsed_or_null(task.get().merge_evidence).bool_or("provisional", false);
+}
+
+// Equal for tasks whose checks are the same command in the same place.
+std::string check_identity(const Run& run, const Task& task, const std::string& surroundings) {
+  const orchestration::Task& definition = run.definition_of(task);
+  const auto text_of = [&](const Template& text, Template::Quoting quoting) {
+    auto rendered = render(run, &task, text, quoting);
+    return rendered.ok() ? std::move(rendered).value() : run.key_of(task);
+  };
+  const std::string script = definition.verify ? text_of(*definition.verify, Template::Quoting::kShell) : "";
+  Value::List parts{Value(surroundings), Value(script),
+                    Value(depends_on_task(script) ? run.key_of(task) : "")};
+  for (const auto& [name, text] : definition.env)
+    parts.emplace_back(name + "=" + text_of(text, Template::Quoting::kPlain));
+  return sha256_hex(to_json(Value(std::move(parts))));
+}
+
+// The tasks of each distinct check that is in force and has no verdict for that commit.
+std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::string& commit) {
+  const auto superseded = superseded_checks(run);
+  std::map<std::uint32_t, std::string> surroundings;
+  std::map<std::string, std::size_t> places;
+  std::vector<std::vector<std::uint32_t>> checks;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (!has_check_on(run, run.tasks[i], commit)) continue;
+    const orchestration::Task& definition = run.definition_of(run.tasks[i]);
+    const Value earlier = final_verdict(run.tasks[i]);
+    const bool decided = earlier.bool_or("passed", false) || !is_check_binding(run, run.tasks[i]);
+    if (earlier.find("waived_by") != nullptr || (decided && earlier.string_or("commit", "") == commit))
+      continue;
+    if (const auto by = superseded.find(definition.id); by != superseded.end()) {
+      give_verdict(run, i, Value::Map{{"superseded_by", by->second}},
+                   "its check is not run on the final tree: " + by->second + " supersedes it");
+      continue;
+    }
+    const auto [place, first] = surroundings.try_emplace(run.tasks[i].definition);
+    if (first) place->second = check_surroundings(definition);
+    const auto [slot, added] =
+        places.try_emplace(check_identity(run, run.tasks[i], place->second), checks.size());
+    if (added) checks.emplace_back();
+    checks[slot->second].push_back(i);
+  }
+  return checks;
+}
+
+void offer_check(Context& context, Run& run) {
+  const std::uint32_t index = run.find(run.final_check->pending.back().front());
+  run.tasks.write(index).rechecks = true;
+  if (run.state == RunState::kPaused) return;
+  push_ready(context.state, run, index);
+  context.effects.ready_grew = true;
+}
+
+void begin_final_check(Context& context, Run& run) {
+  FinalCheck check;
+  check.commit = final_commit(run);
+  for (std::vector<std::uint32_t>& tasks : distinct_checks(run, check.commit)) {
+    const auto has_passed = [&](std::uint32_t index) {
+      return passed_at_merge(run.tasks[index], check.commit);
+    };
+    if (std::ranges::any_of(tasks, has_passed)) {
+      for (const std::uint32_t index : tasks)
+        give_verdict(run, index, Value::Map{{"commit", check.commit}, {"passed", true}});
+      continue;
+    }
+    // The check was green at the merge of the newest one, which leaves the fewest merges to search.
+    const auto rank = [&](std::uint32_t index) {
+      return std::pair(is_check_binding(run, run.tasks[index]), run.tasks[index].done_index);
+    };
+    std::iter_swap(tasks.begin(), std::ranges::max_element(tasks, {}, rank));
+    std::vector<std::string>& keys = check.pending.emplace_back();
+    for (const std::uint32_t index : tasks) keys.push_back(run.key_of(run.tasks[index]));
+  }
+  std::ranges::reverse(check.pending);
+  run.final_check = std::make_shared<const FinalCheck>(std::move(check));
+  if (is_checking(run)) offer_check(context, run);
+}
+
+void end_repair(Context& context, Run& run) {
+  Task& task = run.tasks.write(run.find(run.final_check->repairing));
+  if (task.state != TaskState::kSucceeded) {
+    return fail_run(
+        context, run,
+        {kCheckFailed, broken_check_text(run) + ", and " + run.key_of(task) + " did not repair it"});
+  }
+  if (task.get().commit != run.final_check->merged_commit && task.get().remarks.size() < kMaxRemarks) {
+    auto detail = task.edit();
+    detail->remarks.push_back(
+        {"repaired",
+         "it was done again because of the check of " + run.final_check->pending.back().front(),
+         {}});
+    task.detail = std::move(detail);
+  }
+  run.final_check = nullptr;
+  release_held_tasks(context, run);
+}
+
+// The task that the worker found by bisection. Without one, the owner of the check answers for it.
+std::uint32_t culprit_of(const Run& run, std::uint32_t owner, const Value& broken_by) {
+  const std::uint32_t found = run.find(broken_by.string_or("task", ""));
+  if (found == UINT32_MAX || run.tasks[found].get().head.empty()) return owner;
+  return is_author(run.definition(), run.definition_of(run.tasks[found])) ? found : owner;
+}
+
+void begin_repair(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result,
+                  const std::string& reason) {
+  const std::string key = run.key_of(run.tasks[index]);
+  if (run.tasks[index].state != TaskState::kSucceeded)
+    return fail_run(context, run, {kCheckFailed, "task " + key + ": " + reason});
+  FinalCheck& check = edit_final_check(run);
+  check.repairing = key;
+  check.merged_commit = run.tasks[index].get().commit;
+  wait_for_task_again(context, run, index);
+  Task& task = run.tasks.write(index);
+  task.seeded = false;
+  task.finished_ms = 0;
+  if (task.scheduled_ms == 0) task.scheduled_ms = context.now_ms;
+  auto detail = task.edit();
+  if (detail->head_index == 0) detail->head_index = task.done_index;
+  task.done_index = 0;
+  detail->findings = utf8_prefix(result.findings(), kMaxFindingsBytes);
+  task.detail = std::move(detail);
+  // A script would only do the same again, and no work fixes a check that cannot be run.
+  const bool for_person = !run.definition_of(task).prompt || result.error_code() != kCheckFailed;
+  attempt_failed(context, run, index, {kCheckFailed, reason}, result.exit_code(), for_person, false);
+}
+
+void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result) {
+  const bool passed = result.outcome() == pb::ReportResult::SUCCEEDED;
+  const std::string commit = run.final_check->commit;
+  const std::string where = " on the final tree " + commit.substr(0, kShortCommit);
+  std::string what = result.error_code() == kCheckFailed
+                         ? "fails" + where
+                         : "could not be run" + where + " (" +
+                               std::string(utf8_prefix(result.error_message(), kMaxCheckError)) + ")";
+  Value verdict(Value::Map{{"commit", commit}, {"passed", passed}});
+  const Value evidence = parsed_or_null(result.evidence());
+  const Value* broken_by = passed ? nullptr : evidence.find("broken_by");
+  const std::uint32_t culprit = broken_by == nullptr ? index : culprit_of(run, index, *broken_by);
+  if (culprit != index) {
+    const std::string key = run.key_of(run.tasks[culprit]);
+    verdict.set("broken_by", key);
+    what += "; the merge of " + key + " broke it";
+  }
+  const bool binding = is_check_binding(run, run.tasks[index]);
+  const std::string warning = "warning: its check " + what + "; `ez test " + to_text(run.id) + "` repeats it";
+  for (const std::string& key : run.final_check->pending.back())
+    give_verdict(run, run.find(key), verdict, passed || binding ? "" : warning);
+  if (!passed && binding)
+    return begin_repair(context, run, culprit, result,
+                        "the check of " + run.key_of(run.tasks[index]) + " " + what);
+  FinalCheck& check = edit_final_check(run);
+  check.pending.pop_back();
+  check.tries = 0;
+  if (is_checking(run)) {
+    offer_check(context, run);
+  } else {
+    release_held_tasks(context, run);
+  }
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> find_authors(const orchestration::Workflow& workflow) {
+  std::vector<std::uint32_t> authors;
+  for (std::uint32_t i = 0; i < workflow.tasks.size(); ++i) {
+    if (is_author(workflow, workflow.tasks[i])) authors.push_back(i);
+  }
+  return authors;
+}
+
+bool is_repairing(const Run& run, const Task& task) {
+  return run.final_check && !run.final_check->repairing.empty() &&
+         run.final_check->repairing == run.key_of(task);
+}
+
+bool waits_for_final_check(const Run& run, std::uint32_t index) {
+  if (!is_checking(run)) return false;
+  const Task& task = run.tasks[index];
+  return task.instance == kNoInstance && !is_author(run.definition(), run.definition_of(task));
+}
+
+bool is_check_binding(const Run& run, const Task& task) {
+  return run.definition().gate || run.definition_of(task).prompt;
+}
+
+std::string check_surroundings(const orchestration::Task& definition) {
+  orchestration::Task plain;
+  plain.secrets = definition.secrets;
+  plain.sandbox = definition.sandbox;
+  plain.environment = definition.environment;
+  return orchestration::to_canonical(plain);
+}
+
+bool depends_on_task(std::string_view script) {
+  return script.find("EZ_") != script.npos || script.find("/ez/") != script.npos;
+}
+
+void advance_final_check(Context& context, Run& run) {
+  if (run.final_check && !run.final_check->repairing.empty() &&
+      is_terminal(run.tasks[run.find(run.final_check->repairing)].state))
+    end_repair(context, run);
+  if (is_final_check_due(context, run)) begin_final_check(context, run);
+}
+
+Lease lease_final_check(Context& context, Run& run, std::uint32_t index, AgentId agent) {
+  State& state = context.state;
+  erase_ready(state, run, index);
+  Task& task = run.tasks.write(index);
+  task.fence = Fence{state.next_fence++};
+  ++state.namespaces[run.workflow->name_space].running;
+  const orchestration::Timeouts& timeout = run.definition_of(task).timeout;
+  if (timeout.start_to_close_ms != 0)
+    state.set_timer(run.id, index, task.due_ms, context.now_ms + kChecksPerLease * timeout.start_to_close_ms);
+  // A task that was taken over from an earlier run has had no attempt.
+  const Lease lease{task.fence, run.id, index,          std::max(task.attempt, 1U), agent,
+                    true,       false,  context.now_ms, timeout.heartbeat_ms,       run.key_of(task),
+                    0};
+  state.add_lease(lease);
+  return lease;
+}
+
+void end_final_check(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result,
+                     bool lost) {
+  Task& task = run.tasks.write(index);
+  task.rechecks = false;
+  context.state.set_timer(run.id, index, task.due_ms, 0);
+  const bool has_verdict =
+      result.outcome() == pb::ReportResult::SUCCEEDED || result.error_code() == kCheckFailed;
+  if (!has_verdict && ++edit_final_check(run).tries < (lost ? kMaxLosses : kMaxCheckErrors))
+    return offer_check(context, run);
+  take_verdict(context, run, index, result);
+}
+
+void time_out_final_check(Context& context, Run& run, std::uint32_t index) {
+  end_lease(context, run, index, true);
+  pb::ReportResult result;
+  result.set_outcome(pb::ReportResult::FAILED);
+  result.set_error_code("TASK_TIMEOUT");
+  result.set_error_message("its worker gave no result in time");
+  end_final_check(context, run, index, result, false);
+}
+
+void waive_broken_check(Context& context, Run& run, std::uint32_t index, const std::string& principal) {
+  for (const std::string& key : run.final_check->pending.back()) {
+    Value verdict = final_verdict(run.tasks[run.find(key)]);
+    verdict.set("waived_by", principal);
+    give_verdict(run, run.find(key), verdict,
+                 "warning: its check is red on the final tree; " + principal + " agreed that it is outdated");
+  }
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  detail->error = {};
+  detail->findings.clear();
+  detail->commit = run.final_check->merged_commit;
+  task.detail = std::move(detail);
+  complete(context, run, index, TaskEvent::kSucceed);
+}
+
+void stop_final_check(Context& context, Run& run) {
+  if (is_checking(run)) {
+    const std::uint32_t index = run.find(run.final_check->pending.back().front());
+    if (run.tasks[index].rechecks) {
+      if (run.tasks[index].waits_for_merger()) erase_ready(context.state, run, index);
+      end_lease(context, run, index, true);
+      Task& task = run.tasks.write(index);
+      task.rechecks = false;
+      context.state.set_timer(run.id, index, task.due_ms, 0);
+    }
+  }
+  run.final_check = nullptr;
+}
+
+void release_held_tasks(Context& context, const Run& run) {
+  for (std::uint32_t i = 0; i < run.definition().tasks.size(); ++i) {
+    if (run.tasks[i].state == TaskState::kWaiting && run.tasks[i].missing == 0) context.activate.push_back(i);
+  }
+}
+
+std::string broken_check_text(const Run& run) {
+  return "the check of " + run.final_check->pending.back().front() + " fails on the final tree";
+}
+
+Value final_verdict(const Task& task) { return parsed_or_null(task.get().final_evidence); }
+
+Value final_check_view(const Run& run) {
+  if (!run.final_check) return Value();
+  const FinalCheck& check = *run.final_check;
+  const std::string_view state = check.pending.empty()     ? "done"
+                                 : check.repairing.empty() ? "running"
+                                                           : "repairing";
+  return Value::Map{{"state", state},
+                    {"commit", check.commit},
+                    {"checks_left", static_cast<std::int64_t>(check.pending.size())},
+                    {"task", check.pending.empty() ? Value() : Value(check.pending.back().front())},
+                    {"repairing", check.repairing.empty() ? Value() : Value(check.repairing)}};
+}
+
+}  // namespace ez::core
