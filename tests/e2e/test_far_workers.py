@@ -38,6 +38,17 @@ class FarWorkersTest(RepositoryCase):
             self.assertTrue(300_000 < worker.received < 450_000, worker.received)
             self.assertEqual([branches(cache) for cache in worker.home.glob("data/agents/*/repositories/*.git")], [[]])
 
+    def test_the_final_check_finds_the_merge_that_broke_it_and_a_stale_lock_stops_no_push(self) -> None:
+        self.far("east")
+        lock = self.app / ".git/refs/heads/ez/r1.lock"
+        lock.parent.mkdir()
+        lock.touch()
+        os.utime(lock, (0, 0))
+        run = self.start(self.app, {"run": "touch a", "verify": "test -f a"}, {"run": "rm a", "dependencies": ["t0"]},
+                         {"run": "touch c", "dependencies": ["t1"]}, gate="true")
+        wait_until(lambda: self.server.run(run)["tasks"][0].get("final_check"), "the verdict")
+        self.assertEqual(self.server.run(run)["tasks"][0]["final_check"]["broken_by"], "t1")
+
     def test_addresses_and_several_repositories(self) -> None:
         api, _ = self.host.make("api")
         self.far("east")

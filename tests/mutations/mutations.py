@@ -5,6 +5,13 @@ Each replaces one text that stands in its file exactly once. docs/contributing/t
 
 # name, file, what stands there, what stands there instead
 MUTATIONS = [
+    ("a merge lands under a lease that was cancelled", "src/core/commands/land_merge.cc",
+     " || found->second.cancelled) {\n    context.effects.reply.error = Error(Code::LeaseStale, \"the lease of this merge has ended\");\n",
+     " || found->second.cancelled) {\n    if (found == context.state.leases.end()) context.effects.reply.error = Error(Code::LeaseStale, \"ended\");\n"),
+    ("a merge that has landed is forgotten with its lease", "src/core/merges.cc",
+     "run.head = detail->head = std::exchange(detail->landing_head, {});", "detail->landing_head.clear();"),
+    ("a red final check without a known cause is passed over", "src/core/final_check.cc",
+     "    return begin_repair(context, run, culprit, result,", "    if (culprit != index) return begin_repair(context, run, culprit, result,"),
     ("a full concurrency key lets one more in", "src/core/ready.cc",
      "if (throttle.held >= limit_of(", "if (throttle.held > limit_of("),
     ("a finished task keeps its places", "src/core/progress.cc",

@@ -120,6 +120,10 @@ void World::agent_finish(SimAgent& agent, bool kind) {
   if (agent.work.empty()) return;
   const std::size_t pick = random_.below(agent.work.size());
   const core::Lease lease = agent.work[pick];
+  if (lease.merge && random_.chance(3, 4)) {
+    land_merge(lease);
+    if (!kind && random_.chance(1, 2)) return;  // its result comes later, or never
+  }
   agent.work.erase(agent.work.begin() + static_cast<std::ptrdiff_t>(pick));
   core::pb::ReportResult result;
   result.set_fence(lease.fence.value);
@@ -149,6 +153,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
     if (luck % 2 == 0) result.mutable_question()->set_default_answer("this");
     result.set_heard(static_cast<std::uint32_t>(luck % 5));
   }
+  if (lease.merge) give_final_verdict(lease, kind, result);
   if (lease.merge && random_.chance(1, 4)) {
     result.mutable_resolution()->set_agent_type("claude");
     result.mutable_resolution()->add_tries()->set_error_code("MERGE_CONFLICT");
@@ -158,6 +163,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
   if (result.outcome() == core::pb::ReportResult::SUCCEEDED) {
     if (lease.merge) {
       result.set_head("head-" + std::to_string(lease.fence.value));
+      if (lease.fence.value % 3 == 0) result.set_evidence(R"({"provisional": true})");
     } else {
       if (random_.chance(1, 2)) result.set_output(R"({"n": )" + std::to_string(random_.below(100)) + "}");
       if (random_.chance(2, 3)) {

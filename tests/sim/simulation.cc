@@ -68,6 +68,10 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     sum.draws += world.tally().draws;
     sum.chosen += world.tally().chosen;
     sum.contracts += world.tally().contracts;
+    sum.landed += world.tally().landed;
+    sum.fenced += world.tally().fenced;
+    sum.final_checks += world.tally().final_checks;
+    sum.repairs += world.tally().repairs;
   }
   std::printf(
       "%llu seeds: %llu runs finished, %llu crashes, %llu changes of leader, %llu snapshots, %llu stale and "
@@ -93,6 +97,10 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     EXPECT_GT(sum.duplicate, count / 4);
     EXPECT_GT(sum.unknown, count / 4);
     EXPECT_GT(sum.merges, count / 4);
+    EXPECT_GT(sum.landed, count / 4);
+    EXPECT_GT(sum.fenced, count / 10);
+    EXPECT_GT(sum.final_checks, count / 10);
+    EXPECT_GT(sum.repairs, count / 20);
     EXPECT_GT(sum.restarts, count / 10);
     EXPECT_GT(sum.limited, count);
     EXPECT_GT(sum.pauses, count / 2);

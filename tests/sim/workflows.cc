@@ -78,6 +78,7 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
                                  : "") +
             "}\n";
   }
+  if (repository && random.chance(1, 2)) text += "gate: check all\n";
   const bool money = random.chance(1, 4);
   if (money) {
     text += "budget: {cost_usd: 0.0000" + std::to_string(10 + random.below(90)) +
@@ -160,7 +161,9 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
     if (random.chance(1, 4)) text += "    compensate: {run: undo, retry: {max_attempts: 2, backoff: 2s}}\n";
     text += random_policy(random);
     if (random.chance(1, 5)) text += "    checkpoint: true\n";
-    if (repository && random.chance(1, 3) && !chosen) text += "    workspace: read\n";
+    if (!repository || chosen) continue;
+    text += random.chance(1, 3) ? "    workspace: read\n"
+                                : "    verify: check " + std::to_string(random.below(4)) + "\n";
   }
   return text;
 }

@@ -97,6 +97,7 @@ void World::finished(const Cow<core::Run>& run, LogIndex) {
   ++tally_.finished;
   check_signals(*run);
   check_children(*run);
+  check_final_tree(*run);
   if (run->rollback) ++tally_.rolled_back;
 }
 
@@ -263,7 +264,8 @@ void World::decide(bool kindly) {
       asked.definition_of(asked.tasks[asked.find(waiting[pick].second)]).workflow) {
     body->set_action(core::pb::ControlTask::REJECT);
   }
-  if (states[pick] == core::TaskState::kConflict && random_.chance(1, 2)) {
+  const bool repairs = asked.final_check && asked.final_check->repairing == waiting[pick].second;
+  if ((states[pick] == core::TaskState::kConflict || repairs) && random_.chance(1, 2)) {
     body->set_action(core::pb::ControlTask::APPROVE);
   }
   ++tally_.decisions;
@@ -474,6 +476,7 @@ std::string World::peace() {
         if (run.id && !finished_.contains(*run.id))
           return "acknowledged " + to_text(*run.id) + " is neither live nor finished";
       }
+      if (auto found = check_branches(); !found.empty()) return found;
       if (auto found = check_replica(); !found.empty()) return found;
       return compare_replay();
     }

@@ -80,6 +80,7 @@ class World final : public engine::KernelListener {
     std::uint64_t signals = 0, timers = 0, children = 0;
     std::uint64_t ticks = 0, missed = 0, migrated = 0, rolled_back = 0;
     std::uint64_t draws = 0, chosen = 0, contracts = 0;
+    std::uint64_t landed = 0, fenced = 0, final_checks = 0, repairs = 0;
   };
   [[nodiscard]] const Tally& tally() const { return tally_; }
   // No snapshots from now on, so that records() is the whole log: all committed batches in their order.
@@ -125,6 +126,10 @@ class World final : public engine::KernelListener {
   void agent_offer(SimAgent& agent);
   void agent_bid(const SimAgent& agent);
   void call_models(const SimAgent& agent);
+  void land_merge(const core::Lease& lease);
+  void give_final_verdict(const core::Lease& lease, bool kind, core::pb::ReportResult& result);
+  void check_final_tree(const core::Run& run);
+  [[nodiscard]] std::string check_branches() const;
   void agent_finish(SimAgent& agent, bool kind);
   void send_result(SimAgent& agent, const core::pb::ReportResult& result, bool kind);
   [[nodiscard]] std::string check();
@@ -150,7 +155,9 @@ class World final : public engine::KernelListener {
   std::map<RunId, std::string> finished_;  // id → encoded record; the same after every replay
   std::map<std::string, int> accepted_;    // "run/task" → accepted successful executions
   std::set<std::uint64_t> accepted_fences_;
-  std::vector<SimSignal> signals_;                                 // the payload of each is its number
+  std::map<RunId, Fence> branches_;          // the lease whose merge the run's branch is at
+  std::map<RunId, std::string> last_heads_;  // of finished runs, as their records have them
+  std::vector<SimSignal> signals_;           // the payload of each is its number
   std::map<RunId, std::pair<core::RunState, std::string>> ended_;  // children, with their outputs
   std::map<std::string, int> taken_;             // payloads by how many tasks of finished runs have them
   std::map<std::string, core::Namespace> seen_;  // namespaces as they were at the last check

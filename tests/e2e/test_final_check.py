@@ -1,0 +1,109 @@
+"""A run does not succeed while the check of a merged task is red on its final tree."""
+import json
+import unittest
+
+from harness import git, make_repository, wait_until
+from scripted_agents import ScriptedAgents
+
+PRICE = {"script": "echo 100 > price", "verify": "grep -qx 100 price"}
+BREAKS = {"script": "echo 1 > price; touch label", "verify": "test -f label"}
+REPAIRS = 'if grep -q "grep -qx 100 price" "$PROMPT"; then echo 100 > price; else echo 1 > price; touch label; fi'
+
+
+class FinalCheckTest(ScriptedAgents):
+    def start(self, tasks, **top):
+        """The tasks, one after the other. One with a `script` is an agent's."""
+        self.name = f"w{next(self.numbers)}"
+        self.repository = make_repository(self.box.root / self.name)
+        listed = []
+        for name, keys in tasks.items():
+            task = {"id": name, "dependencies": [listed[-1]["id"]] if listed else [], **keys}
+            if "script" in task:
+                (self.scripts / f"{name}.author").write_text(task.pop("script"))
+                task.update(agent={"type": "author"}, prompt="Do the work.")
+            listed.append(task)
+        self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "tasks": listed,
+                                         "defaults": {"retry": {"max_attempts": 2, "backoff": "10ms"}}, **top}))
+        self.run_id = self.server.start_run(self.name)
+
+    def tasks(self):
+        return {task["id"]: task for task in self.server.run(self.run_id)["tasks"]}
+
+    def end(self):
+        return self.server.wait_for_run(self.run_id, 120)
+
+    def paused(self, name):
+        wait_until(lambda: self.tasks()[name]["state"] in ("paused", "conflict", "failed"), f"that {name} waits", 120)
+        return self.tasks()[name]
+
+    def test_the_merge_that_broke_a_check_is_found_and_repaired_before_the_tree_is_used(self):
+        other = {name: {"run": f"touch {name}"} for name in ("a", "b", "c")}
+        self.start({"price": PRICE, "a": other["a"], "label": {**BREAKS, "script": REPAIRS}, "b": other["b"], "c": other["c"],
+                    "deploy": {"workspace": "read", "run": "grep -qx 100 price", "on_failure": "fail"}})
+        run = self.end()
+        tasks = self.tasks()
+        self.assertEqual((run["state"], self.merged("price")), ("succeeded", "100\n"))
+        self.assertEqual({name: task["attempt"] for name, task in tasks.items()},
+                         {"price": 1, "a": 1, "label": 2, "b": 1, "c": 1, "deploy": 1})
+        self.assertEqual(tasks["price"]["final_check"], {"commit": run["head"], "passed": True})
+        self.assertIn("repaired", [remark["kind"] for remark in tasks["label"]["remarks"]])
+        self.assertIn("the merge of label broke the check", self.ez("logs", self.run_id, "price"))
+        self.assertIn(f"passed on {run['head'][:12]}", self.ez("proof", self.run_id))
+
+    def test_a_person_may_decide_that_the_check_is_outdated(self):
+        self.start({"price": PRICE, "label": BREAKS})
+        task = self.paused("label")
+        self.assertIn("the check of price fails on the final tree", task["message"])
+        self.assertEqual(self.server.run(self.run_id)["final_check"]["state"], "repairing")
+        self.ez("approve", self.run_id, "label")
+        self.assertEqual(self.end()["state"], "succeeded")
+        self.assertRegex(self.ez("show", self.run_id), "price: warning: its check is red .* agreed that it is outdated")
+        self.assertRegex(self.ez("proof", self.run_id), "warning: failed on .*; waived by")
+
+    def test_no_policy_and_no_new_run_lets_a_red_tree_succeed(self):
+        self.start({"price": PRICE, "label": {**BREAKS, "on_failure": "continue"}, "last": {"run": "touch last"}})
+        run = self.end()
+        self.assertEqual((run["state"], run["error"]["code"]), ("failed", "VERIFY_FAILED"))
+        self.run_id = json.loads(self.ez("retry", self.run_id, "--json"))["run"]
+        # It takes all tasks over. None of its merges broke the check, so the check's own task repairs it.
+        self.assertEqual((self.end()["state"], self.merged("price"), self.merged("last")), ("succeeded", "100\n", ""))
+
+    def test_a_repair_cannot_rewrite_the_test_that_it_broke(self):
+        test = "mkdir -p tests; echo 'grep -qx {} price' > tests/test_price.sh"
+        self.start({"price": {"script": f"echo 100 > price; {test.format(100)}", "verify": "sh tests/test_price.sh"},
+                    "label": {**BREAKS, "script": f"if [ -f label ]; then {test.format(1)}; fi; {BREAKS['script']}"}})
+        self.assertEqual(self.paused("label")["error"]["code"], "REVIEW_NEEDED")
+        self.assertIn("100", self.merged("tests/test_price.sh"))
+        self.ez("cancel", self.run_id)
+
+    def test_the_check_of_a_script_is_a_warning_without_a_gate_and_binding_with_one(self):
+        tasks = {name: {"run": keys["script"], "verify": keys["verify"]} for name, keys in (("price", PRICE), ("label", BREAKS))}
+        self.start(tasks)
+        self.assertIn("price: warning: its check fails on the final tree", self.ez("follow", self.run_id))
+        self.assertIn("warning: failed on", self.ez("proof", self.run_id))
+        self.start(tasks, gate="test -s price")
+        self.assertEqual(self.paused("label")["attempt"], 1)  # a script is not run again
+        self.ez("cancel", self.run_id)
+
+    def test_a_superseded_check_is_not_run_and_the_gate_guards_each_merge(self):
+        self.start({"price": PRICE, "label": {**BREAKS, "supersedes": ["price"]},
+                    "empty": {"run": ": > price", "on_failure": "continue"}}, gate="test -s price")
+        self.assertEqual(self.end()["state"], "succeeded")
+        tasks = self.tasks()
+        self.assertEqual((tasks["empty"]["error"]["code"], self.merged("price")), ("VERIFY_FAILED", "1\n"))
+        self.assertEqual(tasks["price"]["final_check"], {"superseded_by": "label"})
+        self.assertIn("label supersedes it", self.ez("test", self.run_id))
+
+    def test_equal_checks_run_once_and_not_at_all_after_the_last_merge_ran_them(self):
+        same = {name: {"run": f"touch {name}", "verify": "true"} for name in ("a", "b", "c")}
+        for last, runs in (({}, 0), ({"d": {"run": "touch d"}}, 1)):
+            self.start({**same, **last})
+            head = self.end()["head"]
+            self.assertEqual(head, git(self.repository, "rev-parse", f"ez/{self.run_id}").strip())
+            logs = "".join(self.ez("logs", self.run_id, name) for name in same)
+            self.assertEqual(logs.count("verify on the final tree"), runs)
+            self.assertEqual([self.tasks()[name]["final_check"] for name in same], [{"commit": head, "passed": True}] * 3)
+
+
+if __name__ == "__main__":
+    unittest.main()
