@@ -15,9 +15,12 @@ struct Rule {
   std::string_view program;
   std::string_view network;
   std::string_view setup;
+  std::string_view build = "";
+  bool leaves_programs = false;
 };
 
 // What compiles the project itself may fail: an agent may be there to mend just that.
+// `python3 -m` without -I lists the current folder, which would make each new file in it an input.
 constexpr Rule kRules[] = {
     {"JavaScript", "pnpm-lock.yaml", "", "pnpm", "npm", "pnpm install --frozen-lockfile"},
     {"JavaScript", "yarn.lock", ".yarnrc.yml", "yarn", "npm", "yarn install --immutable"},
@@ -28,13 +31,14 @@ constexpr Rule kRules[] = {
     {"Python", "poetry.lock", "", "poetry", "pypi",
      "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install --no-interaction"},
     {"Python", "requirements.txt", "", "python3", "pypi",
-     "python3 -m venv .venv\n.venv/bin/python -m pip install -r requirements.txt"},
-    {"Rust", "Cargo.lock", "", "cargo", "crates",
-     "cargo fetch --locked\ncargo build --locked --offline --all-targets || true"},
-    {"Go", "go.sum", "", "go", "go", "go mod download\ngo build ./... || true"},
-    {"Java", "pom.xml", "", "mvn", "maven",
-     "mvn -B -q clean verify -Dmaven.test.failure.ignore=true || true"},
-    {"Java", "gradle.lockfile", "gradlew", "java", "maven", "./gradlew --no-daemon build || true"},
+     "python3 -I -m venv .venv\n.venv/bin/pip install -r requirements.txt"},
+    {"Rust", "Cargo.lock", "", "cargo", "crates", "cargo fetch --locked",
+     "cargo build --locked --offline --all-targets || true", true},
+    {"Go", "go.sum", "", "go", "go", "go mod download", "go build -o /dev/null ./... || true"},
+    {"Java", "pom.xml", "", "mvn", "maven", "mvn -B -q validate || true",
+     "mvn -B -q clean verify -Dmaven.test.failure.ignore=true || true", true},
+    {"Java", "gradle.lockfile", "gradlew", "java", "maven", "./gradlew --no-daemon help || true",
+     "./gradlew --no-daemon build || true", true},
 };
 
 // More files of the same ecosystem that decide what is installed.
@@ -62,6 +66,8 @@ Guess guess(const std::vector<std::string>& files, const std::function<bool(std:
     }
     out.notes.push_back(std::string(rule.file) + " (" + std::string(rule.program) + ")");
     out.setup += std::string(rule.setup) + "\n";
+    if (!rule.build.empty()) out.build += std::string(rule.build) + "\n";
+    out.build_leaves_programs = out.build_leaves_programs || rule.leaves_programs;
     out.key.emplace_back(rule.file);
     if (std::find(out.network.begin(), out.network.end(), rule.network) == out.network.end())
       out.network.emplace_back(rule.network);
@@ -71,6 +77,12 @@ Guess guess(const std::vector<std::string>& files, const std::function<bool(std:
     if (there(name)) out.key.emplace_back(name);
   }
   return out;
+}
+
+std::vector<std::string> guess_names() {
+  std::vector<std::string> names(std::begin(kAlso), std::end(kAlso));
+  for (const Rule& rule : kRules) names.emplace_back(rule.file);
+  return names;
 }
 
 }  // namespace ez::environments

@@ -13,8 +13,9 @@
 namespace ez::environments {
 namespace {
 
-constexpr std::string_view kFormat = "environment 1";  // changes when older ones are of no use any more
+constexpr std::string_view kFormat = "environment 2";  // changes when older ones are of no use any more
 constexpr std::size_t kDigits = 24;
+constexpr std::size_t kVariantDigits = 12;
 
 // Each with its length before it, so that no two lists give one text.
 void append(std::string& out, std::string_view text) {
@@ -67,6 +68,12 @@ std::string environment_key(KeyParts parts) {
   append(text, parts.variables);
   append(text, parts.files);
   return sha256_hex(text).substr(0, kDigits);
+}
+
+std::string variant_ending(const std::string& key) { return "-" + key; }
+
+std::string variant_key(const std::string& key, const std::string& source) {
+  return sha256_hex(key + source).substr(0, kVariantDigits) + variant_ending(key);
 }
 
 std::string file_stamp(const std::string& path) {

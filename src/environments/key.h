@@ -1,5 +1,6 @@
-// The key of an environment: what decides its contents, and nothing else. Not in it: commits, branches, time,
-// secrets, and the list of hosts that its setup may ask.
+// The key of an environment: what is known to decide its contents before its setup has run. Not in it:
+// commits, branches, time, secrets, and the list of hosts that its setup may ask. Environments of one such
+// key whose setups read different files are its variants.
 //
 // Threads: any.
 #pragma once
@@ -20,6 +21,10 @@ struct KeyParts {
 
 // 24 letters and digits, for store.h. The order of variables and files does not matter.
 [[nodiscard]] std::string environment_key(KeyParts parts);
+
+// The key in the store of the variant that is made from `source`. All variants end in variant_ending().
+[[nodiscard]] std::string variant_key(const std::string& key, const std::string& source);
+[[nodiscard]] std::string variant_ending(const std::string& key);
 
 // Another text when the file has been written or replaced; empty: there is none. Nothing is read.
 [[nodiscard]] std::string file_stamp(const std::string& path);

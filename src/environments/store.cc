@@ -119,6 +119,23 @@ std::optional<HeldEnvironment> EnvironmentStore::find(const std::string& key) {
   return check_key(key).ok() ? use(key) : std::nullopt;
 }
 
+std::vector<std::string> EnvironmentStore::keys_ending(std::string_view ending) const {
+  std::vector<std::pair<std::int64_t, std::string>> by_use;
+  std::error_code failed;
+  for (fs::directory_iterator it(options_.root, failed), end; !failed && it != end; it.increment(failed)) {
+    std::string key = it->path().filename().string();
+    if (!key.ends_with(ending) || !check_key(key).ok()) continue;
+    struct stat info {};
+    const bool used = ::stat(path_of(key, kLock).c_str(), &info) == 0;
+    by_use.emplace_back(used ? -milliseconds_of(info.st_mtim) : 0, std::move(key));
+  }
+  std::sort(by_use.begin(), by_use.end());
+  std::vector<std::string> keys;
+  keys.reserve(by_use.size());
+  for (auto& entry : by_use) keys.push_back(std::move(entry.second));
+  return keys;
+}
+
 Result<HeldEnvironment> EnvironmentStore::get(const Request& request) {
   EZ_TRY(check_key(request.key));
   std::error_code failed;
@@ -151,7 +168,7 @@ Result<HeldEnvironment> EnvironmentStore::get(const Request& request) {
     }
     if (fs::exists(path_of(request.key, kRecord), failed)) continue;
     if (told) {
-      if (const auto error = failed_since(request.key, began)) return *error;
+      if (const auto error = failed_since(request, began)) return *error;
     }
     EZ_TRY(make(request));
     is_new = true;
@@ -180,6 +197,7 @@ Status EnvironmentStore::make(const Request& request) {
   if (!filled.ok()) {
     Value said{Value::Map{}};
     said.set("failed_ms", now_ms());  // the time of a file comes from a coarser clock
+    said.set("source", request.source);
     said.set("code", std::string(filled.error().name()));
     said.set("message", filled.error().message().substr(0, kMaxFailureBytes));
     [[maybe_unused]] const Status best_effort = write_text(path_of(request.key, kFailed), to_json(said));
@@ -192,9 +210,11 @@ Status EnvironmentStore::make(const Request& request) {
 }
 
 // Who waited for a try that failed gets its error instead of another try.
-std::optional<Error> EnvironmentStore::failed_since(const std::string& key, std::int64_t since_ms) const {
-  const auto said = parse_json(read_text(path_of(key, kFailed)));
-  if (!said.ok() || said->int_or("failed_ms", 0) < since_ms) return std::nullopt;
+std::optional<Error> EnvironmentStore::failed_since(const Request& request, std::int64_t since_ms) const {
+  const auto said = parse_json(read_text(path_of(request.key, kFailed)));
+  if (!said.ok() || said->int_or("failed_ms", 0) < since_ms ||
+      said->string_or("source", "") != request.source)
+    return std::nullopt;
   const CodeInfo* code = find_code(said->string_or("code", ""));
   if (code == nullptr || code->code == Code::TaskCancelled) return std::nullopt;
   return Error(code->code, std::string(said->string_or("message", "")));

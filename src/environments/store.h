@@ -65,7 +65,9 @@ class EnvironmentStore {
   struct Request {
     std::string key;  // letters, digits and "-", at most 100
     std::string title;
-    // Fills the empty folder that it is given. Its error is the answer, also to those who waited for it.
+    std::string source;  // what it is made from, where the key does not say all of that
+    // Fills the empty folder that it is given. Its error is the answer, also to those who waited for it with
+    // the same `source`.
     std::function<Status(const std::string& folder)> make;
     std::function<void(std::string_view line)> tell;  // what a person who waits should know; may be empty
     std::function<bool()> cancelled;                  // ends a wait; may be empty
@@ -74,6 +76,10 @@ class EnvironmentStore {
   [[nodiscard]] Result<HeldEnvironment> get(const Request& request);
   // Only if it is there.
   [[nodiscard]] std::optional<HeldEnvironment> find(const std::string& key);
+  // The keys with that ending, the most recently used first. Nothing is locked: until find() has answered,
+  // the folder of one may go or be made anew.
+  [[nodiscard]] std::vector<std::string> keys_ending(std::string_view ending) const;
+  [[nodiscard]] std::string folder_of(const std::string& key) const { return path_of(key); }
 
   // The most recently used first.
   [[nodiscard]] std::vector<EnvironmentEntry> list() const;
@@ -88,7 +94,7 @@ class EnvironmentStore {
   [[nodiscard]] Result<std::optional<UniqueFd>> lock(const std::string& key, Want want) const;
   [[nodiscard]] std::optional<HeldEnvironment> use(const std::string& key);
   [[nodiscard]] Status make(const Request& request);
-  [[nodiscard]] std::optional<Error> failed_since(const std::string& key, std::int64_t since_ms) const;
+  [[nodiscard]] std::optional<Error> failed_since(const Request& request, std::int64_t since_ms) const;
   void keep_budget(const std::string& newest);
 
   const Options options_;

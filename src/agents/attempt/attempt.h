@@ -46,6 +46,7 @@ class SessionStore;
 class SharedNetwork;
 class WorkJudge;
 struct Colleagues;
+struct EnvironmentNeed;
 struct EnvironmentPlan;
 
 inline constexpr std::size_t kMaxEnvironmentBytes =
@@ -122,6 +123,11 @@ class Attempt {
   [[nodiscard]] Conversation* conversation() const { return conversation_; }  // may be null
   // A check has passed here: the next one of the run may have what it left (workspace.h).
   void keep_ignored() { WorkspaceManager::keep_ignored(*workspace_); }
+  // False: the environment of the last workspace was made from another tree, and its setup may have read
+  // something that differs.
+  [[nodiscard]] bool environment_is_certain() const;
+  // After ENVIRONMENT_FAILED: the same setup has worked on another tree.
+  [[nodiscard]] bool tree_breaks_setup() const { return tree_breaks_setup_; }
   [[nodiscard]] std::chrono::steady_clock::time_point began() const { return began_; }
   // More that every command of this attempt sees.
   void show(SandboxMount mount) { shown_.push_back(std::move(mount)); }
@@ -188,7 +194,10 @@ class Attempt {
   // To look at a commit.
   [[nodiscard]] WorkspaceRequest request_of(const std::string& commit) const;
   // The prepared environment for such a workspace, whose variables are those of every command from then on.
+  // For a merge, a tree that breaks the setup is VERIFY_FAILED.
   [[nodiscard]] Result<std::optional<WorkspaceGround>> ground_for(WorkspaceRequest& request);
+  [[nodiscard]] Result<std::optional<WorkspaceGround>> ground_for(WorkspaceRequest& request,
+                                                                  EnvironmentNeed& need);
   [[nodiscard]] Status write_inputs() const;
   // The workspace is there: its inputs are laid out, and the services of its environment run. end_services()
   // before its files are looked at.
@@ -197,8 +206,11 @@ class Attempt {
   void end_services();
   // Of the files that decide what the environment holds.
   [[nodiscard]] std::string key_stamps() const;
-  // After a check that failed: where the work has changed those files, once more in what they ask for now.
-  [[nodiscard]] Status check_in_new_environment(const Error& failure, std::string& text);
+  // False: the work has touched neither those files nor what the setup read.
+  [[nodiscard]] bool may_need_new_environment() const;
+  // The verdict that counts after a check that ended as `first`: where the environment no longer holds for
+  // the work, that of one more check in an environment that does.
+  [[nodiscard]] Status check_in_new_environment(const Status& first, std::string& text);
   [[nodiscard]] Status read_output();
   [[nodiscard]] Status keep_output(const Value& value);
   void remark_on(const std::string& before, const std::string& after);
@@ -228,6 +240,8 @@ class Attempt {
   std::vector<protocol::ArtifactRef> kept_;  // of add_artifact()
   std::string findings_;                     // of the last check that failed
   std::int64_t put_off_until_ms_ = 0;
+  bool final_tree_ = false;  // ground_for() gives only an environment that is certain to hold for its commit
+  bool tree_breaks_setup_ = false;
   bool checked_clean_ = false;  // a check that failed has been repeated without what others had left
   bool disk_overrun_ = false;   // the workspace holds more than it may
   std::chrono::milliseconds check_took_{0};

@@ -143,6 +143,7 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
 }
 
 protocol::TaskResult Attempt::recheck(const std::string& commit) {
+  final_tree_ = true;
   const auto look = [&]() -> Status {
     if (cancel_.cancelled()) return Error(Code::TaskCancelled, "cancelled before the check");
     WorkspaceRequest request = request_of(commit);
@@ -177,7 +178,7 @@ Status Attempt::check(Body& body) {
     findings_.clear();
     const auto began = Steady::now();
     Status checked = run_check(item_.verify, "the check failed", text);
-    if (!checked.ok()) checked = check_in_new_environment(checked.error(), text);
+    checked = check_in_new_environment(checked, text);
     check_took_ = std::chrono::duration_cast<milliseconds>(Steady::now() - began);
     if (checked.ok() || checked.error().code() != Code::VerifyFailed) return checked;
     findings_ = text;

@@ -12,10 +12,21 @@
 namespace ez::agents {
 
 Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& request) {
+  EnvironmentNeed need;
+  need.certain = final_tree_;
+  auto ground = ground_for(request, need);
+  tree_breaks_setup_ = need.tree_breaks_setup;
+  if (ground.ok() || !tree_breaks_setup_ || item_.kind != protocol::WorkKind::kMerge) return ground;
+  return Error(Code::VerifyFailed, "the check cannot run on this tree: " + ground.error().message());
+}
+
+bool Attempt::environment_is_certain() const { return !plan_ || plan_->fit == EnvironmentFit::kHolds; }
+
+Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& request, EnvironmentNeed& need) {
   plan_.reset();
   if (ports_.environments == nullptr) return std::optional<WorkspaceGround>();
   EZ_ASSIGN(std::optional<Environments::Prepared> prepared,
-            ports_.environments->of(item_, request, log_, cancel_));
+            ports_.environments->of(item_, request, log_, cancel_, &need));
   if (!prepared) return std::optional<WorkspaceGround>();
   plan_ = std::make_shared<const EnvironmentPlan>(std::move(prepared->plan));
   return std::optional(std::move(prepared->ground));
@@ -80,39 +91,52 @@ std::string Attempt::key_stamps() const {
   return stamps;
 }
 
-Status Attempt::check_in_new_environment(const Error& failure, std::string& text) {
-  if (failure.code() != Code::VerifyFailed || !plan_ || workspace_->request().mode != WorkspaceMode::kWrite ||
-      key_stamps() == key_stamps_)
-    return failure;
-  services_.reset();  // nobody may be alive in the tree
+bool Attempt::may_need_new_environment() const {
+  if (plan_->fit == EnvironmentFit::kStale || key_stamps() != key_stamps_) return true;
+  const std::string& folder = workspace_->ground()->folder();
+  const std::optional<SetupInputs> inputs = SetupInputs::load(folder);
+  return !inputs || inputs->may_be_stale(workspace_->tree(), folder + "/tree", ez_dir() + "/input.json");
+}
+
+Status Attempt::check_in_new_environment(const Status& first, std::string& text) {
+  if ((!first.ok() && first.error().code() != Code::VerifyFailed) || !plan_ ||
+      workspace_->request().mode != WorkspaceMode::kWrite || !may_need_new_environment())
+    return first;
+  const bool stops_services = ports_.secrets != nullptr && services_ != nullptr;
+  if (stops_services) services_.reset();  // nobody may be alive in the tree while secrets are cut out
   EZ_TRY(keep_secrets_out(*this));
   EZ_ASSIGN(const Commit work, ports_.workspaces.snapshot(*workspace_));
   Attempt inner(ports_, item_, log_, cancel_, began_);
+  for (const std::string name : {"/out", "/artifacts"}) inner.show({ez_dir() + name, "/ez" + name, true});
+  EnvironmentNeed need;
+  need.preferred = workspace_->ground()->key();
   const auto look = [&]() -> Status {
-    if (work.id.empty()) return failure;
-    WorkspaceRequest request = request_of(work.id);
-    EZ_ASSIGN(std::optional<WorkspaceGround> ground, inner.ground_for(request));
-    if (!ground || ground->key() == plan_->key) return failure;
+    if (!work.in_modules.empty()) return first;  // refused when it is committed
+    WorkspaceRequest request = request_of(work.id.empty() ? workspace_->start() : work.id);
+    EZ_ASSIGN(std::optional<WorkspaceGround> ground, inner.ground_for(request, need));
+    if (ground ? ground->key() == need.preferred : !first.ok()) return first;
     log_.note("the work has changed what is to be installed; the check once more, with that");
     EZ_ASSIGN(inner.workspace_, ports_.workspaces.create(request, std::move(ground)));
     text.clear();
     Status ran = inner.move_in();
     if (ran.ok()) ran = inner.run_script(item_.verify, Code::VerifyFailed, "the check failed", &text);
     inner.end_services();
+    if (inner.result_.exit_code) result_.exit_code = inner.result_.exit_code;
     EZ_TRY(ports_.workspaces.remove(std::move(*inner.workspace_)));
     return ran;
   };
   Status checked = look();
   if (checked.ok()) {
-    result_.exit_code = 0;
+    if (!first.ok()) result_.exit_code = 0;
     return checked;
   }
+  if (!need.failure.empty()) text += "\nThe check ran without an environment for this work: " + need.failure;
   const Code code = checked.error().code();
   if (code == Code::EnvironmentFailed || code == Code::RequestInvalid) {  // for the author to mend
     text = checked.error().message();
     checked = Error(Code::VerifyFailed, "the check failed, and what the work asks for cannot be installed");
   }
-  if (!item_.prompt.empty()) EZ_TRY(start_services());  // an agent may go on
+  if (stops_services && !item_.prompt.empty()) EZ_TRY(start_services());  // an agent may go on
   return checked;
 }
 

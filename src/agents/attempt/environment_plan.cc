@@ -162,6 +162,10 @@ class EnvironmentPlanner {
 
   Status take(DeclaredEnvironment declared) {
     plan_.wish = std::move(declared.wish);
+    for (const std::string& path : plan_.wish.key) {
+      if (path.starts_with('!')) plan_.cached.push_back(path.substr(1));
+    }
+    std::erase_if(plan_.wish.key, [](const std::string& path) { return path.starts_with('!'); });
     plan_.asked_by = declared.by;
     plan_.start = declared.container.start;
     plan_.notes = declared.container.notes;
@@ -210,7 +214,11 @@ class EnvironmentPlanner {
         plan_.notes.emplace_back(
             "devcontainer.json is used only where an environment names it: `devcontainer: PATH`");
     }
-    if (wish.setup.empty()) wish.setup = guess.setup;
+    if (wish.setup.empty()) {
+      wish.setup = guess.setup;
+      plan_.build = guess.build;
+      plan_.build_leaves_programs = guess.build_leaves_programs;
+    }
     if (wish.key.empty()) wish.key = guess.key;
     if (wish.network.empty()) wish.network = guess.network;
   }
@@ -220,7 +228,7 @@ class EnvironmentPlanner {
     environments::KeyParts parts;
     parts.base = plan_.image ? plan_.image->digest : environments::machine_base(from_.shown);
     parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder;
-    parts.setup = wish.setup;
+    parts.setup = wish.setup + plan_.build;
     parts.variables = wish.env;
     for (const orchestration::Service& service : wish.services)
       parts.services += service.name + "\n" + service.run + "\n" + service.setup + "\n";
@@ -231,7 +239,9 @@ class EnvironmentPlanner {
     if (files.size() != wish.key.size()) {
       EZ_ASSIGN(files, list_tree(from_.git, from_.commit, wish.key));
     }
-    plan_.files = wish.key;
+    plan_.files = environments::guess_names();
+    plan_.files.insert(plan_.files.end(), wish.key.begin(), wish.key.end());
+    if (!wish.devcontainer.empty()) plan_.files.push_back(wish.devcontainer);
     plan_.files.emplace_back(orchestration::kEnvironmentFile);
     for (const TreeEntry& file : files) {
       parts.files.emplace_back(file.path, file.id);

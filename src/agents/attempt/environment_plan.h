@@ -11,6 +11,7 @@
 
 #include "agents/attempt/image_cache.h"
 #include "agents/attempt/log_spool.h"
+#include "agents/attempt/setup_inputs.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
 #include "orchestration/file/environment.h"
@@ -23,11 +24,15 @@ struct EnvironmentPlan {
   std::optional<CachedImage> image;
   std::string folder;  // one more path of the workspace; empty: none
   std::string start;   // a script for the beginning of each attempt; empty: none
-  std::string key;
-  std::vector<std::string> files;  // of the repository, that decide the key
-  std::string asked_by;            // for the log
-  std::vector<std::string> notes;  // likewise, when it is made
+  std::string build;   // as in environments::Guess, like the next
+  bool build_leaves_programs = false;
+  std::string key;                  // that all its variants share
+  std::vector<std::string> files;   // of the repository, that decide the key
+  std::vector<std::string> cached;  // the paths that `key` names with "!"
+  std::string asked_by;             // for the log
+  std::vector<std::string> notes;   // likewise, when it is made
   bool guessed = false;
+  EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
 
   // Its variables and paths, for a command in that workspace. `shown`: Sandbox::read_only().
   void apply(const Workspace& workspace, const std::vector<std::string>& shown, SandboxSpec& spec) const;

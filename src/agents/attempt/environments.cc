@@ -3,11 +3,14 @@
 #include <algorithm>
 
 #include "agents/attempt/services.h"
+#include "agents/attempt/setup_watch.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/workspace/workspace_parts.h"
 #include "environments/copy.h"
+#include "environments/key.h"
 
 namespace ez::agents {
 namespace {
@@ -16,7 +19,7 @@ using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 
 constexpr std::size_t kMaxMeasured = 5'000'000;
-constexpr std::size_t kMaxFailedGuesses = 1000;
+constexpr std::size_t kMaxFailedGuesses = 200;
 constexpr milliseconds kServiceEnd{60'000};
 
 std::string first_lines(std::string_view text) {
@@ -55,7 +58,30 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
   return Error(Code::EnvironmentFailed, "the setup failed: " + how + "\n" + tail);
 }
 
+// Empty: the folder holds no environment.
+std::string prepared_commit(const std::string& folder) {
+  auto commit = read_file(folder + "/commit", 200);
+  return commit.ok() ? std::move(*commit) : std::string();
+}
+
 }  // namespace
+
+// One call of of().
+struct Environments::Search {
+  const protocol::WorkItem& item;
+  const Git& git;
+  const std::string& commit;
+  EnvironmentPlan& plan;
+  const EnvironmentNeed& need;
+  LogSpool& log;
+  const Cancellation& cancel;
+  std::string refused = "";  // the key of the first variant that did not serve
+  FitVerdict why = {};       // likewise
+
+  [[nodiscard]] bool accepts(EnvironmentFit fit) const {
+    return fit <= (need.certain ? EnvironmentFit::kHolds : EnvironmentFit::kUncertain);
+  }
+};
 
 Environments::Environments(const Sandbox& sandbox, WorkspaceManager& workspaces, const std::string& root)
     : sandbox_(sandbox),
@@ -63,15 +89,94 @@ Environments::Environments(const Sandbox& sandbox, WorkspaceManager& workspaces,
       store_({root, kEnvironmentBudget, [](const std::string& folder) { return remove_tree(folder); },
               [](const std::string& folder) { return tree_size(folder, kMaxMeasured).bytes; }}) {}
 
-bool Environments::failed_lately(const std::string& key) {
-  const std::lock_guard lock(mutex_);
-  const auto found = failed_.find(key);
-  return found != failed_.end() && Steady::now() - found->second < kGuessPause;
+Status Environments::earlier_failure(const Search& search) {
+  std::vector<std::shared_ptr<const FailedGuess>> failures;
+  {
+    const std::lock_guard lock(mutex_);
+    while (!failed_.empty() && Steady::now() - failed_.front()->at >= kGuessPause) failed_.pop_front();
+    for (auto it = failed_.rbegin(); it != failed_.rend() && failures.size() < kMaxVariants; ++it) {
+      if ((*it)->key == search.plan.key) failures.push_back(*it);
+    }
+  }
+  for (const auto& failure : failures) {
+    if (failure->commit != search.commit &&
+        failure->inputs.fit(search.git, failure->commit, search.commit, {}).fit == EnvironmentFit::kStale)
+      continue;
+    search.log.note("what " + search.plan.asked_by + " asks for could not be installed earlier");
+    return failure->error;
+  }
+  return {};
+}
+
+FitVerdict Environments::fit_of(const std::string& folder, const Search& search) const {
+  const std::string commit = prepared_commit(folder);
+  if (commit == search.commit) return {};
+  const std::optional<SetupInputs> inputs = SetupInputs::load(folder);
+  if (commit.empty() || !inputs) return {EnvironmentFit::kStale, ""};
+  return inputs->fit(search.git, commit, search.commit, search.plan.cached);
+}
+
+// The first of these that serves; the preferred one and one of this very commit are tried before the others.
+std::optional<WorkspaceGround> Environments::find_variant(Search& search, std::vector<std::string> keys) {
+  std::stable_partition(keys.begin(), keys.end(), [&](const std::string& key) {
+    return prepared_commit(store_.folder_of(key)) == search.commit;
+  });
+  std::stable_partition(keys.begin(), keys.end(),
+                        [&](const std::string& key) { return key == search.need.preferred; });
+  for (const std::string& key : keys) {
+    const std::string folder = store_.folder_of(key);
+    const std::string compared = prepared_commit(folder);
+    const FitVerdict verdict = fit_of(folder, search);
+    if (search.accepts(verdict.fit)) {
+      std::optional<WorkspaceGround> held = store_.find(key);
+      if (!held || prepared_commit(folder) != compared) continue;
+      search.plan.fit = verdict.fit;
+      return held;
+    }
+    if (!search.refused.empty()) continue;
+    search.refused = key;
+    search.why = verdict;
+  }
+  return std::nullopt;
+}
+
+Result<WorkspaceGround> Environments::find_or_make(Search& search) {
+  EnvironmentPlan& plan = search.plan;
+  const std::string ending = environments::variant_ending(plan.key);
+  if (renew_) {
+    for (const std::string& key : store_.keys_ending(ending)) EZ_TRY(store_.remove(key));
+  }
+  const std::vector<std::string> keys = store_.keys_ending(ending);
+  if (std::optional<WorkspaceGround> found = find_variant(search, keys)) return std::move(*found);
+  environments::EnvironmentStore::Request wanted;
+  wanted.title = search.item.workspace.repository + ": " + first_lines(plan.wish.setup);
+  wanted.source = search.commit;
+  wanted.make = [&](const std::string& folder) { return prepare(search, folder); };
+  wanted.tell = [&](std::string_view line) { search.log.note(line); };
+  wanted.cancelled = [&] { return search.cancel.cancelled(); };
+  if (search.refused.empty()) {
+    // Until it is known what the setup reads, one setup runs and the tasks of all commits wait for it.
+    wanted.key = environments::variant_key(plan.key, "");
+    EZ_ASSIGN(WorkspaceGround first, store_.get(wanted));
+    search.why = fit_of(first.folder(), search);
+    if (search.accepts(search.why.fit)) {
+      plan.fit = search.why.fit;
+      return first;
+    }
+    search.refused = wanted.key;
+  }
+  wanted.key = environments::variant_key(plan.key, search.commit);
+  EZ_ASSIGN(WorkspaceGround made, store_.get(wanted));
+  const std::vector<std::string> all = store_.keys_ending(ending);
+  for (std::size_t i = kMaxVariants; i < all.size(); ++i)
+    [[maybe_unused]] const Status unless_in_use = store_.remove(all[i]);
+  return made;
 }
 
 Result<std::optional<Environments::Prepared>> Environments::of(const protocol::WorkItem& item,
                                                                WorkspaceRequest& request, LogSpool& log,
-                                                               const Cancellation& cancel) {
+                                                               const Cancellation& cancel,
+                                                               EnvironmentNeed* need) {
   if (request.mode == WorkspaceMode::kNone || item.environment == Value("none"))
     return std::optional<Prepared>();
   const TimedStep timed("environment");
@@ -83,41 +188,45 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   const PlanSources sources{item, git, commit, sandbox_.read_only(), image, log};
   EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
   if (!plan) return std::optional<Prepared>();
-  if (plan->guessed && failed_lately(plan->key)) {
-    log.note("without an environment: what " + plan->asked_by + " asks for could not be installed earlier");
-    return std::optional<Prepared>();
+  const EnvironmentNeed usual;
+  Search search{item, git, commit, *plan, need == nullptr ? usual : *need, log, cancel};
+  auto held = find_or_make(search);
+  const bool broken = !held.ok() && held.error().code() == Code::EnvironmentFailed && !search.refused.empty();
+  if (need != nullptr) need->tree_breaks_setup = broken;
+  const bool may_fix =
+      request.mode == WorkspaceMode::kWrite && (!item.prompt.empty() || !item.verify.empty());
+  if (broken && may_fix) {
+    if (std::optional<WorkspaceGround> older = store_.find(search.refused)) {
+      log.note(
+          "the setup fails on this commit; the work begins in an older environment, where no check counts");
+      plan->fit = EnvironmentFit::kStale;
+      held = std::move(*older);
+    }
   }
-  environments::EnvironmentStore::Request wanted;
-  wanted.key = plan->key;
-  wanted.title = request.repository + ": " + first_lines(plan->wish.setup);
-  wanted.make = [&](const std::string& folder) { return prepare(*plan, item, commit, folder, log, cancel); };
-  wanted.tell = [&](std::string_view line) { log.note(line); };
-  wanted.cancelled = [&] { return cancel.cancelled(); };
-  if (renew_ && store_.find(plan->key).has_value()) EZ_TRY(store_.remove(plan->key));
-  auto held = store_.get(wanted);
   if (held.ok()) {
-    log.note("environment " + plan->key + (held->is_new() ? "" : ", prepared earlier") + ", as " +
+    log.note("environment " + held->key() + (held->is_new() ? "" : ", prepared earlier") + ", as " +
              plan->asked_by + " asks");
     request.commit = commit;  // the run's branch may have moved on to other lock files meanwhile
     plan->image.reset();      // the environment has its own copy
     return std::optional(Prepared{std::move(*held), std::move(*plan)});
   }
   if (!plan->guessed || held.error().code() == Code::TaskCancelled) return held.error();
-  {
-    const std::lock_guard lock(mutex_);
-    if (failed_.size() >= kMaxFailedGuesses) failed_.clear();
-    failed_[plan->key] = Steady::now();
-  }
+  if (need != nullptr) need->failure = held.error().message();
   log.note("what " + plan->asked_by +
            " asks for could not be installed; the work goes on without it (`none` in "
            ".ez/environment.yaml asks for nothing)");
   return std::optional<Prepared>();
 }
 
-Status Environments::prepare(const EnvironmentPlan& plan, const protocol::WorkItem& item,
-                             const std::string& commit, const std::string& folder, LogSpool& log,
-                             const Cancellation& cancel) {
+Status Environments::prepare(const Search& search, const std::string& folder) {
+  const EnvironmentPlan& plan = search.plan;
+  const protocol::WorkItem& item = search.item;
+  LogSpool& log = search.log;
+  if (plan.guessed) EZ_TRY(earlier_failure(search));
   const auto began = Steady::now();
+  if (!search.why.path.empty())
+    log.note(line_safe(search.why.path) + " has changed, on which an earlier setup " +
+             (search.why.fit == EnvironmentFit::kStale ? "depends" : "may depend"));
   log.note("preparing an environment, once for all tasks that need it: " + first_lines(plan.wish.setup));
   for (const std::string& note : plan.notes) log.note(note);
   const std::string image = plan.image ? folder + "/image" : "";
@@ -127,7 +236,8 @@ Status Environments::prepare(const EnvironmentPlan& plan, const protocol::WorkIt
   }
   EZ_ASSIGN(Workspace place,
             workspaces_.create(WorkspaceRequest{WorkspaceMode::kRead, item.run, item.task, item.attempt,
-                                                item.workspace.repository, "", "", "", commit}));
+                                                item.workspace.repository, "", "", "", search.commit}));
+  SetupWatch watch(place, plan);
   const auto make_spec = [&] {
     SandboxSpec spec;
     spec.directory = "/workspace";
@@ -141,22 +251,38 @@ Status Environments::prepare(const EnvironmentPlan& plan, const protocol::WorkIt
     spec.limits.network = false;
     spec.limits.disk_mb = std::max<std::int64_t>(spec.limits.disk_mb, 16 * 1024);
     spec.timeout = plan.guessed ? milliseconds(kGuessLimit) : milliseconds(kSetupLimit);
+    watch.apply(spec);
     return spec;
   };
-  if (const Status done = run_scripts(plan, make_spec, log, cancel); !done.ok()) {
+  const Status ran = run_scripts(search, make_spec, watch);
+  SetupInputs inputs = watch.finish(log);
+  const auto notes = [&]() -> Result<std::vector<std::string>> {
+    if (ran.ok()) return workspaces_.become_ground(std::move(place), folder);
     [[maybe_unused]] const Status best_effort = workspaces_.remove(std::move(place));
-    return done;
+    return ran.error();
+  }();
+  if (!notes.ok()) {
+    if (!plan.guessed || notes.error().code() == Code::TaskCancelled) return notes.error();
+    inputs.shrink();
+    const std::lock_guard lock(mutex_);
+    if (failed_.size() >= kMaxFailedGuesses) failed_.pop_front();
+    failed_.push_back(std::make_shared<const FailedGuess>(
+        FailedGuess{plan.key, search.commit, std::move(inputs), notes.error(), Steady::now()}));
+    return notes.error();
   }
-  EZ_ASSIGN(const std::vector<std::string> notes, workspaces_.become_ground(std::move(place), folder));
-  for (const std::string& note : notes) log.note(note);
+  EZ_TRY(inputs.save(folder));
+  for (const std::string& note : *notes) log.note(note);
   log.note("the environment is ready after " + seconds(Steady::now() - began));
   return {};
 }
 
 // The setup; then the services are started for the first time, filled, and ended so that what they keep is
 // whole.
-Status Environments::run_scripts(const EnvironmentPlan& plan, const std::function<SandboxSpec()>& make_spec,
-                                 LogSpool& log, const Cancellation& cancel) const {
+Status Environments::run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
+                                 SetupWatch& watch) const {
+  const EnvironmentPlan& plan = search.plan;
+  LogSpool& log = search.log;
+  const Cancellation& cancel = search.cancel;
   std::optional<SharedNetwork> network;
   if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
     EZ_ASSIGN(network, SharedNetwork::open({}, plan.wish.network, "environment.network", log));
@@ -166,11 +292,16 @@ Status Environments::run_scripts(const EnvironmentPlan& plan, const std::functio
     if (network) network->join(spec);
     return spec;
   };
-  if (!plan.wish.setup.empty()) {
+  const auto run = [&](const std::string& script) {
+    if (script.empty()) return Status();
     SandboxSpec spec = in_place();
     spec.as_root = plan.wish.setup_as_root;
-    EZ_TRY(run_setup(sandbox_, std::move(spec), plan.wish.setup, log, cancel));
-  }
+    return run_setup(sandbox_, std::move(spec), script, log, cancel);
+  };
+  EZ_TRY(run(plan.wish.setup));
+  watch.set_paused(true);
+  EZ_TRY(run(plan.build));
+  watch.set_paused(false);
   Services services(sandbox_, in_place, kServiceEnd);
   EZ_TRY(services.start(plan.wish.services, cancel));
   for (const orchestration::Service& service : plan.wish.services) {

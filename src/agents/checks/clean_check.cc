@@ -85,6 +85,11 @@ Result<CheckRun> run_clean_check(Attempt& attempt, const std::string& commit, co
   CheckRun run;
   CleanCheck body(attempt, options, run);
   protocol::TaskResult result = place.execute(body);
+  if (!options.of_work && place.tree_breaks_setup() && result.error_code == "ENVIRONMENT_FAILED") {
+    run.process.exit_code = 1;
+    run.text = std::move(result.error_message);
+    return run;
+  }
   EZ_TRY(status_of(result));
   run.artifacts = std::move(result.artifacts);
   return run;

@@ -32,7 +32,7 @@ struct CheckRun {
 };
 
 // A limit that stops the check is in `process`; errors are those of the place, the attempt's time and its
-// cancellation.
+// cancellation. A tree other than the work's that breaks the setup counts as one whose check fails.
 [[nodiscard]] Result<CheckRun> run_clean_check(Attempt& attempt, const std::string& commit,
                                                const CheckOptions& options = {});
 

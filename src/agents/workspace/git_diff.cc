@@ -9,10 +9,12 @@ namespace ez::agents {
 std::vector<std::string> split_zero(std::string_view text) { return split_ended(text, '\0'); }
 
 // `git diff-tree -r -z`: ":<mode> <mode> <blob> <blob> <letter>", NUL, path, NUL.
-Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before, const std::string& after) {
+Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before, const std::string& after,
+                                       bool with_folders) {
   GitCall call;
   call.arguments = {"diff-tree", "-r", "-z", "--no-renames", "--full-index", "--ignore-submodules=none",
                     before,      after};
+  if (with_folders) call.arguments.insert(call.arguments.begin() + 1, "-t");
   call.max_output_bytes = 256 * 1024 * 1024;
   EZ_ASSIGN(const std::string out, git.text(call));
   const std::vector<std::string> parts = split_zero(out);

@@ -23,14 +23,16 @@ inline constexpr std::string_view kRegularMode = "100644";
 inline constexpr std::string_view kProgramMode = "100755";
 inline constexpr std::string_view kLinkMode = "120000";
 inline constexpr std::string_view kModuleMode = "160000";  // a submodule's commit
+inline constexpr std::string_view kFolderMode = "040000";
 
 [[nodiscard]] inline bool is_file_mode(std::string_view mode) {
   return mode == kRegularMode || mode == kProgramMode;
 }
 
-// Both are trees or commits. Renamed files are a deletion and an addition. GIT_FAILED.
+// Both are trees or commits. Renamed files are a deletion and an addition. `with_folders`: the folders in
+// which something differs are named too. GIT_FAILED.
 [[nodiscard]] Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before,
-                                                     const std::string& after);
+                                                     const std::string& after, bool with_folders = false);
 
 // The parts of a text that each end with a zero byte; the last one may lack it.
 [[nodiscard]] std::vector<std::string> split_zero(std::string_view text);
