@@ -37,12 +37,12 @@ class AgentTest(unittest.TestCase):
     """What a real agent has to go through; `agent_type` is one of the ready-made types."""
 
     def play(self, agent_type: str, shown: Path, dialect: str, tools: list[tuple[str, str]], agents_yaml: str = "",
-             turns: int = 2) -> tuple[dict, dict]:
+             turns: int = 2, unknown: tuple[str, ...] = ()) -> tuple[dict, dict]:
         """(the last line of the transcript, the accounts of the run). `tools`: as Provider takes them; `turns`: of tools, in
         each of the agent's two lives."""
         box = Sandbox()
         self.addCleanup(box.close)
-        provider = Provider(tools)
+        provider = self.provider = Provider(tools, unknown)
         self.addCleanup(provider.close)
         box.data.mkdir()
         (box.data / "agents.yaml").write_text("version: 1\ntypes:\n  %s: {models: [scripted-1]}\n%s" % (agent_type, agents_yaml))
@@ -68,7 +68,8 @@ class AgentTest(unittest.TestCase):
         self.assertEqual(provider.refused, [])
         self.assertEqual(log.count("  that failed"), 0, log)
         self.assertGreaterEqual(len(provider.seen), 2 * (turns + 1))
-        pairs.check(f"`{agent_type}`", VENDORS[dialect], "scripted-1", pairs.left_out(server.log, "one"))
+        if not unknown:
+            pairs.check(f"`{agent_type}`", VENDORS[dialect], "scripted-1", pairs.left_out(server.log, "one"))
 
         # No key is anywhere: not the provider's, and not the attempt's own.
         names = {item["name"]: item["sha256"] for item in server.call("GET", f"/v1/runs/{run}/artifacts")["items"]}

@@ -60,10 +60,12 @@ def as_published(value):
 class Provider:
     """Serves until close(). `seen` has each request as (path, headers, body)."""
 
-    def __init__(self, tools: list[tuple[str, str]]):
-        """`tools`: (the one that writes, the one that looks) by name; the first pair that is offered is used."""
+    def __init__(self, tools: list[tuple[str, str]], unknown: tuple[str, ...] = ()):
+        """`tools`: (the one that writes, the one that looks) by name; the first pair that is offered is used. `unknown`: members that
+        it refuses by name, as an older server does; such requests are in `turned_away` alone."""
         provider = self
         self.refused: list[str] = []
+        self.turned_away: list[str] = []
         self.tools = tools
         self.lock = threading.Lock()
         self.seen: list[tuple[str, dict, dict]] = []
@@ -74,6 +76,12 @@ class Provider:
             def do_POST(self):  # the name that http.server asks for
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 headers = {name.lower(): value for name, value in self.headers.items()}
+                for name in unknown:
+                    if name in body:
+                        provider.turned_away.append(name)
+                        error = {"type": "invalid_request_error", "message": name + ": Extra inputs are not permitted"}
+                        provider.send_json(self, {"type": "error", "error": error}, 400)
+                        return
                 with provider.lock:
                     provider.seen.append((self.path, headers, body))
                 try:

@@ -13,6 +13,11 @@ class ClaudeCodeTest(AgentTest):
         self.assertEqual(costs["cost_microusd"], end["gateway"]["cost_microusd"])
         self.assertIn("> Write", self.log)
 
+    def test_at_a_provider_that_refuses_the_newest_members(self):
+        self.play("claude-code", npm_agents(), "anthropic-messages", [("Write", "Read")], unknown=("output_config", "context_management"))
+        self.assertIn("output_config", self.provider.turned_away)
+        self.assertLess(len(self.provider.turned_away), len(self.provider.seen))
+
     def test_on_a_model_that_speaks_another_dialect(self):
         self.play("claude-code", npm_agents(), "openai-chat", [("Write", "Read")])
 

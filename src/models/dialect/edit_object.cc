@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "models/dialect/dialect.h"
+#include "models/dialect/json_parts.h"
 
 namespace ez::models {
 
@@ -103,6 +104,33 @@ Result<std::vector<std::string>> member_names(std::string_view json) {
     if (!closed && !walker.take(',')) return wrong("a comma or the end of the object is wanted");
   }
   return names;
+}
+
+std::vector<JsonPart> json_parts(std::string_view json) {
+  Walker walker(json);
+  std::vector<JsonPart> parts;
+  walker.skip_space();
+  const bool is_object = walker.take('{');
+  if (!is_object && !walker.take('[')) return parts;
+  do {
+    JsonPart part;
+    walker.skip_space();
+    const std::size_t start = walker.at();
+    if (is_object) {
+      if (!walker.skip_string()) break;
+      part.name = key_text(json.substr(start, walker.at() - start));
+      walker.skip_space();
+      if (!walker.take(':')) break;
+      walker.skip_space();
+    }
+    const std::size_t value_start = walker.at();
+    if (!walker.skip_value() || walker.at() == value_start) break;
+    part.head = json.substr(start, value_start - start);
+    part.value = json.substr(value_start, walker.at() - value_start);
+    parts.push_back(std::move(part));
+    walker.skip_space();
+  } while (walker.take(','));
+  return parts;
 }
 
 Result<std::string> edit_object(std::string_view json,

@@ -191,6 +191,7 @@ bool Call::forward(std::string_view bytes) {
 
 void Call::begin_stream() {
   forwarding_ = true;
+  remember_refusals();
   if (recording_) {
     recording_->stream = true;
     recording_->headers = {{"content-type", "text/event-stream; charset=utf-8"}};
@@ -464,6 +465,7 @@ void Call::answered() {
 }
 
 void Call::give_answer(std::string body, std::string_view content_type) {
+  remember_refusals();
   http::HeaderList headers = answer_headers(content_type);
   if (recording_) {
     recording_->headers = {{"content-type", std::string(content_type)}};

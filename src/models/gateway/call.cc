@@ -149,9 +149,10 @@ void Call::send(std::size_t target_index, std::size_t key) {
 
 void Call::retry(const ProviderError& error) {
   last_error_ = error;
+  if (learn_refusal(error)) return next();
   const ProviderKey& used = core_.pool(*target().provider).key(attempt_.key);
   if (error.kind == ErrorKind::kAuthentication && used.credentials) used.credentials->refused();
-  if (attempts_ >= core_.config.max_attempts || broken_off()) return fail(error);
+  if (attempts_ - refusals_ >= core_.config.max_attempts || broken_off()) return fail(error);
   std::vector<bool>& keys = skip_[attempt_.target];
   const auto give_up_target = [&] { keys.assign(keys.size(), true); };
   bool others = false;

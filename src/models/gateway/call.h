@@ -13,6 +13,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -73,6 +74,12 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   [[nodiscard]] UsageKey usage_key();
   [[nodiscard]] std::int64_t now_ms() { return core_.clock.now_ms(); }
 
+  // refusals.cc: members that a provider refuses by name.
+  [[nodiscard]] std::string refusal_key(std::size_t target) const;
+  [[nodiscard]] http::HeaderList leave_out_refused(std::size_t target, Rendered& rendered);
+  [[nodiscard]] bool learn_refusal(const ProviderError& error);
+  void remember_refusals();
+
   // replay.cc: recordings in place of providers.
   [[nodiscard]] bool replayed();
   void give_replay(const RecordedAnswer& recorded, UsageSum sum);
@@ -117,6 +124,8 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   bool concluded_ = false;
   UsageSum settled_;
   std::uint32_t attempts_ = 0;
+  std::uint32_t refusals_ = 0;  // attempts that were refused for a member: they do not count
+  std::map<std::size_t, RefusedMembers> refused_;  // by target: what it is sent without
   std::int64_t waited_ms_ = 0;
   std::vector<std::vector<bool>> skip_;  // keys not to take any more, by target
   std::optional<ProviderError> last_error_;

@@ -10,6 +10,7 @@
 #include "models/cassette/cassette.h"
 #include "models/gateway/gateway.h"
 #include "models/gateway/metrics.h"
+#include "models/gateway/refusal_memory.h"
 
 namespace ez::models {
 
@@ -38,6 +39,7 @@ struct Gateway::Core {
   std::int64_t hedge_credit = 0;
   std::uint32_t hedge_timers = 0;
   std::uint32_t silence_timers = 0;  // likewise, streams whose silence is watched
+  RefusalMemory refusals;            // likewise
 
   std::atomic<bool> stopped{false};
   const ModelsConfig config;

@@ -94,7 +94,7 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
   const ProviderKey& key = core_.pool(*to.provider).key(attempt.key);
   http::StreamCall http;
   http.url = url_for(plan_, to, key);
-  http.headers = headers_for(plan_, to, key, request_.headers);
+  http.headers = headers_for(plan_, to, key, leave_out_refused(attempt.target, rendered));
   http.body = std::move(rendered.body);
   http.timeouts = to.provider->timeouts;
   auto leg = std::make_shared<Leg>(shared_from_this(), attempt, std::move(rendered.dropped), is_hedge);
@@ -128,7 +128,8 @@ void Call::hedge(std::uint32_t attempt) {
   const Leg& first = *legs_.front();
   const bool early =  // the timers are full
       core_.clock.monotonic_us() - first.attempt_.begin_us < core_.config.hedge_after.count() * 1'000;
-  if (first.state_ != Leg::State::kWaits || early || attempts_ >= core_.config.max_attempts) return;
+  if (first.state_ != Leg::State::kWaits || early || attempts_ - refusals_ >= core_.config.max_attempts)
+    return;
   const auto not_sent = [&](std::string_view why) { core_.metrics.hedged(target().provider->name, why); };
   if (core_.hedge_credit < kOneHedge) return not_sent("over_share");
   std::vector<std::vector<bool>> skip = skip_;
