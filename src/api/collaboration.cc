@@ -8,6 +8,7 @@
 #include "core/step_back.h"
 #include "core/variables.h"
 #include "core/voters.h"
+#include "engine/untrusted_flow.h"
 #include "models/gateway/gateway.h"
 
 namespace ez::api {
@@ -158,6 +159,7 @@ Status list_intents(Context& context, Request& request, const DeferredPtr& answe
   answer_for_lease(
       context, answer, fence, [&context, keys](const core::State& state, const core::Lease& lease) {
         const core::Run& run = *state.find_run(lease.run);
+        const engine::Ancestors ancestors = engine::ancestors_of(state, run);
         Value::List items;
         for (const std::string& key : keys) {
           const std::uint32_t index = run.find(key);
@@ -165,7 +167,7 @@ Status list_intents(Context& context, Request& request, const DeferredPtr& answe
           const orchestration::Task& definition = run.definition_of(run.tasks[index]);
           if (!definition.needs_agent()) continue;
           const Template& asked = definition.prompt ? *definition.prompt : *definition.run;
-          const auto text = core::render(run, &run.tasks[index], asked, Template::Quoting::kPlain);
+          const auto text = engine::UntrustedFlow(run, run.tasks[index], ancestors).render_prompt(asked);
           items.emplace_back(
               Value::Map{{"task", key},
                          {"text", agents::shortened(text.ok() ? *text : asked.source(), kMaxIntentBytes)}});

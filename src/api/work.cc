@@ -44,7 +44,7 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   const bool gateway = context.services.gateway != nullptr;
   if (gateway) models = {gateway_url, context.services.lease_keys->make(task.lease.run, task.lease.fence)};
   protocol::WorkItem item;
-  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease, gateway ? &models : nullptr));
+  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease, gateway ? &models : nullptr, task.ancestors));
   if (gateway && context.services.gateway->config().cassette_mode != models::CassetteMode::kOff)
     fit_to_cassette(item);
   std::string out;

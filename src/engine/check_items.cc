@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/untrusted.h"
 #include "core/final_check.h"
 #include "core/variables.h"
 #include "orchestration/file/check_rules.h"
@@ -14,7 +13,6 @@ Result<std::string> script_of(const core::Run& run, const core::Task* task, cons
                               std::string_view key) {
   auto script = core::render(run, task, text, Template::Quoting::kShell);
   if (!script.ok()) return script.error().in(key);
-  EZ_TRY(keep_from_shell(*script, key));
   return script;
 }
 
@@ -34,7 +32,6 @@ Result<std::string> variables_of(const protocol::WorkItem& item, const core::Run
   }
   for (const auto& [name, text] : run.definition_of(owner).env) {
     EZ_ASSIGN(const std::string value, core::render(run, &owner, text, Template::Quoting::kPlain));
-    EZ_TRY(keep_from_shell(value, name));
     lines += "export " + name + "=";
     append_shell_word(lines, value);
     lines += "\n";
@@ -57,23 +54,18 @@ Value rules_of_repair(const orchestration::Task& definition) {
 
 }  // namespace
 
-Status keep_from_shell(std::string_view text, std::string_view key) {
-  if (!holds_untrusted(text)) return {};
-  return Error(Code::InputInvalid, std::string(key) +
-                                       ": the text of a stranger may stand in a prompt only; "
-                                       "a program reads it from the file $EZ_INPUT");
-}
-
-Status add_gate(protocol::WorkItem& item, const core::Run& run) {
+Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& flow) {
   if (!run.definition().gate) return {};
   EZ_ASSIGN(const std::string gate, script_of(run, nullptr, *run.definition().gate, "gate"));
+  EZ_TRY(keep_from_shell(flow, *run.definition().gate, gate, "gate"));
   const std::string own = item.merge.verify;
   item.merge.verify =
       own.empty() || own == gate ? gate : both_checks(own, gate, "its own check, then the gate");
   return {};
 }
 
-Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
+Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task,
+                        UntrustedFlow& flow) {
   const std::string& commit = run.final_check->commit;
   item.merge.final_check = true;
   item.merge.commit = commit;
@@ -84,7 +76,7 @@ Status make_final_check(protocol::WorkItem& item, const core::Run& run, const co
   item.start_to_close_ms = run.definition_of(task).timeout.start_to_close_ms;
   if (core::is_check_binding(run, task))
     item.merge.green_at = task.seeded ? item.workspace.base : task.get().head;
-  return task.get().head == commit ? add_gate(item, run) : Status();
+  return task.get().head == commit ? add_gate(item, run, flow) : Status();
 }
 
 Status add_broken_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {

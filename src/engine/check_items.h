@@ -4,18 +4,17 @@
 
 #include "base/result.h"
 #include "core/run.h"
+#include "engine/untrusted_flow.h"
 #include "protocol/work_item.h"
 
 namespace ez::engine {
 
 // The gate of the workflow, if it has one, becomes a part of the merge's check. EXPRESSION_FAILED.
-[[nodiscard]] Status add_gate(protocol::WorkItem& item, const core::Run& run);
+[[nodiscard]] Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& flow);
 // The item of a merge becomes that of the task's check on the final tree.
-[[nodiscard]] Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
+[[nodiscard]] Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task,
+                                      UntrustedFlow& flow);
 // The task's merge has broken another check: its agent is told, and that check has to pass with its own.
 [[nodiscard]] Status add_broken_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
-
-// INPUT_INVALID for untrusted text: quoting would not stop a script that hands its words to another shell.
-[[nodiscard]] Status keep_from_shell(std::string_view text, std::string_view key);
 
 }  // namespace ez::engine

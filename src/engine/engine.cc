@@ -6,6 +6,7 @@
 #include "base/thread_turns.h"
 #include "core/snapshot.h"
 #include "engine/change_listener.h"
+#include "engine/untrusted_flow.h"
 
 namespace ez::engine {
 namespace {
@@ -257,7 +258,9 @@ struct Engine::WorkCall final : Waiting, std::enable_shared_from_this<WorkCall> 
     if (over) return engine->kernel_.undelivered(leases);
     for (core::Lease& lease : leases) {
       Cow<core::Run> run = engine->kernel_.state().share_run(lease.run);
-      if (run) out.tasks.push_back({std::move(lease), std::move(run)});
+      if (!run) continue;
+      Ancestors ancestors = ancestors_of(engine->kernel_.state(), *run);
+      out.tasks.push_back({std::move(lease), std::move(run), std::move(ancestors)});
     }
     maybe_finish();
   }

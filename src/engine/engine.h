@@ -34,6 +34,7 @@ inline constexpr std::size_t kMaxInbox = 131'072;
 struct WorkTask {
   core::Lease lease;
   Cow<core::Run> run;
+  std::vector<Cow<core::Run>> ancestors = {};  // of a sub-workflow's run (untrusted_flow.h)
 };
 
 struct WorkRequest {

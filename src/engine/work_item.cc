@@ -11,6 +11,7 @@
 #include "core/variables.h"
 #include "core/view.h"
 #include "engine/check_items.h"
+#include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
 #include "protocol/session.h"
 
@@ -60,22 +61,23 @@ void set_agent(Needing& out, const orchestration::AgentNeed& need) {
   out.max_tokens = need.max_tokens;
 }
 
-Status render(protocol::OptionalText& out, const core::Run& run, const core::Task& task,
+Status render(protocol::OptionalText& out, const core::Run& run, const core::Task& task, UntrustedFlow& flow,
               const std::optional<Template>& text, Template::Quoting quoting, std::string_view key) {
   if (!text) return {};
-  auto rendered = core::render(run, &task, *text, quoting);
+  const bool is_script = quoting == Template::Quoting::kShell;
+  auto rendered = is_script ? core::render(run, &task, *text, quoting) : flow.render_prompt(*text);
   if (!rendered.ok()) return rendered.error().in(key);
-  if (quoting == Template::Quoting::kShell) EZ_TRY(keep_from_shell(*rendered, key));
+  if (is_script) EZ_TRY(keep_from_shell(flow, *text, *rendered, key));
   out = std::move(rendered).value();
   return {};
 }
 
-Result<protocol::ResolverNeed> resolver_of(const core::Run& run, const core::Task& task,
+Result<protocol::ResolverNeed> resolver_of(const core::Run& run, const core::Task& task, UntrustedFlow& flow,
                                            const orchestration::Resolver& resolver) {
   protocol::ResolverNeed out;
   set_agent(out, resolver.agent);
-  EZ_TRY(render(out.run_command, run, task, resolver.run, Template::Quoting::kShell, "resolver.run"));
-  EZ_TRY(render(out.prompt, run, task, resolver.prompt, Template::Quoting::kPlain, "resolver.prompt"));
+  EZ_TRY(render(out.run_command, run, task, flow, resolver.run, Template::Quoting::kShell, "resolver.run"));
+  EZ_TRY(render(out.prompt, run, task, flow, resolver.prompt, Template::Quoting::kPlain, "resolver.prompt"));
   out.tries = resolver.tries;
   out.timeout_ms = resolver.timeout_ms;
   return out;
@@ -105,7 +107,7 @@ void set_repositories(WorkItem& item, const orchestration::Workflow& workflow,
   for (const std::string& name : item.workspace.repositories) item.prompt += " " + name + "/";
 }
 
-Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task,
+Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task, UntrustedFlow& flow,
                  const orchestration::Task& definition) {
   const core::TaskDetail& detail = task.get();
   item.merge.branch = detail.branch;
@@ -115,23 +117,23 @@ Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task,
   item.merge.message = "Merge " + item.task + " of run " + item.run + ": " + definition.name;
   item.merge.verify = item.verify;
   if (definition.resolver == nullptr) return {};
-  EZ_ASSIGN(item.merge.resolver, resolver_of(run, task, *definition.resolver));
+  EZ_ASSIGN(item.merge.resolver, resolver_of(run, task, flow, *definition.resolver));
   return {};
 }
 
 // The texts of the task, rendered.
-Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task,
+Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task, UntrustedFlow& flow,
                  const orchestration::Task& definition) {
-  EZ_TRY(render(item.verify, run, task, definition.verify, Template::Quoting::kShell, "verify"));
-  EZ_TRY(render(item.run_command, run, task, definition.run, Template::Quoting::kShell, "run"));
-  EZ_TRY(render(item.prompt, run, task, definition.prompt, Template::Quoting::kPlain, "prompt"));
+  EZ_TRY(render(item.verify, run, task, flow, definition.verify, Template::Quoting::kShell, "verify"));
+  EZ_TRY(render(item.run_command, run, task, flow, definition.run, Template::Quoting::kShell, "run"));
+  EZ_TRY(render(item.prompt, run, task, flow, definition.prompt, Template::Quoting::kPlain, "prompt"));
   if (const std::string& said = task.get().comment; item.prompt.given() && !said.empty())
     item.prompt += "\n\nA person says about this task:\n\n" + said;
   item.env.reserve(definition.env.size());
   for (const auto& [name, text] : definition.env) {
     auto rendered = core::render(run, &task, text, Template::Quoting::kPlain);
     if (!rendered.ok()) return rendered.error().in("env." + name);
-    EZ_TRY(keep_from_shell(*rendered, name));
+    EZ_TRY(keep_from_shell(flow, text, *rendered, name));
     item.env.emplace_back(name, std::move(rendered).value());
   }
   return {};
@@ -182,10 +184,11 @@ void set_selection(WorkItem& item, const core::Run& run, const core::Task& task)
 }  // namespace
 
 Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& lease,
-                      const ModelAccess* models) {
+                      const ModelAccess* models, std::span<const Cow<core::Run>> ancestors) {
   const core::Task& task = run.tasks[lease.task];
   const orchestration::Task& definition = run.definition_of(task);
-  EZ_TRY(set_texts(item, run, task, definition));
+  UntrustedFlow flow(run, task, ancestors);
+  EZ_TRY(set_texts(item, run, task, flow, definition));
   if (definition.merges && !lease.merge) item.verify = {};  // there is nothing to check before the merge
   item.run = to_text(run.id);
   item.task = lease.task_key;
@@ -225,12 +228,17 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   item.overlap = definition.overlap;
   item.instructions = definition.instructions;
   if (definition.prompt && !lease.merge) set_conversation(item, task, definition);
+  if (definition.prompt || !definition.quorum.is_null() || !definition.checks.is_null()) {
+    // Agents are shown the task's data beside their prompt.
+    if (Value derived = flow.derived_data(); !derived.is_null())
+      item.conversation.set("untrusted", std::move(derived));
+  }
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);
   if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;
   if (definition.environment != nullptr) item.environment = *definition.environment;
   item.sandbox = sandbox_of(definition.sandbox);
-  if (lease.merge) EZ_TRY(set_merge(item, run, task, definition));
+  if (lease.merge) EZ_TRY(set_merge(item, run, task, flow, definition));
   item.inputs = run.inputs;
   if (task.instance != core::kNoInstance) {
     item.item = core::item_of(run, task);
@@ -244,10 +252,10 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   for (const core::ShippedFile& file : run.workflow->files)
     item.files.push_back({file.path, file.sha256, file.mode});
   const bool leased = lease.fence.valid();  // check_item() has no lease
-  if (leased && task.rechecks) return make_final_check(item, run, task);
+  if (leased && task.rechecks) return make_final_check(item, run, task, flow);
   if (leased && core::is_repairing(run, task)) EZ_TRY(add_broken_check(item, run, task));
   if (task.get().selection) set_selection(item, run, task);
-  return lease.merge ? add_gate(item, run) : Status();
+  return lease.merge ? add_gate(item, run, flow) : Status();
 }
 
 Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {

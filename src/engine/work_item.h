@@ -2,6 +2,7 @@
 // work, filled from the state.
 #pragma once
 
+#include <span>
 #include <string>
 
 #include "base/result.h"
@@ -18,9 +19,11 @@ struct ModelAccess {
 
 // Fills a new item (it is large, and not moved for nothing), with the task's templates rendered with the run
 // as it was when the lease was granted. A template that cannot be rendered is the task's own failure:
-// EXPRESSION_FAILED or EXPRESSION_COST, which the caller reports as a final result.
+// EXPRESSION_FAILED or EXPRESSION_COST, which the caller reports as a final result. So is
+// untrusted text in a script (INPUT_INVALID); `ancestors` are for following it (untrusted_flow.h).
 [[nodiscard]] Status fill_work_item(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
-                                    const ModelAccess* models = nullptr);
+                                    const ModelAccess* models = nullptr,
+                                    std::span<const Cow<core::Run>> ancestors = {});
 
 // What the merge of a task whose work was merged was given, once more: kind `merge`, without a lease (fence
 // 0). For those who repeat its check. The same errors.

@@ -37,7 +37,7 @@ Result<queue::Message> task_message(const engine::WorkTask& task, const queue::D
   out.id = message_id("task", task.lease);
   out.topic = config.topic;
   protocol::WorkItem item;
-  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease));
+  EZ_TRY(engine::fill_work_item(item, *task.run, task.lease, nullptr, task.ancestors));
   item.reply_topic = config.replies;
   out.payload = to_json(item);
   out.headers = headers_of(task.lease, config);

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/thread_name.h"
 #include "core/command.pb.h"
+#include "engine/untrusted_flow.h"
 #include "telemetry/log.h"
 
 namespace ez::messaging {
@@ -145,7 +146,8 @@ void TopicAgent::connect() {
         std::vector<engine::WorkTask> tasks;
         for (const auto& [fence, lease] : state.leases) {
           if (lease.agent != agent.id) continue;
-          if (Cow<core::Run> run = state.share_run(lease.run)) tasks.push_back({lease, std::move(run)});
+          if (const Cow<core::Run> run = state.share_run(lease.run))
+            tasks.push_back({lease, run, engine::ancestors_of(state, *run)});
         }
         return [this, id = agent.id, tasks = std::move(tasks)] { connected(id, tasks); };
       }

@@ -5,6 +5,7 @@
 
 #include "base/untrusted.h"
 #include "core/variables.h"
+#include "engine/untrusted_flow.h"
 #include "orchestration/publishing.h"
 #include "security/sealed_input.h"
 #include "teamwork/markdown.h"
@@ -40,7 +41,7 @@ std::string without_sealed_inputs(const core::Run& run, std::string text) {
 std::string origin_text(const core::Run& run, const core::Task& task, std::size_t bytes) {
   const std::string key = run.key_of(task);
   const Template& prompt = *run.definition_of(task).prompt;
-  const auto rendered = core::render(run, &task, prompt, Template::Quoting::kPlain);
+  const auto rendered = engine::UntrustedFlow(run, task).render_prompt(prompt);
   const std::string asked = without_sealed_inputs(run, rendered.ok() ? *rendered : prompt.source());
   std::string out = "\n\nThe task " + key + " was:\n" + start_within_frames(asked, bytes * 2 / 3);
   // It may repeat what strangers wrote.
