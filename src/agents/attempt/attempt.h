@@ -164,6 +164,7 @@ class Attempt {
                                   std::string* tail = nullptr);
   // So many processes that the work left running were ended; the log names them.
   void remark_on_ended(std::size_t processes);
+  void remark_on_question(const std::string& question);  // which the agent had to answer itself
   // No retry mends what goes wrong now.
   void make_final() { result_.final = true; }
   // The account that this worker's agent works with has reached a limit until then: the attempt counts as

@@ -1,6 +1,9 @@
 // What a person should know of an attempt that succeeded.
 #include "agents/attempt/attempt.h"
+
+#include <algorithm>
 #include "agents/attempt/remarks.h"
+#include "agents/llm/shortened.h"
 
 namespace ez::agents {
 
@@ -10,6 +13,13 @@ void Attempt::remark_on_ended(std::size_t processes) {
        std::to_string(processes) + (processes == 1 ? " process that it left running was ended with it"
                                                    : " processes that it left running were ended with it"),
        {}});
+}
+
+void Attempt::remark_on_question(const std::string& question) {
+  std::string line = shortened(question, protocol::kMaxRemarkBytes - 200);
+  std::replace(line.begin(), line.end(), '\n', ' ');
+  result_.remarks.push_back(
+      {"question_unanswered", "its agent asked, and was told to decide by itself: " + line, {}});
 }
 
 // `after`: the commit of the work; empty: there is none.

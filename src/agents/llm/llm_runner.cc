@@ -201,6 +201,7 @@ class LlmRunner::Body final : public Attempt::Body {
       if (!question || (question->is_offer && !attempt.item().verify.empty())) break;
       if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
       log_->note("the model asks, and is told to decide by itself");
+      attempt.remark_on_question(question->text);
       tell(answer_to_question(question->text));
       done = drive(attempt);
     }

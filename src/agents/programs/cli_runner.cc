@@ -349,6 +349,7 @@ class CliRunner::Body final : public Attempt::Body {
         !talk_->ask_in_words(done.error().message()) && checks_left_ > 0) {
       --checks_left_;
       log_->note("the agent asks, and is started again to decide by itself: " + done.error().message());
+      attempt.remark_on_question(done.error().message());
       const std::string answer = answer_to_question(done.error().message());
       done = session_->run(more.empty() ? answer : more + "\n\n" + answer, life);
     }
