@@ -1,8 +1,8 @@
 #include "app/models_source.h"
 
 #include <filesystem>
-#include <fstream>
-#include <iterator>
+
+#include "base/input_file.h"
 
 namespace ez::app {
 
@@ -14,10 +14,8 @@ Result<ModelsSource> read_models_source(const std::string& file, const std::stri
     std::error_code ignored;
     if (!fs::exists(path, ignored)) return ModelsSource{"", data};
   }
-  std::ifstream in(path, std::ios::binary);
-  if (!in) return Error(Code::IoFailed, "read " + path.string());
   ModelsSource source;
-  source.text.assign(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());
+  EZ_ASSIGN(source.text, read_input_file(path.string(), kMaxSettingsFileBytes, Code::ModelsConfigInvalid));
   source.folder = fs::absolute(path).parent_path().string();
   return source;
 }

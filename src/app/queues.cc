@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <vector>
 
+#include "base/input_file.h"
 #include "orchestration/file/source_tree.h"
 #include "queue/open.h"
 #include "telemetry/log.h"
@@ -25,12 +24,7 @@ Result<Value> read_queues_file(const cli::ServeOptions& options) {
     std::error_code ignored;
     if (!fs::exists(path, ignored)) return Value();
   }
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return Error(Code::IoFailed, "read " + path.string());
-  const std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  if (text.size() > kMaxQueuesBytes) {
-    return Error(Code::InvalidArgument, path.string() + " has more than 1 MiB");
-  }
+  EZ_ASSIGN(const std::string text, read_input_file(path.string(), kMaxQueuesBytes, Code::InvalidArgument));
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) return Value();
   orchestration::SourceError error;
   const auto tree = orchestration::SourceTree::parse(text, error);

@@ -1,18 +1,17 @@
 #include "cli/agent_types_file.h"
 
 #include <filesystem>
-#include <fstream>
-#include <sstream>
+
+#include "base/input_file.h"
+#include "cli/saved_text.h"
 
 namespace ez::cli {
 
 Result<orchestration::AgentTypes> load_agent_types(const std::string& path) {
   if (path.empty()) return orchestration::builtin_agent_types();
-  std::ifstream file(path, std::ios::binary);
-  std::stringstream text;
-  if (file) text << file.rdbuf();
-  if (!file) return Error(Code::IoFailed, path + " cannot be read");
-  auto parsed = orchestration::parse_agent_types(text.str(), orchestration::builtin_agent_types());
+  EZ_ASSIGN(std::string text, read_input_file(path, kMaxSettingsFileBytes, Code::AgentTypesInvalid));
+  auto parsed =
+      orchestration::parse_agent_types(as_text(std::move(text)), orchestration::builtin_agent_types());
   if (parsed.types) return std::move(*parsed.types);
   std::string what;
   for (const orchestration::Diagnostic& diagnostic : parsed.diagnostics)

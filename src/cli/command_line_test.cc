@@ -288,15 +288,16 @@ TEST_F(CommandLine, InputsAreReadAsTheWorkflowDeclaresThem) {
       "default: []}\n"
       "tasks:\n  - id: one\n    run: 'true'\n");
   ASSERT_TRUE(parsed.ok());
-  const auto inputs = read_inputs(*parsed.workflow, {"repo=.", "names=[\"a\"]", "depth=7"});
+  const auto inputs = read_inputs(*parsed.workflow, {"repo=.", "names=[\"a\"]", "depth=7"}, err_);
   ASSERT_TRUE(inputs.ok());
   EXPECT_EQ(inputs->string_or("repo", ""),
             std::filesystem::weakly_canonical(std::filesystem::current_path()).string());
   EXPECT_EQ(to_json(*inputs->find("names")), "[\"a\"]");
-  EXPECT_EQ(read_inputs(*parsed.workflow, {"depht=7"}).error().code(), Code::InputInvalid);
-  EXPECT_EQ(read_inputs(*parsed.workflow, {"depth"}).error().code(), Code::InvalidArgument);
-  EXPECT_EQ(read_inputs(*parsed.workflow, {"names=a"}).error().code(), Code::InputInvalid);
-  EXPECT_EQ(read_inputs(*parsed.workflow, {"depth=1", "depth=2"}).error().code(), Code::InvalidArgument);
+  EXPECT_EQ(read_inputs(*parsed.workflow, {"depht=7"}, err_).error().code(), Code::InputInvalid);
+  EXPECT_EQ(read_inputs(*parsed.workflow, {"depth"}, err_).error().code(), Code::InvalidArgument);
+  EXPECT_EQ(read_inputs(*parsed.workflow, {"names=a"}, err_).error().code(), Code::InputInvalid);
+  EXPECT_EQ(read_inputs(*parsed.workflow, {"depth=1", "depth=2"}, err_).error().code(),
+            Code::InvalidArgument);
 }
 
 TEST_F(CommandLine, InputsOfFilesAreAsPeopleSaveThem) {
@@ -306,7 +307,7 @@ TEST_F(CommandLine, InputsOfFilesAreAsPeopleSaveThem) {
       "'true'}\n");
   ASSERT_TRUE(parsed.ok());
   const auto value = [&](const std::string& name, const std::string& given) {
-    const auto inputs = read_inputs(*parsed.workflow, {name + "=" + given});
+    const auto inputs = read_inputs(*parsed.workflow, {name + "=" + given}, err_);
     if (!inputs.ok()) return inputs.error().to_string();
     const auto bound = orchestration::bind_inputs(*parsed.workflow, *inputs);
     return bound.ok() ? to_json(*bound->find(name)) : bound.error().to_string();

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <fstream>
 
+#include "base/input_file.h"
 #include "base/json.h"
 
 namespace ez::cli {
@@ -108,6 +109,7 @@ Status ExportWriter::finish() {
 }
 
 Status read_export(const std::string& path, const std::function<Status(const Value&)>& use) {
+  EZ_TRY(check_regular_file(path));  // it is checked first and read again afterwards
   LineReader reader(path);
   if (!reader.is_open()) return system_error(Code::IoFailed, Code::IoFailed, "open " + path, errno);
   JsonLimits limits;

@@ -22,7 +22,7 @@ struct GivenText {
 };
 
 // `@FILE` reads that file, `@@name` is the text "@name", anything else is itself. IO_FAILED,
-// PAYLOAD_TOO_LARGE.
+// PAYLOAD_TOO_LARGE; INVALID_ARGUMENT for a file that is no text.
 [[nodiscard]] Result<GivenText> read_given(std::string_view given, std::uint64_t most);
 
 }  // namespace ez::cli

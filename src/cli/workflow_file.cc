@@ -1,16 +1,15 @@
 #include "cli/workflow_file.h"
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <set>
 
-#include "base/json.h"
+#include "base/input_file.h"
 #include "base/sha256.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
+#include "cli/typed_value.h"
 #include "orchestration/file/advice.h"
 #include "orchestration/repository_source.h"
 
@@ -58,7 +57,8 @@ Result<Value> upload_folder(Api& api, const fs::path& folder) {
   Value::List files;
   std::set<std::string> sent;
   for (const fs::path& path : paths) {
-    EZ_ASSIGN(const std::string bytes, read_file(path.string(), kMaxShippedBytes, Code::PayloadTooLarge));
+    EZ_ASSIGN(const std::string bytes,
+              read_input_file(path.string(), kMaxShippedBytes, Code::PayloadTooLarge));
     Sha256 hash;
     hash.update(bytes);
     const std::string sha256 = hash.finish_hex();
@@ -72,19 +72,8 @@ Result<Value> upload_folder(Api& api, const fs::path& folder) {
   return Value(std::move(files));
 }
 
-// A file that holds no JSON lists one item a line.
-Value lines_of(const std::string& text) {
-  Value::List items;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    if (std::string line = trimmed(text.substr(at, end - at)); !line.empty())
-      items.emplace_back(std::move(line));
-    at = end + 1;
-  }
-  return Value(std::move(items));
-}
-
-Result<Value> input_value(const orchestration::Input& input, const std::string& text) {
+Result<Value> input_value(const orchestration::Input& input, const std::string& text,
+                          std::ostream& warnings) {
   if (input.type == InputType::kGit) {
     if (orchestration::is_repository_address(text)) return Value(text);
     std::error_code failed;
@@ -100,20 +89,18 @@ Result<Value> input_value(const orchestration::Input& input, const std::string& 
   switch (input.type) {
     case InputType::kList:
     case InputType::kMap: {
-      const std::string json = trimmed(given.text);
-      if (given.of_file && input.type == InputType::kList && !json.starts_with('[')) return lines_of(json);
-      auto value = parse_json(json);
-      if (!value.ok()) {
-        return Error(Code::InputInvalid,
-                     input.name + ": a " + std::string(orchestration::to_text(input.type)) +
-                         " is given as JSON: " + value.error().message(),
-                     input.type == InputType::kList
-                         ? "Write --input '" + input.name +
-                               "=[\"a\", \"b\"]', or name a file with one item a line: " + input.name +
-                               "=@items.txt."
-                         : "Write --input '" + input.name + "={\"key\": \"value\"}'.");
-      }
-      return value;
+      const bool is_list = input.type == InputType::kList;
+      const std::string name = "--input " + input.name;
+      auto value = is_list && given.of_file ? read_typed_list(given.text, name, warnings)
+                                            : read_typed_json(given.text, name, warnings);
+      if (value.ok()) return value;
+      return Error(Code::InputInvalid,
+                   input.name + ": a " + std::string(orchestration::to_text(input.type)) +
+                       " is given as JSON: " + value.error().message(),
+                   is_list ? "Write --input '" + input.name +
+                                 "=[\"a\", \"b\"]', or name a file with one item a line: " + input.name +
+                                 "=@items.txt."
+                           : "Write --input '" + input.name + "={\"key\": \"value\"}'.");
     }
     case InputType::kString:
       return Value(given.text);
@@ -123,21 +110,6 @@ Result<Value> input_value(const orchestration::Input& input, const std::string& 
 }
 
 }  // namespace
-
-Result<std::string> read_file(const std::string& path, std::uint64_t most, Code too_large) {
-  std::error_code failed;
-  if (fs::is_directory(path, failed)) return Error(Code::IoFailed, path + " is a directory");
-  std::ifstream in(path, std::ios::binary);
-  if (!in) return system_error(Code::IoFailed, Code::IoFailed, "open " + path, errno);
-  std::string text;
-  char piece[64 * 1024];
-  while (in.read(piece, sizeof piece) || in.gcount() > 0) {
-    text.append(piece, static_cast<std::size_t>(in.gcount()));
-    if (text.size() > most) return Error(too_large, path + " has more than " + size_text(most));
-  }
-  if (in.bad()) return Error(Code::IoFailed, "read " + path + " failed");
-  return text;
-}
 
 Result<WorkflowFile> read_workflow_file(const std::string& path) {
   WorkflowFile file;
@@ -152,7 +124,10 @@ Result<WorkflowFile> read_workflow_file(const std::string& path) {
                  "`ez init` writes a first workflow; `ez examples` lists those that come with ez.");
   }
   file.folder = fs::path(place).parent_path().string();
-  EZ_ASSIGN(file.source, read_file(place, orchestration::kMaxSourceBytes, Code::WorkflowTooLarge));
+  EZ_ASSIGN(file.source, read_input_file(place, orchestration::kMaxSourceBytes, Code::WorkflowTooLarge));
+  // PowerShell writes UTF-16. Other files are sent as they are.
+  if (file.source.starts_with("\xFF\xFE") || file.source.starts_with("\xFE\xFF"))
+    file.source = as_text(std::move(file.source));
   file.parsed = orchestration::parse_workflow(file.source);
   return file;
 }
@@ -231,7 +206,8 @@ Result<Value> register_workflow(Api& api, const WorkflowFile& file, const std::s
   return api.post("/v1/workflows", body);
 }
 
-Result<Value> read_inputs(const orchestration::Workflow& workflow, const std::vector<std::string>& given) {
+Result<Value> read_inputs(const orchestration::Workflow& workflow, const std::vector<std::string>& given,
+                          std::ostream& warnings) {
   Value inputs(Value::Map{});
   for (const std::string& pair : given) {
     const std::size_t equals = pair.find('=');
@@ -249,7 +225,7 @@ Result<Value> read_inputs(const orchestration::Workflow& workflow, const std::ve
     }
     if (inputs.find(name) != nullptr)
       return Error(Code::InvalidArgument, "--input " + name + " is given twice");
-    EZ_ASSIGN(Value value, input_value(*declared, pair.substr(equals + 1)));
+    EZ_ASSIGN(Value value, input_value(*declared, pair.substr(equals + 1), warnings));
     inputs.set(name, std::move(value));
   }
   return inputs;

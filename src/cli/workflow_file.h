@@ -23,8 +23,6 @@ struct WorkflowFile {
   std::shared_ptr<const agents::TemporaryFolder> example;  // of `@NAME`; keeps its folder
 };
 
-// A whole file of at most `most` bytes. Errors: IO_FAILED, `too_large`.
-[[nodiscard]] Result<std::string> read_file(const std::string& path, std::uint64_t most, Code too_large);
 // `@hello` is the example of that name. IO_FAILED, WORKFLOW_TOO_LARGE. Mistakes in it are in `parsed`.
 [[nodiscard]] Result<WorkflowFile> read_workflow_file(const std::string& path);
 
@@ -45,9 +43,10 @@ void print_warnings(const WorkflowFile& file, std::ostream& to);
 [[nodiscard]] Result<Value> register_workflow(Api& api, const WorkflowFile& file,
                                               const std::string& name_space);
 
-// "k=v" texts to inputs: converted as the workflow declares them; lists and maps are JSON; `@FILE` reads the
-// value from a file; the path of a git input becomes absolute. INVALID_ARGUMENT, INPUT_INVALID, IO_FAILED.
+// "k=v" texts to inputs: converted as the workflow declares them; lists and maps as typed_value.h reads
+// them; `@FILE` reads the value from a file; the path of a git input becomes absolute. INVALID_ARGUMENT,
+// INPUT_INVALID, IO_FAILED.
 [[nodiscard]] Result<Value> read_inputs(const orchestration::Workflow& workflow,
-                                        const std::vector<std::string>& given);
+                                        const std::vector<std::string>& given, std::ostream& warnings);
 
 }  // namespace ez::cli

@@ -5,11 +5,10 @@
 
 #include <cerrno>
 #include <cstring>
-#include <fstream>
 #include <map>
-#include <sstream>
 
 #include "base/file_io.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/unique_fd.h"
 
@@ -139,10 +138,9 @@ Status Registry::sign_in(std::string_view challenge) {
 }
 
 std::string Registry::known_sign_in() const {
-  std::ifstream file(sign_ins_);
-  std::ostringstream text;
-  text << file.rdbuf();
-  const auto read = parse_json(text.str());
+  const auto text = read_input_file(sign_ins_, kMaxSettingsFileBytes);
+  if (!text.ok()) return "";
+  const auto read = parse_json(*text);
   const Value* all = read.ok() ? read->find("auths") : nullptr;
   if (all == nullptr || !all->is_map()) return "";
   const std::string hub = "https://index.docker.io/v1/";

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 
 #include "base/ascii.h"
+#include "base/input_file.h"
 #include "http/url.h"
 #include "orchestration/file/text.h"
 #include "orchestration/publishing.h"
@@ -19,13 +19,9 @@ using security::Section;
 
 Result<std::string> small_file_text(const std::string& path) {
   constexpr std::size_t kMaxBytes = 64 * 1024;
-  std::ifstream file(path, std::ios::binary);
-  std::string text(kMaxBytes + 1, '\0');
-  file.read(text.data(), std::ssize(text));
-  if (!file.is_open() || file.bad()) return Error(Code::InvalidArgument, path + ": cannot be read");
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  if (text.size() > kMaxBytes) return Error(Code::InvalidArgument, path + ": is larger than 64 KiB");
-  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
+  const auto text = read_input_file(path, kMaxBytes);
+  if (!text.ok()) return Error(Code::InvalidArgument, text.error().message(), text.error().hint());
+  return text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : *text;
 }
 
 std::string usual_api(const ForgeSettings& forge) {

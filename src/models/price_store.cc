@@ -5,11 +5,10 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <fstream>
-#include <iterator>
 
 #include "base/file_io.h"
 #include "base/file_replica.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 
@@ -22,12 +21,9 @@ constexpr char kTold[] = "price-entries.json";
 // Null when there is no such file.
 Result<std::shared_ptr<const PriceTable>> read(const std::string& folder, const char* name) {
   const std::string path = folder + "/" + name;
-  std::ifstream file(path, std::ios::binary);
-  if (!file) {
-    if (errno == ENOENT || errno == ENOTDIR) return std::shared_ptr<const PriceTable>();
-    return system_error(Code::IoFailed, Code::IoFailed, "open " + path, errno);
-  }
-  const std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
+  if (::access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR))
+    return std::shared_ptr<const PriceTable>();
+  EZ_ASSIGN(const std::string text, read_input_file(path, kMaxPriceBytes, Code::PricesInvalid));
   Result<PriceTable> table = PriceTable::parse(text);
   if (!table.ok()) return table.error().in(path);
   return std::make_shared<const PriceTable>(std::move(table).value());

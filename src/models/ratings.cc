@@ -1,8 +1,7 @@
 #include "models/ratings.h"
 
-#include <fstream>
-
 #include "base/fields.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "orchestration/selection/policy.h"
 
@@ -21,13 +20,12 @@ const Ratings& Ratings::builtin() {
 }
 
 Result<Ratings> Ratings::load(const std::filesystem::path& folder) {
-  constexpr std::streamsize kMostBytes = 256 * 1024;
+  constexpr std::uint64_t kMostBytes = 256 * 1024;
   Ratings ratings = builtin();
   const std::filesystem::path path = folder / "ratings.json";
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return ratings;
-  std::string text(kMostBytes, '\0');
-  text.resize(static_cast<std::size_t>(file.read(text.data(), kMostBytes).gcount()));
+  std::error_code absent;
+  if (!std::filesystem::exists(path, absent)) return ratings;
+  EZ_ASSIGN(const std::string text, read_input_file(path.string(), kMostBytes, Code::ModelsConfigInvalid));
   if (const Status read = ratings.put_first(text); !read.ok()) {
     return Error(Code::ModelsConfigInvalid, path.string() + ": " + read.error().message(),
                  R"(Write {"models": [{"model": "NAME", "solves_percent": 70}]}, in at most 256 KiB.)");

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include "base/ascii.h"
 #include "base/base64.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "http/mail.h"
 #include "http/url.h"
@@ -22,13 +22,9 @@ constexpr std::size_t kMaxBackends = 16;  // each has a thread
 
 Result<std::string> settings_text(const std::string& path) {
   constexpr std::size_t kMaxBytes = 256 * 1024;
-  std::ifstream file(path, std::ios::binary);
-  std::string text(kMaxBytes + 1, '\0');
-  file.read(text.data(), std::ssize(text));
-  if (!file.is_open() || file.bad()) return Error(Code::InvalidArgument, path + ": cannot be read");
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  if (text.size() > kMaxBytes) return Error(Code::InvalidArgument, path + ": is larger than 256 KiB");
-  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
+  const auto text = read_input_file(path, kMaxBytes);
+  if (!text.ok()) return Error(Code::InvalidArgument, text.error().message(), text.error().hint());
+  return text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : *text;
 }
 
 bool is_one_line(std::string_view text) {

@@ -1,10 +1,9 @@
 #include "queue/open.h"
 
 #include <charconv>
-#include <fstream>
-#include <iterator>
 #include <map>
 
+#include "base/input_file.h"
 #include "queue/kafka/kafka_bus.h"
 #include "queue/rabbitmq/rabbitmq_bus.h"
 #include "queue/redis/redis_bus.h"
@@ -115,9 +114,10 @@ class Settings {
     std::string path;
     text(name, path);
     if (path.empty()) return {};
-    std::ifstream file(path);
-    if (!std::getline(file, out))
-      return Error(Code::IoFailed, "the password file " + path + " cannot be read");
+    const auto read = read_input_file(path, kMaxSettingsFileBytes);
+    if (!read.ok()) return read.error().in("the password file cannot be read");
+    if (read->empty()) return Error(Code::IoFailed, "the password file " + path + " is empty");
+    out = read->substr(0, read->find_first_of("\r\n"));
     return {};
   }
   Status common(broker::BrokerOptions& out) {
@@ -125,6 +125,8 @@ class Settings {
     text("ca", out.ca_file);
     text("cert", out.cert_file);
     text("key", out.key_file);
+    for (const std::string* file : {&out.ca_file, &out.cert_file, &out.key_file})
+      EZ_TRY(check_regular_file(*file, 4 * kMaxSettingsFileBytes));
     text("server_name", out.server_name);
     EZ_TRY(secret("password_file", out.password));
     EZ_TRY(number("connect_timeout_ms", out.connect_timeout_ms));

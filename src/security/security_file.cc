@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 
 #include "base/check.h"
+#include "base/input_file.h"
 #include "orchestration/file/source_tree.h"
 #include "orchestration/file/text.h"
 
@@ -220,12 +220,9 @@ Result<SecurityFile> SecurityFile::load(const std::string& path) {
   std::error_code failed;
   if (std::filesystem::symlink_status(path, failed).type() == std::filesystem::file_type::not_found)
     return SecurityFile();
-  std::ifstream file(path, std::ios::binary);
-  std::string text(kMaxSecurityFileBytes + 1, '\0');
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!file.is_open() || file.bad()) return mistake_at(path, {}, "cannot be read");
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  return parse(text, path);
+  const auto text = read_input_file(path, kMaxSecurityFileBytes);
+  if (!text.ok()) return Error(Code::SecurityConfigInvalid, text.error().message(), text.error().hint());
+  return parse(*text, path);
 }
 
 Result<SecurityFile> SecurityFile::parse(std::string_view text, std::string path) {

@@ -1,6 +1,7 @@
 // audit tail, search, verify, export, report: who did what.
 #include <algorithm>
 
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
@@ -79,7 +80,7 @@ Result<Value> verify_audit_files(const Arguments& arguments) {
   if (arguments.has("checkpoint") && !noted)
     return Error(Code::InvalidArgument, "--checkpoint: must be NUMBER:HASH, as `ez audit verify` prints it");
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  const auto pem = read_file(arguments.text("key", data + "/audit.key"), 64 * 1024, Code::KeyInvalid);
+  const auto pem = read_input_file(arguments.text("key", data + "/audit.key"), 64 * 1024, Code::KeyInvalid);
   if (!pem.ok())
     return Error(pem.error().code(), pem.error().message(), "Name the server's public key with --key.");
   EZ_ASSIGN(const security::Key key, security::Key::from_pem(*pem));

@@ -1,4 +1,5 @@
 // auth whoami, why, check, reload: who may do what.
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/saved_text.h"
@@ -95,7 +96,7 @@ void print_policy_trial(std::ostream& out, const Value& trial) {
 
 Result<int> auth_check(Session& session, const Arguments& arguments) {
   const std::string path = arguments.text("FILE");
-  EZ_ASSIGN(const std::string source, read_file(path, 1024 * 1024, Code::SecurityConfigInvalid));
+  EZ_ASSIGN(const std::string source, read_input_file(path, 1024 * 1024, Code::SecurityConfigInvalid));
   EZ_ASSIGN(const auto file, security::SecurityFile::parse(source, path));
   EZ_TRY(security::Policy::read(file));
   if (arguments.has("offline")) {

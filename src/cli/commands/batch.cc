@@ -86,7 +86,7 @@ Result<int> run_batch(Session& session, const Arguments& arguments) {
     if (arguments.has(member)) body.set(member, Value(arguments.text(member)));
   }
   if (arguments.has("payload")) {
-    EZ_ASSIGN(Value payload, read_json_option("--payload", arguments.text("payload")));
+    EZ_ASSIGN(Value payload, read_json_option("--payload", arguments.text("payload"), session.err));
     body.set("payload", std::move(payload));
   }
   const std::string target = arguments.has("namespace")

@@ -6,13 +6,16 @@
 
 #include "base/ascii.h"
 #include "base/clock.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/run_repository.h"
 #include "cli/run_terms.h"
+#include "cli/saved_text.h"
 #include "cli/selection_text.h"
 #include "cli/signals.h"
 #include "cli/text.h"
+#include "cli/typed_value.h"
 #include "cli/workflow_file.h"
 #include "orchestration/selection/intervals.h"
 #include "orchestration/selection/outcomes.h"
@@ -27,15 +30,16 @@ constexpr std::size_t kMaxComparedAgents = 16;
 constexpr std::chrono::milliseconds kComparePause{200};
 
 // The inputs of one run for each line.
-Result<Value::List> read_compared_tasks(const orchestration::Workflow& workflow, const Arguments& arguments) {
+Result<Value::List> read_compared_tasks(const orchestration::Workflow& workflow, const Arguments& arguments,
+                                        std::ostream& warnings) {
   const std::string path = arguments.text("tasks");
-  EZ_ASSIGN(std::string text, read_file(path, 16 << 20, Code::PayloadTooLarge));
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  EZ_ASSIGN(Value common, read_inputs(workflow, arguments.all("input")));
+  EZ_ASSIGN(std::string text, read_input_file(path, 16 << 20, Code::PayloadTooLarge));
+  text = as_text(std::move(text));
+  EZ_ASSIGN(Value common, read_inputs(workflow, arguments.all("input"), warnings));
   std::ostringstream unsaid;
   choose_repositories(workflow, common, unsaid);
   const auto read = [&](const std::string& line) -> Result<Value> {
-    EZ_ASSIGN(const Value own, parse_json(line));
+    EZ_ASSIGN(const Value own, read_typed_json(line, path, warnings));
     if (!own.is_map())
       return Error(Code::InputInvalid, "a task is a JSON object with inputs of the workflow");
     Value inputs = common;
@@ -243,7 +247,7 @@ Result<int> run_compare(Session& session, const Arguments& arguments) {
   const orchestration::Workflow& workflow = *file.parsed.workflow;
   const std::vector<std::string> agents = arguments.list("agents");
   EZ_TRY(check_comparison(workflow, agents));
-  EZ_ASSIGN(const Value::List tasks, read_compared_tasks(workflow, arguments));
+  EZ_ASSIGN(const Value::List tasks, read_compared_tasks(workflow, arguments, session.err));
   Value start;
   EZ_TRY(add_run_terms(arguments, start));
   EZ_ASSIGN(const auto api, session.connect(arguments));

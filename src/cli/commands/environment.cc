@@ -13,6 +13,7 @@
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
 #include "base/clock.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/api_artifacts.h"
 #include "cli/commands/commands.h"
@@ -222,10 +223,8 @@ Status take_wish(const Arguments& arguments, protocol::WorkItem& item) {
   if (arguments.has("setup")) item.environment = Value::Map{{"setup", Value(arguments.text("setup"))}};
   if (!arguments.has("workflow")) return {};
   const std::string file = arguments.text("workflow");
-  std::error_code failed;
-  const std::string path = fs::canonical(file, failed).string();
-  if (failed) return Error(Code::InvalidArgument, file + ": " + failed.message());
-  EZ_ASSIGN(const std::string source, agents::read_file(path, orchestration::kMaxSourceBytes));
+  EZ_ASSIGN(const std::string source,
+            read_input_file(file, orchestration::kMaxSourceBytes, Code::WorkflowTooLarge));
   const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(source);
   if (parsed.workflow == nullptr)
     return Error(Code::WorkflowInvalid, file + ":" + parsed.diagnostics.front().to_string());

@@ -1,4 +1,5 @@
 // ez import-actions: a workflow of GitHub Actions as one of ez.
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
@@ -11,7 +12,7 @@ namespace {
 
 Result<int> import_actions_file(Session& session, const Arguments& arguments) {
   const std::string path = arguments.text("FILE");
-  EZ_ASSIGN(const std::string source, read_file(path, 1 << 20, Code::WorkflowTooLarge));
+  EZ_ASSIGN(const std::string source, read_input_file(path, 1 << 20, Code::WorkflowTooLarge));
   const auto imported = orchestration::import_github_actions(source);
   if (!imported.ok()) return imported.error().in(path);
   if (arguments.has("output") && !imported->workflow.empty()) {

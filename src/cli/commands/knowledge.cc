@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "base/ascii.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "base/utf8.h"
@@ -142,7 +143,7 @@ Status check_saved_as_utf8(const std::string& file, std::string_view text) {
 
 Result<int> import_lessons(Session& session, const Arguments& arguments) {
   const std::string file = arguments.text("FILE");
-  EZ_ASSIGN(std::string bytes, read_file(file, kMaxAgentsMdBytes, Code::PayloadTooLarge));
+  EZ_ASSIGN(std::string bytes, read_input_file(file, kMaxAgentsMdBytes, Code::PayloadTooLarge));
   const std::string text = as_text(std::move(bytes));
   EZ_TRY(check_saved_as_utf8(file, text));
   std::vector<std::string> texts;
@@ -175,7 +176,7 @@ Result<int> export_lessons(Session& session, const Arguments& arguments) {
   const std::string file = arguments.text("FILE");
   std::string before;
   if (std::error_code failed; std::filesystem::exists(file, failed)) {
-    EZ_ASSIGN(before, read_file(file, kMaxAgentsMdBytes, Code::PayloadTooLarge));
+    EZ_ASSIGN(before, read_input_file(file, kMaxAgentsMdBytes, Code::PayloadTooLarge));
   }
   const Result<std::string> after = with_lessons(before, texts);
   if (!after.ok()) return after.error().in(file);

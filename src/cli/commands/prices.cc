@@ -3,10 +3,9 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 
 #include "base/clock.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
@@ -90,12 +89,7 @@ Result<std::string> download(const Session& session, const std::string& url) {
 
 Result<std::string> read_table(const Session& session, const std::string& source) {
   if (source.starts_with("https://") || source.starts_with("http://")) return download(session, source);
-  std::ifstream file(source, std::ios::binary);
-  if (!file) return system_error(Code::IoFailed, Code::IoFailed, "open " + source, errno);
-  std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  if (text.size() > models::kMaxPriceBytes)
-    return Error(Code::PricesInvalid, source + " has more than 4 MiB");
-  return text;
+  return read_input_file(source, models::kMaxPriceBytes, Code::PricesInvalid);
 }
 
 Result<int> update(Session& session, const Arguments& arguments) {

@@ -3,6 +3,7 @@
 #include "protocol/proof.h"
 
 #include "base/ids.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
@@ -40,7 +41,7 @@ Result<Value> fetch_proof(Session& session, const Arguments& arguments, const st
     EZ_ASSIGN(const auto api, session.connect(arguments));
     return api->get(run_target(name, "/proof"));
   }
-  EZ_ASSIGN(const std::string text, read_file(name, JsonLimits{}.max_bytes, Code::ProofInvalid));
+  EZ_ASSIGN(const std::string text, read_input_file(name, JsonLimits{}.max_bytes, Code::ProofInvalid));
   const Result<Value> envelope = parse_json(text);
   if (!envelope.ok()) return Error(Code::ProofInvalid, name + ": " + envelope.error().message());
   return Value(Value::Map{{"envelope", *envelope}});
@@ -49,11 +50,11 @@ Result<Value> fetch_proof(Session& session, const Arguments& arguments, const st
 Result<security::Key> trusted_key(const Arguments& arguments, const Value& proof) {
   std::string pem(proof.string_or("public_key", ""));
   if (arguments.has("key")) {
-    EZ_ASSIGN(pem, read_file(arguments.text("key"), kMaxProofKeyBytes, Code::KeyInvalid));
+    EZ_ASSIGN(pem, read_input_file(arguments.text("key"), kMaxProofKeyBytes, Code::KeyInvalid));
   } else if (pem.empty()) {
     EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-    auto own =
-        read_file(data + "/" + std::string(protocol::kProofKeyFile), kMaxProofKeyBytes, Code::KeyInvalid);
+    auto own = read_input_file(data + "/" + std::string(protocol::kProofKeyFile), kMaxProofKeyBytes,
+                               Code::KeyInvalid);
     if (!own.ok()) {
       return Error(Code::InvalidArgument, "there is no key to verify the proof with",
                    "Give --key FILE; `ez proof RUN --save-key FILE` writes it where the run was made.");

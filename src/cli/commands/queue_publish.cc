@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t kBatch = 500;
 constexpr std::size_t kBatchBytes = 4 * 1024 * 1024;
+constexpr std::size_t kMaxMessageLineBytes = 1024 * 1024 + 4;  // a payload, a byte order mark and a CR
 
 // What all messages of the call have in common.
 Result<Value> common(const Arguments& arguments) {
@@ -58,6 +59,20 @@ Status send(Api& api, const std::string& topic, Value::List& batch, Totals& tota
   return {};
 }
 
+// False at the end of standard input.
+Result<bool> next_message_line(std::string& line) {
+  line.clear();
+  for (char c = 0; std::cin.get(c);) {
+    if (c == '\n') return true;
+    line += c;
+    if (line.size() > kMaxMessageLineBytes) {
+      return Error(Code::PayloadTooLarge, "a line of standard input has more than 1 MiB",
+                   "Each line is one message: send smaller ones.");
+    }
+  }
+  return !line.empty();
+}
+
 Result<int> publish(Session& session, const Arguments& arguments) {
   const std::string topic = arguments.text("TOPIC");
   EZ_ASSIGN(const Value shape, common(arguments));
@@ -74,7 +89,9 @@ Result<int> publish(Session& session, const Arguments& arguments) {
     }
     std::size_t bytes = 0;
     bool first = true;
-    for (std::string line; std::getline(std::cin, line); first = false) {
+    for (std::string line;; first = false) {
+      EZ_ASSIGN(const bool more, next_message_line(line));
+      if (!more) break;
       if (first && line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);  // as some editors save it
       if (line.ends_with('\r')) line.pop_back();
       if (line.find_first_not_of(" \t") == std::string::npos) continue;

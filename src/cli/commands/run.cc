@@ -49,7 +49,7 @@ bool chooses_agents(const orchestration::Workflow& workflow) {
 
 Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
                               const Arguments& arguments, Dangers& told) {
-  EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input")));
+  EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
   choose_repositories(*file.parsed.workflow, inputs, session.err);
   if (!arguments.has("json") && !arguments.has("with-changes"))
     say_what_is_left_out(*file.parsed.workflow, inputs, file.path, session.err);

@@ -24,7 +24,7 @@ Status put_duration(const Arguments& arguments, std::string_view option, std::st
 }
 
 // The inputs with the types that the workflow declares.
-Result<Value> inputs_of(Api& api, const Arguments& arguments) {
+Result<Value> inputs_of(Api& api, const Arguments& arguments, std::ostream& warnings) {
   const auto given = arguments.all("input");
   if (given.empty()) return Value(Value::Map{});
   std::string target = "/v1/workflows/" + encode(arguments.text("workflow"));
@@ -32,7 +32,7 @@ Result<Value> inputs_of(Api& api, const Arguments& arguments) {
   EZ_ASSIGN(const Value workflow, api.get(target));
   const auto parsed = orchestration::parse_workflow(workflow.string_or("source", ""));
   if (!parsed.ok()) return Error(Code::Internal, "the server's workflow cannot be read");
-  return read_inputs(*parsed.workflow, given);
+  return read_inputs(*parsed.workflow, given, warnings);
 }
 
 Result<int> run_schedule_set(Session& session, const Arguments& arguments) {
@@ -52,7 +52,7 @@ Result<int> run_schedule_set(Session& session, const Arguments& arguments) {
     EZ_ASSIGN(const std::int64_t version, arguments.number("version", 0, 1, UINT32_MAX));
     body.set("version", Value(version));
   }
-  EZ_ASSIGN(Value inputs, inputs_of(*api, arguments));
+  EZ_ASSIGN(Value inputs, inputs_of(*api, arguments, session.err));
   body.set("inputs", std::move(inputs));
   if (arguments.has("preview")) body.set("preview", Value(true));
   EZ_ASSIGN(const Value view, api->post(schedule_target(arguments), body));

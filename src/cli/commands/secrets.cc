@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "base/base64.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/first_use.h"
 #include "cli/prompt.h"
@@ -29,7 +30,8 @@ std::string secret_target(const Arguments& arguments) {
 }
 
 Result<std::string> read_secret_input(const Arguments& arguments, std::size_t most) {
-  if (arguments.has("from-file")) return read_file(arguments.text("from-file"), most, Code::PayloadTooLarge);
+  if (arguments.has("from-file"))
+    return read_input_file(arguments.text("from-file"), most, Code::PayloadTooLarge);
   std::string bytes(most + 1, '\0');
   std::cin.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(std::cin.gcount()));

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/run_terms.h"
@@ -46,7 +47,7 @@ Status read_replayed_agents(const Arguments& arguments, const selection::Outcome
     options.first_scores.assign(table.agents.size(), selection::first_score(selection::kUnknownSolves, 0, 0));
   if (arguments.has("ratings")) {
     EZ_ASSIGN(const std::string text,
-              read_file(arguments.text("ratings"), kMaxOutcomesBytes, Code::PayloadTooLarge));
+              read_input_file(arguments.text("ratings"), kMaxOutcomesBytes, Code::PayloadTooLarge));
     const auto scores = selection::parse_first_scores(text);
     if (!scores.ok()) return scores.error().in(arguments.text("ratings"));
     for (const auto& [name, score] : *scores) {
@@ -80,7 +81,7 @@ Result<selection::ReplayOptions> replay_options(const Arguments& arguments,
 
 Result<int> run_select_replay(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string text,
-            read_file(arguments.text("FILE"), kMaxOutcomesBytes, Code::PayloadTooLarge));
+            read_input_file(arguments.text("FILE"), kMaxOutcomesBytes, Code::PayloadTooLarge));
   const auto table = selection::parse_outcomes(text);
   if (!table.ok()) return table.error().in(arguments.text("FILE"));
   EZ_ASSIGN(const selection::ReplayOptions options, replay_options(arguments, *table));

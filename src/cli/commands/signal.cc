@@ -10,7 +10,7 @@ namespace {
 Result<int> run_signal(Session& session, const Arguments& arguments) {
   Value body(Value::Map{});
   if (arguments.has("payload")) {
-    EZ_ASSIGN(Value payload, read_json_option("--payload", arguments.text("payload")));
+    EZ_ASSIGN(Value payload, read_json_option("--payload", arguments.text("payload"), session.err));
     body.set("payload", std::move(payload));
   }
   if (arguments.has("id")) body.set("id", Value(arguments.text("id")));

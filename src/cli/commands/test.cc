@@ -2,10 +2,9 @@
 // Of a finished run, repeats its checks on what it made (cli/run_checks.h).
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "base/ids.h"
+#include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
@@ -75,19 +74,6 @@ Result<std::vector<std::string>> find_tests(const std::string& given) {
   return found;
 }
 
-Result<std::string> read_text(const std::string& path) {
-  std::error_code failed;
-  const auto size = fs::file_size(path, failed);
-  if (failed) return Error(Code::IoFailed, "read " + path + ": " + failed.message());
-  if (size > kMaxTestBytes) {
-    return Error(Code::WorkflowTooLarge, path + " has more than " + std::to_string(kMaxTestBytes) + " bytes");
-  }
-  std::ifstream in(path, std::ios::binary);
-  std::ostringstream text;
-  if (!in || !(text << in.rdbuf())) return Error(Code::IoFailed, "read " + path + " failed");
-  return std::move(text).str();
-}
-
 // Where the workflow of a test file is: what its key `workflow` says, else the file with its name.
 Result<std::string> workflow_path(const std::string& path, const std::string& source) {
   orchestration::SourceError failure;
@@ -106,7 +92,7 @@ Result<std::string> workflow_path(const std::string& path, const std::string& so
 Result<TestedFile> test_file(Session& session, const std::string& path, const std::string& only) {
   TestedFile file;
   file.path = path;
-  EZ_ASSIGN(const std::string source, read_text(path));
+  EZ_ASSIGN(const std::string source, read_input_file(path, kMaxTestBytes, Code::WorkflowTooLarge));
   EZ_ASSIGN(file.workflow, workflow_path(path, source));
   EZ_ASSIGN(const WorkflowFile workflow, read_workflow_file(file.workflow));
   if (!workflow.parsed.ok()) print_mistakes(workflow, session.err);

@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "base/file_io.h"
+#include "base/input_file.h"
 #include "base/unique_fd.h"
 #include "models/cassette/cassette.h"
 
@@ -16,22 +17,6 @@ namespace {
 
 Error io_error(std::string_view what, const std::string& path) {
   return system_error(Code::IoFailed, Code::DiskFull, std::string(what) + " " + path, errno);
-}
-
-Result<std::string> read_all(int fd, const std::string& path, std::size_t limit) {
-  std::string out;
-  std::string piece(std::size_t{256} * 1024, '\0');
-  while (true) {
-    const ssize_t got = ::read(fd, piece.data(), piece.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return io_error("read", path);
-    if (got == 0) return out;
-    out.append(piece, 0, static_cast<std::size_t>(got));
-    if (out.size() > limit) {
-      return Error(Code::PayloadTooLarge,
-                   "the cassette " + path + " has over " + std::to_string(limit) + " bytes");
-    }
-  }
 }
 
 // All of it, or nothing: a line that could not be written whole is taken back.
@@ -79,27 +64,27 @@ Result<std::unique_ptr<CassetteFile>> CassetteFile::open(const std::string& path
     return Error(Code::InvalidArgument, "a cassette is opened to record, replay or for strict replay");
   }
   const bool strict = mode == CassetteMode::kStrict;
-  const int fd =
-      ::open(path.c_str(), strict ? O_RDONLY | O_CLOEXEC : O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0) return io_error("open", path);
-  auto guard = std::make_unique<UniqueFd>(fd);
-  struct stat info {};
-  if (!strict && (::fstat(fd, &info) != 0 || !S_ISREG(info.st_mode)))
-    return Error(Code::InvalidArgument, path + " is no regular file",
-                 "A cassette is read as well as written: name a file.");
-  EZ_ASSIGN(const std::string text, read_all(fd, path, limits.max_bytes));
+  UniqueFd file;  // a strict cassette is never written
+  if (!strict) {
+    file = UniqueFd(::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+    if (!file.valid()) return io_error("open", path);
+    struct stat info {};
+    if (::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode))
+      return Error(Code::InvalidArgument, path + " is no regular file",
+                   "A cassette is read as well as written: name a file.");
+  }
+  EZ_ASSIGN(const std::string text, read_input_file(path, limits.max_bytes));
   std::unique_ptr<Cassette> cassette;
   if (text.empty() && !strict) {
     EZ_ASSIGN(cassette, Cassette::create({}, limits));
-    EZ_TRY(append(fd, path, cassette->header_line()));
+    EZ_TRY(append(file.get(), path, cassette->header_line()));
   } else {
     Result<std::unique_ptr<Cassette>> parsed = Cassette::parse(text, limits);
     if (!parsed.ok()) return parsed.error().in(path);
     cassette = std::move(parsed).value();
   }
-  const int own = ::fcntl(fd, F_DUPFD_CLOEXEC, 0);
-  if (own < 0) return io_error("duplicate", path);
-  return std::unique_ptr<CassetteFile>(std::make_unique<DiskCassette>(path, own, mode, std::move(cassette)));
+  return std::unique_ptr<CassetteFile>(
+      std::make_unique<DiskCassette>(path, file.release(), mode, std::move(cassette)));
 }
 
 }  // namespace ez::models

@@ -5,12 +5,11 @@
 #include <openssl/pem.h>
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 #include <optional>
 #include <utility>
 
 #include "base/base64.h"
+#include "base/input_file.h"
 #include "base/json.h"
 
 namespace ez::models {
@@ -244,8 +243,8 @@ class EntraCredentials final : public TokenCredentials {
     if (application_.token_file.empty()) {
       form.emplace_back("client_secret", application_.secret);
     } else {
-      std::ifstream file(application_.token_file, std::ios::binary);
-      std::string token((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
+      auto read = read_input_file(application_.token_file, kMaxSettingsFileBytes);
+      std::string token = read.ok() ? std::move(read).value() : std::string();
       while (!token.empty() && token.back() <= ' ') token.pop_back();
       if (token.empty())
         return Error(Code::Unauthenticated, "there is no token in " + application_.token_file);

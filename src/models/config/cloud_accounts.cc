@@ -1,10 +1,9 @@
 #include "models/config/cloud_accounts.h"
 
-#include <fstream>
-#include <iterator>
 #include <map>
 
 #include "base/ascii.h"
+#include "base/input_file.h"
 #include "models/cloud/credentials.h"
 
 namespace ez::models {
@@ -13,11 +12,9 @@ namespace {
 constexpr std::size_t kMaxFileBytes = 1024 * 1024;
 
 std::optional<std::string> read_whole(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return std::nullopt;
-  std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  if (text.size() > kMaxFileBytes) return std::nullopt;
-  return text;
+  auto text = read_input_file(path, kMaxFileBytes);
+  if (!text.ok()) return std::nullopt;
+  return std::move(text).value();
 }
 
 // A section of a file of Amazon's tools: "[work]" or "[profile work]", then "name = value".

@@ -1,9 +1,8 @@
 #include <algorithm>
 #include <cmath>
-#include <fstream>
-#include <iterator>
 
 #include "base/ascii.h"
+#include "base/input_file.h"
 #include "models/config/cloud_accounts.h"
 #include "models/config/config.h"
 #include "models/config/reader.h"
@@ -25,12 +24,7 @@ bool is_secret(std::string_view text) {
 }
 
 Result<std::string> read_file(const std::string& folder, const std::string& name) {
-  const std::string path = name.starts_with('/') ? name : folder + "/" + name;
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return Error(Code::IoFailed, "read " + path);
-  std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  if (text.size() > kMaxConfigBytes) return Error(Code::PayloadTooLarge, path + " has more than 1 MiB");
-  return text;
+  return read_input_file(name.starts_with('/') ? name : folder + "/" + name, kMaxConfigBytes);
 }
 
 class Loader {

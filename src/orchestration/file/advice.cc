@@ -54,6 +54,10 @@ std::vector<Advice> advice_on(const Workflow& workflow) {
       if (!*script || out.size() >= kMaxScriptAdvice) continue;
       if (const auto open = find_open_document(**script))
         out.push_back(on_open_document(task.id, key, *open));
+      if ((*script)->source().find('\r') == std::string::npos) continue;
+      out.push_back({"`" + std::string(key) + "` of the task `" + task.id +
+                         "` has a carriage return (CR), which the shell takes for a part of its text",
+                     "Unless you mean that, end the script's lines with \\n alone."});
     }
   }
   const bool has_parts = std::any_of(workflow.tasks.begin(), workflow.tasks.end(),

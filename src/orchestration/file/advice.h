@@ -13,9 +13,9 @@ struct Advice {
   std::string hint;     // what to write instead
 };
 
-// Scripts of which the shell takes the end for text, because a here-document is not ended; tasks that will
-// wait for one another, because the run has a budget and none of them a part of it. Pure; O((tasks +
-// dependencies) × tasks / 512 + scripts).
+// Scripts of which the shell takes the end for text, because a here-document is not ended, or that hold a
+// carriage return; tasks that will wait for one another, because the run has a budget and none of them a part
+// of it. Pure; O((tasks + dependencies) × tasks / 512 + scripts).
 [[nodiscard]] std::vector<Advice> advice_on(const Workflow& workflow);
 
 }  // namespace ez::orchestration

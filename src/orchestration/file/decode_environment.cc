@@ -2,6 +2,7 @@
 #include "base/json.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/file/line_ends.h"
 #include "orchestration/file/schema.h"
 #include "orchestration/network_list.h"
 
@@ -31,6 +32,19 @@ bool holds_variables(const SourceTree& tree, NodeId map) {
   return first.find_first_of("abcdefghijklmnopqrstuvwxyz") == std::string_view::npos;
 }
 
+// Of an environment, or of one of its services.
+Value with_unix_scripts(Value value) {
+  for (const std::string_view key : {"setup", "run", "ready"}) {
+    if (auto script = with_unix_line_ends(value.string_or(key, ""))) value.set(key, std::move(*script));
+  }
+  const Value* services = value.find("services");
+  if (services == nullptr || !services->is_map()) return value;
+  Value::Map converted = services->as_map();
+  for (auto& [name, service] : converted) service = with_unix_scripts(std::move(service));
+  value.set("services", std::move(converted));
+  return value;
+}
+
 }  // namespace
 
 void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out) {
@@ -58,7 +72,7 @@ std::shared_ptr<const Value> read_prepared_environment(Decoder& decoder, const F
     read_network_list(decoder, Fields(decoder, *node, "`environment`", schema_keys("environment")));
     if (decoder.diagnostics.size() > before) return nullptr;
   }
-  Value value = decoder.tree.to_value(*node);
+  Value value = with_unix_scripts(decoder.tree.to_value(*node));
   const std::string json = to_json(value);
   if (const auto parsed = parse_environment(value); !parsed.ok()) {
     const Error& error = parsed.error();

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/utf8.h"
+#include "orchestration/file/line_ends.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/shell_place.h"
 #include "orchestration/file/text.h"
@@ -210,6 +211,10 @@ void Fields::read_script(std::string_view key, std::optional<Template>& out, con
         "It is inserted as one quoted word: write it outside of quotes, or give it with `env` and use "
         "\"$NAME\".");
     return;
+  }
+  if (const auto script = with_unix_line_ends(read->source())) {
+    if (auto again = Template::parse(*script); again.ok() && !find_unsafe_insert(*again))
+      read = std::move(again).value();
   }
   out = std::move(read);
 }

@@ -12,11 +12,16 @@ namespace ez::orchestration {
 struct ChangedNumber {
   std::string written;
   std::string read;
+  std::size_t offset = 0;  // in a JSON text
+
+  // Seven or more digits, with at most an `e` among them: a commit or another id, which nobody means as a
+  // number that reads differently.
+  [[nodiscard]] bool looks_like_id() const;
 };
 
 // Of a plain scalar of YAML; nothing when it is no number, or one that is written as it is read.
 [[nodiscard]] std::optional<ChangedNumber> changed_number(std::string_view scalar);
-// Of a JSON text, in order; at most `most`.
+// Of a JSON text, in order; at most `most`. `read` is empty for an id that is too large for a number.
 [[nodiscard]] std::vector<ChangedNumber> changed_numbers(std::string_view json, std::size_t most);
 
 }  // namespace ez::orchestration

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
-#include <fstream>
+#include <utility>
 
+#include "base/input_file.h"
 #include "security/audit/chain.h"
 
 namespace ez::security {
@@ -36,24 +37,22 @@ Result<std::vector<AuditSegment>> list_audit_segments(const std::string& folder)
 
 Result<std::size_t> read_audit_lines(const std::string& path,
                                      const std::function<bool(std::string_view)>& visit) {
-  std::ifstream file(path, std::ios::binary);
-  std::string piece(64 * 1024, '\0');
   std::string rest;
-  while (file) {
-    file.read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    rest.append(piece, 0, static_cast<std::size_t>(file.gcount()));
+  bool wanted = true;
+  const auto take = [&](std::string_view piece) {
+    rest += piece;
     std::size_t begin = 0;
-    for (std::size_t end = rest.find('\n'); end != std::string::npos; end = rest.find('\n', begin)) {
-      if (!visit(std::string_view(rest).substr(begin, end - begin))) return std::size_t{0};
+    for (std::size_t end = rest.find('\n'); wanted && end != std::string::npos;
+         end = rest.find('\n', begin)) {
+      wanted = visit(std::string_view(rest).substr(begin, end - begin));
       begin = end + 1;
     }
     rest.erase(0, begin);
-    if (rest.size() <= kMaxAuditLineBytes) continue;
-    if (!visit(rest)) return std::size_t{0};
-    rest.clear();
-  }
-  if (!file.is_open() || file.bad()) return Error(Code::IoFailed, "cannot read " + path);
-  return rest.size();
+    if (wanted && rest.size() > kMaxAuditLineBytes) wanted = visit(std::exchange(rest, {}));
+    return wanted;
+  };
+  EZ_TRY(read_input_pieces(path, UINT64_MAX, Code::IoFailed, take));
+  return wanted ? rest.size() : std::size_t{0};
 }
 
 std::string first_audit_line(const std::string& path) {

@@ -23,11 +23,17 @@ class ChainVerifier {
   Status read(const std::string& path, bool is_last) {
     file_ = std::filesystem::path(path).filename().string();
     line_ = 0;
-    const auto visit = [this](std::string_view line) {
+    constexpr int kMaxOverlongPieces = 64;
+    int overlong = 0;
+    const auto visit = [&](std::string_view line) {
       take(line);
-      return true;
+      return line.size() <= kMaxAuditLineBytes || ++overlong < kMaxOverlongPieces;
     };
     EZ_ASSIGN(const std::size_t torn, read_audit_lines(path, visit));
+    if (overlong == kMaxOverlongPieces) {
+      return Error(Code::InvalidArgument, path + " is no audit record: its lines are far too long",
+                   "Name a file that `ez audit export` wrote, or an audit folder.");
+    }
     if (torn > 0 && !is_last) take("");  // the very last line may be written just now
     return {};
   }
