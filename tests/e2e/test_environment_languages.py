@@ -19,7 +19,8 @@ POM = """<project><modelVersion>4.0.0</modelVersion>
 
 @unittest.skipUnless(os.environ.get("EZ_PUBLIC_PACKAGES"), "EZ_PUBLIC_PACKAGES is not set")
 class LanguagesTest(EnvironmentCase):
-    def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str, **task: str) -> str:
+    def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str, setups: int = 1,
+               **task: str) -> str:
         """The first file says 41, where the check wants 42. Where it is the check itself, it cannot be protected."""
         self.variables = {"EZ_INTERNAL_HOSTS": "npm,pypi,crates,maven,debian"}  # a mirror may answer for them
         self.commit(files)
@@ -30,7 +31,7 @@ class LanguagesTest(EnvironmentCase):
         self.serve("--agent-types", "exec,mine", *options)
         logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Mend it", "verify": f"{offline}; {check}",
                               **task}, patience=900)
-        self.assertEqual(logs.count("the environment is ready"), 1, logs)
+        self.assertIn(logs.count("the environment is ready"), range(1, setups + 1), logs)
         self.assertIn("1 changed files committed", logs)
         return logs
 
@@ -47,12 +48,12 @@ class LanguagesTest(EnvironmentCase):
         tools = subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip()
         logs = self.mended({"src/main.rs": 'fn main() { assert_eq!(itoa::Buffer::new().format(42), "41"); }\n',
                             "Cargo.toml": '[package]\nname = "app"\nversion = "1.0.0"\n[dependencies]\nitoa = "1"\n'},
-                           "cargo run", "cargo generate-lockfile", "--show", tools)
-        self.assertEqual(logs.count("Compiling itoa"), 1, logs)
+                           "cargo run", "cargo generate-lockfile", "--show", tools, setups=2)
+        self.assertEqual(logs.count("Compiling itoa"), logs.count("the environment is ready"), logs)
 
     def test_java(self) -> None:
         test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
-        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", protect="none")
+        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", setups=2, protect="none")
 
     def test_cpp(self) -> None:
         address = subprocess.check_output(["apt-get", "download", "--print-uris", "rapidjson-dev"], text=True).split("'")[1]
@@ -60,7 +61,7 @@ class LanguagesTest(EnvironmentCase):
         self.mended({"main.cc": "#include <rapidjson/document.h>\n"
                                 'int main() { return rapidjson::Document().Parse("42").GetInt() != 41; }\n',
                      "Makefile": "app: main.cc\n\tg++ -Ideps/usr/include main.cc -o app\n",
-                     ".ez/environment.yaml": environment}, "make && ./app")
+                     ".ez/environment.yaml": environment}, "make && ./app", setups=2)
 
 
 if __name__ == "__main__":

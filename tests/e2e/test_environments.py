@@ -53,7 +53,8 @@ class EnvironmentsTest(EnvironmentCase):
                     "node_modules/greeting": {"resolved": "greeting", "link": True}}}),
         })
         self.serve()
-        logs = self.finished({"id": "use", "run": "node -p 'require(\"greeting\")' > said", "verify": "grep hello said"})
+        logs = self.finished({"id": "use", "run": "node -p 'require(\"greeting\")' > README.md",
+                              "verify": "grep hello README.md"})
         self.assertIn("as package-lock.json asks", logs)
         self.assertEqual(logs.count("preparing an environment"), 1, logs)
         shown = self.ez("env", "try", str(self.repository), "--run", "node -p 'require(\"greeting\")'")
