@@ -18,7 +18,7 @@ Status show_pull_requests(Context& context, Request& request, const DeferredPtr&
   EZ_ASSIGN(const RunId run, run_of(request));
   with_run(context, answer, run, Permission::kRunRead, [&context, answer](const Cow<core::Run>& found) {
     if (const auto team = teamwork_of(context); team.ok()) {
-      answer->json(200, (*team)->publisher().view(*found));
+      (*team)->publisher().show(found, [answer](const Value& view) { answer->json(200, view); });
     } else {
       answer->problem(team.error());
     }

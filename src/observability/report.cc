@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/clock.h"
+#include "orchestration/publishing.h"
 
 namespace ez::observability {
 namespace {
@@ -23,6 +24,8 @@ std::optional<double> percentile_seconds(std::vector<std::int64_t> ms, std::size
 void Report::add(const core::Run& run) {
   ++runs_;
   if (run.state == core::RunState::kFailed) ++failed_;
+  const bool turned_down = orchestration::tells_closed_unmerged(run.error.message);
+  if (turned_down) ++turned_down_;
   if (run.state == core::RunState::kSucceeded) {
     ++succeeded_;
     durations_ms_.push_back(run.finished_ms - run.created_ms);
@@ -37,9 +40,10 @@ void Report::add(const core::Run& run) {
   const RunFigures figures = run_figures(run);
   work_.attempts += figures.attempts;
   work_.failed_attempts += figures.failed_attempts;
-  work_.kept_ms += figures.kept_ms;
+  (turned_down ? work_.discarded_ms : work_.kept_ms) += figures.kept_ms;
   work_.discarded_ms += figures.discarded_ms;
-  work_.merge_ms.insert(work_.merge_ms.end(), figures.merge_ms.begin(), figures.merge_ms.end());
+  if (!turned_down)
+    work_.merge_ms.insert(work_.merge_ms.end(), figures.merge_ms.begin(), figures.merge_ms.end());
   if (uptimes_.empty() || run.created_ms < uptimes_[0].first) return;
   const auto known = known_waits_.find(run.id);
   const HumanWaits waits = known == known_waits_.end() ? HumanWaits{} : known->second;
@@ -74,10 +78,14 @@ Value Report::view() const {
   };
   const std::int64_t merges = std::ssize(work_.merge_ms);
   const auto [up_ms, known_ms] = uptime_ms();
-  figure("completion_rate", "Completion rate", "share", quotient(succeeded_, succeeded_ + failed_),
-         to_string(succeeded_) + " runs succeeded, " + to_string(failed_) +
-             " failed; cancelled ones do not count",
-         "no run succeeded or failed");
+  figure(
+      "completion_rate", "Completion rate", "share",
+      quotient(succeeded_, succeeded_ + failed_ + turned_down_),
+      to_string(succeeded_) + " runs succeeded, " + to_string(failed_) + " failed" +
+          (turned_down_ == 0 ? "; cancelled ones do not count"
+                             : ", " + to_string(turned_down_) +
+                                   " had a pull request closed unmerged; other cancelled ones do not count"),
+      "no run succeeded or failed");
   figure("availability", "Availability", "share", quotient(up_ms, known_ms),
          "time in which the server ran, by its own record, from " + format_time(to_ms_ - known_ms),
          "the server has no record of that time");
@@ -89,7 +97,9 @@ Value Report::view() const {
          "there was no attempt");
   figure("discarded_work", "Work thrown away", "share",
          quotient(work_.discarded_ms, work_.discarded_ms + work_.kept_ms),
-         "time of attempts that failed or were cancelled, of the time of all", "no attempt took any time");
+         "time of attempts that failed, were cancelled or were turned down in a pull request, of the time of "
+         "all",
+         "no attempt took any time");
   figure("cost_per_merged_change", "Cost a merged change", "usd",
          quotient(cost_microusd_, cost_microusd_ > 0 ? merges * 1'000'000 : 0),
          "cost of all runs, failed ones too, over " + to_string(merges) + " merged tasks",

@@ -22,7 +22,7 @@ class Report {
   const std::int64_t from_ms_, to_ms_;
   const std::vector<std::pair<std::int64_t, std::int64_t>> uptimes_;
   const std::map<RunId, HumanWaits> known_waits_;
-  std::int64_t runs_ = 0, succeeded_ = 0, failed_ = 0, watched_ = 0, cost_microusd_ = 0;
+  std::int64_t runs_ = 0, succeeded_ = 0, failed_ = 0, turned_down_ = 0, watched_ = 0, cost_microusd_ = 0;
   std::vector<std::int64_t> durations_ms_;
   RunFigures work_;
   HumanWaits waits_;

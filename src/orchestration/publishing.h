@@ -40,4 +40,13 @@ struct FollowUp {
 // Of a workflow whose graph is sound. Without an agent that could answer there are no rounds.
 void add_publishing_tasks(Workflow& workflow, const FollowUp& follow_up);
 
+// The publisher cancels a run whose pull requests were turned down, with a comment that names them and ends
+// so.
+inline constexpr std::string_view kClosedUnmerged = " closed without being merged";
+// `message`: of the error of a run that was cancelled.
+[[nodiscard]] inline bool tells_closed_unmerged(std::string_view message) {
+  return message.starts_with("cancelled by " + std::string(kPublisher) + ": ") &&
+         message.ends_with(kClosedUnmerged);
+}
+
 }  // namespace ez::orchestration

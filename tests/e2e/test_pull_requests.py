@@ -77,8 +77,32 @@ class PullRequestTest(ForgeCase):
         self.until(lambda: "needs a person" in self.answers(request)[-1])
         self.assertIn("used up", self.ez("pr", "r1", status=1))
         request.state = "closed"
-        self.succeeds()
+        self.assertEqual(self.server.wait_for_run("r1")["state"], "cancelled")
         self.assertEqual(forge.tip("main"), base)
+
+    def test_a_request_that_is_closed_unmerged_is_no_success(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([work("one")])
+        self.reaches("pr-review-1", "signal")
+        forge.requests[0].state = "closed"
+        self.assertEqual(self.server.wait_for_run("r1")["state"], "cancelled")
+        for command in ("show", "pr"):
+            self.assertIn("was closed without being merged", self.ez(command, "r1"))
+        self.assertIn("closed unmerged", self.ez("ps", "--all"))
+        report = self.until(lambda: (text := self.ez("report", "--since", "1d")).count("closed unmerged") and text)
+        self.assertRegex(report, r"Completion rate +0")
+        self.assertRegex(report, r"Time to merge.*nothing was merged")
+        # Work that a person pushed to the base has been taken, whatever became of its request.
+        self.start([work("two")])
+        self.reaches("pr-review-1", "signal")
+        git(forge.bare, "update-ref", "refs/heads/main", forge.tip(forge.requests[1].branch))
+        forge.requests[1].state = "closed"
+        self.succeeds()
+        # A request may outlive its run.
+        self.start([script("three")])
+        self.succeeds()
+        forge.requests[2].state = "closed"
+        self.assertEqual(json.loads(self.ez("pr", "r3", "--json"))["state"], "closed")
 
     def test_a_change_that_fails_its_check_is_not_pushed(self) -> None:
         self.up(forge := self.stand_in(GitHub))

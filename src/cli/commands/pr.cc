@@ -38,7 +38,8 @@ Result<int> show_or_open_pull_requests(Session& session, const Arguments& argume
     for (const Value& request : view.find("requests")->as_list())
       session.out << printable(request.string_or("url", "")) << "\n";
     const std::string problem = printable(view.string_or("problem", ""));
-    if (state != "published") session.out << state << (problem.empty() ? "" : ": ") << problem << "\n";
+    if (state != "published" || !problem.empty())
+      session.out << state << (problem.empty() ? "" : ": ") << problem << "\n";
   }
   return state == "stuck" ? kExitNegative : kExitOk;
 }

@@ -7,6 +7,7 @@
 #include "cli/run_filter.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "orchestration/publishing.h"
 
 namespace ez::cli {
 namespace {
@@ -16,6 +17,18 @@ constexpr std::size_t kLookedAt = 5;  // runs with ready tasks that are looked i
 bool is_held(const Value& view) {
   const Value* held = view.find("held_by");
   return held != nullptr && held->is_map();
+}
+
+// A list has no messages of errors, so the first cancelled runs are asked for; `asked` counts them.
+std::string state_of_listed(Api& api, const Value& view, std::size_t& asked) {
+  constexpr std::size_t kMaxAskedCancelled = 100;
+  std::string state = std::string(view.string_or("state", "")) + (is_held(view) ? " (held)" : "");
+  if (state != "cancelled" || ++asked > kMaxAskedCancelled) return state;
+  const auto run = api.get(run_target(view.string_or("id", ""), "?tasks=false"));
+  const Value* error = run.ok() ? run->find("error") : nullptr;
+  const bool closed =
+      error != nullptr && orchestration::tells_closed_unmerged(error->string_or("message", ""));
+  return closed ? state + " (closed unmerged)" : state;
 }
 
 std::string labels_text(const Value& view) {
@@ -67,6 +80,7 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   });
   std::vector<std::vector<std::string>> rows{
       {"RUN", "WORKFLOW", "STATE", "DONE", "FAILED", "WAITS", "TIME", "COST"}};
+  std::size_t asked = 0;
   for (const Value& view : runs) {
     const Value* counts = view.find("counts");
     const Value none;
@@ -75,7 +89,7 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
     const std::int64_t created = parse_time(view.string_or("created_at", ""));
     const std::int64_t duration = view.int_or("duration_ms", system_clock().now_ms() - created);
     rows.push_back({std::string(view.string_or("id", "")), printable(view.string_or("workflow", "")),
-                    std::string(view.string_or("state", "")) + (is_held(view) ? " (held)" : ""),
+                    state_of_listed(*api, view, asked),
                     std::to_string(total - of.int_or("open", 0)) + "/" + std::to_string(total),
                     std::to_string(of.int_or("failed", 0)),
                     std::to_string(view.int_or("waiting_for_person", 0)), duration_text(duration),

@@ -96,6 +96,27 @@ bool Publication::is_pushed() const {
       proposals_, [](const Proposal& each) { return each.is_open() && each.pushed != each.head; });
 }
 
+Result<std::vector<std::string>> Publication::turned_down() const {
+  std::vector<std::string> addresses;
+  for (auto at = proposals_.begin(); at != proposals_.end(); ++at) {
+    if (at->request.state != "closed") continue;
+    const Target& target = *at->target;
+    // A request higher up in a stack holds the work of those below it.
+    const auto took_it_along = [&](const Proposal& above) {
+      return above.target == &target && above.request.state == "merged" &&
+             above.request.base == target.base.branch;
+    };
+    if (std::any_of(at + 1, proposals_.end(), took_it_along)) continue;
+    EZ_ASSIGN(const agents::RemoteHead base, fetch(target, target.base.branch));
+    bool merged_by_hand = false;
+    if (!base.commit.empty() && !at->pushed.empty()) {
+      EZ_ASSIGN(merged_by_hand, target.part.git.is_ancestor(at->pushed, base.commit));
+    }
+    if (!merged_by_hand) addresses.push_back(at->request.url);
+  }
+  return addresses;
+}
+
 Value Publication::record() const {
   if (proposals_.empty()) return Value::Map{};
   Value requests;

@@ -55,6 +55,8 @@ class Publication {
   [[nodiscard]] const std::vector<Proposal>& proposals() const { return proposals_; }
   // False: others have added commits, which have to be merged before the run's work can be pushed.
   [[nodiscard]] bool is_pushed() const;
+  // The addresses of the requests that were closed while their work has not reached the base in another way.
+  [[nodiscard]] Result<std::vector<std::string>> turned_down() const;
   [[nodiscard]] Value record() const;
   [[nodiscard]] Result<agents::RemoteHead> fetch(const Target& target, const std::string& branch) const;
 

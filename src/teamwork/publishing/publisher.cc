@@ -48,6 +48,35 @@ Value publication_view(RunId run, std::string_view state, const std::string& pro
                     {"requests", list_at(record, "requests")}};
 }
 
+std::string closed_text(const std::vector<std::string>& addresses) {
+  const bool one = addresses.size() == 1;
+  std::string text = one ? "the pull request " : "the pull requests ";
+  for (const std::string& address : addresses) text += address + " ";
+  return text + (one ? "was" : "were") + std::string(orchestration::kClosedUnmerged);
+}
+
+// Of requests that the run does not follow, or no longer.
+Value published_view(RunId run, const Value::List& requests, const std::string& problem = "") {
+  std::vector<std::string> closed;
+  for (const Value& request : requests) {
+    if (text_at(request, "state") == "closed") closed.push_back(text_at(request, "url"));
+  }
+  return publication_view(run, closed.empty() ? "published" : "closed",
+                          closed.empty() ? problem : closed_text(closed), Value::Map{{"requests", requests}});
+}
+
+// A run that was cancelled for its closed requests has them in its error, and not in its record.
+Value::List requests_at_end(const core::Run& run) {
+  const Value record = last_record(run);
+  Value::List requests = list_at(record, "requests");
+  if (!orchestration::tells_closed_unmerged(run.error.message)) return requests;
+  for (Value& request : requests) {
+    if (run.error.message.find(" " + text_at(request, "url") + " ") != std::string::npos)
+      request.set("state", "closed");
+  }
+  return requests;
+}
+
 }  // namespace
 
 class Publisher::Wait {
@@ -110,11 +139,24 @@ class Publisher::Wait {
     const std::vector<Proposal>& proposals = publication_->proposals();
     const std::int64_t left_ms = end_of_following(*run) - system_clock().now_ms();
     if (std::ranges::none_of(proposals, &Proposal::is_open) || (left_ms <= 0 && publication_->is_pushed()))
-      return signal(publication_->record());
+      return end_following();
     EZ_ASSIGN(const Value work, review_->gather());
     if (!work.is_null()) return begin_round(work);
     const std::int64_t poll_ms = proposals.front().target->project->settings().poll_ms;
     return Jobs::Pause(left_ms > 0 ? std::min(left_ms, poll_ms) : poll_ms);
+  }
+
+  Result<Jobs::Pause> end_following() const {
+    EZ_ASSIGN(const std::vector<std::string> closed, publication_->turned_down());
+    if (closed.empty()) return signal(publication_->record());
+    core::pb::Command command;
+    core::pb::ControlRun& cancel = *command.mutable_control_run();
+    cancel.set_run(id_.value);
+    cancel.set_action(core::pb::ControlRun::CANCEL);
+    cancel.set_principal(std::string(orchestration::kPublisher));
+    cancel.set_comment(closed_text(closed));
+    EZ_TRY(ports_.propose(std::move(command)));
+    return Jobs::Pause(0);
   }
 
   // A push or a merge that came with the comment has to be known first, or a try is wasted.
@@ -200,11 +242,8 @@ Value Publisher::view(const core::Run& run) const {
   const WaitingTask waiting = waiting_task(run);
   if (waiting.task == nullptr) {
     const bool goes_on = !core::is_terminal(run.state) && !run.definition().publish.is_null();
-    return publication_view(run.id,
-                            goes_on                   ? "working"
-                            : record.find("requests") ? "published"
-                                                      : "none",
-                            "", record);
+    if (!goes_on && record.find("requests") != nullptr) return published_view(run.id, requests_at_end(run));
+    return publication_view(run.id, goes_on ? "working" : "none", "", record);
   }
   if (waiting.task->state == core::TaskState::kPaused)
     return publication_view(run.id, "stuck", waiting.task->get().error.message, record);
@@ -212,6 +251,30 @@ Value Publisher::view(const core::Run& run) const {
   const auto known = watched_.find(run.id);
   return publication_view(run.id, waiting.round == 0 ? "publishing" : "following",
                           known == watched_.end() ? "" : known->second.problem, record);
+}
+
+void Publisher::show(const Cow<core::Run>& run, const std::function<void(const Value&)>& done) {
+  const auto may_change = [](const Value& request) { return text_at(request, "state") == "open"; };
+  const auto turn = [this, run, done, may_change] {
+    Value::List requests = requests_at_end(*run);
+    for (Value& request : requests) {
+      if (!may_change(request)) continue;
+      const auto project =
+          ports_.forges.project(run->workflow->namespace_name, text_at(request, "repository"));
+      const auto now = project.ok() ? (*project)->request(request.int_or("number", 0))
+                                    : Result<forge::PullRequest>(project.error());
+      if (!now.ok()) {
+        done(published_view(run->id, requests, "its present state is unknown: " + now.error().message()));
+        return Jobs::Pause();
+      }
+      request.set("state", now->state);
+    }
+    done(published_view(run->id, requests));
+    return Jobs::Pause();
+  };
+  const bool asks = core::is_terminal(run->state) && std::ranges::any_of(requests_at_end(*run), may_change);
+  if (!asks || jobs_.size() >= kMaxPublishingJobs || !jobs_.add(to_text(run->id) + " shown", turn))
+    done(view(*run));
 }
 
 Status Publisher::publish_ended(const Cow<core::Run>& run, const Value& rules,
@@ -225,7 +288,8 @@ Status Publisher::publish_ended(const Cow<core::Run>& run, const Value& rules,
     if (publication.proposals().empty())
       return Error(Code::WrongState, id + " has no work that the forge lacks",
                    "`ez show " + id + "` has its tasks.");
-    return publication_view(run->id, "published", "", publication.record());
+    const Value record = publication.record();
+    return published_view(run->id, list_at(record, "requests"));
   };
   const auto turn = [publish, tell = std::move(done)] {
     tell(publish());

@@ -1,7 +1,8 @@
 // Publisher: ends the waits of runs that publish (orchestration/publishing.h), each by one signal.
 //
 // What may pass is tried again with growing pauses; anything else pauses the task for a person. A paused run
-// is still watched, and ends when its requests have. Thread-safe; four runs are served at a time.
+// is still watched, and ends when its requests have; one that was closed unmerged cancels the run.
+// Thread-safe; four runs are served at a time.
 #pragma once
 
 #include "teamwork/jobs.h"
@@ -18,8 +19,8 @@ class Publisher {
   // None of these waits.
   void look_at(RunId run);
   void repository_changed(const std::string& url);
-  // {run, state, problem, requests}.
-  [[nodiscard]] Value view(const core::Run& run) const;
+  // `done` gets {run, state, problem, requests}. The forge is asked about requests that outlived the run.
+  void show(const Cow<core::Run>& run, const std::function<void(const Value&)>& done);
   // For a run that has ended; `done` gets the view. Errors: WRONG_STATE, OVERLOADED.
   [[nodiscard]] Status publish_ended(const Cow<core::Run>& run, const Value& rules,
                                      std::function<void(Result<Value>)> done);
@@ -30,6 +31,8 @@ class Publisher {
     Value requests;
     std::string problem;
   };
+
+  [[nodiscard]] Value view(const core::Run& run) const;
 
   const Ports& ports_;
   mutable std::mutex mutex_;

@@ -1311,7 +1311,7 @@ PullRequests = TypedDict("PullRequests", {
     "problem": "str | None",
     "requests": "list[PullRequests_Requests_Item]",
     "run": "str",
-    "state": "Literal['none', 'working', 'publishing', 'following', 'stuck', 'published']",
+    "state": "Literal['none', 'working', 'publishing', 'following', 'stuck', 'published', 'closed']",
 })
 PurgeQueueAnswer = TypedDict("PurgeQueueAnswer", {
     "removed": "int",

@@ -1604,7 +1604,7 @@ export type PullRequests = {
     url?: string;
   }>;
   run: string;
-  state: "none" | "working" | "publishing" | "following" | "stuck" | "published";
+  state: "none" | "working" | "publishing" | "following" | "stuck" | "published" | "closed";
 };
 
 export type PurgeQueueAnswer = {
