@@ -80,6 +80,12 @@ groups:
         annotations:
           summary: "A problem of kind {{ $labels.kind }} does not heal by itself; `ez health` says which."
 
+      - alert: EzWorkerDown
+        expr: ez_own_worker_down > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The worker {{ $labels.worker }} of a server runs no tasks: {{ $labels.problem }}."
+
       - alert: EzDeadLetters
         expr: ez_queue_dead_letters > 0
         for: 10m

@@ -1,15 +1,35 @@
 // Why a task waits, runs or ended.
 #include "core/why.h"
 
+#include <algorithm>
+
 #include "api/context.h"
 #include "api/live_agents.h"
 #include "api/task_control.h"
 #include "engine/selection/reports.h"
+#include "healing/healer.h"
 
 namespace ez::api {
 namespace {
 
 using security::Permission;
+
+void add_why_reason(Value& view, const char* kind, const std::string& words) {
+  Value reasons = *view.find("reasons");
+  reasons.push(Value::Map{{"kind", kind}, {"text", words}});
+  view.set("reasons", std::move(reasons));
+  view.set("summary", std::string(view.string_or("summary", "")) + " " + words);
+}
+
+// A task that waits for an agent may wait for the server's own worker.
+void add_worker_reasons(Value& view, const std::vector<fleet::Finding>& broken) {
+  const bool waits = std::ranges::any_of(view.find("reasons")->as_list(), [](const Value& reason) {
+    return reason.string_or("kind", "") == "no_agent" || reason.string_or("kind", "") == "agents";
+  });
+  for (const fleet::Finding& worker : broken) {
+    if (waits) add_why_reason(view, "worker_down", "The server cannot run tasks: " + worker.problem + ".");
+  }
+}
 
 // What only the task's worker knows.
 void add_live_reason(Value& view, const std::optional<LiveAgents::Report>& live) {
@@ -17,10 +37,7 @@ void add_live_reason(Value& view, const std::optional<LiveAgents::Report>& live)
   const bool taken = !live->taken_by.empty();
   const std::string words =
       taken ? live->taken_by + " has taken its workspace over." : "Its agent " + live->silence + ".";
-  Value reasons = *view.find("reasons");
-  reasons.push(Value::Map{{"kind", taken ? "taken_over" : "silent"}, {"text", words}});
-  view.set("reasons", std::move(reasons));
-  view.set("summary", std::string(view.string_or("summary", "")) + " " + words);
+  add_why_reason(view, taken ? "taken_over" : "silent", words);
 }
 
 Status why(Context& context, Request& request, const DeferredPtr& answer) {
@@ -38,6 +55,8 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
                } else {
                  Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index));
                  add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
+                 if (const auto* healer = context.services.healer)
+                   add_worker_reasons(view, healer->broken_workers());
                  answer->json(200, view);
                }
              });

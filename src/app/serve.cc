@@ -9,6 +9,7 @@
 #include <optional>
 #include <thread>
 
+#include "agents/sandbox/private_paths.h"
 #include "api/api.h"
 #include "api/console.h"
 #include "api/knowledge.h"
@@ -24,6 +25,7 @@
 #include "app/healing.h"
 #include "app/mirror_options.h"
 #include "app/model_gateway.h"
+#include "app/private_files.h"
 #include "app/queues.h"
 #include "app/retention_rules.h"
 #include "app/served_types.h"
@@ -150,6 +152,7 @@ class Running final : public Role {
     if (!leadership_) EZ_TRY(prepare_data_directory(options.data, options.version));
     EZ_ASSIGN(stores_, leadership_ ? leadership_->open_stores(options.data, security_file)
                                    : open_stores(options.data, security_file, system_clock()));
+    if (!leadership_) EZ_TRY(agents::mark_data_directory(options.data, private_files_of(options)));
     EZ_ASSIGN(tls_, ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
     EZ_ASSIGN(access_, start_access_control(security_file, options));
@@ -349,6 +352,7 @@ class Running final : public Role {
   void start_healer(cli::ServeOptions options) {
     options.agent_types.clear();
     options.capabilities.clear();
+    if (agent_) healer_->watch_own_worker([agent = agent_.get()] { return agent->state(); });
     healer_->start(agent_command(options, url_));
   }
 
@@ -418,6 +422,10 @@ Status serve_in_cluster(const cli::ServeOptions& options, cli::StopSignals& sign
 }
 
 Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& signals) {
+  if (Status fit = check_own_worker(options); !fit.ok()) {
+    report(options.report_fd, "failed " + http::problem_json(fit.error(), ""));
+    return fit;
+  }
   if (!options.cluster_url.empty()) return serve_in_cluster(options, signals);
   Running running;
   if (Status started = running.start(options, signals); !started.ok()) {

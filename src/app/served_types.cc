@@ -7,6 +7,8 @@
 #include "agents/programs/agent_sign_in.h"
 #include "agents/programs/cli_runner.h"
 #include "agents/sandbox/sandbox.h"
+#include "app/private_files.h"
+#include "base/fields.h"
 #include "cli/agent_types_file.h"
 
 namespace ez::app {
@@ -17,6 +19,25 @@ Result<orchestration::AgentTypes> server_agent_types(const std::string& data) {
   return cli::load_agent_types(std::filesystem::exists(file, failed) ? file : "");
 }
 
+Status check_own_worker(const cli::ServeOptions& options) {
+  EZ_TRY(agents::Sandbox({"", options.shown, options.data, private_files_of(options)}).check_shown());
+  if (options.agents == 0) return {};
+  EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
+  for (const std::string& type : options.agent_types) {
+    if (type != "exec" && type != cli::kTypesThatWork && types.find(type) == nullptr) {
+      return Error(Code::AgentTypeUnknown, "--agent-types: no agent type is named " + type,
+                   "`ez agent --list-types` shows the types that there are; agents.yaml adds others.");
+    }
+  }
+  // As the server reads them when the worker registers.
+  const Value::List all(options.capabilities.begin(), options.capabilities.end());
+  const Value registration(Value::Map{{"--capabilities", all}});
+  Fields fields(registration);
+  (void)fields.lines("--capabilities", 64, 63);
+  const Status fit = fields.done();
+  return fit.ok() ? fit : Error(Code::InvalidArgument, fit.error().message());
+}
+
 Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
                                               const models::ModelsConfig& models) {
   std::vector<std::string> out;
@@ -25,7 +46,10 @@ Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
   };
   const auto automatic =
       std::find(options.agent_types.begin(), options.agent_types.end(), cli::kTypesThatWork);
-  if (automatic == options.agent_types.end()) return options.agent_types;
+  if (automatic == options.agent_types.end()) {
+    std::ranges::for_each(options.agent_types, add);
+    return out;
+  }
   add("exec");
   EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});

@@ -19,4 +19,8 @@ namespace ez::app {
 [[nodiscard]] Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
                                                             const models::ModelsConfig& models);
 
+// What would end the server's own worker at each of its starts, as far as the options tell it.
+// INVALID_ARGUMENT, AGENT_TYPE_UNKNOWN, AGENT_TYPES_INVALID.
+[[nodiscard]] Status check_own_worker(const cli::ServeOptions& options);
+
 }  // namespace ez::app

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <list>
 #include <thread>
@@ -25,6 +26,7 @@
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
 #include "app/abuse_limits.h"
+#include "app/child_agent.h"
 #include "app/control_plane_over_http.h"
 #include "app/conversations_over_http.h"
 #include "app/knowledge_over_http.h"
@@ -47,7 +49,9 @@ constexpr std::chrono::seconds kLook{10};
 
 telemetry::LogOptions log_options(const cli::AgentOptions& options) {
   telemetry::LogOptions log;
-  log.format = ::isatty(STDERR_FILENO) == 1 ? telemetry::LogFormat::kColor : telemetry::LogFormat::kJson;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread runs yet
+  const bool terminal = ::isatty(STDERR_FILENO) == 1 || std::getenv(kRelayedToTerminal) != nullptr;
+  log.format = terminal ? telemetry::LogFormat::kColor : telemetry::LogFormat::kJson;
   (void)telemetry::parse_level(options.log_level, log.level);
   return log;
 }
@@ -143,6 +147,12 @@ Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
   return read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
 }
 
+agents::Sandbox::Options sandbox_of_worker(const cli::AgentOptions& options) {
+  std::vector<std::string> hidden = options.payload_keys;
+  hidden.insert(hidden.end(), {options.endpoint.token_file, options.security_file, options.workspaces});
+  return {"", options.shown, options.endpoint.data, std::move(hidden)};
+}
+
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
 agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLimits& limits,
                                      const ServerLink& link, agents::Repositories& repositories) {
@@ -201,6 +211,8 @@ Status work(const cli::AgentOptions& options) {
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
   EZ_ASSIGN(const AbuseLimits limits, limits_of_worker(options));
+  const agents::Sandbox sandbox(sandbox_of_worker(options));
+  EZ_TRY(sandbox.check_shown());
   EZ_ASSIGN(const auto link, ServerLink::open(options));
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
@@ -239,7 +251,6 @@ Status work(const cli::AgentOptions& options) {
     EZ_LOG(kInfo, "agent", "sandboxes of a killed worker were ended", {"count", killed});
   sessions.salvage([&workspaces] { clear_left_behind(workspaces); });
 
-  const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
   if (const Status probe = sandbox.probe(); !probe.ok()) {
     if (!options.probes.empty()) return probe;  // whoever probes it can start another elsewhere
     EZ_LOG(kError, "agent", "no sandbox here: every task will fail with this error",

@@ -58,6 +58,10 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
   const Value* reasons = why.ok() ? why->find("reasons") : nullptr;
   if (reasons == nullptr || !reasons->is_list()) return {};
   for (const Value& reason : reasons->as_list()) {
+    if (reason.string_or("kind", "") == "worker_down")
+      return task + " waits: " + printable(reason.string_or("text", "")) + "\n  `ez health` shows it.";
+  }
+  for (const Value& reason : reasons->as_list()) {
     if (reason.string_or("kind", "") != "no_agent") continue;
     std::vector<std::string> capabilities;
     if (const Value* list = reason.find("capabilities"); list != nullptr && list->is_list()) {

@@ -22,8 +22,10 @@ Result<orchestration::AgentTypes> load_agent_types(const std::string& path) {
 Status check_shown(const std::vector<std::string>& folders) {
   for (const std::string& folder : folders) {
     std::error_code absent;
-    if (folder.empty() || folder[0] != '/' || folder == "/" || !std::filesystem::is_directory(folder, absent))
-      return Error(Code::InvalidArgument, "--show: " + folder + " is not the absolute path of a folder");
+    if (!folder.starts_with('/') || !std::filesystem::canonical(folder, absent).has_relative_path()) {
+      return Error(Code::InvalidArgument,
+                   "--show: " + folder + " is not the absolute path of a folder or a program");
+    }
   }
   return {};
 }

@@ -13,7 +13,7 @@ namespace ez::cli {
 // file, each as "file:line:column: what".
 [[nodiscard]] Result<orchestration::AgentTypes> load_agent_types(const std::string& path);
 
-// The folders of --show: each absolute, there, and not everything. INVALID_ARGUMENT.
+// The folders and programs of --show: each absolute, there, and not everything. INVALID_ARGUMENT.
 [[nodiscard]] Status check_shown(const std::vector<std::string>& folders);
 
 }  // namespace ez::cli

@@ -245,7 +245,9 @@ class Checker {
     if (failed) return Error(Code::IoFailed, "create " + places.root + ": " + failed.message());
     places.cloning = environments::find_cloning(places.root).best;
     agents::WorkspaceManager workspaces(std::move(places));
-    const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments_.list("show")});
+    const agents::Sandbox sandbox(
+        agents::Sandbox::Options{"", arguments_.list("show"), data, {arguments_.text("token-file")}});
+    EZ_TRY(sandbox.check_shown());
     EZ_TRY(sandbox.probe());
     agents::Environments prepared(sandbox, workspaces, data + "/environments");
     std::size_t width = 8;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "healing/own_worker.h"
 #include "models/gateway/gateway.h"
 #include "queue/manager/manager.h"
 
@@ -100,6 +101,10 @@ void look_at_brokers(queue::Manager& brokers, std::vector<Finding>& findings) {
   }
 }
 
+Finding broken_worker(const std::string& name, const std::string& problem) {
+  return {std::string(kOwnWorkerKind), name, Level::kDown, problem, Remedy::kAskPerson};
+}
+
 void look_at_members(const Value::List& members, std::vector<Finding>& findings) {
   for (const Value& member : members) {
     const std::string name(member.string_or("name", "")), trouble(member.string_or("trouble", ""));
@@ -109,6 +114,9 @@ void look_at_members(const Value::List& members, std::vector<Finding>& findings)
       findings.push_back({"member", name, Level::kDown,
                           "it shows no sign of life; start it, or `ez cluster remove` it",
                           Remedy::kSetAside});
+    } else if (trouble.starts_with(kRestartLoop)) {
+      findings.push_back({"member", name, leads ? Level::kUseful : Level::kReady});
+      findings.push_back(broken_worker("local-" + name, trouble));
     } else if (!trouble.empty()) {
       findings.push_back(
           {"member", name, Level::kAlive, trouble, leads ? Remedy::kFailOver : Remedy::kSetAside});

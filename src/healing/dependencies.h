@@ -20,6 +20,7 @@ namespace ez::healing {
 // Findings of providers and keys, and the tokens that each agent type has used and may use.
 void look_at_models(const models::Gateway& gateway, std::int64_t wall_ms, StateSight& seen);
 void look_at_brokers(queue::Manager& brokers, std::vector<fleet::Finding>& findings);
+[[nodiscard]] fleet::Finding broken_worker(const std::string& name, const std::string& problem);
 // `members`: as GET /v1/cluster lists them.
 void look_at_members(const Value::List& members, std::vector<fleet::Finding>& findings);
 // Where something has a finding already, its guard only adds a problem that this lacks.

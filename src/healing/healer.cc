@@ -1,5 +1,6 @@
 #include "healing/healer.h"
 
+#include <algorithm>
 #include <future>
 
 #include "base/call_guard.h"
@@ -14,6 +15,7 @@ namespace {
 constexpr std::chrono::milliseconds kLookEvery{1'000};
 constexpr std::chrono::milliseconds kScaleEvery{250};
 constexpr std::int64_t kWorkersPatienceMs = 15'000;
+constexpr std::int64_t kRegisterPatienceMs = 30'000;
 constexpr std::size_t kMaxHeard = 200'000;
 constexpr std::size_t kKeptHealthEvents = 200;
 
@@ -26,6 +28,7 @@ Healer::Healer(Config config, Ports ports)
 
 void Healer::start(const std::vector<std::string>& worker_command) {
   for (const PoolConfig& pool : config_.pools) machines_.emplace_back(pool, worker_command);
+  registered_ms_ = now_ms();
   thread_ = std::thread([this] {
     name_thread("ez-healer");
     do {
@@ -96,12 +99,37 @@ std::optional<fleet::Sight> Healer::see() {
   look_at_models(ports_.gateway, wall_ms, *seen);
   look_at_brokers(ports_.brokers, sight.findings);
   if (ports_.members) look_at_members(ports_.members(), sight.findings);
+  if (own_worker_) look_at_own_worker(sight);
   look_at_guards(guards(), sight.findings);
   sight.findings.push_back(look_at_disk(ports_.data, disk_, now_ms()));
   const std::lock_guard lock(inbox_mutex_);
   sight.calls.swap(calls_);
   sight.ends.swap(ends_);
   return std::move(sight);
+}
+
+void Healer::look_at_own_worker(fleet::Sight& sight) {
+  const OwnWorker worker = own_worker_();
+  if (!worker.trouble.empty() || std::ranges::count(sight.agents, worker.name, &fleet::SeenAgent::name) > 0) {
+    registered_ms_ = now_ms();
+    unregistered_.clear();
+  } else if (unregistered_.empty() && now_ms() - registered_ms_ > kRegisterPatienceMs) {
+    // Worded once, because each new text would be a new alert.
+    unregistered_ = "its own worker runs but does not register" +
+                    (worker.last_line.empty() ? "" : "; it last logged: " + worker.last_line);
+  }
+  const std::string& problem = worker.trouble.empty() ? unregistered_ : worker.trouble;
+  if (!problem.empty()) sight.findings.push_back(broken_worker(worker.name, problem));
+}
+
+std::vector<fleet::Finding> Healer::broken_workers() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<fleet::Finding> found;
+  const auto& all = advisor_.board().findings();
+  for (auto at = all.lower_bound(std::string(kOwnWorkerKind)); at != all.end(); ++at) {
+    if (at->second.kind == kOwnWorkerKind) found.push_back(at->second);
+  }
+  return found;
 }
 
 void Healer::look() {
@@ -180,6 +208,12 @@ void Healer::collect_metrics() {
                                          }
                                          for (const auto& [key, count] : counts)
                                            out.add({key.first, remedy_name(key.second)}, count);
+                                       }));
+  collected_.push_back(metrics.collect("ez_own_worker_down",
+                                       "A server's own worker that does not work, and why.",
+                                       CollectKind::kGauge, {"worker", "problem"}, [this](Samples& out) {
+                                         for (const fleet::Finding& finding : broken_workers())
+                                           out.add({finding.name, finding.problem}, 1);
                                        }));
   collected_.push_back(metrics.collect("ez_pool_workers_wanted", "Workers that a pool should have.",
                                        CollectKind::kGauge, {"pool"}, [this](Samples& out) {

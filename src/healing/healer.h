@@ -14,6 +14,7 @@
 #include "fleet/worker_guards.h"
 #include "healing/dependencies.h"
 #include "healing/machine_pool.h"
+#include "healing/own_worker.h"
 #include "telemetry/metrics.h"
 
 namespace ez::engine {
@@ -37,6 +38,8 @@ class Healer {
 
   Healer(Config config, Ports ports);
   ~Healer() { stop(); }
+  // Before start(). `state` must not block, and is called until stop().
+  void watch_own_worker(std::function<OwnWorker()> state) { own_worker_ = std::move(state); }
   // `worker_command`: `ez agent` on this machine, with its way to the server.
   void start(const std::vector<std::string>& worker_command);
   // While the server still listens, so that workers can give back what they hold. Idempotent.
@@ -48,6 +51,8 @@ class Healer {
   [[nodiscard]] fleet::Advice report(fleet::PoolReport report);
   [[nodiscard]] Value health() const;
   [[nodiscard]] Value::List pools() const;
+  // Of this server and of the other members: their own workers that do not work.
+  [[nodiscard]] std::vector<fleet::Finding> broken_workers() const;
 
  private:
   [[nodiscard]] std::int64_t now_ms() const { return ports_.clock.monotonic_us() / 1000; }
@@ -55,6 +60,7 @@ class Healer {
   [[nodiscard]] bool has_pools() const;
   [[nodiscard]] std::optional<fleet::Sight> see();
   [[nodiscard]] std::vector<CallGuardFigures> guards();  // the server's and its workers'
+  void look_at_own_worker(fleet::Sight& sight);
   void look();
   void tell(const fleet::Finding& news);
   void collect_metrics();
@@ -65,6 +71,9 @@ class Healer {
   std::deque<MachinePool> machines_;
   fleet::Depletion disk_;
   bool any_aside_ = false;
+  std::function<OwnWorker()> own_worker_;
+  std::int64_t registered_ms_ = 0;  // when the own worker was last seen so
+  std::string unregistered_;        // the problem, once it is one
 
   std::mutex inbox_mutex_;
   std::vector<fleet::AgentCall> calls_;

@@ -35,7 +35,7 @@ RISING = ['ez_http_requests_total{status="5xx"}', 'ez_runs_total{namespace="a",w
           'ez_cost_usd_total{namespace="a"}', 'ez_model_calls_total{provider="p",outcome="server"}']
 GAUGES = {"ez_runs_stuck": (0, 1), "ez_task_oldest_ready_seconds": (5, 1000), "ez_runs_near_budget": (0, 1), "ez_queue_backend_up": (1, 0),
           "ez_queue_dead_letters": (0, 1), "ez_telemetry_backend_up": (1, 0), 'ez_anomaly{series="cost"}': (0, 1),
-          'ez_health_problems{kind="disk",remedy="ask_person"}': (0, 1)}
+          'ez_health_problems{kind="disk",remedy="ask_person"}': (0, 1), 'ez_own_worker_down{worker="local",problem="it ends"}': (0, 1)}
 
 
 def told(sink: Sink, path: str, status: str) -> set[str]:

@@ -99,6 +99,17 @@ class Clusters(ClusterCase):
         leader.signal(signal.SIGCONT)
         self.assertEqual(leader.call("GET", f"/v1/runs/{newer}")["id"], newer)
 
+    def test_the_leader_names_a_member_whose_worker_keeps_ending(self) -> None:
+        leader = self.cluster.add().start().wait()
+        follower = self.cluster.add("--agents", "1")
+        follower.data.mkdir()
+        (follower.data / "workspaces").touch()
+        follower.start().wait()
+        health = wait_until(lambda: (view := leader.call("GET", "/v1/health"))["needs_person"] and view, "the problem", pause_s=0.3)
+        [worker] = [one for one in health["findings"] if one["kind"] == "worker"]
+        self.assertEqual(worker["name"], "local-" + follower.name)
+        self.assertIn("IO_FAILED", worker["problem"])
+
     def test_an_attempt_outlives_the_leader_with_tls_and_a_joined_worker(self) -> None:
         self.cluster.options += ["--tls", "auto"]
         self.cluster.start(3)

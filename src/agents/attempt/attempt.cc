@@ -77,6 +77,7 @@ protocol::TaskResult Attempt::execute(Body& body) {
   end_services();
   if (workspace_) {
     body.finish(*this);
+    keep_loose_files();
     for (protocol::ArtifactRef& artifact : kept_) {
       const auto same = [&](const protocol::ArtifactRef& other) { return other.name == artifact.name; };
       if (std::any_of(result_.artifacts.begin(), result_.artifacts.end(), same))
@@ -239,7 +240,10 @@ SandboxSpec Attempt::sandbox_spec() const {
   SandboxSpec spec;
   spec.directory = "/workspace";
   spec.environment = {
-      {"PATH", "/usr/local/bin:/usr/bin:/bin"}, {"LANG", "C.UTF-8"}, {"TMPDIR", "/tmp"}, {"USER", "ez"}};
+      {"PATH", "/usr/local/bin:/usr/bin:/bin" + shown_search_path(ports_.sandbox.read_only())},
+      {"LANG", "C.UTF-8"},
+      {"TMPDIR", "/tmp"},
+      {"USER", "ez"}};
   if (plan_) plan_->apply(*workspace_, ports_.sandbox.read_only(), spec);
   if (!item_.traceparent.empty()) spec.environment.emplace_back("TRACEPARENT", item_.traceparent);
   spec.environment.insert(spec.environment.end(), item_.env.begin(), item_.env.end());

@@ -218,6 +218,7 @@ class Attempt {
   [[nodiscard]] bool check_passes_on(const std::string& commit);
   void finish_workspace();
   void note_largest();
+  void keep_loose_files();
   void keep_commit(const Commit& commit, bool succeeded);
   void tell_next_attempt();
 

@@ -184,7 +184,7 @@ class EnvironmentPlanner {
       variables = plan_.image->variables;
       path += ":/usr/local/sbin:/usr/sbin:/sbin";
     }
-    for (const std::string& folder : from_.shown) path += ":" + folder + "/bin";
+    path += shown_search_path(from_.shown);
     if (search_path_in(variables).empty()) variables.emplace_back("PATH", path);
     variables = declared.container.environment(variables);
     plan_.wish.env.insert(plan_.wish.env.begin(), variables.begin(), variables.end());

@@ -86,7 +86,9 @@ std::string cli_search_path(const std::vector<std::string>& shown, const std::st
 Result<std::string> find_cli_program(const orchestration::AgentType& type, const Sandbox& sandbox) {
   const std::string& name = type.cli.command[0];
   const std::string path = cli_search_path(sandbox.read_only(), std::string(kUsualPath));
-  const std::string found = name.find('/') == std::string::npos ? find_program(name, path) : name;
+  const std::string found = name.find('/') == std::string::npos
+                                ? find_program(name, path + shown_search_path(sandbox.read_only()))
+                                : name;
   const auto missing = [&](const std::string& why) {
     return Error(Code::AgentProgramMissing,
                  "the program " + name + " of agent type " + type.name + " " + why);

@@ -13,11 +13,13 @@
 #include <charconv>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <optional>
 
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/machine.h"
 #include "agents/sandbox/orphans.h"
+#include "agents/sandbox/private_paths.h"
 #include "agents/sandbox/process_cgroup.h"
 #include "agents/sandbox/process_tree.h"
 #include "agents/sandbox/sandbox_command.h"
@@ -303,9 +305,24 @@ class Warden final : public ProcessHooks {
 
 }  // namespace
 
+std::string shown_search_path(const std::vector<std::string>& shown) {
+  std::string path;
+  for (const std::string& one : shown) {
+    const std::filesystem::path named = one.substr(0, one.find_last_not_of('/') + 1);
+    std::error_code failed;
+    const bool is_program = std::filesystem::is_regular_file(named, failed);
+    path += ":" + (is_program                  ? named.parent_path().string()
+                   : named.filename() == "bin" ? one
+                                               : one + "/bin");
+  }
+  return path;
+}
+
 Sandbox::Sandbox() : Sandbox(Options{}) {}
 
-Sandbox::Sandbox(Options options) : options_(std::move(options)) {
+Sandbox::Sandbox(Options options)
+    : options_(std::move(options)),
+      private_(std::make_shared<PrivatePaths>(options_.data, options_.hidden, options_.read_only)) {
   if (options_.bwrap.empty()) options_.bwrap = find_program("bwrap", "/usr/bin:/bin:/usr/local/bin");
 }
 
@@ -315,7 +332,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   if (spec.argv.empty()) return Error(Code::InvalidArgument, "a sandbox needs a command");
   const bool own_network =
       spec.limits.network && !spec.limits.shared_ports && SandboxNetwork::why_not().empty();
-  EZ_ASSIGN(SandboxCommand command, sandbox_command(spec, options_, own_network));
+  EZ_ASSIGN(SandboxCommand command, sandbox_command(spec, options_, private_->look(), own_network));
   EZ_ASSIGN(UniqueFd filter, seccomp_filter(true));
   EZ_ASSIGN(UniqueFd arguments, memory_file("bwrap-arguments", command.packed()));
   int status[2];
@@ -378,12 +395,26 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   return std::move(warden.outcome);
 }
 
+Status Sandbox::check_shown() const {
+  const PrivateView view = private_->look();
+  for (const std::string& shown : options_.read_only) {
+    const std::string holder = view.holder_of(shown);
+    if (holder.empty()) continue;
+    return Error(Code::InvalidArgument,
+                 "--show: " + shown + (holder == shown ? "" : " is part of " + holder + ", which") +
+                     " is a data directory of ez or holds its keys; tasks never see it",
+                 "Move the tools to a folder of their own, and show that one.");
+  }
+  return {};
+}
+
 Status Sandbox::probe() const {
   SandboxSpec spec;
   spec.argv = {"/bin/sh", "-c", "exit 0"};
   spec.timeout = milliseconds(20'000);
   std::string said;
   auto outcome = run(spec, [&said](std::string_view bytes) { said.append(bytes.substr(0, 1000)); });
+  private_->forget();  // a worker may start before its server has made a data directory
   if (!outcome.ok()) return outcome.error();
   if (!outcome->process.succeeded()) {
     return unavailable("a trial command failed with status " + std::to_string(outcome->process.exit_code) +

@@ -4,7 +4,7 @@
 // Inside: own user, pid, ipc, uts, cgroup and (without limits.network) network namespaces; user ez (1000)
 // without capabilities; /usr and its links, a short list from /etc, a private /dev, a read-only /proc, and
 // the mounts that the caller lists. Nothing else of the machine: no home, no data directory, no sockets. The
-// root is read-only.
+// root is read-only. What is private (private_paths.h) is covered wherever it lies in a folder that is shown.
 //
 // Limits are held by a watchdog in the thread of run(), which samples the pid namespace every kWatchTick:
 // processes, memory (anonymous and shared, divided fairly when it matters), CPU time, and the disk use of the
@@ -20,6 +20,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -82,12 +83,19 @@ struct SandboxOutcome {
   bool over_disk = false;  // more is on the disk than allowed, whatever else the command was stopped for
 };
 
+class PrivatePaths;
+
+// The folders in which the programs of `shown` lie, each after a colon, to be appended to PATH.
+[[nodiscard]] std::string shown_search_path(const std::vector<std::string>& shown);
+
 class Sandbox {
  public:
   struct Options {
     std::string bwrap;  // path of the program; empty: looked for in /usr/bin:/bin:/usr/local/bin
     std::vector<std::string>
-        read_only;  // more folders of the machine to show, at the same path (tool chains)
+        read_only;       // more folders or programs of the machine to show, at the same path (tool chains)
+    std::string data{};  // the data directory of this process, which is never shown
+    std::vector<std::string> hidden{};  // likewise: its key files and working folders elsewhere
   };
   using Sink = std::function<void(std::string_view)>;  // standard output and error, at most 64 KiB a call
 
@@ -101,10 +109,13 @@ class Sandbox {
   // Whether a sandbox works here, by running one: for `ez doctor` and the start of a worker.
   // SANDBOX_UNAVAILABLE.
   [[nodiscard]] Status probe() const;
+  // INVALID_ARGUMENT when one of read_only() is private or lies in a data directory; run() leaves those out.
+  [[nodiscard]] Status check_shown() const;
   [[nodiscard]] const std::vector<std::string>& read_only() const { return options_.read_only; }
 
  private:
   Options options_;
+  std::shared_ptr<PrivatePaths> private_;  // copies share what it has found
 };
 
 }  // namespace ez::agents

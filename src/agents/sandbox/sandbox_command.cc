@@ -1,11 +1,10 @@
 #include "agents/sandbox/sandbox_command.h"
 
 #include <dirent.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <climits>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
@@ -27,44 +26,113 @@ constexpr const char* kEtcNetwork[] = {"resolv.conf", "hosts", "host.conf", "gai
 
 bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
-void show_etc(const std::string& name, std::vector<std::string>& out) {
-  const std::string path = "/etc/" + name;
-  if (exists(path)) out.insert(out.end(), {"--ro-bind", path, path});
+// A read-only file in the sandbox, made of these bytes.
+Status add_memory_file(SandboxCommand& command, const std::string& target, std::string_view bytes,
+                       const char* mode) {
+  EZ_ASSIGN(UniqueFd file, memory_file("sandbox-file", bytes));
+  const int number = kFirstFileFd + static_cast<int>(command.held.size());
+  command.descriptors.emplace_back(file.get(), number);
+  command.held.push_back(std::move(file));
+  command.options.insert(command.options.end(),
+                         {"--perms", mode, "--ro-bind-data", std::to_string(number), target});
+  return {};
 }
 
-void system_folders(std::vector<std::string>& out) {
-  out.insert(out.end(), {"--ro-bind", "/usr", "/usr"});
-  for (const char* name : {"/bin", "/sbin", "/lib", "/lib64", "/lib32", "/libx32"}) {
-    struct stat info {};
-    if (::lstat(name, &info) != 0) continue;
-    if (S_ISLNK(info.st_mode)) {
-      char target[PATH_MAX];
-      const ssize_t length = ::readlink(name, target, sizeof target);
-      if (length > 0)
-        out.insert(out.end(), {"--symlink", std::string(target, static_cast<std::size_t>(length)), name});
-    } else {
-      out.insert(out.end(), {"--ro-bind", name, name});
+// Every folder of the machine enters a sandbox here, so that what is private in it is covered.
+class MachineFolders {
+ public:
+  MachineFolders(const SandboxSpec& spec, const PrivateView& hidden, SandboxCommand& command)
+      : spec_(spec), hidden_(hidden), command_(command) {}
+
+  Status show_system(bool own_network) {
+    EZ_TRY(bind("/usr", "/usr"));
+    for (const char* name : {"/bin", "/sbin", "/lib", "/lib64", "/lib32", "/libx32"}) {
+      std::error_code no_link;
+      const std::string target = std::filesystem::read_symlink(name, no_link);
+      if (no_link) EZ_TRY(bind(name, name));
+      if (!no_link) add({"--symlink", target, name});
     }
+    std::vector<std::string> names(std::begin(kEtc), std::end(kEtc));
+    if (DIR* etc = ::opendir("/etc")) {
+      while (const dirent* entry = ::readdir(etc)) {
+        for (const std::string_view prefix : kEtcPrefixes) {
+          if (std::string_view(entry->d_name).starts_with(prefix)) names.emplace_back(entry->d_name);
+        }
+      }
+      ::closedir(etc);
+    }
+    for (const std::string name : kEtcNetwork) {
+      if (spec_.limits.network && (!own_network || name != "resolv.conf")) names.push_back(name);
+    }
+    for (const std::string& name : names) EZ_TRY(bind("/etc/" + name, "/etc/" + name));
+    return {};
   }
-}
 
-void show_machine(const SandboxSpec& spec, bool own_network, std::vector<std::string>& out) {
-  system_folders(out);
-  for (const char* name : kEtc) show_etc(name, out);
-  if (DIR* etc = ::opendir("/etc")) {
-    while (const dirent* entry = ::readdir(etc)) {
-      for (const std::string_view prefix : kEtcPrefixes) {
-        if (std::string_view(entry->d_name).starts_with(prefix)) show_etc(entry->d_name, out);
+  // What lies in a mounted folder (in /tmp, for example) comes after it, everything else before, so that
+  // nothing shown can cover a mount.
+  Status show(const std::vector<std::string>& shown, bool inside_mounts) {
+    for (const std::string& path : shown) {
+      const bool inside = std::ranges::any_of(
+          spec_.mounts, [&](const SandboxMount& mount) { return path.starts_with(mount.target + "/"); });
+      if (inside != inside_mounts) continue;
+      std::error_code failed;
+      const std::filesystem::path real = std::filesystem::canonical(path, failed);
+      if (!real.has_relative_path() || !hidden_.holder_of(real).empty()) continue;
+      EZ_TRY(std::filesystem::is_directory(real, failed) ? bind(real, path)
+                                                         : show_program(path, real, shown));
+    }
+    return {};
+  }
+
+ private:
+  void add(std::initializer_list<std::string> words) {
+    command_.options.insert(command_.options.end(), words);
+  }
+
+  // A script finds its libraries from where it really lies, so a link into a shown folder starts it there.
+  Status show_program(const std::string& path, const std::string& real,
+                      const std::vector<std::string>& shown) {
+    const auto is_seen = [&](const std::string& file) {
+      return (spec_.image.folder.empty() && is_in_folder(file, "/usr")) ||
+             std::ranges::any_of(shown,
+                                 [&](const auto& one) { return one != file && is_in_folder(file, one); });
+    };
+    if (is_seen(path)) return is_seen(real) ? Status() : bind(real, real);
+    if (!is_seen(real) || real.find('\'') != std::string::npos || command_.held.size() >= kMaxShownFiles)
+      return bind(real, path);
+    return add_memory_file(command_, path, "#!/bin/sh\nexec '" + real + "' \"$@\"\n", "0555");
+  }
+
+  Status bind(const std::string& source, const std::string& target) {
+    if (!exists(source)) return {};
+    add({"--ro-bind", source, target});
+    for (const PrivateView::Cover& cover : hidden_.covers_in(source)) {
+      const std::string place = std::filesystem::path(target + cover.below).lexically_normal();
+      if (cover.is_folder) {
+        cover_folder(place);
+      } else if (command_.held.size() < kMaxShownFiles) {
+        EZ_TRY(add_memory_file(command_, place, "", "0000"));
+      } else {
+        add({"--ro-bind", "/dev/null", place});
       }
     }
-    ::closedir(etc);
+    return {};
   }
-  if (spec.limits.network) {
-    for (const std::string name : kEtcNetwork) {
-      if (!own_network || name != "resolv.conf") show_etc(name, out);
+
+  void cover_folder(const std::string& place) {
+    add({"--tmpfs", place});
+    // The task's own repository may borrow objects from a mirror in the data directory.
+    for (const SandboxMount& mount : spec_.mounts) {
+      if (mount.target.starts_with(place + "/"))
+        add({mount.writable ? "--bind" : "--ro-bind", mount.source, mount.target});
     }
+    add({"--remount-ro", place});
   }
-}
+
+  const SandboxSpec& spec_;
+  const PrivateView& hidden_;
+  SandboxCommand& command_;
+};
 
 std::string machine_file(const char* path) {
   std::ostringstream text;
@@ -84,7 +152,7 @@ std::string SandboxCommand::packed() const {
 }
 
 Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::Options& options,
-                                       bool own_network) {
+                                       const PrivateView& hidden, bool own_network) {
   SandboxCommand command;
   std::vector<std::string>& out = command.options;
   const auto add = [&out](std::initializer_list<std::string> words) { out.insert(out.end(), words); };
@@ -97,22 +165,9 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
        std::to_string(kBlockFd)});
 
   const bool has_image = !spec.image.folder.empty();
-  if (has_image) {
-    EZ_TRY(mount_image(spec, options.read_only, out));
-  } else {
-    show_machine(spec, own_network, out);
-  }
-  // What lies in a mounted folder (in /tmp, for example) comes after it, everything else before, so that
-  // nothing shown can cover a mount.
-  const auto show_shown = [&](bool inside_mounts) {
-    for (const std::string& folder : options.read_only) {
-      const bool inside = std::any_of(spec.mounts.begin(), spec.mounts.end(), [&](const SandboxMount& mount) {
-        return folder.starts_with(mount.target + "/");
-      });
-      if (inside == inside_mounts) add({"--ro-bind-try", folder, folder});
-    }
-  };
-  show_shown(false);
+  MachineFolders machine(spec, hidden, command);
+  EZ_TRY(has_image ? mount_image(spec, options.read_only, out) : machine.show_system(own_network));
+  EZ_TRY(machine.show(options.read_only, false));
 
   add({"--proc", "/proc", "--dev", "/dev"});
   // Shared memory files are memory: a small part of the limit.
@@ -128,7 +183,7 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
     }
     add({mount.writable ? "--bind" : "--ro-bind", mount.source, mount.target});
   }
-  show_shown(true);
+  EZ_TRY(machine.show(options.read_only, true));
   for (const auto& [target, link] : spec.links) add({"--symlink", target, link});
 
   std::vector<std::pair<std::string, std::string>> files = spec.files;
@@ -145,15 +200,8 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
     files.emplace_back("/etc/resolv.conf", spec.limits.network ? machine_file("/etc/resolv.conf") : "");
   }
   if (files.size() > kMaxFiles) return Error(Code::InvalidArgument, "too many files for one sandbox");
-  int number = kFirstFileFd;
-  for (const auto& [target, bytes] : files) {
-    EZ_ASSIGN(UniqueFd file, memory_file("sandbox-file", bytes));
-    command.descriptors.emplace_back(file.get(), number);
-    command.held.push_back(std::move(file));
-    const char* mode = target.starts_with(kSecretFiles) ? "0400" : "0444";
-    add({"--perms", mode, "--ro-bind-data", std::to_string(number), target});
-    ++number;
-  }
+  for (const auto& [target, bytes] : files)
+    EZ_TRY(add_memory_file(command, target, bytes, target.starts_with(kSecretFiles) ? "0400" : "0444"));
 
   add({"--clearenv"});
   for (const auto& [name, value] : spec.environment) add({"--setenv", name, value});

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "agents/sandbox/private_paths.h"
 #include "agents/sandbox/process.h"
 #include "agents/sandbox/sandbox.h"
 #include "base/result.h"
@@ -26,12 +27,13 @@ inline constexpr int kStatusFd = 5;
 inline constexpr int kBlockFd = 6;
 inline constexpr int kFirstFileFd = 10;
 inline constexpr std::size_t kMaxFiles = 64;
+inline constexpr std::size_t kMaxShownFiles = 24;  // in-memory covers and launchers, besides kMaxFiles
 // Files below it are for their owner alone, as ssh and its kin demand.
 inline constexpr std::string_view kSecretFiles = "/ez/secrets/";
 
 // `own_network`: spec.limits.network will be a SandboxNetwork. INVALID_ARGUMENT: a zero byte in a value, a
 // relative path, too many files. IO_FAILED.
 [[nodiscard]] Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::Options& options,
-                                                     bool own_network);
+                                                     const PrivateView& hidden, bool own_network);
 
 }  // namespace ez::agents

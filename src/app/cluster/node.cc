@@ -6,12 +6,14 @@
 #include <algorithm>
 #include <shared_mutex>
 
+#include "agents/sandbox/private_paths.h"
 #include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
 #include "app/cluster/leadership.h"
 #include "app/cluster/standby.h"
 #include "app/model_gateway.h"
+#include "app/private_files.h"
 #include "app/queues.h"
 #include "app/served_types.h"
 #include "app/server_tls.h"
@@ -136,7 +138,7 @@ class MemberNode {
     EZ_TRY(storage::make_folders(options_.data));
     ::chmod(options_.data.c_str(), 0700);
     EZ_ASSIGN(lock_, log::posix_disk().lock(options_.data + "/cluster.lock"));
-    return {};
+    return agents::mark_data_directory(options_.data, private_files_of(options_));
   }
 
   Status join() {
@@ -163,7 +165,9 @@ class MemberNode {
     const auto free = storage::free_bytes(options_.data);
     disk_trouble_ = volume.missing() ? "its mirrors/ is not the cluster's volume" : "";
     if (free.ok() && *free < storage::BlobLimits{}.reserve_bytes) disk_trouble_ = "its disk is nearly full";
-    member_->set_trouble(disk_trouble_.empty() ? trouble_ : disk_trouble_);
+    const std::string& own = disk_trouble_.empty() ? trouble_ : disk_trouble_;
+    const std::string worker = agent_ ? agent_->state().trouble : "";
+    member_->set_trouble(own.empty() ? worker : own, !own.empty());
   }
 
   Status go_on_following() {

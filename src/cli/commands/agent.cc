@@ -125,7 +125,7 @@ Command agent_command() {
            {"--capabilities", "A,B", "what it can do; tasks ask for it", true},
            {"--payload-key", "FILE", "a private key that opens sealed inputs", true},
            {"--trust", "FILE", "the public key of somebody who may seal them", true},
-           {"--show", "A,B", "more folders that tasks see, read-only: tool chains", true},
+           {"--show", "A,B", "more folders or programs that tasks see, read-only: tool chains", true},
            {"--workspaces", "DIR", "where tasks work (<data>/agents/<name>)"},
            {"--drain", "DURATION", "after SIGTERM, take no more tasks and let attempts go on that long"},
            {"--probes", "ADDRESS:PORT", "answer /healthz and /readyz there"},

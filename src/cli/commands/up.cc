@@ -128,7 +128,7 @@ Command up_command() {
        {"--capabilities", "A,B", "what that worker can do", true},
        {"--agent-types", "A,B",
         "agent types that it serves, --agents of each (those whose program or key is here)", true},
-       {"--show", "A,B", "more folders that its tasks see, read-only: tool chains", true},
+       {"--show", "A,B", "more folders or programs that its tasks see, read-only: tool chains", true},
        {"--tls", "MODE", "auto: TLS 1.3 with certificates of a built-in authority; or off (off)"},
        {"--tls-cert", "FILE", "TLS with your certificate and its chain, in PEM; read again when it changes"},
        {"--tls-key", "FILE", "the private key of that certificate"},

@@ -147,7 +147,7 @@ void Member::look_after_term() {
   const std::lock_guard lock(mutex_);
   if (!all.ok() || semantics_ == 0) return;
   seen_members_ = *all;
-  if (common_semantics(*all, backing_.semantics) > semantics_ || (!trouble_.empty() && has_successor(*all)))
+  if (common_semantics(*all, backing_.semantics) > semantics_ || (unfit_ && has_successor(*all)))
     should_resign_ = true;
 }
 
@@ -206,9 +206,10 @@ void Member::observe(ReplicatedLog* log) {
   log_ = log;
 }
 
-void Member::set_trouble(std::string trouble) {
+void Member::set_trouble(std::string trouble, bool unfit) {
   const std::lock_guard lock(mutex_);
   trouble_ = std::move(trouble);
+  unfit_ = unfit && !trouble_.empty();
 }
 
 void Member::set_obstacle(std::string obstacle) {

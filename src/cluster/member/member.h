@@ -39,8 +39,8 @@ class Member {
   [[nodiscard]] std::optional<Error> failure() const;
   // The log that this server applies now; null before that one ends.
   void observe(ReplicatedLog* log);
-  // Why it should not lead; empty: it may.
-  void set_trouble(std::string trouble);
+  // What is wrong with it; empty: nothing. `unfit`: it should not lead for that reason.
+  void set_trouble(std::string trouble, bool unfit = true);
   // Why it has just failed to take over; empty: it has not.
   void set_obstacle(std::string obstacle);
 
@@ -93,6 +93,7 @@ class Member {
   std::shared_ptr<Term> term_;
   ReplicatedLog* log_ = nullptr;
   std::string trouble_, obstacle_;
+  bool unfit_ = false;
   std::optional<Error> failure_;
 
   Cancellation stop_;
