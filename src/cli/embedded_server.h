@@ -21,9 +21,11 @@ struct StartedServer {
 // signals do not reach it; its log is <data>/ez.log. Errors: what `ez up` says (DATA_DIR_UNUSABLE,
 // LOG_DAMAGED …), IO_FAILED. When another process holds the directory its server is waited for, at most
 // kStartWait.
-// `agent_types`: what its worker serves; a server that another process started serves what it serves.
+// `agent_types`, `shown`: what its worker serves and its tasks see; a server that another process started
+// stays as it is.
 [[nodiscard]] Result<StartedServer> start_server(const std::string& data,
-                                                 const std::vector<std::string>& agent_types);
+                                                 const std::vector<std::string>& agent_types,
+                                                 const std::vector<std::string>& shown = {});
 
 // What becomes of a server that this call started: it stops, unless runs need it. `standing`: a run that
 // waits for a person and needs none meanwhile; empty: none. `keep`: without a look. `say` tells the person

@@ -65,7 +65,8 @@ Result<StartedServer> wait_for_other(const std::string& data, const Error& refus
 
 }  // namespace
 
-Result<StartedServer> start_server(const std::string& data, const std::vector<std::string>& agent_types) {
+Result<StartedServer> start_server(const std::string& data, const std::vector<std::string>& agent_types,
+                                   const std::vector<std::string>& shown) {
   EZ_ASSIGN(const std::string program, own_program());
   std::error_code failed;
   std::filesystem::create_directories(data, failed);
@@ -79,6 +80,7 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   std::string types;
   for (const std::string& type : agent_types) types += (types.empty() ? "" : ",") + type;
   if (!types.empty()) words.insert(words.end(), {"--agent-types", types});
+  for (const std::string& path : shown) words.insert(words.end(), {"--show", path});
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);

@@ -1,5 +1,7 @@
 #include "cli/first_workflow.h"
 
+#include "base/json.h"
+
 namespace ez::cli {
 namespace {
 
@@ -20,21 +22,10 @@ repository: ${{ inputs.repo }}        # the one that its tasks work on
 
 tasks:)";
 
-constexpr std::string_view kTest = R"(
-  - id: test                          # a task has a name of its own
-    workspace: read                   # it gets a copy of the repository; what it changes there is dropped
-    on_failure: continue              # red tests are a result too: the rest goes on all the same
-    retry: {max_attempts: 1}          # they are not run again
-NETWORK    run: |                            # a shell script, in a sandbox
-SCRIPT)";
-
-constexpr std::string_view kNetwork =
-    "    sandbox: {network: true}          # it installs packages; without this line a task has no network\n";
-
 constexpr std::string_view kGuide = R"(
-  - id: guide
-DEPENDENCIES    workspace: write                  # what it leaves in its copy is committed and merged
-    run: |
+  - id: guide                         # a task has a name of its own
+    workspace: write                  # what it leaves in its copy is committed and merged
+    run: |                            # a shell script, in a sandbox
       # GUIDE is for who works here, and what coding agents read first. Once it is there, it is yours.
       test ! -e GUIDE || exit 0
       {
@@ -46,16 +37,35 @@ TESTED        echo "| folder | files |"
           awk -F/ '!/^"/ { n[NF > 1 ? $1 : "."]++ } END { for (i in n) print "| " i " | " n[i] " |" }' | sort
       } > GUIDE
     verify: test -s GUIDE         # `ez` checks it, here and once more when it is merged
+)";
 
+constexpr std::string_view kTest = R"(
+  - id: test
+    dependencies: [guide]             # begins when `guide` has succeeded
+    workspace: read                   # it gets a copy of the repository; what it changes there is dropped
+    on_failure: fail                  # tests that are red or cannot start fail the run; its branch stays
+    retry: {max_attempts: 1}          # they are not run again
+)";
+
+constexpr std::string_view kNetwork =
+    "    sandbox: {network: true}          # it installs packages; without this line a task has no network\n";
+
+// The summaries of unittest, node --test, mocha, RSpec, Minitest, PHPUnit and CTest that counted no test.
+constexpr std::string_view kNoTestRan = R"( 2>&1 | tee "$HOME/tests.log"
+      # This command also passes when it finds no test.
+      none='^Ran 0 tests|^[^ ]+ tests 0$|^ +0 passing|^0 (examples|runs),|^No tests (executed|were found)'
+      if grep -Eq "$none" < <(tail -n 10 "$HOME/tests.log"); then echo 'No test was found.'; exit 1; fi
+)";
+
+constexpr std::string_view kImprove = R"(
   # An agent does what you describe. It needs a key (ANTHROPIC_API_KEY and others) where `ez up` runs, or a
   # program such as claude or codex; `ez agent --list-types` shows all.
   #
   # - id: improve
-  #   dependencies: [guide]
+  #   dependencies: [BEFORE]
   #   agent: {type: claude}
   #   workspace: write
   #   prompt: Find the function that lacks a test most, and write one.
-  #   verify: VERIFY
 )";
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
@@ -64,26 +74,40 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
+std::string test_task(const Project& project, const std::string& path) {
+  std::string out = std::string(kTest) + std::string(project.network ? kNetwork : "");
+  if (!path.empty()) out += "    env: " + path + "\n";
+  out += "    run: |";
+  for (const std::string& line : project.test) out += "\n      " + line;
+  return out + std::string(project.passes_empty ? kNoTestRan : "\n");
+}
+
+// Its check has no network, so what the tests install is its environment.
+std::string agent_task(const Project& project, const std::string& path) {
+  const bool tested = !project.test.empty();
+  std::string out = replaced(std::string(kImprove), "BEFORE", tested ? "test" : "guide");
+  if (!project.setup.empty() || !path.empty()) out += "  #   environment:\n";
+  if (!path.empty()) out += "  #     env: " + path + "\n";
+  if (!project.setup.empty()) {
+    out += "  #     network: [" + project.registry + "]\n  #     setup: |\n";
+    for (const std::string& line : project.setup) out += "  #       " + line + "\n";
+  }
+  return out + "  #   verify: " + (tested ? project.verify : "make test") + "\n";
+}
+
 }  // namespace
 
 std::string first_workflow_text(const FirstWorkflow& about) {
   const Project& project = about.project;
   const bool tested = !project.test.empty();
-  std::string out = replaced(std::string(kHead), "FILE", about.file) + "\n";
-  if (tested) {
-    std::string script;
-    for (const std::string& line : project.test) script += "      " + line + "\n";
-    out += replaced(replaced(std::string(kTest.substr(1)), "NETWORK", project.network ? kNetwork : ""),
-                    "SCRIPT", script);
-  }
-  std::string guide = replaced(std::string(tested ? kGuide : kGuide.substr(1)), "GUIDE", about.guide);
-  guide = replaced(guide, "DEPENDENCIES",
-                   tested ? "    dependencies: [test]              # begins when `test` is over\n" : "");
-  guide = replaced(guide, "TESTED",
-                   tested ? "        echo 'The tests: `" + project.test_name +
-                                "` (the last run '${{ tasks.test.state }}').'\n        echo\n"
-                          : "");
-  return out + replaced(guide, "VERIFY", tested ? project.test_name : "make test");
+  std::string path;
+  for (const std::string& folder : about.search) path += ":" + folder;
+  if (!path.empty()) path = "{PATH: " + to_json(Value("/usr/local/bin:/usr/bin:/bin" + path)) + "}";
+  const std::string guide =
+      replaced(std::string(kGuide), "TESTED",
+               tested ? "        echo 'The tests: `" + project.test_name + "`.'\n        echo\n" : "");
+  return replaced(std::string(kHead), "FILE", about.file) + replaced(guide, "GUIDE", about.guide) +
+         (tested ? test_task(project, path) : "") + agent_task(project, path);
 }
 
 }  // namespace ez::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/project.h"
 
@@ -10,7 +11,8 @@ namespace ez::cli {
 struct FirstWorkflow {
   std::string file;  // its own name: "ez.yaml"
   Project project;
-  std::string guide = "AGENTS.md";  // the file that it makes
+  std::string guide = "AGENTS.md";    // the file that it makes
+  std::vector<std::string> search{};  // folders in /usr that the tests need on PATH
 };
 
 [[nodiscard]] std::string first_workflow_text(const FirstWorkflow& about);

@@ -41,7 +41,8 @@ Command bench_scaling_command() { return on_linux("bench scaling"); }
 Command bench_workspace_command() { return on_linux("bench workspace"); }
 Command bench_environment_command() { return on_linux("bench environment"); }
 
-Result<StartedServer> start_server(const std::string&, const std::vector<std::string>&) {
+Result<StartedServer> start_server(const std::string&, const std::vector<std::string>&,
+                                   const std::vector<std::string>&) {
   return needs_linux("no server is named, and starting one");
 }
 

@@ -2,15 +2,15 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
-#include <cstdlib>
 #include <filesystem>
 
-#include "agents/sandbox/process.h"
 #include "cli/commands/commands.h"
 #include "cli/first_workflow.h"
 #include "cli/repository.h"
 #include "cli/text.h"
+#include "cli/tool_places.h"
 
 namespace ez::cli {
 namespace {
@@ -32,15 +32,35 @@ Status write_new(const std::string& path, const std::string& text) {
   return system_error(Code::IoFailed, Code::DiskFull, "write " + path, written < 0 ? why : ENOSPC);
 }
 
-// A program that lies where tasks do not see it, or nowhere.
-std::string advice_on_program(const std::string& program) {
-  if (program.empty() || !agents::find_program(program, "/usr/local/bin:/usr/bin:/bin").empty()) return {};
-  const char* path = std::getenv("PATH");
-  const std::string found = agents::find_program(program, path == nullptr ? "" : path);
-  if (found.empty()) return "The tests need " + program + ", which is not installed here.";
-  const std::string folder = fs::path(found).parent_path().parent_path().string();
-  return program + " lies in " + folder + ", which tasks do not see: start the server with `ez up --show " +
-         folder + "`.";
+// What the tests need of this machine that tasks do not find by themselves.
+struct ToolAdvice {
+  std::string text;
+  std::string shown;  // as --show takes it
+};
+
+ToolAdvice advice_on_tools(FirstWorkflow& about, const std::string& data) {
+  ToolAdvice advice;
+  std::string hidden;
+  for (const std::string& program : about.project.programs) {
+    const ToolPlace place = find_tool(program, data);
+    if (place.found.empty() && program == about.project.programs.front())
+      advice.text += "The tests need " + program + ", which is not installed here.\n";
+    if (!place.folder.empty() && std::ranges::count(about.search, place.folder) == 0)
+      about.search.push_back(place.folder);
+    if (!place.shown.empty()) hidden += (hidden.empty() ? "" : " and ") + program;
+    for (const std::string& path : place.shown) {
+      if (("," + advice.shown + ",").find("," + path + ",") == std::string::npos)
+        advice.shown += (advice.shown.empty() ? "" : ",") + path;
+    }
+  }
+  if (advice.shown.empty()) return advice;
+  if (advice.shown.find_first_of(" \"$&()*;<>?[\\`|") != std::string::npos)
+    advice.shown = "'" + advice.shown + "'";
+  advice.shown = printable(advice.shown);
+  advice.text += "Tasks see " + hidden +
+                 " only when that is asked for, as below; a server that stays takes " + "`ez up --show " +
+                 advice.shown + "`.\n";
+  return advice;
 }
 
 Result<int> run_init(Session& session, const Arguments& arguments) {
@@ -54,24 +74,28 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   about.project = look_at_project(top);
   std::error_code failed;
   if (fs::exists(top + "/" + about.guide, failed)) about.guide = "MAP.md";
+  const auto data = Session::data_dir(arguments);
+  const ToolAdvice advice =
+      about.project.test.empty() ? ToolAdvice() : advice_on_tools(about, data.ok() ? *data : "");
   EZ_TRY(write_new(about.file, first_workflow_text(about)));
   const Project& project = about.project;
   if (!project.language.empty())
     session.out << "A " << project.language << " project (" << project.known_by << ")"
-                << (project.manager.empty() || project.manager == project.program
+                << (project.manager.empty() || std::ranges::count(project.programs, project.manager) > 0
                         ? ""
                         : " with " + project.manager);
   if (project.language.empty()) session.out << "A repository";
   session.out << (project.test.empty() ? ", without tests that I can find.\n"
                                        : ", tested by `" + project.test_name + "`.\n");
-  session.out << "Wrote " << printable(about.file) << ": it "
-              << (project.test.empty() ? "" : "runs the tests and ") << "writes " << about.guide
-              << ", on a branch of its own. Each line says what it is for.\n";
-  if (const std::string advice = advice_on_program(project.program); !advice.empty() && !project.test.empty())
-    session.out << printable(advice) << "\n";
+  session.out << "Wrote " << printable(about.file) << ": it writes " << about.guide
+              << " on a branch of its own" << (project.test.empty() ? "" : ", and runs the tests")
+              << ". Each line says what it is for.\n";
+  if (project.only_builds) session.out << "It has no test files yet, so that command only builds it.\n";
+  session.out << advice.text;
   if (!has_commit(top))
     session.out << "First make a commit, because runs work on commits: git add -A && git commit\n";
-  session.out << "\n  ez run " << printable(about.file) << " --follow\n";
+  session.out << "\n  ez run " << printable(about.file) << " --follow"
+              << (advice.shown.empty() ? "" : " --show " + advice.shown) << "\n";
   return kExitOk;
 }
 

@@ -30,11 +30,14 @@ struct Connection {
 Result<Connection> find_or_start(Session& session, const Arguments& arguments,
                                  const std::vector<std::string>& agent_types) {
   auto found = Session::endpoint(arguments);
+  if (found.ok() && arguments.has("show"))
+    session.err
+        << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   if (found.ok()) return Connection{std::move(found).value(), {}};
   if (found.error().code() != Code::ServerUnreachable) return found.error();
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Connection connection;
-  EZ_ASSIGN(connection.started, start_server(data, agent_types));
+  EZ_ASSIGN(connection.started, start_server(data, agent_types, arguments.list("show")));
   if (connection.started.ours && !arguments.has("json")) {
     session.err << "Started a server at " << connection.started.url << " (data " << data << ").\n";
   }
@@ -203,6 +206,8 @@ Command run_command() {
        {"--approve", "", "answer its approvals with yes, without asking (follows it)"},
        {"--plain", "", "one line a change instead of the live view"},
        {"--with-changes", "", "work on what is not committed too; your branch and files stay as they are"},
+       {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+        true},
        {"--label", "NAME=VALUE", "a label that the run is found by", true},
        {"--priority", "PRIORITY", "critical, high, normal, low or deferred"},
        {"--optimizer", "NAME", "ml-agent-selector: choose the agent of each task that names no model"},
