@@ -55,28 +55,35 @@ WorkspaceRequest Attempt::request_of(const std::string& commit) const {
 }
 
 protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
-  const MergeRequest request{item_.run,
-                             item_.task,
-                             item_.attempt,
-                             item_.workspace.repository,
-                             item_.merge.into,
-                             item_.merge.commit,
-                             item_.merge.branch,
-                             item_.merge.message,
-                             item_.workspace.base,
-                             item_.workspace.run_head,
-                             item_.workspace.run_created_ms,
-                             [this](const std::string& commit) {
-                               WorkspaceRequest look = request_of(commit);
-                               return ground_for(look);
-                             },
-                             landing_of(*this),
-                             &cancel_};
+  MergeRequest request{item_.run,
+                       item_.task,
+                       item_.attempt,
+                       item_.workspace.repository,
+                       item_.merge.into,
+                       item_.merge.commit,
+                       item_.merge.branch,
+                       item_.merge.message,
+                       item_.workspace.base,
+                       item_.workspace.run_head,
+                       item_.workspace.run_created_ms,
+                       [this](const std::string& commit) {
+                         WorkspaceRequest look = request_of(commit);
+                         return ground_for(look);
+                       },
+                       landing_of(*this),
+                       &cancel_};
   std::optional<Resolver> resolver;
   if (item_.merge.resolver) resolver.emplace(*this, bodies);
   std::string printed;  // by the check
   WorkspaceManager::Verify verify;
-  if (!item_.merge.verify.empty()) {
+  if (item_.merge.verify.empty() && resolver) {
+    request.checks_resolutions_only = true;
+    verify = [&](Workspace& merged) -> Status {
+      Status kept = checks::merge_keeps_tests(item_, merged);
+      if (!kept.ok()) resolver->check_failed(kept.error(), "");
+      return kept;
+    };
+  } else if (!item_.merge.verify.empty()) {
     verify = [&](Workspace& merged) -> Status {
       log_.note("verify on the merged tree: " + first_line(item_.merge.verify));
       workspace_.emplace(std::move(merged));
@@ -91,6 +98,8 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
       const WorkspaceGround* ground = workspace_->ground();
       result_.evidence =
           Value::Map{{"passed", checked.ok()}, {"environment", ground ? Value(ground->key()) : Value()}};
+      // The final check does not rely on it then.
+      if (!environment_is_certain()) result_.evidence.set("provisional", true);
       if (resolver && !checked.ok()) resolver->check_failed(checked.error(), printed);
       end_services();
       merged = std::move(*workspace_);
@@ -111,7 +120,7 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
     fail(merged.error());
     if (merged.error().code() == Code::VerifyFailed && !item_.conversation.bool_or("recorded", false))
       result_.findings = "Its check failed together with the work of other tasks:\n\n" +
-                         shortened(printed, kMaxCheckText / 4);
+                         shortened(printed.empty() ? merged.error().message() : printed, kMaxCheckText / 4);
     return std::move(result_);
   }
   result_.into = merged->into;

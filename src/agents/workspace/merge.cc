@@ -297,7 +297,8 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     result.head = result.base;
     if (already) {
       // Its verdict died with the worker that merged, or a person merged it unchecked.
-      const Status again = verify ? look_at(request, result.head, verify) : Status();
+      const bool checks = verify && !request.checks_resolutions_only;
+      const Status again = checks ? look_at(request, result.head, verify) : Status();
       if (!again.ok() && again.error().code() != Code::VerifyFailed) return again.error();
       result.check_failed = !again.ok();
       return std::optional(result);
@@ -332,7 +333,8 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     write.arguments = {"commit-tree", tree, "-p", result.base, "-p", request.commit, "-F", "-"};
     write.input = merge_message(request);
     EZ_ASSIGN(const std::string head, git.text(write));
-    const Status verdict = verify ? look_at(request, head, verify) : Status();
+    const bool checks = verify && (!settled || !request.checks_resolutions_only);
+    const Status verdict = checks ? look_at(request, head, verify) : Status();
     if (verdict.ok()) {
       result.conflict.clear();
       result.check_failed = false;

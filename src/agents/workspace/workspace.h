@@ -187,6 +187,7 @@ struct MergeRequest {
   // Moves the branch under the merge's lease, as land() does; empty: there is no server to ask.
   std::function<Result<bool>(const Git& git, const Landing& landing)> land = {};
   const Cancellation* cancel = nullptr;  // ends the wait for other merges
+  bool checks_resolutions_only = false;  // `verify` is only for trees that a resolver made
   [[nodiscard]] RunOrigin origin() const { return {run, into, run_head, base, run_created_ms}; }
 };
 
