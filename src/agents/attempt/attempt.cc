@@ -382,8 +382,9 @@ void Attempt::finish_workspace() {
   const bool succeeded = result_.outcome == protocol::Outcome::kSucceeded;
   if (disk_overrun_) note_largest();
   if (workspace_->request().mode == WorkspaceMode::kWrite && may_commit) {
-    const std::string message =
-        item_.task + (succeeded ? ": work of " + item_.run : ": unfinished work of " + item_.run);
+    std::string message = succeeded && !item_.prompt.empty() ? describe_work() : "";
+    if (message.empty())
+      message = item_.task + (succeeded ? ": work of " + item_.run : ": unfinished work of " + item_.run);
     const std::string before = workspace_->start();
     auto commit = ports_.workspaces.commit(*workspace_, message, disk_overrun_ && !succeeded);
     if (!commit.ok()) {

@@ -216,6 +216,8 @@ class Attempt {
   [[nodiscard]] Status keep_output(const Value& value);
   void remark_on(const std::string& before, const std::string& after);
   [[nodiscard]] bool check_passes_on(const std::string& commit);
+  // The message for the commit of an agent's work; empty: there is nothing to say.
+  [[nodiscard]] std::string describe_work() const;
   void finish_workspace();
   void note_largest();
   void keep_loose_files();

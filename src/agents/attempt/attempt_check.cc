@@ -31,6 +31,19 @@ std::string first_line(const std::string& text) {
   return text.substr(0, std::min<std::size_t>(text.find('\n'), 200));
 }
 
+// The server's message ends with the task's name; where that is only its id, an agent's own subject says
+// more.
+std::string merge_subject(const protocol::WorkItem& item) {
+  const std::string id = item.task.substr(0, item.task.find('.'));
+  const std::string& message = item.merge.message;
+  if (item.prompt.empty() || !message.ends_with(": " + id)) return message;
+  const auto git = Git::open(item.workspace.repository);
+  if (!git.ok()) return message;
+  const auto subject =
+      git->text({"log", "--max-count=1", "--format=%s", "--end-of-options", item.merge.commit, "--"});
+  return subject.ok() ? message.substr(0, message.size() - id.size()) + *subject : message;
+}
+
 // Empty where no server holds a lease for the merge.
 decltype(MergeRequest::land) landing_of(const Attempt& attempt) {
   const std::string& key = attempt.item().workspace.key;
@@ -62,7 +75,7 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
                        item_.merge.into,
                        item_.merge.commit,
                        item_.merge.branch,
-                       item_.merge.message,
+                       merge_subject(item_),
                        item_.workspace.base,
                        item_.workspace.run_head,
                        item_.workspace.run_created_ms,

@@ -2,10 +2,25 @@
 #include "agents/attempt/attempt.h"
 
 #include <algorithm>
+#include "agents/attempt/commit_message.h"
 #include "agents/attempt/remarks.h"
 #include "agents/llm/shortened.h"
+#include "agents/mirror/bare.h"
+#include "agents/secrets/attempt_secrets.h"
 
 namespace ez::agents {
+
+std::string Attempt::describe_work() const {
+  const auto masked = [this](std::string_view text) {
+    return ports_.secrets != nullptr ? ports_.secrets->mask().text(std::string(text)) : std::string(text);
+  };
+  const std::string prompt = masked(item_.prompt);
+  const std::string summary = masked(given_output_ ? given_output_->string_or("summary", "") : "");
+  const auto subjects = workspace_->git()->text(
+      {"log", "--no-merges", "--max-count=30", "--format=%<(100,trunc)%s", workspace_->start(), "--"});
+  return commit_message(
+      {prompt, summary, subjects.ok() ? split_lines(*subjects) : std::vector<std::string>()});
+}
 
 void Attempt::remark_on_ended(std::size_t processes) {
   result_.remarks.push_back(

@@ -83,6 +83,10 @@ std::string cli_search_path(const std::vector<std::string>& shown, const std::st
   return path + rest;
 }
 
+bool asks_gateway(const orchestration::CliAgent& cli) {
+  return mentions(cli, "{gateway}") || mentions(cli, "{key}");
+}
+
 Result<std::string> find_cli_program(const orchestration::AgentType& type, const Sandbox& sandbox) {
   const std::string& name = type.cli.command[0];
   const std::string path = cli_search_path(sandbox.read_only(), std::string(kUsualPath));
@@ -166,7 +170,7 @@ class CliRunner::Body final : public Attempt::Body {
       return Error(Code::VerifyMissing, "a task of agent type " + type_.name +
                                             " changes the repository, but has no `verify` to check it");
     }
-    const bool asks_models = mentions(type_.cli, "{gateway}") || mentions(type_.cli, "{key}");
+    const bool asks_models = asks_gateway(type_.cli);
     if (asks_models && item.model_gateway.url.empty())
       return Error(Code::GatewayMissing, "the work item names no model gateway");
     if (!item.output_schema.is_null()) {

@@ -52,4 +52,7 @@ class CliRunner {
 [[nodiscard]] Result<std::string> find_cli_program(const orchestration::AgentType& type,
                                                    const Sandbox& sandbox);
 
+// Whether its models are called through the gateway, which needs a key for them.
+[[nodiscard]] bool asks_gateway(const orchestration::CliAgent& cli);
+
 }  // namespace ez::agents

@@ -479,7 +479,7 @@ Status WorkspaceManager::commit_tree(Workspace& workspace, const std::string& tr
   commit.changed_files = static_cast<std::int64_t>(changes.size());
   GitCall call;
   call.arguments = {"commit-tree", tree, "-p", workspace.start_, "-F", "-"};
-  call.input = line_safe(message) + trailers(workspace.request_);
+  call.input = message + trailers(workspace.request_);
   EZ_ASSIGN(commit.id, git.text(call));
   EZ_TRY(store_commit(workspace, commit.id));
   const std::string signing = git.setting("commit.gpgsign");
