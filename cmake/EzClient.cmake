@@ -48,8 +48,8 @@ ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc path_glob.cc process.cc
                process_portable.cc protected_paths.cc shortened.cc spool.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
-ez_client_part(cli *.cc BUT api_artifacts.cc run_checks.cc
-               agent.cc bench*.cc clean.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc
+ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc
+               agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc
                queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app api_over_http.cc main_portable.cc)
 target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")

@@ -24,6 +24,7 @@ struct OperandSpec {
   std::string_view name;  // "RUN"
   std::string_view help;
   bool required = true;
+  bool many = false;  // of the last one: it takes all that are left
 };
 
 // Values by the long name of the option without its dashes, or by the name of the operand.

@@ -79,6 +79,7 @@ Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, con
     const std::string help(spec.help);
     CLI::Option* option = bound.app->add_option(std::string(spec.name), help);
     option->type_name("")->expected(1)->multi_option_policy(CLI::MultiOptionPolicy::Throw);
+    if (spec.many) option->expected(1, -1)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
     if (spec.required) option->required();
     bound.options.emplace_back(spec.name, option);
   }

@@ -424,6 +424,7 @@ class RunFollower {
       const std::string end = end_of_log_text(api_, run_, task.id, task.attempt);
       if (!end.empty()) text += task.id + " failed, it printed:\n" + end + "\n";
     }
+    if (!choice_.says_end) return LastWords{std::move(text), last.state};
     if (!is_over(last.state)) {
       text += "Run " + run_ +
               " stands still until a person decides, and nobody can be asked here (no terminal).\n" +

@@ -15,6 +15,7 @@ struct FollowChoice {
   bool approve = false;  // answers approvals with yes (not conflicts and paused tasks), and says so
   // Nobody can be asked here: ends when the run waits for nothing but a person who settles what went wrong.
   bool until_it_stands = false;
+  bool says_end = true;  // false: the caller sums the run up
   Dangers told_dangers;  // by the forecast at the start
 };
 

@@ -23,7 +23,7 @@ struct Group {
 // The first group is for somebody who has used none of them yet.
 const std::vector<Group>& groups() {
   static const std::vector<Group> all{
-      {"Begin here", {"init", "run", "show", "logs", "up"}},
+      {"Begin here", {"do", "init", "run", "show", "logs", "up"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},

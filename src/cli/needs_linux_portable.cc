@@ -17,6 +17,7 @@ Command operator_command() { return on_linux("operator"); }
 Command doctor_command() { return on_linux("doctor"); }
 Command upgrade_command() { return on_linux("upgrade"); }
 Command downgrade_command() { return on_linux("downgrade"); }
+Command do_command() { return on_linux("do"); }
 Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }
 Command validate_command() { return on_linux("validate"); }

@@ -8,7 +8,8 @@
 namespace ez::cli {
 
 const std::vector<Command>& all_commands() {
-  static const std::vector<Command> commands{init_command(),
+  static const std::vector<Command> commands{do_command(),
+                                             init_command(),
                                              examples_command(),
                                              new_command(),
                                              run_command(),

@@ -7,6 +7,7 @@ namespace ez::cli {
 
 [[nodiscard]] Command up_command();
 [[nodiscard]] Command down_command();
+[[nodiscard]] Command do_command();
 [[nodiscard]] Command init_command();
 [[nodiscard]] Command examples_command();
 [[nodiscard]] Command new_command();

@@ -1,12 +1,10 @@
 #include "cli/commands/doctor_models.h"
 
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 
 #include "base/clock.h"
 #include "cli/agent_types_file.h"
+#include "cli/local_models.h"
 #include "cli/server_file.h"
 
 namespace ez::cli {
@@ -44,15 +42,7 @@ Result<std::vector<models::ModelNote>> examine_models(const Session& session, co
   EZ_ASSIGN(const std::vector<std::string> names, models_of_agents(data));
   const auto server = find_server(data);
   if (server.ok() && *server) return ask_server(session, data, (*server)->url, names);
-  std::ifstream file(data + "/models.yaml", std::ios::binary);
-  const std::string yaml((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  models::LoadOptions options;
-  options.folder = options.data = data;
-  const auto environment = [](const std::string& name) -> std::optional<std::string> {
-    const char* value = std::getenv(name.c_str());
-    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-  };
-  EZ_ASSIGN(const models::ModelsConfig config, models::load_models(yaml, options, environment));
+  EZ_ASSIGN(const models::ModelsConfig config, load_local_models(data));
   if (config.providers.empty()) return std::vector<models::ModelNote>();
   http::StreamClientOptions http_options;
   http_options.user_agent = "ez/" + session.ports.version;

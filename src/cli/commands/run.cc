@@ -28,7 +28,7 @@ struct Connection {
 
 // The named server, the one that runs on the data directory, or a new one.
 Result<Connection> find_or_start(Session& session, const Arguments& arguments,
-                                 const std::vector<std::string>& agent_types) {
+                                 const std::vector<std::string>& agent_types, bool quiet) {
   auto found = Session::endpoint(arguments);
   if (found.ok() && arguments.has("show"))
     session.err
@@ -38,7 +38,7 @@ Result<Connection> find_or_start(Session& session, const Arguments& arguments,
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Connection connection;
   EZ_ASSIGN(connection.started, start_server(data, agent_types, arguments.list("show")));
-  if (connection.started.ours && !arguments.has("json")) {
+  if (connection.started.ours && !quiet) {
     session.err << "Started a server at " << connection.started.url << " (data " << data << ").\n";
   }
   EZ_ASSIGN(connection.endpoint, Session::endpoint(arguments));
@@ -51,8 +51,10 @@ bool chooses_agents(const orchestration::Workflow& workflow) {
 }
 
 Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
-                              const Arguments& arguments, Dangers& told) {
-  EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
+                              const Arguments& arguments, const MadeRun* made, Dangers& told) {
+  EZ_ASSIGN(Value inputs, made != nullptr
+                              ? Result<Value>(made->inputs)
+                              : read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
   choose_repositories(*file.parsed.workflow, inputs, session.err);
   if (!arguments.has("json") && !arguments.has("with-changes"))
     say_what_is_left_out(*file.parsed.workflow, inputs, file.path, session.err);
@@ -157,6 +159,43 @@ void end_server(Session& session, const Connection& connection, const Arguments&
                   }});
 }
 
+// Without `file`, the run of --from.
+Result<int> start_and_follow(Session& session, const Arguments& arguments,
+                             const std::optional<WorkflowFile>& file, const MadeRun* made) {
+  EZ_ASSIGN(const std::vector<std::string> types, agent_types_of(arguments, file));
+  EZ_ASSIGN(const Connection connection,
+            find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
+  EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
+  FollowChoice choice = follow_choice(arguments);
+  const auto started = file ? start_run(session, *api, *file, arguments, made, choice.told_dangers)
+                            : start_from(session, *api, arguments);
+  if (!started.ok()) {
+    end_server(session, connection, arguments, false);
+    return started.error();
+  }
+  if (!arguments.has("follow") && !arguments.has("approve")) {
+    if (!arguments.has("json")) session.out << "`ez follow " << *started << "` follows it.\n";
+    end_server(session, connection, arguments, true);
+    return kExitOk;
+  }
+  choice.until_it_stands = made != nullptr || !somebody_is_there();
+  choice.says_end = made == nullptr;
+  const auto end = follow_run(session, *api, *started, choice);
+  const auto status = [&]() -> Result<int> {
+    if (!end.ok()) return end.error();
+    if (end->interrupted) return kExitInterrupted;
+    if (made == nullptr) return end->state == "succeeded" ? kExitOk : kExitNegative;
+    EZ_ASSIGN(const auto again,
+              session.connect(connection.endpoint));  // following may have cancelled the first
+    return made->sum_up(*again, *started);
+  }();
+  // The next server would not show these folders to a run that goes on later.
+  const bool needs_shown = end.ok() && end->stands && arguments.has("show");
+  end_server(session, connection, arguments, !end.ok() || end->interrupted || needs_shown,
+             end.ok() && end->stands ? *started : "");
+  return status;
+}
+
 }  // namespace
 
 Result<int> run_file(Session& session, const Arguments& arguments) {
@@ -168,28 +207,13 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
     EZ_TRY(check_workflow(*file));
     if (!arguments.has("json")) print_warnings(*file, session.err);
   }
-  EZ_ASSIGN(const std::vector<std::string> types, agent_types_of(arguments, file));
-  EZ_ASSIGN(const Connection connection, find_or_start(session, arguments, types));
-  EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
-  FollowChoice choice = follow_choice(arguments);
-  const auto started = file ? start_run(session, *api, *file, arguments, choice.told_dangers)
-                            : start_from(session, *api, arguments);
-  if (!started.ok()) {
-    end_server(session, connection, arguments, false);
-    return started.error();
-  }
-  if (!arguments.has("follow") && !arguments.has("approve")) {
-    if (!arguments.has("json")) session.out << "`ez follow " << *started << "` follows it.\n";
-    end_server(session, connection, arguments, true);
-    return kExitOk;
-  }
-  choice.until_it_stands = !somebody_is_there();
-  const auto end = follow_run(session, *api, *started, choice);
-  end_server(session, connection, arguments, !end.ok() || end->interrupted,
-             end.ok() && end->stands ? *started : "");
-  if (!end.ok()) return end.error();
-  if (end->interrupted) return kExitInterrupted;
-  return end->state == "succeeded" ? kExitOk : kExitNegative;
+  return start_and_follow(session, arguments, file, nullptr);
+}
+
+Result<int> run_made(Session& session, const Arguments& arguments, const MadeRun& made) {
+  if (!made.file.parsed.ok()) print_mistakes(made.file, session.err);
+  EZ_TRY(check_workflow(made.file));
+  return start_and_follow(session, arguments, made.file, &made);
 }
 
 Command run_command() {

@@ -1,10 +1,22 @@
 // What `ez run` does, for other commands that run a file that they made. Arguments are those of `ez run`.
 #pragma once
 
+#include <functional>
+
 #include "cli/session.h"
+#include "cli/workflow_file.h"
 
 namespace ez::cli {
 
 [[nodiscard]] Result<int> run_file(Session& session, const Arguments& arguments);
+
+// A workflow that is in no file. It is followed until it is over, or waits for nothing but a person.
+struct MadeRun {
+  WorkflowFile file;
+  Value inputs;
+  // In place of the usual summary, while the server is still there. Gives the exit status.
+  std::function<Result<int>(Api& api, const std::string& run)> sum_up;
+};
+[[nodiscard]] Result<int> run_made(Session& session, const Arguments& arguments, const MadeRun& made);
 
 }  // namespace ez::cli

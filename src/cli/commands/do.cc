@@ -1,0 +1,178 @@
+// ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
+#include <algorithm>
+#include <cmath>
+
+#include "base/ascii.h"
+#include "base/output_file.h"
+#include "cli/commands/commands.h"
+#include "cli/commands/run_file.h"
+#include "cli/do_agent.h"
+#include "cli/do_apply.h"
+#include "cli/do_ending.h"
+#include "cli/do_workflow.h"
+#include "cli/repository.h"
+#include "cli/run_terms.h"
+#include "cli/text.h"
+#include "cli/tool_places.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kMaxSentences = 20;
+constexpr std::size_t kMaxSentenceBytes = 60'000;  // of all; they are a variable of the first task
+
+Result<std::vector<std::string>> sentences_of(const Arguments& arguments) {
+  std::vector<std::string> sentences;
+  std::size_t bytes = 0;
+  for (const std::string& given : arguments.all("SENTENCE")) {
+    sentences.emplace_back(strip(given));
+    bytes += given.size();
+    if (sentences.back().empty()) return Error(Code::InvalidArgument, "a sentence is empty");
+  }
+  const auto is_word = [](const std::string& text) {
+    return std::ranges::all_of(text, [](unsigned char c) { return c > ' ' && c < 0x80; });
+  };
+  if (sentences.size() > 1 && std::ranges::any_of(sentences, is_word)) {
+    return Error(Code::InvalidArgument,
+                 "each argument is a task of its own, and one of these is a single word",
+                 "Put the sentence in quotes: ez do 'Totals are rounded twice; fix that'");
+  }
+  if (sentences.size() > kMaxSentences || bytes > kMaxSentenceBytes) {
+    return Error(Code::InvalidArgument,
+                 "at most " + std::to_string(kMaxSentences) + " sentences of " +
+                     std::to_string(kMaxSentenceBytes) + " bytes together are allowed",
+                 "Put long texts into a file of the repository, and name that file.");
+  }
+  return sentences;
+}
+
+Result<std::string> repository_here() {
+  const std::string top = repository_of(".");
+  if (!top.empty() && has_commit(top)) return top;
+  return Error(Code::RepositoryInvalid,
+               top.empty() ? "this folder is in no git repository" : "this repository has no commit yet",
+               std::string(top.empty() ? "`git init && " : "`") +
+                   "git add -A && git commit -m 'First commit'` makes one; ez works on commits.");
+}
+
+std::string project_line(const Project& project, const std::string& data) {
+  if (project.language.empty()) return "not recognised";
+  std::string out = project.language + " (" + project.known_by + ")";
+  for (const std::string& program : project.programs) {
+    const std::string found = find_tool(program, data).found;
+    out += ", " + (found.empty() ? program + " is not installed" : found);
+  }
+  return out;
+}
+
+// The agent's program, and the one that starts the check, where a worker would not see them by itself.
+void show_programs(const FoundAgent& agent, const std::string& verify, const std::string& data,
+                   Arguments& arguments) {
+  for (const std::string& program : {agent.program, verify.substr(0, verify.find_first_of(" \t\n;"))}) {
+    if (program.empty() || program.starts_with('.')) continue;
+    for (const std::string& path : find_tool(program, data).shown) arguments.add("show", path);
+  }
+}
+
+Status save_workflow(const std::string& path, const DoWorkflow& about) {
+  EZ_ASSIGN(const auto file, OutputFile::create(path));
+  EZ_TRY(file->write(do_workflow_text(about, true)));
+  return file->finish();
+}
+
+Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
+                   const DoWorkflow& about, const std::optional<ApplyChoice>& apply) {
+  EZ_ASSIGN(const Value view, api.get(run_target(run)));
+  const bool succeeded = view.string_or("state", "") == "succeeded";
+  const bool applies = apply && succeeded && !view.string_or("head", "").empty();
+  if (!arguments.has("json")) {
+    EZ_ASSIGN(const std::string text,
+              do_ending_text(api, view, about.verify, !applies && !about.pull_request));
+    session.out << text << std::flush;
+  }
+  if (!applies) return succeeded ? kExitOk : kExitNegative;
+  const std::string branch(view.string_or("branch", ""));
+  const Status applied = apply_branch(std::string(view.string_or("repository", "")), branch, *apply);
+  if (!applied.ok())
+    return Error(applied.error().code(), applied.error().message(), "The work stays on " + branch + ".");
+  if (!arguments.has("json"))
+    session.out << "  It is " << (apply->squash ? "committed on" : "merged into") << " your branch.\n";
+  return kExitOk;
+}
+
+Result<int> run_do(Session& session, const Arguments& given) {
+  DoWorkflow about;
+  EZ_ASSIGN(about.sentences, sentences_of(given));
+  EZ_ASSIGN(const double budget, dollars_option(given, "budget", 0));
+  about.budget_microusd = std::llround(budget * 1e6);
+  about.pull_request = given.has("pr");
+  std::optional<ApplyChoice> apply;
+  if (given.has("apply") || given.has("squash") || given.has("signoff"))
+    apply = ApplyChoice{given.has("squash") || given.has("signoff"), given.has("signoff")};
+  if (apply && (about.pull_request || given.has("with-changes")))
+    return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
+  EZ_ASSIGN(const std::string top, repository_here());
+  if (apply) EZ_TRY(check_can_apply(top, *apply));
+  EZ_ASSIGN(const std::string data, Session::data_dir(given));
+  const auto say = [&](std::string_view title, const std::string& text) {
+    if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
+  };
+
+  about.project = look_at_project(top);
+  about.verify = strip(given.text("verify", about.project.test.empty() ? "" : about.project.verify));
+  say("check", about.verify.empty() ? "none: no tests were found; --verify names a command" : about.verify);
+  say("project", project_line(about.project, data));
+  const auto endpoint = Session::endpoint(given);
+  if (!endpoint.ok() && endpoint.error().code() != Code::ServerUnreachable) return endpoint.error();
+  std::unique_ptr<Api> server;
+  if (endpoint.ok()) {
+    EZ_ASSIGN(server, session.connect(*endpoint));
+  }
+  EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
+  say("agent", agent.text);
+  about.agent_type = agent.type;
+  about.agent_model = agent.model;
+  if (given.has("save")) EZ_TRY(save_workflow(given.text("save"), about));
+
+  Arguments arguments = given;
+  arguments.add("follow", "");
+  if (!server) show_programs(agent, given.text("verify"), data, arguments);
+  MadeRun made;
+  made.file.path = given.text("save", "ez do");
+  made.file.source = do_workflow_text(about, false);
+  made.file.parsed = orchestration::parse_workflow(made.file.source);
+  made.inputs.set("repo", top);
+  for (std::size_t i = 0; i < about.sentences.size(); ++i) made.inputs.set(do_task_id(i), about.sentences[i]);
+  made.sum_up = [&](Api& api, const std::string& run) {
+    return sum_up(session, given, api, run, about, apply);
+  };
+  return run_made(session, arguments, made);
+}
+
+}  // namespace
+
+Command do_command() {
+  return {"do",
+          "Have an agent make a change in the repository here, and check it",
+          "  ez do 'Totals are rounded twice; fix that'\n"
+          "  ez do 'Add a --quiet flag' 'Update the README' --budget 5\n"
+          "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --squash\n",
+          {{"--verify", "COMMAND", "the check, in place of the tests that are found"},
+           {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+           {"--budget", "USD", "the most that it may cost"},
+           {"--pr", "", "push the branch and open a pull request"},
+           {"--apply", "", "merge the branch into yours when its check has passed"},
+           {"--squash", "", "apply it as one commit of yours"},
+           {"--signoff", "", "as --squash, with your Signed-off-by"},
+           {"--save", "FILE", "write the workflow there, for `ez run`"},
+           {"--with-changes", "", "work on what is not committed too"},
+           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+            true},
+           {"--plain", "", "one line a change instead of the live view"},
+           {"--json", "", "the run at its end, as JSON"}},
+          {{"SENTENCE", "what is to be done; several are tasks side by side", true, true}},
+          true,
+          run_do};
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,152 @@
+#include "cli/do_agent.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <set>
+
+#include "agents/programs/agent_sign_in.h"
+#include "agents/programs/cli_runner.h"
+#include "cli/agent_types_file.h"
+#include "cli/local_models.h"
+#include "cli/session.h"
+#include "cli/text.h"
+#include "cli/tool_places.h"
+
+namespace ez::cli {
+namespace {
+
+using orchestration::AgentType;
+
+// A subscription costs nothing more, so it comes before a key.
+constexpr std::string_view kUsualAgents[] = {"claude-code-subscription",
+                                             "codex-subscription",
+                                             "gemini-cli-subscription",
+                                             "claude-code",
+                                             "codex",
+                                             "gemini-cli",
+                                             "claude",
+                                             "gpt",
+                                             "gemini",
+                                             "deepseek",
+                                             "mistral"};
+
+constexpr std::string_view kWaysToAnAgent =
+    "Any one of these is enough:\n"
+    "    Claude Code   npm install -g @anthropic-ai/claude-code, then start `claude` once and sign in\n"
+    "    Codex         npm install -g @openai/codex, then `codex login`\n"
+    "    Gemini CLI    npm install -g @google/gemini-cli, then start `gemini` once and sign in\n"
+    "    an API key    export ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY, DEEPSEEK_API_KEY or "
+    "MISTRAL_API_KEY";
+
+class AgentSearch {
+ public:
+  Status read(const std::string& data, Api* server) {
+    data_ = data;
+    std::error_code failed;
+    const std::string file = data + "/agents.yaml";
+    EZ_ASSIGN(types_, load_agent_types(std::filesystem::exists(file, failed) ? file : ""));
+    if (server == nullptr) {
+      EZ_ASSIGN(models_, load_local_models(data));
+      return {};
+    }
+    EZ_ASSIGN(const Value::List workers, list_all(*server, "/v1/agents", kMaxWorkers));
+    served_.emplace();
+    for (const Value& worker : workers) served_->emplace(worker.string_or("type", ""));
+    return {};
+  }
+
+  [[nodiscard]] Result<FoundAgent> named(const std::string& asked) const {
+    const std::size_t slash = asked.find('/');
+    const std::string name = asked.substr(0, slash);
+    const std::string model = slash == std::string::npos ? "" : asked.substr(slash + 1);
+    const AgentType* type = types_.find(name);
+    if (served_ && served_->contains(name))
+      return FoundAgent{name, model, "", asked + " (of the running server)"};
+    if (type == nullptr) {
+      return Error(Code::AgentTypeUnknown, "--agent: no agent type is named " + printable(name),
+                   "`ez agent --list-types` shows the types that there are; agents.yaml adds others.");
+    }
+    return usable(*type, model);
+  }
+
+  [[nodiscard]] Result<FoundAgent> first() const {
+    std::vector<const AgentType*> order;
+    const orchestration::AgentTypes built_in = orchestration::builtin_agent_types();
+    for (const AgentType& type : types_.types) {
+      if (built_in.find(type.name) == nullptr) order.push_back(&type);
+    }
+    for (const std::string_view name : kUsualAgents) {
+      if (const AgentType* type = types_.find(name)) order.push_back(type);
+    }
+    std::vector<std::string> reasons;
+    for (const AgentType* type : order) {
+      auto found = usable(*type, "");
+      if (found.ok()) return found;
+      if (std::ranges::count(reasons, found.error().message()) == 0)
+        reasons.push_back(found.error().message());
+    }
+    std::string all;
+    for (const std::string& reason : reasons) all += (all.empty() ? "" : "; ") + reason;
+    return missing("no agent was found: " + all);
+  }
+
+ private:
+  static constexpr std::size_t kMaxWorkers = 20'000;
+
+  [[nodiscard]] Error missing(const std::string& why) const {
+    return Error(Code::AgentProgramMissing, why,
+                 served_
+                     ? "A server has the agents that were there when it started: `ez down`, and try again."
+                     : std::string(kWaysToAnAgent));
+  }
+
+  // A running server shows its keys by the built-in agents that it serves.
+  [[nodiscard]] bool has_key_for(const std::string& model) const {
+    if (models_) return models_->resolve(model).ok();
+    return std::ranges::any_of(types_.types, [&](const AgentType& other) {
+      return other.runner == "llm" && served_->contains(other.name) &&
+             std::ranges::count(other.models, model) > 0;
+    });
+  }
+
+  [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const std::string& model) const {
+    if (served_ && !served_->contains(type.name))
+      return missing("the running server has no worker for an agent that can be used");
+    FoundAgent found{type.name, model, "", type.name + (model.empty() ? "" : "/" + model)};
+    std::string how = "built in";
+    if (type.runner == "cli") {
+      found.program = type.cli.command[0];
+      how = served_ ? found.program : find_tool(found.program, data_).found;
+      if (how.empty()) return missing(found.program + " is not on PATH");
+    }
+    if (!served_ && !type.cli.sign_in.empty()) {
+      const char* home = std::getenv("HOME");
+      if (!agents::find_agent_sign_in(type, home == nullptr ? "" : home).ok())
+        return missing("nobody is signed in to " + found.program);
+    }
+    const bool needs_key = type.runner != "cli" || agents::asks_gateway(type.cli);
+    const auto has_key = [&](const std::string& name) { return has_key_for(name); };
+    if (needs_key && !(model.empty() ? std::ranges::any_of(type.models, has_key) : has_key(model)))
+      return missing("there is no API key" + (model.empty() ? "" : " for " + model));
+    if (needs_key) how += ", with your API key";
+    if (!type.cli.sign_in.empty()) how += ", with your sign-in";
+    found.text += " (" + how + ")";
+    return found;
+  }
+
+  std::string data_;
+  orchestration::AgentTypes types_;
+  std::optional<models::ModelsConfig> models_;   // without a server
+  std::optional<std::set<std::string>> served_;  // with one
+};
+
+}  // namespace
+
+Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server) {
+  AgentSearch search;
+  EZ_TRY(search.read(data, server));
+  return asked.empty() ? search.first() : search.named(asked);
+}
+
+}  // namespace ez::cli

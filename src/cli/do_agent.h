@@ -1,0 +1,23 @@
+// Which agent a person has: a command-line agent with its sign-in or a key, or a key for the built-in one.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "cli/api_port.h"
+
+namespace ez::cli {
+
+struct FoundAgent {
+  std::string type;
+  std::string model;    // empty: the type's
+  std::string program;  // empty: it is the built-in agent
+  std::string text;     // "claude-code-subscription (/usr/bin/claude, with your sign-in)"
+};
+
+// `asked`: "type" or "type/model"; empty: the first that works, the person's own types before the built-in
+// ones. `server`: one that runs already, whose workers then decide; may be null. AGENT_TYPE_UNKNOWN,
+// AGENT_PROGRAM_MISSING with all that was looked for, and the errors of agents.yaml and models.yaml.
+[[nodiscard]] Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server);
+
+}  // namespace ez::cli

@@ -1,0 +1,113 @@
+#include "cli/do_workflow.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+
+namespace ez::cli {
+namespace {
+
+// Status 126 and 127 are the shell's for a program that cannot be run. A missing module is the setup's fault
+// unless the repository has a file of that name, or the task is to write it.
+constexpr std::string_view kBaselineScript = R"sh(
+    run: |
+      log=$HOME/check.log status=0
+      bash -eo pipefail -c "$CHECK" 2>&1 | tee "$log" || status=$?
+      if [ $status = 0 ]; then echo '{"passed": true, "note": ""}' > "$EZ_OUTPUT"; exit 0; fi
+      cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
+      said() { grep -m 1 -E -o "$1" "$log" | head -n 1; }
+      if [ $status = 126 ] || [ $status = 127 ] || said '^make.*Error 127$' > /dev/null; then
+        cannot_start "$(said '[^ :]+: (command not found|not found|Permission denied|No such file)' || true)" \
+          'Install that program, or name its folder with --show; --verify names another check.'
+      fi
+      offline='Could not resolve host|failure in name resolution|getaddrinfo EAI_AGAIN|dns error|dial tcp: lookup'
+      if line=$(said "$offline|Could not transfer artifact"); then
+        cannot_start "it needs the network ($line), and checks have none." \
+          'Install packages in the `setup` of .ez/environment.yaml, or name other tests with --verify.'
+      fi
+      if line=$(said "No module named '?[A-Za-z0-9_]+|Cannot find (module|package) '[@a-z][^']*"); then
+        name=${line##*[ \']}
+        if [ -z "$(git ls-files -- ":(glob)**/$name.*" ":(glob)**/$name/**")" ] &&
+           ! grep -q -w -F -- "$name" <<< "$ASKED"; then
+          cannot_start "the package $name is not installed." \
+            "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
+        fi
+      fi
+      echo '{"passed": false, "note": "The check fails before your change, too. It has to pass after it."}' \
+        > "$EZ_OUTPUT"
+)sh";
+
+// A YAML scalar for a key that takes templates.
+std::string literal_template(const std::string& text) {
+  std::string escaped;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text.compare(i, 3, "${{") == 0) escaped += '$';
+    escaped += text[i];
+  }
+  return to_json(Value(std::move(escaped)));
+}
+
+std::string exact_dollars(std::int64_t microusd) {
+  return std::to_string(microusd / 1'000'000) + "." +
+         std::to_string(1'000'000 + microusd % 1'000'000).substr(1);
+}
+
+std::string environment_lines(const Project& project) {
+  if (project.setup.empty()) return "";
+  std::string out = "environment:\n  network: [" + project.registry + "]\n  setup: |\n";
+  for (const std::string& line : project.setup) out += "    " + line + "\n";
+  return out;
+}
+
+std::string baseline_lines(const DoWorkflow& about) {
+  std::string asked;
+  for (std::size_t i = 0; i < about.sentences.size(); ++i) asked += " ${{ inputs." + do_task_id(i) + " }}";
+  return "  # Before an agent is paid: can the check run here, and does it pass?\n  - id: " +
+         std::string(kBaselineTask) +
+         "\n    workspace: read\n    retry: {max_attempts: 1}\n    env:\n      CHECK: " +
+         literal_template(about.verify) + "\n      ASKED:" + asked + std::string(kBaselineScript);
+}
+
+std::string task_lines(const DoWorkflow& about, std::size_t index) {
+  const std::string id = do_task_id(index);
+  const bool checked = !about.verify.empty();
+  const auto count = static_cast<std::int64_t>(about.sentences.size());
+  std::string out = "  - id: " + id + "\n";
+  if (checked) out += "    dependencies: [" + std::string(kBaselineTask) + "]\n";
+  out += "    agent: {type: " + to_json(Value(about.agent_type)) +
+         (about.agent_model.empty() ? "" : ", model: " + to_json(Value(about.agent_model))) + "}\n";
+  // Without a share each, the first would reserve everything; and one that fails must not stop the others.
+  if (count > 1) out += "    on_failure: pause\n";
+  if (count > 1 && about.budget_microusd > 0)
+    out +=
+        "    budget: {cost_usd: " + exact_dollars(std::max<std::int64_t>(about.budget_microusd / count, 1)) +
+        "}\n";
+  out += "    prompt: |\n      ${{ inputs." + id + " }}\n\n";
+  if (checked) out += "      ${{ tasks." + std::string(kBaselineTask) + ".output.note }}\n";
+  out += "      Begin your final summary with one short line that can be the subject of the commit.\n";
+  return out + "    verify: " + literal_template(checked ? about.verify : "true") + "\n";
+}
+
+}  // namespace
+
+std::string do_task_id(std::size_t index) {
+  return index == 0 ? "change" : "change" + std::to_string(index + 1);
+}
+
+std::string do_workflow_text(const DoWorkflow& about, bool with_defaults) {
+  std::string out = "name: do\ninputs:\n  repo: {type: git}\n";
+  for (std::size_t i = 0; i < about.sentences.size(); ++i) {
+    out += "  " + do_task_id(i) + ": {type: string" +
+           (with_defaults ? ", default: " + to_json(Value(about.sentences[i])) : "") + "}\n";
+  }
+  out += "repository: ${{ inputs.repo }}\n" + environment_lines(about.project);
+  if (about.budget_microusd > 0) out += "budget: {cost_usd: " + exact_dollars(about.budget_microusd) + "}\n";
+  if (about.pull_request)
+    out += "publish:\n  pull_request: {title: \"${{ inputs.change }}\"}\n  follow_up: {tries: 0}\n";
+  out += "defaults: {on_failure: fail, retry: {max_attempts: 2}}\ntasks:\n";
+  if (!about.verify.empty()) out += baseline_lines(about);
+  for (std::size_t i = 0; i < about.sentences.size(); ++i) out += task_lines(about, i);
+  return out;
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,32 @@
+// The workflow of `ez do`: the check on the untouched tree, then one task for each sentence.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/project.h"
+
+namespace ez::cli {
+
+inline constexpr std::string_view kBaselineTask = "baseline";
+
+struct DoWorkflow {
+  std::vector<std::string> sentences;
+  Project project;
+  std::string verify;  // empty: there is nothing to check with
+  std::string agent_type;
+  std::string agent_model;           // empty: the type's
+  std::int64_t budget_microusd = 0;  // 0: no limit
+  bool pull_request = false;
+};
+
+// Of the task for that sentence, and of the input that holds the sentence.
+[[nodiscard]] std::string do_task_id(std::size_t index);
+
+// As YAML. Sentences are inputs, so that no text of theirs is taken for a template and each one does not make
+// a new version; `with_defaults` writes them as the inputs' defaults, for a file that is kept.
+[[nodiscard]] std::string do_workflow_text(const DoWorkflow& about, bool with_defaults);
+
+}  // namespace ez::cli
