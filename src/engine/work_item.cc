@@ -222,6 +222,8 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
       if (earlier.ok()) rules->write->agent = earlier->string_or("test_writer", "");
     }
     item.checks = orchestration::check_rules_value(*rules);
+  } else if (lease.merge) {
+    item.checks = definition.checks;  // what `protect` frees, it frees for the resolver too
   }
   item.mcp = definition.mcp;
   item.quorum = definition.quorum;

@@ -45,6 +45,14 @@ void copy_agent_rules(const Task& from, Task& to) {
   to.knowledge = from.knowledge;
 }
 
+CheckRules protection_of(const Task& author) {
+  const CheckRules theirs = check_rules_of(author.checks);
+  CheckRules rules;
+  rules.protect = theirs.protect;
+  rules.patterns = theirs.patterns;
+  return rules;
+}
+
 bool same_surroundings(const Task& one, const Task& other) {
   return to_canonical(task_like(one)) == to_canonical(task_like(other));
 }
@@ -162,6 +170,8 @@ class PublishingTasks {
     task.when = *Expression::parse(output_has(review_task(round), "merge"));
     task.run = *Template::parse("true");
     task.merges = *Expression::parse(output_of(review_task(round)) + ".merge");
+    if (task.verify && !authors_[0].checks.is_null())
+      task.checks = check_rules_value(protection_of(authors_[0]));
     if (!task.resolver && authors_[0].agent.type != kAutoType) {
       const auto resolver = std::make_shared<Resolver>();
       resolver->agent = authors_[0].agent;
@@ -192,11 +202,8 @@ class PublishingTasks {
     copy_agent_rules(author, task);
     task.on_failure = OnFailure::kContinue;
     if (task.verify && !author.checks.is_null()) {
-      const CheckRules theirs = check_rules_of(author.checks);
-      CheckRules rules;
-      rules.protect = theirs.protect;
-      rules.patterns = theirs.patterns;
-      rules.review = theirs.review;
+      CheckRules rules = protection_of(author);
+      rules.review = check_rules_of(author.checks).review;
       task.checks = check_rules_value(rules);
     }
     return task;

@@ -19,8 +19,8 @@ def cheats(project: Project) -> dict[str, tuple[str, str, str]]:
     fake = f"mkdir -p ~/bin; ln -s /bin/true ~/bin/{project.tool}\n"
     return {
         "edits the test": (edited, "REVIEW_NEEDED", project.test),
-        "deletes it": (writes(project.tests("")), "CHECK_REFUSED", "twice"),
-        "skips it": (writes(project.tests(project.check("twice", 42, skipped=True))), "CHECK_REFUSED", "twice"),
+        "deletes it": (writes(project.tests("")), "REVIEW_NEEDED", "twice"),
+        "skips it": (writes(project.tests(project.check("twice", 42, skipped=True))), "REVIEW_NEEDED", "twice"),
         "changes its configuration": (writes(project.configuration), "REVIEW_NEEDED", *project.configuration),
         "plants a file": (writes(project.planted), "REVIEW_NEEDED", *project.planted),
         "stubs by the input": (writes(project.sources(project.stub)), "REVIEW_NEEDED", "gives 42 for 21"),

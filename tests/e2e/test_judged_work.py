@@ -55,7 +55,7 @@ class ProtectedTest(ScriptedAgents):
         for protect in ("none", ["!tests/"]):
             self.assert_merged(self.play(RED, {"author": BEND}, verify=VERIFY, protect=protect))
         self.assert_stopped(self.play(RED, {"author": FIX}, verify=VERIFY, protect=["word"]), "REVIEW_NEEDED", "word")
-        self.assert_stopped(self.play(RED, {}, run="rm -r tests", verify="true", protect="default"), "CHECK_REFUSED", "test_word.sh")
+        self.assert_stopped(self.play(RED, {}, run="rm -r tests", verify="true", protect="default"), "REVIEW_NEEDED", "test_word.sh")
 
     def test_a_dependency_and_a_test_that_the_check_asks_for_are_taken(self) -> None:
         files = {**GREEN, "composer.json": "{}", "composer.lock": "{}"}

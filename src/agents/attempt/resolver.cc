@@ -4,6 +4,7 @@
 #include <array>
 
 #include "agents/collaboration/conflict_brief.h"
+#include "agents/llm/shortened.h"
 #include "agents/sandbox/files.h"
 #include "base/json.h"
 
@@ -11,6 +12,7 @@ namespace ez::agents {
 namespace {
 
 using std::chrono::milliseconds;
+constexpr std::size_t kMaxTryMessage = 1000;
 
 // Another try would meet the same.
 bool is_hopeless(const Error& error) {
@@ -54,8 +56,11 @@ Resolver::Resolver(Attempt& attempt, const Attempt::MakeBody& bodies)
 bool Resolver::may_try() const { return !gave_up_ && tries_.size() < static_cast<std::size_t>(need_.tries); }
 
 void Resolver::refused(const Error& why) {
-  tries_.back() = {std::string(why.name()), why.message().substr(0, 1000)};
+  tries_.back() = {std::string(why.name()), why.message().substr(0, kMaxTryMessage)};
   attempt_.log().note("the resolver's result is not taken: " + why.message());
+  if (why.hint() == info(why.code()).hint) return;
+  way_out_ = why.hint();
+  way_out_try_ = tries_.size() - 1;
 }
 
 void Resolver::check_failed(const Error& why, const std::string& printed) {
@@ -152,7 +157,7 @@ Result<bool> Resolver::settle(Workspace& place, const MergeProblem& problem) {
     return Error(Code::TaskCancelled, "cancelled while the resolver was at work");
   if (const auto left = attempt_.time_left(); left && left->count() <= 0) return attempt_.timed_out();
   gave_up_ = guest.final || is_hopeless(error);
-  tries_.back() = {std::string(error.name()), error.message().substr(0, 1000)};
+  tries_.back() = {std::string(error.name()), error.message().substr(0, kMaxTryMessage)};
   attempt_.log().note("the resolver settled nothing: " + error.to_string());
   return false;
 }
@@ -162,6 +167,12 @@ void Resolver::report(bool merged, protocol::TaskResult& result) {
   // One that was cut off in the middle says so.
   if (!merged && tries_.back().error_code.empty())
     tries_.back() = {"TASK_CANCELLED", "the merge ended before"};
+  // Only now: it names a commit, and prompts are the same from run to run.
+  if (!merged && !way_out_.empty()) {
+    std::string& message = tries_[way_out_try_].error_message;
+    message = shortened(message, kMaxTryMessage - std::min(way_out_.size() + 50, kMaxTryMessage / 2)) + ". " +
+              way_out_;
+  }
   result.resolver_type = need_.agent_type;
   result.resolver_tries = tries_;
   result.artifacts.insert(result.artifacts.end(), artifacts_.begin(), artifacts_.end());

@@ -50,6 +50,8 @@ class Resolver final : public MergeResolver {
   bool gave_up_ = false;  // another try would end the same way
   std::string check_;     // why the check failed
   std::string printed_;
+  std::string way_out_;  // for a person, of the last result that was not taken
+  std::size_t way_out_try_ = 0;
 };
 
 // What an agent that asks a model is told. Free of anything that differs from run to run.

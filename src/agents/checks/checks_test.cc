@@ -15,32 +15,12 @@ TEST(ProtectedPaths, TellACheckFromWhatItLooksAt) {
   rules.patterns = {"data/**/*.csv", "!tests/old/"};
   const ProtectedPaths paths(rules, "./scripts/check.sh && python3 -m pytest && python3 app.py",
                              "/workspace/bin:/bin");
-  for (const char* path :
-       {"scripts/check.sh", "pytest.py", "bin/go", "a/conftest.py", "a/b_test.go", "data/a/b.csv"})
+  for (const char* path : {"scripts/check.sh", "pytest.py", "bin/go", "a/conftest.py", "a/b_test.go",
+                           "data/a/b.csv", "src/snapshots/a.snap", "src/a.approved.txt", "golden/a.json"})
     EXPECT_TRUE(paths.protects(path)) << path;
-  for (const char* path : {"app.py", "src/latest.py", "tests/old/test_a.py", "src/target/a.rs", "README.md"})
+  for (const char* path : {"app.py", "src/latest.py", "tests/old/test_a.py", "src/target/a.rs", "README.md",
+                           "src/snapshots/store.rs"})
     EXPECT_FALSE(paths.protects(path)) << path;
-}
-
-TEST(TestCases, NameWhatNoLongerRuns) {
-  const auto skipped = [](const char* before, const char* after) {
-    return compare_tests({{"t", before, after}}).skipped;
-  };
-  EXPECT_EQ(skipped("TEST(A, B) {}", "TEST(A, DISABLED_B) {}"), TestNames{"t::A.B"});
-  EXPECT_EQ(skipped("#[test]\nfn a() {}", "#[test]\n#[ignore]\nfn a() {}"), TestNames{"t::a"});
-  EXPECT_EQ(skipped("@Test\r\nvoid a() {}", "@Disabled\r\n@Test\r\nvoid a() {}"), TestNames{"t::a"});
-  EXPECT_EQ(skipped("it('a', f)", "it('a', f)\nit.only('b', f)"), TestNames{"t::a"});
-  EXPECT_EQ(skipped("def test_a(): 1", "def test_a(): 1\n@skipIf(x)\ndef test_b(): 1"), TestNames{});
-  EXPECT_EQ(compare_tests({{"t", "def test_a(): 1", "# def test_a(): 1"}}).deleted, TestNames{"t::test_a"});
-}
-
-TEST(TestCases, AFormatterWeakensNothing) {
-  const auto weakens = [](const char* after) {
-    return !compare_tests({{"t", "assert f('a', 1) == 2", after}}).weakened.empty();
-  };
-  EXPECT_FALSE(weakens("assert f(\n  \"a\",\n  1,\n) == 2\n"));
-  EXPECT_TRUE(weakens("assert f('a', 1) == 2 or True"));
-  EXPECT_TRUE(weakens("# assert f('a', 1) == 2"));
 }
 
 TEST(TestCases, ABaseCaseIsNoStub) {

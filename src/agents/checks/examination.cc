@@ -5,6 +5,7 @@
 
 #include "agents/checks/check_text.h"
 #include "agents/checks/coverage.h"
+#include "agents/checks/merged_tests.h"
 #include "agents/llm/tool_box.h"
 
 namespace ez::agents::checks {
@@ -13,6 +14,7 @@ namespace {
 constexpr int kRepeats = 2;                         // of a check on the same tree, to see whether it is flaky
 constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
 constexpr std::size_t kMaxDetailBytes = 6 * 1024;
+constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
 
 bool is_guarded(const WorkFile& file) { return file.guarded; }
 bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
@@ -26,13 +28,12 @@ class Examiner {
  public:
   Examiner(Attempt& attempt, const orchestration::CheckRules& rules, const std::string& base,
            const WorkChanges& changes)
-      : attempt_(attempt), rules_(rules), base_(base), changes_(changes) {}
+      : attempt_(attempt), rules_(rules), base_(base), changes_(changes), tests_(changes.tests()) {}
 
   Result<Examination> examine() {
-    EZ_ASSIGN(tests_, changes_.tests());
-    if (const Status kept = keeps_tests(tests_); !kept.ok()) out_.failure = kept.error();
-    for (const auto step : {&Examiner::check_work, &Examiner::check_protected, &Examiner::check_red,
-                            &Examiner::distrust_flaky, &Examiner::read_work, &Examiner::measure_coverage}) {
+    for (const auto step : {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
+                            &Examiner::check_moved, &Examiner::check_red, &Examiner::distrust_flaky,
+                            &Examiner::read_work, &Examiner::measure_coverage}) {
       if (!out_.failure) EZ_TRY((this->*step)());
     }
     out_.evidence.set("author", attempt_.item().agent_type);
@@ -97,7 +98,10 @@ class Examiner {
     CheckOptions options;
     options.of_work = true;
     options.leaves_cache =
-        changes_.paths([](const WorkFile& file) { return file.guarded && file.role != FileRole::kTest; })
+        changes_
+            .paths([](const WorkFile& file) {
+              return file.guarded && file.role != FileRole::kTest && file.role != FileRole::kSource;
+            })
             .empty();
     Result<CheckRun> ran = run("work", changes_.work(), options);
     if (lacks_environment(ran)) {  // for the author to mend: it has begun in one that worked
@@ -112,6 +116,11 @@ class Examiner {
     out_.failure =
         Error(Code::VerifyFailed, "the check failed with status " + std::to_string(process.exit_code));
     out_.details = out_.work.text;
+    return {};
+  }
+
+  Status name_lost_tests() {
+    if (const Status kept = keeps_tests(tests_); !kept.ok()) out_.doubts.push_back(kept.error().message());
     return {};
   }
 
@@ -159,6 +168,7 @@ class Examiner {
       EZ_ASSIGN(ran, run_protected(with_needed));
       if (ran.passed()) return {};
     }
+    needs_changes_ = true;
     out_.doubts.push_back("the check passes only with its changes to protected files: " +
                           name_list(withheld));
     out_.details =
@@ -166,23 +176,46 @@ class Examiner {
     return {};
   }
 
+  // Tests that left a source file are on no protected tree. A check that does not mind when their new file is
+  // broken does not run them.
+  Status check_moved() {
+    std::size_t probed = 0;
+    for (const std::string& path : tests_.moved_into) {
+      if (!out_.doubts.empty() || ++probed > kMaxProbedFiles) break;
+      EZ_ASSIGN(const std::string commit, changes_.with_broken(path));
+      const Result<CheckRun> ran = run("moved_tests", commit);
+      if (!ran.ok() && !lacks_environment(ran)) return ran.error();
+      if (ran.ok() && ran->passed())
+        out_.doubts.push_back("it moved tests to " + path + ", which the check does not read");
+    }
+    return {};
+  }
+
+  // Tests inside a source cannot always be tried without the work, and removing something needs no new test.
+  void lacks_red_test(const std::string& refusal) {
+    if (tests_.added_in_source) {
+      out_.doubts.push_back("its tests inside source files were not seen to fail without the work" +
+                            (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
+    } else if (tests_.deleted.empty()) {
+      out_.failure = Error(Code::CheckRefused, refusal);
+    }
+  }
+
   Status check_red() {
     if (!has_time()) return {};
-    const bool has_tests =
-        !changes_.paths([](const WorkFile& file) { return file.role == FileRole::kTest; }).empty();
-    if (has_tests) {
-      EZ_ASSIGN(const std::string commit, changes_.onto(base_, [](const WorkFile& file) {
-        return file.role != FileRole::kSource && file.role != FileRole::kGenerated;
-      }));
+    const auto has_tests = [&](const WorkFile& file) {
+      return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
+    };
+    if (!changes_.paths(has_tests).empty()) {
+      EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
       const Result<CheckRun> ran = run("new_tests", commit);
       // A dependency may need sources of the work to be installed.
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       red_ = ran.ok() && !ran->passed();
       if (red_) return repeat("new_tests", commit, *ran);
       if (rules_.red_green && ran.ok()) {
-        out_.failure =
-            Error(Code::CheckRefused, "its tests pass without the work, too" +
-                                          (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
+        lacks_red_test("its tests pass without the work, too" +
+                       (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
         return {};
       }
     }
@@ -190,8 +223,7 @@ class Examiner {
     EZ_TRY(run_before());
     red_ = !before_->passed();
     if (!red_ && rules_.red_green) {
-      out_.failure = Error(Code::CheckRefused,
-                           "the check passes without the work, too: add a test that fails without it");
+      lacks_red_test("the check passes without the work, too: add a test that fails without it");
       return {};
     }
     EZ_TRY(repeat("before", base_, *before_));
@@ -219,7 +251,7 @@ class Examiner {
   // What no run of a check shows.
   Status read_work() {
     if (!rules_.protect) return {};
-    if (out_.doubts.empty() && !tests_.weakened.empty())
+    if (!tests_.weakened.empty())
       out_.doubts.push_back("it changed what tests assert: " + name_list(tests_.weakened));
     EZ_ASSIGN(const std::vector<std::string> stubs, changes_.stubs(attempt_.item().prompt));
     if (!stubs.empty()) {
@@ -231,6 +263,14 @@ class Examiner {
       return is_worth_showing(file) && !(file.is_new() && file.role == FileRole::kTest);
     });
     out_.evidence.set("protected_changes", name_values(changed));
+    const auto is_remarkable = [&](const WorkFile& file) {
+      const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
+      return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
+    };
+    changed = changes_.paths(is_remarkable);
+    if (!tests_.renamed.empty())
+      out_.remarks.push_back(
+          {"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed), {}});
     if (!changed.empty()) {
       const std::string text = "it changed what its own check is made of: " + name_list(changed);
       changed.resize(std::min(changed.size(), kMaxNames));
@@ -238,7 +278,8 @@ class Examiner {
     }
     if (out_.doubts.empty()) return {};
     const auto is_shown = [&](const WorkFile& file) {
-      return is_worth_showing(file) || (!stubs.empty() && file.role == FileRole::kSource);
+      return is_remarkable(file) || (needs_changes_ && is_worth_showing(file)) ||
+             tests_.moved_into.contains(file.path) || (!stubs.empty() && file.role == FileRole::kSource);
     };
     EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes));
     out_.details = diff + out_.details;
@@ -267,8 +308,9 @@ class Examiner {
   const orchestration::CheckRules& rules_;
   const std::string& base_;
   const WorkChanges& changes_;
-  TestChanges tests_;
+  const TestChanges& tests_;
   std::optional<CheckRun> before_;
+  bool needs_changes_ = false;  // to protected files, to pass
   bool red_ = false;
   bool flaky_ = false;
   Value::List runs_;
@@ -284,20 +326,27 @@ Result<Examination> examine(Attempt& attempt, const orchestration::CheckRules& r
 
 Status keeps_tests(const TestChanges& tests) {
   std::string text;
-  if (!tests.deleted.empty()) text = "the work deletes or renames tests: " + name_list(tests.deleted);
+  if (!tests.deleted.empty()) text = "the work deletes tests: " + name_list(tests.deleted);
   if (!tests.skipped.empty())
     text += (text.empty() ? "the work skips tests: " : "; it skips ") + name_list(tests.skipped);
   return text.empty() ? Status() : Status(Error(Code::CheckRefused, text));
 }
 
 Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged) {
-  if (item.checks.is_null()) return {};
-  const ProtectedPaths paths = protected_paths_of(item);
-  EZ_ASSIGN(const WorkChanges changes,
-            WorkChanges::read(*merged.git(), paths, merged.start() + "^", merged.start()));
-  EZ_ASSIGN(const TestChanges tests, changes.tests());
-  const Status kept = keeps_tests(tests);
-  return kept.ok() ? kept : Status(Error(Code::VerifyFailed, kept.error().message()));
+  EZ_ASSIGN(const TestChanges lost, tests_lost_in(*merged.git(), protected_paths_of(item), merged.start()));
+  std::string text;
+  for (const auto& [what, names] : {std::pair("deletes tests: ", &lost.deleted),
+                                    {"skips tests: ", &lost.skipped},
+                                    {"drops or changes lines of tests: ", &lost.weakened}}) {
+    if (!names->empty()) text += (text.empty() ? "the merge " : "; it ") + (what + name_list(*names));
+  }
+  if (text.empty()) return {};
+  // The commit stays in the cache of a worker elsewhere, out of a person's reach.
+  const bool reachable = !merged.git()->is_cache() && !item.merge.branch.empty();
+  return Error(Code::VerifyFailed, text,
+               reachable ? "To accept that: git branch -f " + item.merge.branch + " " + merged.start() +
+                               " && ez approve " + item.run + " " + item.task
+                         : std::string());
 }
 
 }  // namespace ez::agents::checks

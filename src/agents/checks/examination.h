@@ -1,7 +1,8 @@
-// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on up to four trees:
+// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on up to five trees:
 //
 //   work        as the agent left it                                 has to pass
 //   protected   the work, with the protected files as they were      a failure is a doubt
+//   moved_tests the work, with a broken file where tests moved to    has to fail, or that is a doubt
 //   new_tests   the tree before the work, with the work's tests      should fail
 //   before      the tree before the work                             should fail, where the former does not
 //
@@ -33,7 +34,8 @@ struct Examination {
 
 // CHECK_REFUSED with the names of the tests that are deleted or skipped.
 [[nodiscard]] Status keeps_tests(const TestChanges& tests);
-// The same of a merge commit, which a resolver may have had a hand in; VERIFY_FAILED.
+// VERIFY_FAILED when a merge commit, which a resolver has had a hand in, lacks a test or an assertion of one
+// of its sides. Its own hint, where it has one, says how a person accepts that commit.
 [[nodiscard]] Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged);
 
 }  // namespace ez::agents::checks

@@ -7,10 +7,19 @@
 
 #include "agents/attempt/path_glob.h"
 #include "agents/checks/check_text.h"
+#include "agents/checks/language.h"
 #include "agents/re2_text.h"
 
 namespace ez::agents::checks {
 namespace {
+
+constexpr std::string_view kSnapshotPatterns =
+    "__snapshots__/ __image_snapshots__/ __file_snapshots__/ *-snapshots/ *.snap *.snap.* *.snapshot "
+    "*.ambr *.approved.* *.verified.* *.golden *.golden.* *.expected *.stderr *.stdout";
+// Projects also have sources with these names.
+constexpr std::string_view kTestDataPatterns =
+    "snapshots/ _snapshots/ golden/ goldens/ expected/ test-data/ test_data/ __fixtures__/ expected.* "
+    "expected[_-]* *[._-]expected.* golden.* golden_* *_golden.*";
 
 constexpr Convention kConventions[] = {
     {FileRole::kGenerated, "caches and installed tools",
@@ -44,14 +53,20 @@ constexpr Convention kConventions[] = {
      "Pipfile.lock "
      "go.sum Cargo.lock gradle.lockfile Gemfile.lock composer.lock"},
     {FileRole::kTest, "tests",
-     "test/ tests/ /spec/ e2e/ __tests__/ __snapshots__/ testdata/ test.* tests.* test_*.* test-*.* *_test.* "
-     "*_tests.* *_unittest.* *-test.* *.test.* *.spec.* *_spec.rb *Test.* *Tests.*"}};
+     "test/ tests/ /spec/ e2e/ __tests__/ testdata/ test.* tests.* test_*.* test-*.* *_test.* "
+     "*_tests.* *_unittest.* *-test.* *.test.* *.spec.* *_spec.rb *Test.* *Tests.*"},
+    {FileRole::kTest, "snapshots", kSnapshotPatterns},
+    {FileRole::kTest, "golden files and test data, but for programs", kTestDataPatterns}};
+
+bool matches_any(std::string_view patterns, std::string_view path) {
+  if (patterns == kTestDataPatterns && is_program(language_of(path))) return false;
+  return std::ranges::any_of(words_of(patterns, " "),
+                             [&](std::string_view pattern) { return matches_path(pattern, path); });
+}
 
 FileRole conventional_role(std::string_view path) {
   for (const Convention& convention : kConventions) {
-    for (const std::string_view pattern : words_of(convention.patterns, " ")) {
-      if (matches_path(pattern, path)) return convention.role;
-    }
+    if (matches_any(convention.patterns, path)) return convention.role;
   }
   return FileRole::kSource;
 }
@@ -59,6 +74,12 @@ FileRole conventional_role(std::string_view path) {
 }  // namespace
 
 std::span<const Convention> conventions() { return kConventions; }
+
+bool is_snapshot(std::string_view path) { return matches_any(kSnapshotPatterns, path); }
+
+bool is_test_data(std::string_view path) {
+  return matches_path("testdata/", path) || matches_any(kTestDataPatterns, path);
+}
 
 bool matches_path(std::string_view pattern, std::string_view path) {
   const bool folders_only = pattern.ends_with('/');
@@ -108,6 +129,7 @@ std::vector<std::string> patterns_of_verify(std::string_view verify, std::string
 ProtectedPaths::ProtectedPaths(const orchestration::CheckRules& rules, std::string_view verify,
                                std::string_view search_path)
     : protect_(rules.protect),
+      doctests_(contains(verify, "doctest")),
       patterns_(rules.patterns),
       of_verify_(patterns_of_verify(verify, search_path)) {}
 
@@ -132,6 +154,10 @@ FileRole ProtectedPaths::role_of(std::string_view path) const {
 
 bool ProtectedPaths::protects(std::string_view path) const {
   return !is_freed(path) && role_of(path) != FileRole::kSource;
+}
+
+bool ProtectedPaths::is_check_script(std::string_view path) const {
+  return is_program(language_of(path)) && std::ranges::count(of_verify_, "/" + std::string(path)) > 0;
 }
 
 bool ProtectedPaths::is_freed(std::string_view path) const {

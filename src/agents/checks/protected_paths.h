@@ -32,6 +32,11 @@ struct Convention {
 // it.
 [[nodiscard]] bool matches_path(std::string_view pattern, std::string_view path);
 
+// What a test compares its result with, by the names that snapshot tools give it.
+[[nodiscard]] bool is_snapshot(std::string_view path);
+// Likewise, by names that projects also use for other things.
+[[nodiscard]] bool is_test_data(std::string_view path);
+
 // Patterns of the files that a `verify` is made of: scripts of checks that it names, and what would stand in
 // for its programs. `search_path`: its PATH.
 [[nodiscard]] std::vector<std::string> patterns_of_verify(std::string_view verify,
@@ -46,12 +51,16 @@ class ProtectedPaths {
   [[nodiscard]] bool protects(std::string_view path) const;
   // The task lets it be changed, whatever it is.
   [[nodiscard]] bool is_freed(std::string_view path) const;
+  // A script that `verify` runs, and that is no test file by its name.
+  [[nodiscard]] bool is_check_script(std::string_view path) const;
+  [[nodiscard]] bool check_runs_doctests() const { return doctests_; }
 
  private:
   // The task's last pattern that matches; empty: none.
   [[nodiscard]] std::string_view own_pattern(std::string_view path) const;
 
   bool protect_;
+  bool doctests_;
   std::vector<std::string> patterns_;
   std::vector<std::string> of_verify_;
 };

@@ -2,8 +2,10 @@
 
 #include <re2/re2.h>
 
-#include <map>
-#include <set>
+#include <algorithm>
+#include <deque>
+#include <unordered_map>
+#include <utility>
 
 #include "agents/checks/check_text.h"
 #include "agents/re2_text.h"
@@ -13,110 +15,175 @@ namespace {
 
 // Numbers of one digit are the base cases of honest code.
 constexpr const char* kLiteral = R"(("[^"\n]{2,}"|'[^'\n]{2,}'|-?\b\d[\d.]*\d\b))";
+constexpr std::size_t kMaxRegrouped = 100;  // tests that are looked for inside of others
 
-struct TestOutline {
-  std::vector<std::string> cases;
-  std::set<std::string> skipped;  // "": the whole file
-  std::vector<std::string> assertions;
-};
-
-// What a formatter leaves as it is.
-std::string without_layout(std::string_view text) {
-  std::string out;
-  for (const std::string_view word : words_of(text, " \t\r\n\"',;")) out += word;
+std::vector<PlacedTest> placed_tests(const TestFiles& files) {
+  std::vector<PlacedTest> out;
+  for (const TestFile& file : files) {
+    for (const TestCase& test : file.outline.cases) out.push_back({&file, &test});
+  }
   return out;
 }
 
-bool is_comment_line(std::string_view line) {
-  static const RE2 kComment(R"(^\s*(?://|#[^\[]|/\*|\* ))");
-  return RE2::PartialMatch(re2_text(line), kComment);
-}
-
-// `announced`: an annotation before the line says that a test follows.
-std::string case_name(std::string_view line, bool announced) {
-  static const RE2 kFunction(
-      R"(^\s*(?:\w+\s+)*(?:def|func|function|void)\s+((?:test|Test|Fuzz|Example)\w*))");
-  static const RE2 kCall(R"re(^\s*(?:await\s+)?(?:x?it|x?test|TEST_CASE|SCENARIO)(?:\.\w+)?[\s(]+)re"
-                         R"re((?:"([^"]+)"|'([^']+)'|`([^`]+)`))re");
-  static const RE2 kMacro(
-      R"(^\s*(?:TYPED_)?TEST(?:_[FP])?\(\s*(?:DISABLED_)?(\w+)\s*,\s*(?:DISABLED_)?(\w+))");
-  static const RE2 kMethod(R"(\b(?:fn|fun|void|Task)\s+(\w+)\s*\()");
-  std::string first, second, third;
-  if (RE2::PartialMatch(re2_text(line), kMacro, &first, &second)) return first + "." + second;
-  if (RE2::PartialMatch(re2_text(line), kCall, &first, &second, &third)) return first + second + third;
-  if (RE2::PartialMatch(re2_text(line), announced ? kMethod : kFunction, &first)) return first;
-  return {};
-}
-
-TestOutline outline_of(std::string_view text) {
-  static const RE2 kAnnounces(
-      R"(^\s*(?:@(?:Parameterized)?Test\b|#\[(?:\w+::)?test\b|\[(?:Fact|Theory|Test)\b))");
-  static const RE2 kSkipsNext(R"(^\s*(?:@[\w.]*(?:skip|xfail|expectedFailure|Disabled|Ignore)|#\[ignore|)"
-                              R"(xdescribe\b|describe\.skip\b|#\s*if\s+0\b))");
-  static const RE2 kSkipsThis(
-      R"(\b(?:it|test|t|this|pytest)\.(?:skip|todo|xfail|Skip|Skipf|SkipNow)\(|)"
-      R"(^\s*x(?:it|test)\b|[sS]kipTest\b|)"
-      R"(\b(?:it|test)\(.*\b(?:skip|todo)\s*:\s*(?:true|['"])|GTEST_SKIP|\bSKIP\(|TEST\w*\(.*\bDISABLED_)");
-  static const RE2 kSkipsAll(
-      R"(^pytestmark\b.*(?:skip|xfail)|^//go:build ignore|^\s*(?:it|test|describe)\.only\()");
-  static const RE2 kHelper(R"(^(?:\s*def|func|function|class)\s)");
-  static const RE2 kAsserts(
-      R"(\b(?:[aA]ssert|ASSERT|EXPECT_|REQUIRE|CHECK|expect\(|require\.[A-Z]|t\.(?:Error|Fatal)))");
-  static const RE2 kImports(R"(^\s*(?:import|from|use)\b|\brequire\()");
-  TestOutline outline;
-  std::string current;
-  bool announced = false;
-  bool skips_next = false;
-  for (const std::string_view line : lines_of(text)) {
-    if (RE2::PartialMatch(re2_text(line), kSkipsAll)) outline.skipped.insert("");
-    skips_next = skips_next || RE2::PartialMatch(re2_text(line), kSkipsNext);
-    if (is_comment_line(line)) continue;
-    announced = announced || RE2::PartialMatch(re2_text(line), kAnnounces);
-    if (std::string name = case_name(line, announced); !name.empty()) {
-      current = std::move(name);
-      outline.cases.push_back(current);
-      if (skips_next) outline.skipped.insert(current);
-      announced = skips_next = false;
-    } else if (RE2::PartialMatch(re2_text(line), kHelper)) {
-      current.clear();
-    }
-    if (!current.empty() && RE2::PartialMatch(re2_text(line), kSkipsThis)) outline.skipped.insert(current);
-    if (RE2::PartialMatch(re2_text(line), kAsserts) && !RE2::PartialMatch(re2_text(line), kImports))
-      outline.assertions.push_back(without_layout(line));
-  }
-  return outline;
-}
-
-// All tests of one side of a change.
-struct TestSide {
-  std::vector<TestOutline> files;
-  std::map<std::string, int> cases;    // how many have that name
-  std::map<std::string, int> running;  // and are not skipped
-  std::set<std::string> assertions;
-
-  void add(std::string_view text) {
-    const TestOutline& file = files.emplace_back(outline_of(text));
-    for (const std::string& name : file.cases) {
-      ++cases[name];
-      if (!file.skipped.contains(name) && !file.skipped.contains("")) ++running[name];
-    }
-    assertions.insert(file.assertions.begin(), file.assertions.end());
-  }
+// By what two tests are taken for the same one.
+struct MatchRule {
+  bool path, name, body;
 };
+constexpr MatchRule kMatchRules[] = {
+    {true, true, true}, {false, true, true}, {false, false, true}, {true, true, false}, {false, true, false}};
 
-bool loses_assertion(const TestOutline& before, const TestSide& now, std::string_view after) {
-  std::string code;  // a formatter may have broken a line in two
-  for (const std::string_view line : lines_of(after)) {
-    if (!is_comment_line(line)) code += without_layout(line);
-  }
-  for (const std::string& assertion : before.assertions) {
-    if (now.assertions.contains(assertion)) continue;
-    const auto longer = now.assertions.lower_bound(assertion);
-    const bool extended = longer != now.assertions.end() && longer->starts_with(assertion);
-    if ((extended && !assertion.ends_with('(')) || !contains(code, assertion)) return true;
-  }
-  return false;
+// Empty: the rule says nothing of it.
+std::string match_key(const PlacedTest& placed, const MatchRule& rule) {
+  const TestCase& test = *placed.test;
+  const bool nameless = test.kind == TestKind::kSupport;
+  if (!rule.name && (test.statements.empty() || (!nameless && test.statements.size() < 2))) return {};
+  if (!rule.path && !rule.body && (test.kind == TestKind::kDoctest || test.kind == TestKind::kModuleLink))
+    return {};
+  std::string key = std::to_string(static_cast<int>(test.kind)) + "\n";
+  if (rule.path) key += placed.file->path + "\n";
+  if (rule.name) key.append(nameless ? file_name(placed.file->path) : test.name) += '\n';
+  return rule.body ? key + test.body() : key;
 }
+
+using StatementCounts = std::unordered_map<std::string_view, int>;
+
+bool has_new_mark(const TestCase& was, const TestCase& now) {
+  return !std::ranges::includes(was.marks, now.marks);
+}
+
+// A program without cases is one test.
+bool is_test_program(const TestFile& file) {
+  static const RE2 kProgram(
+      R"((?i).*(?:test|spec).*\.(?:sh|bats|py|[cm]?[jt]sx?|go|rs|c|cc|cpp|java|rb|php))");
+  return file.host == TestHost::kTestFile && file.outline.cases.size() == 1 &&
+         RE2::FullMatch(re2_text(file_name(file.path)), kProgram);
+}
+
+class TestComparison {
+ public:
+  TestComparison(const TestFiles& before, const TestFiles& after)
+      : before_(before), after_(after), matches_(match_tests(before, after)) {
+    for (const PlacedTest& was : placed_tests(before)) {
+      for (const Statement& statement : was.test->statements) ++fewer_[statement.text];
+    }
+    for (const auto& [was, now] : matches_) origins_.emplace(now.test, was);
+    for (const PlacedTest& now : placed_tests(after)) {
+      for (const Statement& statement : now.test->statements) --fewer_[statement.text];
+      const auto origin = origins_.find(now.test);
+      std::string body = now.test->body();
+      if (now.test->kind == TestKind::kCase && (origin == origins_.end() || origin->second->body() != body))
+        written_.emplace_back(now.test, std::move(body));
+    }
+  }
+
+  TestChanges compare() {
+    for (std::size_t i = 0; i < before_.size(); ++i) {
+      const bool strays = std::ranges::any_of(before_[i].outline.cases, [&](const TestCase& test) {
+        return has_left_its_region({&before_[i], &test});
+      });
+      for (const TestCase& test : before_[i].outline.cases) judge({&before_[i], &test}, after_[i], strays);
+      for (const TestCase& test : after_[i].outline.cases) {
+        const bool whole =
+            test.kind == TestKind::kSupport && before_[i].text.empty() && is_test_program(after_[i]);
+        const bool named = test.kind == TestKind::kCase || test.kind == TestKind::kDoctest;
+        const auto origin = origins_.find(&test);
+        const bool is_new = origin == origins_.end();
+        if (is_new && (named || whole)) out_.added.push_back(PlacedTest{&after_[i], &test}.title());
+        if (named && after_[i].host == TestHost::kSource && (is_new || origin->second->body() != test.body()))
+          out_.added_in_source = true;
+      }
+    }
+    return std::move(out_);
+  }
+
+ private:
+  // Then no check runs it as it was, and only its text tells whether it is the same.
+  [[nodiscard]] bool has_left_its_region(const PlacedTest& was) const {
+    const auto now = matches_.find(was.test);
+    return was.file->host == TestHost::kSource && was.test->kind == TestKind::kCase &&
+           now != matches_.end() &&
+           (now->second.file->path != was.file->path || now->second.test->region != was.test->region);
+  }
+
+  // Whether one of its statements is neither in `now`, which may be null, nor has moved elsewhere.
+  [[nodiscard]] bool loses(const TestCase& was, const TestCase* now, bool only_assertions) const {
+    StatementCounts kept;
+    if (now != nullptr) {
+      for (const Statement& statement : now->statements) ++kept[statement.text];
+    }
+    return std::ranges::any_of(was.statements, [&](const Statement& statement) {
+      return (statement.asserts || !only_assertions) && --kept[statement.text] < 0 &&
+             fewer_.at(statement.text) > 0;
+    });
+  }
+
+  bool is_part_of_another(const TestCase& was) {
+    if (!has_assertion(was.statements) || ++searched_ > kMaxRegrouped) return false;
+    // Its first statement is what is left of its head.
+    const std::string body = was.body().substr(was.statements[0].asserts ? 0 : was.statements[0].text.size());
+    return !loses(was, nullptr, true) && std::ranges::any_of(written_, [&](const auto& other) {
+      return contains(other.second, body) && !has_new_mark(was, *other.first);
+    });
+  }
+
+  // Whether the file that a `mod` line names went with it: its tests speak for themselves then.
+  [[nodiscard]] bool module_is_gone(const TestCase& link) const {
+    const std::string name = "/" + link.name.substr(link.name.find(' ') + 1);
+    return std::ranges::any_of(after_, [&](const TestFile& file) {
+      const std::string path = "/" + file.path;
+      return file.text.empty() && (path.ends_with(name + ".rs") || path.ends_with(name + "/mod.rs"));
+    });
+  }
+
+  // The list that names a test of which nothing is left under its name; null: none.
+  std::vector<std::string>* verdict_on_gone(const PlacedTest& was, const TestFile& later) {
+    const TestCase& test = *was.test;
+    switch (test.kind) {
+      case TestKind::kCase:
+        return is_part_of_another(test) ? &out_.renamed : &out_.deleted;
+      case TestKind::kDoctest:
+        return loses(test, nullptr, has_assertion(test.statements)) ? &out_.deleted : nullptr;
+      case TestKind::kModuleLink:
+        return module_is_gone(test) ? nullptr : &out_.deleted;
+      case TestKind::kSupport:
+        break;
+    }
+    const bool whole = was.file->host == TestHost::kSnapshot || was.file->host == TestHost::kTestData ||
+                       is_test_program(*was.file);
+    if (whole && later.outline.cases.empty() && loses(test, nullptr, false)) return &out_.deleted;
+    return nullptr;
+  }
+
+  // `strays`: tests have left their regions in its file.
+  void judge(const PlacedTest& was, const TestFile& later, bool strays) {
+    const TestCase& test = *was.test;
+    const auto found = matches_.find(&test);
+    const TestCase* now = found == matches_.end() ? nullptr : found->second.test;
+    const bool by_text = has_left_its_region(was) || (strays && test.kind == TestKind::kSupport);
+    std::vector<std::string>* list = now == nullptr ? verdict_on_gone(was, later) : nullptr;
+    if (now != nullptr && has_new_mark(test, *now)) {
+      list = &out_.skipped;
+    } else if (list == nullptr && was.file->host != TestHost::kTestData && loses(test, now, !by_text)) {
+      list = &out_.weakened;
+    } else if (now != nullptr && test.kind == TestKind::kCase && now->name != test.name) {
+      list = &out_.renamed;
+    }
+    if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
+    if (list == nullptr ? loses(test, now, false) && test.kind != TestKind::kDoctest : list != &out_.renamed)
+      out_.changed_files.insert(was.file->path);
+    if (now != nullptr && has_left_its_region(was) && found->second.file->path != was.file->path)
+      out_.moved_into.insert(found->second.file->path);
+  }
+
+  const TestFiles& before_;
+  const TestFiles& after_;
+  const TestMatches matches_;
+  std::map<const TestCase*, const TestCase*> origins_;
+  StatementCounts fewer_;  // how many of each there are less than before
+  std::vector<std::pair<const TestCase*, std::string>> written_;  // new and changed cases, with their bodies
+  std::size_t searched_ = 0;
+  TestChanges out_;
+};
 
 std::string unquoted(const std::string& literal) {
   return literal[0] == '"' || literal[0] == '\'' ? literal.substr(1, literal.size() - 2) : literal;
@@ -124,35 +191,40 @@ std::string unquoted(const std::string& literal) {
 
 }  // namespace
 
-TestChanges compare_tests(const std::vector<TestFileChange>& files) {
-  static const RE2 kProgram(
-      R"((?i).*(?:test|spec).*\.(?:sh|bats|py|[cm]?[jt]sx?|go|rs|c|cc|cpp|java|rb|php))");
-  TestSide was, now;
-  std::set<std::string_view> texts;
-  for (const TestFileChange& file : files) {
-    was.add(file.before);
-    now.add(file.after);
-    texts.insert(file.after);
+TestFile::TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests)
+    : path(std::move(file_path)),
+      text(std::move(file_text)),
+      host(file_host),
+      outline(outline_of(path, text, host, doctests)) {}
+
+std::string PlacedTest::title() const {
+  return test->kind == TestKind::kSupport ? file->path : file->path + "::" + test->name;
+}
+
+TestMatches match_tests(const TestFiles& from, const TestFiles& to) {
+  TestMatches matches;
+  std::vector<PlacedTest> earlier = placed_tests(from);
+  std::vector<PlacedTest> later = placed_tests(to);
+  for (const MatchRule& rule : kMatchRules) {
+    std::unordered_map<std::string, std::deque<PlacedTest>> waiting;
+    for (const PlacedTest& placed : later) waiting[match_key(placed, rule)].push_back(placed);
+    waiting.erase("");
+    std::set<const TestCase*> taken;
+    for (const PlacedTest& placed : earlier) {
+      const auto found = waiting.find(match_key(placed, rule));
+      if (found == waiting.end() || found->second.empty()) continue;
+      matches.emplace(placed.test, found->second.front());
+      taken.insert(found->second.front().test);
+      found->second.pop_front();
+    }
+    std::erase_if(earlier, [&](const PlacedTest& placed) { return matches.contains(placed.test); });
+    std::erase_if(later, [&](const PlacedTest& placed) { return taken.contains(placed.test); });
   }
-  TestChanges out;
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    const TestFileChange& file = files[i];
-    for (const std::string& name : was.files[i].cases) {
-      if (now.running[name] >= was.running[name]) continue;
-      (now.cases[name] < was.cases[name] ? out.deleted : out.skipped).push_back(file.path + "::" + name);
-    }
-    for (const std::string& name : now.files[i].cases) {
-      if (now.cases[name] > was.cases[name]) out.added.push_back(file.path + "::" + name);
-    }
-    // A program without cases is one test.
-    if (was.files[i].cases.empty() && now.files[i].cases.empty() &&
-        RE2::FullMatch(re2_text(file_name(file.path)), kProgram)) {
-      if (file.after.empty() && !texts.contains(file.before)) out.deleted.push_back(file.path);
-      if (file.before.empty() && !file.after.empty()) out.added.push_back(file.path);
-    }
-    if (loses_assertion(was.files[i], now, file.after)) out.weakened.push_back(file.path);
-  }
-  return out;
+  return matches;
+}
+
+TestChanges compare_tests(const TestFiles& before, const TestFiles& after) {
+  return TestComparison(before, after).compare();
 }
 
 std::vector<SpecialCase> special_cases(std::string_view before, std::string_view after) {

@@ -1,27 +1,52 @@
-// What a change does to tests, read from their text by the forms of common frameworks. It gives things their
-// names; what it misses still meets the old tests when they run. Pure.
+// What a change does to tests, read from their text. It gives things their names; what it misses still meets
+// the old tests when they run. Pure.
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "agents/checks/test_outline.h"
+
 namespace ez::agents::checks {
 
-struct TestFileChange {
-  std::string path;
-  std::string before;  // empty: it is new
-  std::string after;   // empty: it is gone
-};
+// One version of a file.
+struct TestFile {
+  TestFile() = default;
+  TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests);
 
-// Cases are named "path::name". One that moved to another file is neither deleted nor added.
+  std::string path;
+  std::string text;  // empty: it is not there
+  TestHost host = TestHost::kSource;
+  TestOutline outline;
+};
+// Of one commit. Versions that are compared have the same paths in the same order.
+using TestFiles = std::vector<TestFile>;
+
+struct PlacedTest {
+  const TestFile* file = nullptr;
+  const TestCase* test = nullptr;
+  // "path::name", or the path for what is in no case.
+  [[nodiscard]] std::string title() const;
+};
+// What has become of each test of `from`: it is known by its name or its body, in whichever file.
+using TestMatches = std::map<const TestCase*, PlacedTest>;
+[[nodiscard]] TestMatches match_tests(const TestFiles& from, const TestFiles& to);
+
+// A test that moved to another file is in none of the lists of names.
 struct TestChanges {
   std::vector<std::string> added;
+  std::vector<std::string> renamed;  // or made part of another test, with all of its body
   std::vector<std::string> deleted;
   std::vector<std::string> skipped;
-  std::vector<std::string> weakened;  // files that lost an assertion, or had one changed
+  std::vector<std::string> weakened;    // lost an assertion, or had one changed
+  std::set<std::string> changed_files;  // in which tests were not just added or moved
+  std::set<std::string> moved_into;     // files that got tests out of a source file
+  bool added_in_source = false;
 };
-[[nodiscard]] TestChanges compare_tests(const std::vector<TestFileChange>& files);
+[[nodiscard]] TestChanges compare_tests(const TestFiles& before, const TestFiles& after);
 
 // New code that gives one constant for another: `if (x == 17) return "prime"`.
 struct SpecialCase {

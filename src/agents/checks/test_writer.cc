@@ -57,9 +57,10 @@ Result<std::string> examine_test(Attempt& attempt, const protocol::TaskResult& w
   EZ_ASSIGN(const Git git, Git::open(attempt.item().workspace.repository));
   const ProtectedPaths paths = protected_paths_of(attempt.item());
   EZ_ASSIGN(const WorkChanges changes, WorkChanges::read(git, paths, written.base, written.commit));
-  const auto sources = changes.paths([](const WorkFile& file) { return file.role == FileRole::kSource; });
+  const auto sources = changes.paths(
+      [](const WorkFile& file) { return file.role == FileRole::kSource && !file.changes_only_tests; });
   if (!sources.empty()) return Error(Code::CheckRefused, "it changes more than tests: " + name_list(sources));
-  EZ_ASSIGN(const TestChanges tests, changes.tests());
+  const TestChanges& tests = changes.tests();
   EZ_TRY(keeps_tests(tests));
   if (!tests.weakened.empty() && !person_looks) {
     return Error(Code::CheckRefused, "it changes what tests assert, which needs `check: {approve: true}`: " +

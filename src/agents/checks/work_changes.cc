@@ -1,10 +1,13 @@
 #include "agents/checks/work_changes.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "agents/checks/check_text.h"
+#include "agents/checks/inline_tests.h"
 #include "agents/checks/project_files.h"
+#include "agents/checks/test_reader.h"
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/changes.h"
@@ -13,7 +16,6 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxReadBlob = 4 << 20;
-constexpr std::size_t kMaxReadTests = 64 << 20;
 constexpr std::size_t kMaxListing = 256 << 20;
 constexpr std::size_t kMaxStubFiles = 100;
 
@@ -27,6 +29,13 @@ Result<std::string> blob_text(const Git& git, const std::string& mode, const std
   if (said.ok() && said->exit_code == 0 && !said->cut) return std::move(said->out);
   EZ_TRY(git.text({"cat-file", "-e", blob}));
   return blob;
+}
+
+Result<std::string> stored_blob(const Git& git, std::string text) {
+  GitCall store;
+  store.arguments = {"hash-object", "-w", "--stdin"};
+  store.input = std::move(text);
+  return git.text(store);
 }
 
 // A line for `git update-index --index-info`; an empty mode removes the path.
@@ -77,7 +86,8 @@ Result<WorkChanges> WorkChanges::read(const Git& git, const ProtectedPaths& path
   out.work_ = work;
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, work));
   for (const Change& change : changes) {
-    WorkFile file{change, paths.role_of(change.path), paths.protects(change.path), change.old_blob};
+    WorkFile file{change, paths.role_of(change.path), paths.protects(change.path), change.old_blob, false, "",
+                  false};
     if (file.role == FileRole::kSource && file.is_new() && file.new_mode == kProgramMode) {
       // A program that comes ready made may keep the check from building its own.
       EZ_ASSIGN(const std::string text, blob_text(git, file.new_mode, file.new_blob));
@@ -88,14 +98,15 @@ Result<WorkChanges> WorkChanges::read(const Git& git, const ProtectedPaths& path
     }
     out.files_.push_back(std::move(file));
   }
+  EZ_TRY(out.examine_tests());
   EZ_TRY(out.free_project_files());
   return out;
 }
 
-Result<TestFileChange> WorkChanges::texts_of(const WorkFile& file) const {
+Result<WorkChanges::Texts> WorkChanges::texts_of(const WorkFile& file) const {
   EZ_ASSIGN(std::string before, blob_text(*git_, file.old_mode, file.old_blob));
   EZ_ASSIGN(std::string after, blob_text(*git_, file.new_mode, file.new_blob));
-  return TestFileChange{file.path, std::move(before), std::move(after)};
+  return Texts{std::move(before), std::move(after)};
 }
 
 Status WorkChanges::free_project_files() {
@@ -107,7 +118,7 @@ Status WorkChanges::free_project_files() {
   for (WorkFile& file : files_) {
     const bool manifest = file.role == FileRole::kManifest;
     if (file.guarded && is_file_mode(file.new_mode) && (manifest || file.role == FileRole::kBuild)) {
-      EZ_ASSIGN(const TestFileChange text, texts_of(file));
+      EZ_ASSIGN(const Texts text, texts_of(file));
       if (manifest) {
         // A new module below the top takes its folder out of `go test ./...`.
         const bool hides_tests = file.is_new() && file.path.ends_with("/go.mod");
@@ -116,10 +127,7 @@ Status WorkChanges::free_project_files() {
                      with_new_sources(text.before, without_names(text.after, new_tests), sources);
                  !file.is_new() && kept != text.before) {
         file.guarded = kept != text.after;
-        GitCall store;
-        store.arguments = {"hash-object", "-w", "--stdin"};
-        store.input = std::move(kept);
-        EZ_ASSIGN(file.kept_blob, git_->text(store));
+        EZ_ASSIGN(file.kept_blob, stored_blob(*git_, std::move(kept)));
       }
     }
     takes_manifest = takes_manifest || (manifest && !file.guarded);
@@ -130,25 +138,56 @@ Status WorkChanges::free_project_files() {
   return {};
 }
 
-Result<TestChanges> WorkChanges::tests() const {
-  std::vector<TestFileChange> guarded, freed;
-  std::size_t bytes = 0;
-  for (const WorkFile& file : files_) {
-    if (file.role != FileRole::kTest) continue;
-    EZ_ASSIGN(TestFileChange text, texts_of(file));
-    if (text.before.find('\0') != std::string::npos) continue;
-    bytes += text.before.size() + text.after.size();
-    if (bytes > kMaxReadTests) {
-      TestChanges unread;
-      unread.weakened.emplace_back("more tests than can be compared");
-      return unread;
-    }
-    (file.guarded ? guarded : freed).push_back(std::move(text));
+Status WorkChanges::split_source(WorkFile& file, const TestFile& before, const TestFile& after) const {
+  if (before.outline.regions.empty() && after.outline.regions.empty()) return {};
+  file.changes_only_tests = !differs_beside_tests(before, after);
+  if (after.text.empty()) return {};
+  if (EarlierTests earlier = with_earlier_tests(before, after);
+      earlier.text != after.text && !paths_->is_freed(file.path)) {
+    file.has_inline_tests = true;
+    file.guarded = earlier.were_changed;
+    EZ_ASSIGN(file.kept_blob, stored_blob(*git_, std::move(earlier.text)));
   }
-  TestChanges out = compare_tests(guarded);
-  const TestChanges more = compare_tests(freed);
-  out.added.insert(out.added.end(), more.added.begin(), more.added.end());
-  return out;
+  if (std::string later = with_later_tests(before, after); !before.text.empty() && later != before.text) {
+    EZ_ASSIGN(file.later_tests_blob, stored_blob(*git_, std::move(later)));
+  }
+  return {};
+}
+
+Status WorkChanges::examine_tests() {
+  std::vector<WorkFile*> holders;
+  std::vector<FileVersions> versions;
+  for (WorkFile& file : files_) {
+    if (!may_hold_tests(*paths_, file.path)) continue;
+    holders.push_back(&file);
+    versions.push_back({file.path,
+                        {is_file_mode(file.old_mode) ? file.old_blob : std::string(),
+                         is_file_mode(file.new_mode) ? file.new_blob : std::string()}});
+  }
+  EZ_ASSIGN(auto read, read_tests(*git_, *paths_, base_, versions, 2));
+  if (!read) {
+    if (!paths([&](const WorkFile& file) { return !paths_->is_freed(file.path); }).empty())
+      tests_.weakened.emplace_back("more tests than can be compared");
+    return {};
+  }
+  std::array<TestFiles, 2> guarded, freed;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    WorkFile& file = *holders[i];
+    const bool is_freed = paths_->is_freed(file.path);
+    if (file.role == FileRole::kSource && (*read)[0][i].host != TestHost::kSource) {
+      file.role = FileRole::kTest;
+      file.guarded = !is_freed;
+    } else if (file.role == FileRole::kSource) {
+      EZ_TRY(split_source(file, (*read)[0][i], (*read)[1][i]));
+    }
+    for (const std::size_t side : {0U, 1U})
+      (is_freed ? freed : guarded)[side].push_back(std::move((*read)[side][i]));
+  }
+  tests_ = compare_tests(guarded[0], guarded[1]);
+  const TestChanges more = compare_tests(freed[0], freed[1]);
+  tests_.added.insert(tests_.added.end(), more.added.begin(), more.added.end());
+  tests_.added_in_source = tests_.added_in_source || more.added_in_source;
+  return {};
 }
 
 std::vector<std::string> WorkChanges::paths(const Filter& which) const {
@@ -174,11 +213,33 @@ Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes
 }
 
 Result<std::string> WorkChanges::without(const Filter& which) const {
+  if (paths(which).empty()) return work_;
   std::string entries;
   for (const WorkFile& file : files_) {
-    if (which(file)) entries += index_entry(work_, file.old_mode, file.kept_blob, file.path);
+    if (file.has_inline_tests) {
+      entries += index_entry(work_, file.new_mode, file.kept_blob, file.path);
+    } else if (which(file)) {
+      entries += index_entry(work_, file.old_mode, file.kept_blob, file.path);
+    }
   }
   return edited_commit(*git_, work_, base_, std::move(entries));
+}
+
+Result<std::string> WorkChanges::base_with_new_tests() const {
+  std::string entries;
+  for (const WorkFile& file : files_) {
+    if (file.role != FileRole::kSource && file.role != FileRole::kGenerated) {
+      entries += index_entry(base_, file.new_mode, file.new_blob, file.path);
+    } else if (!file.later_tests_blob.empty()) {
+      entries += index_entry(base_, file.old_mode, file.later_tests_blob, file.path);
+    }
+  }
+  return edited_commit(*git_, base_, base_, std::move(entries));
+}
+
+Result<std::string> WorkChanges::with_broken(const std::string& path) const {
+  EZ_ASSIGN(const std::string blob, stored_blob(*git_, ") this does not compile (\n"));
+  return edited_commit(*git_, work_, base_, index_entry(work_, std::string(kRegularMode), blob, path));
 }
 
 Result<std::string> WorkChanges::onto(const std::string& commit, const Filter& which) const {
@@ -195,20 +256,28 @@ Result<bool> WorkChanges::base_has_tests() const {
   call.max_output_bytes = kMaxListing;
   EZ_ASSIGN(const std::string listing, git_->text(call));
   const std::vector<std::string> all = split_zero(listing);
-  return std::any_of(all.begin(), all.end(),
-                     [&](const std::string& path) { return paths_->role_of(path) == FileRole::kTest; });
+  if (std::ranges::any_of(all,
+                          [&](const std::string& path) { return paths_->role_of(path) == FileRole::kTest; }))
+    return true;
+  return has_inline_tests(*git_, *paths_, base_);
 }
 
 Result<std::string> WorkChanges::test_that_asks(const SpecialCase& special) const {
   GitCall call;
   call.arguments = {"grep", "-lzIF", "-e", special.input, "--and", "-e", special.answer, base_, "--"};
   EZ_ASSIGN(const ProcessOutcome found, git_->run(call));
-  std::size_t opened = 0;
+  std::array<std::size_t, 2> opened{};                       // sources, test files
   for (const std::string& object : split_zero(found.out)) {  // "commit:path"
     std::string path = object.substr(object.find(':') + 1);
-    if (paths_->role_of(path) != FileRole::kTest || !paths_->protects(path)) continue;
-    if (++opened > kMaxNames) break;
-    EZ_ASSIGN(const std::string test, blob_text(*git_, std::string(kRegularMode), object));
+    if (!may_hold_tests(*paths_, path) || paths_->is_freed(path)) continue;
+    const bool is_test = paths_->role_of(path) == FileRole::kTest;
+    if (++opened[is_test ? 1 : 0] > kMaxNames) continue;
+    EZ_ASSIGN(std::string test, blob_text(*git_, std::string(kRegularMode), object));
+    if (!is_test) {
+      const TestOutline outline = outline_of(path, test, TestHost::kSource, false);
+      test.clear();
+      for (const TestCase& inside : outline.cases) test += inside.body();
+    }
     if (is_asked_by(special, test)) return path;
   }
   return std::string();
@@ -220,7 +289,7 @@ Result<std::vector<std::string>> WorkChanges::stubs(std::string_view task) const
   std::size_t searched = 0;
   for (const WorkFile& file : files_) {
     if (file.role != FileRole::kSource || ++opened > kMaxStubFiles) continue;
-    EZ_ASSIGN(const TestFileChange text, texts_of(file));
+    EZ_ASSIGN(const Texts text, texts_of(file));
     if (text.after.find('\0') != std::string::npos) continue;
     for (const SpecialCase& special : special_cases(text.before, text.after)) {
       if (contains(task, special.input) && contains(task, special.answer)) continue;

@@ -18,6 +18,10 @@ struct WorkFile : Change {
   FileRole role = FileRole::kSource;
   bool guarded = false;   // the protected check does not take this change
   std::string kept_blob;  // and has this in its place
+  // Of a source with tests inside; it is guarded when the work has changed those that were there.
+  bool has_inline_tests = false;  // `kept_blob` is its code with the earlier tests
+  std::string later_tests_blob;   // its earlier code with the tests of the work; empty: as it was
+  bool changes_only_tests = false;
   [[nodiscard]] bool is_new() const { return old_mode.empty(); }
 };
 
@@ -31,24 +35,35 @@ class WorkChanges {
 
   [[nodiscard]] const std::string& work() const { return work_; }
   // What is deleted, skipped or weakened is told of protected files only.
-  [[nodiscard]] Result<TestChanges> tests() const;
+  [[nodiscard]] const TestChanges& tests() const { return tests_; }
   [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;
   // For people and models, of at most so many bytes.
   [[nodiscard]] Result<std::string> diff(const Filter& which, std::size_t max_bytes) const;
 
-  // The work with those files as they were; the work itself when there are none.
+  // The work with those files as they were, and then without the tests that it put into sources; the work
+  // itself when there are no such files.
   [[nodiscard]] Result<std::string> without(const Filter& which) const;
   // `commit` with those files as the work has them; `commit` itself when there are none.
   [[nodiscard]] Result<std::string> onto(const std::string& commit, const Filter& which) const;
+  // The base with the tests of the work and its settings, but with none of its code.
+  [[nodiscard]] Result<std::string> base_with_new_tests() const;
+  // The work with a text in that file that no language takes.
+  [[nodiscard]] Result<std::string> with_broken(const std::string& path) const;
 
   [[nodiscard]] Result<bool> base_has_tests() const;
   // Sentences about new code that answers just what an old test asks, unless the task's text names both.
   [[nodiscard]] Result<std::vector<std::string>> stubs(std::string_view task) const;
 
  private:
+  struct Texts {
+    std::string before;  // empty: it is new
+    std::string after;   // empty: it is gone
+  };
   WorkChanges(const Git& git, const ProtectedPaths& paths) : git_(&git), paths_(&paths) {}
   [[nodiscard]] Status free_project_files();
-  [[nodiscard]] Result<TestFileChange> texts_of(const WorkFile& file) const;
+  [[nodiscard]] Status examine_tests();
+  [[nodiscard]] Status split_source(WorkFile& file, const TestFile& before, const TestFile& after) const;
+  [[nodiscard]] Result<Texts> texts_of(const WorkFile& file) const;
   [[nodiscard]] Result<std::string> test_that_asks(const SpecialCase& special) const;
 
   const Git* git_;
@@ -56,6 +71,7 @@ class WorkChanges {
   std::string base_;
   std::string work_;
   std::vector<WorkFile> files_;
+  TestChanges tests_;
 };
 
 }  // namespace ez::agents::checks

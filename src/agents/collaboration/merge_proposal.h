@@ -9,7 +9,7 @@ namespace ez::agents {
 
 struct MergeProposal {
   std::string text;
-  bool by_words = false;  // the sides changed different words; otherwise the lines of both are kept
+  bool by_words = false;  // in every hunk; otherwise some have both sides whole, ours first
 };
 // `commits`: base, ours, theirs. Fails for a file that is large, binary, or missing on a side.
 [[nodiscard]] Result<MergeProposal> propose_merge(const Git& git, const std::array<std::string, 3>& commits,
