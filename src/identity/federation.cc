@@ -44,7 +44,20 @@ Result<OidcClient> Federation::connect(std::string_view provider) {
   return client;
 }
 
+// The person's sessions end as well: they go by the groups of an earlier time.
+Status Federation::need_groups(const Caller& caller, const Vouched& vouched) {
+  if (vouched.groups_known.ok()) return {};
+  EZ_TRY(realm_.store.update([&](const Records& records, Change& change) -> Status {
+    const auto account = account_of_profile(records, vouched.profile, realm_.clock.now_ms());
+    if (account.ok()) change.end_sessions(records, account->name);
+    return change.sessions.empty() ? Status()
+                                   : realm_.record(caller, "session.end", "account/" + account->name);
+  }));
+  return vouched.groups_known;
+}
+
 Result<SignedIn> Federation::admit(const Caller& caller, const Vouched& vouched) {
+  EZ_TRY(need_groups(caller, vouched));
   Proof proof{"oidc", vouched.second_factor_ms};
   if (caller.origin.empty() && !vouched.refresh_token.empty()) {
     EZ_ASSIGN(proof.sealed_provider_token,
@@ -149,6 +162,7 @@ Status Federation::confirm(const Caller& caller, Self& self) {
     return tokens.error();
   }
   EZ_ASSIGN(const Vouched vouched, client.identify_again(*tokens, self.account.profile));
+  EZ_TRY(need_groups(caller, vouched));
   self.account.profile = vouched.profile;
   if (!vouched.refresh_token.empty()) {
     EZ_ASSIGN(self.session.sealed_provider_token, realm_.sealer.seal(vouched.refresh_token, context));

@@ -50,6 +50,7 @@ class Federation {
 
  private:
   [[nodiscard]] Result<OidcClient> connect(std::string_view provider);
+  [[nodiscard]] Status need_groups(const Caller& caller, const Vouched& vouched);
   [[nodiscard]] Result<SignedIn> admit(const Caller& caller, const Vouched& vouched);
 
   Realm& realm_;

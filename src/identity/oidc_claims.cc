@@ -6,7 +6,6 @@ namespace ez::identity {
 namespace {
 
 constexpr std::size_t kMaxClaimBytes = 255;
-constexpr std::size_t kMaxGroups = 1'000;
 
 // Empty unless it is one short line.
 std::string claim_line(const Value& claims, std::string_view name) {
@@ -48,13 +47,6 @@ Result<Profile> profile_of(const ProviderSettings& provider, const Value& claims
   if (profile.subject.empty()) return Error(Code::SignInFailed, provider.name + " names nobody (sub)");
   profile.name = claim_line(claims, "name");
   if (claims.bool_or("email_verified", false)) profile.email = claim_line(claims, "email");
-  profile.groups = claim_texts(claims, provider.groups_claim);
-  // Not cut: a rule may deny by one of them.
-  if (profile.groups.size() > kMaxGroups) {
-    return Error(Code::SignInFailed,
-                 provider.name + " names more than " + std::to_string(kMaxGroups) + " groups",
-                 "Have it send only those that matter here.");
-  }
   return profile;
 }
 

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "http/url.h"
 #include "identity/oidc_claims.h"
+#include "identity/oidc_groups.h"
 #include "security/crypto/primitives.h"
 #include "security/crypto/private_file.h"
 #include "security/jose/jwt.h"
@@ -170,11 +171,13 @@ Result<Value> OidcClient::verify_id_token(const Value& tokens) const {
   return claims;
 }
 
-Result<Vouched> OidcClient::complete(const Value& tokens, Value claims) const {
+Result<Vouched> OidcClient::complete(const Value& tokens, Value claims, bool had_groups) const {
+  GroupEvidence evidence{claims, {}, tokens.string_or("access_token", ""), had_groups};
   Vouched vouched;
   vouched.second_factor_ms = second_factor_time(provider_, claims, clock_.now_ms());
   vouched.refresh_token = tokens.string_or("refresh_token", "");
-  const bool told = claims.find("email") != nullptr && !claim_texts(claims, provider_.groups_claim).empty();
+  auto groups = groups_of(provider_, evidence);
+  const bool told = claims.find("email") != nullptr && groups.ok() && !groups->empty();
   if (!told && metadata_.find("userinfo_endpoint") != nullptr) {
     EZ_ASSIGN(const std::string url, url_in(metadata_, "userinfo_endpoint"));
     const http::HeaderList bearer{
@@ -186,23 +189,32 @@ Result<Vouched> OidcClient::complete(const Value& tokens, Value claims) const {
     if (more.find("email") != nullptr && more.string_or("email", "") != claims.string_or("email", ""))
       claims.set("email_verified", false);
     for (const auto& [name, value] : more.as_map()) claims.set(name, value);
+    evidence.user_info = more;
+    groups = groups_of(provider_, evidence);
   }
   EZ_ASSIGN(vouched.profile, profile_of(provider_, claims));
+  if (groups.ok()) {
+    vouched.profile.groups = *groups;
+  } else {
+    vouched.groups_known = groups.error();
+  }
   return vouched;
 }
 
 Result<Vouched> OidcClient::identify(const Value& tokens, std::string_view nonce) const {
   EZ_ASSIGN(Value claims, verify_id_token(tokens));
   if (claims.string_or("nonce", "") != nonce) return refused("the ID token is of another sign-in (nonce)");
-  return complete(tokens, std::move(claims));
+  return complete(tokens, std::move(claims), false);
 }
 
 Result<Vouched> OidcClient::identify_again(const Value& tokens, const Profile& known) const {
-  if (tokens.find("id_token") == nullptr) return complete(tokens, Value::Map{{"sub", known.subject}});
+  const bool had_groups = !known.groups.empty();
+  if (tokens.find("id_token") == nullptr)
+    return complete(tokens, Value::Map{{"sub", known.subject}}, had_groups);
   EZ_ASSIGN(Value claims, verify_id_token(tokens));
   if (claims.string_or("sub", "") != known.subject)
     return refused("the ID token is about somebody else (sub)");
-  return complete(tokens, std::move(claims));
+  return complete(tokens, std::move(claims), had_groups);
 }
 
 }  // namespace ez::identity

@@ -21,6 +21,7 @@ struct Vouched {
   Profile profile;
   std::int64_t second_factor_ms = 0;
   std::string refresh_token;
+  Status groups_known;  // otherwise the profile has none, and must not be used
 };
 
 class OidcClient {
@@ -53,7 +54,7 @@ class OidcClient {
   [[nodiscard]] Result<Value> get(const std::string& url, http::HeaderList headers = {}) const;
   [[nodiscard]] Result<Value> post(const std::string& endpoint, Form form) const;
   [[nodiscard]] Result<Value> verify_id_token(const Value& tokens) const;
-  [[nodiscard]] Result<Vouched> complete(const Value& tokens, Value claims) const;
+  [[nodiscard]] Result<Vouched> complete(const Value& tokens, Value claims, bool had_groups) const;
 
   const ProviderSettings& provider_;
   http::Web& web_;
