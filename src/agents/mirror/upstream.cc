@@ -1,6 +1,5 @@
 #include "agents/mirror/upstream.h"
 
-#include <netdb.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -8,18 +7,14 @@
 #include <cstdlib>
 
 #include "agents/mirror/bare.h"
-#include "agents/workspace/linked_content.h"
 #include "agents/workspace/spool.h"
 #include "base/sha256.h"
-#include "environments/address.h"
 
 namespace ez::agents {
 namespace {
 
-constexpr const char* kRemoteName = "ez-upstream";
 constexpr std::chrono::seconds kUpstreamSilence{60};
 constexpr std::size_t kMaxGitWords = 600;
-constexpr std::size_t kLargeFilesAtOnce = 500;
 
 constexpr const char* kNetworkVariables[] = {"PATH",           "https_proxy",  "HTTPS_PROXY", "http_proxy",
                                              "all_proxy",      "ALL_PROXY",    "no_proxy",    "NO_PROXY",
@@ -63,7 +58,7 @@ std::string token_of_environment(const std::string& origin) {
 Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation& stopping,
                                 const std::string& name_space,
                                 const orchestration::RepositorySource& source) {
-  Upstream upstream(source, stopping);
+  Upstream upstream(source, stopping, options.guard);
   EZ_TRY(upstream.pass_guard(options));
   EZ_ASSIGN(RemoteAccess access, options.access(name_space, source));
   upstream.depth_ = access.depth;
@@ -97,28 +92,14 @@ void Upstream::set(const std::string& name, const std::string& value) {
 }
 
 Status Upstream::pass_guard(const MirrorOptions& options) {
-  if (source_.host.empty() || !options.guard) return {};
-  std::string checked;
-  for (const environments::Address& address : environments::look_up(source_.host, source_.port)) {
-    if (const Status open = options.guard(source_.host, *address.get()); !open.ok()) {
-      return Error(
-          open.error().code(), open.error().message(),
-          "A forge of your own network belongs under `outbound.allow` in the server's security.yaml.");
-    }
-    char text[NI_MAXHOST] = {};
-    ::getnameinfo(address.get(), address.size, text, sizeof text, nullptr, 0, NI_NUMERICHOST);
-    if (!checked.empty()) checked += ',';
-    checked += address.bytes.ss_family == AF_INET6 ? "[" + std::string(text) + "]" : std::string(text);
-  }
-  if (checked.empty()) {
-    // A proxy may know the name, and so may the user's configuration of ssh.
-    const bool proxied = !(variable_or_empty("https_proxy") + variable_or_empty("HTTPS_PROXY")).empty();
-    if (source_.scheme == "ssh" ? options.own_credentials : proxied && source_.scheme == "https") return {};
-    return Error(Code::RemoteUnreachable, "no address is known of " + source_.host);
-  }
+  if (source_.host.empty()) return {};
+  // A proxy may know the name, and so may the user's configuration of ssh.
+  const bool may_be_unknown =
+      source_.scheme == "ssh" ? options.own_credentials : source_.scheme == "https" && has_https_proxy();
+  EZ_ASSIGN(const std::string pin,
+            pin_allowed_host(options.guard, source_.host, source_.port, may_be_unknown));
   // Git is not to ask again, and get another answer.
-  if (environments::read_address(source_.host).empty())
-    set("http.curloptResolve", source_.host + ":" + std::to_string(source_.port) + ":" + checked);
+  if (!pin.empty()) set("http.curloptResolve", pin);
   return {};
 }
 
@@ -263,36 +244,6 @@ Result<bool> Upstream::push(const Git& git, const std::string& commit, const std
   if (outcome.exit_code == 0) return true;
   if (outcome.out.find("(stale info)") != std::string::npos) return false;
   return failure(outcome);
-}
-
-Status Upstream::run_large(const Git& git, std::vector<std::string> arguments,
-                           const LargeFileSettings& large) {
-  arguments.insert(arguments.begin(), {"-c", "lfs.storage=" + large_files_folder(git), "-c",
-                                       "lfs.locksverify=false", "-c", "lfs.transfer.maxretries=2", "lfs"});
-  // Left to itself, git-lfs takes addresses from the .lfsconfig of HEAD, which have passed no guard.
-  std::string url = large.url;
-  if (url.empty() && source_.scheme.starts_with("http")) {
-    url = source_.location;
-    if (url.ends_with('/')) url.pop_back();
-    url += url.ends_with(".git") ? "/info/lfs" : ".git/info/lfs";
-  }
-  if (!url.empty()) arguments.insert(arguments.begin(), {"-c", "lfs.url=" + url, "-c", "lfs.pushurl=" + url});
-  EZ_ASSIGN(const ProcessOutcome outcome, run(git, arguments, kLongestTransfer));
-  return outcome.exit_code == 0 ? Status() : Status(failure(outcome));
-}
-
-Status Upstream::fetch_large(const Git& git, const std::string& commit, const LargeFileSettings& large) {
-  return run_large(git, {"fetch", "--include=", "--exclude=" + large.excluded, kRemoteName, commit}, large);
-}
-
-Status Upstream::push_large(const Git& git, const std::set<std::string>& ids,
-                            const LargeFileSettings& large) {
-  for (auto next = ids.begin(); next != ids.end();) {
-    std::vector<std::string> arguments{"push", "--object-id", kRemoteName};
-    while (next != ids.end() && arguments.size() < kLargeFilesAtOnce) arguments.push_back(*next++);
-    EZ_TRY(run_large(git, std::move(arguments), large));
-  }
-  return {};
 }
 
 }  // namespace ez::agents

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "agents/mirror/lfs_batch.h"
 #include "agents/mirror/mirrors.h"
 
 namespace ez::agents {
@@ -38,13 +39,17 @@ class Upstream {
   [[nodiscard]] Result<bool> push(const Git& git, const std::string& commit, const std::string& branch,
                                   const std::string& expected);
 
+  // upstream_large.cc. The links that the host gives pass the guard, too.
   [[nodiscard]] Status fetch_large(const Git& git, const std::string& commit, const LargeFileSettings& large);
   [[nodiscard]] Status push_large(const Git& git, const std::set<std::string>& ids,
                                   const LargeFileSettings& large);
 
  private:
-  Upstream(orchestration::RepositorySource source, const Cancellation& stopping)
-      : source_(std::move(source)), stopping_(&stopping) {}
+  static constexpr const char* kRemoteName = "ez-upstream";
+
+  Upstream(orchestration::RepositorySource source, const Cancellation& stopping,
+           const http::AddressGuard& guard)
+      : source_(std::move(source)), stopping_(&stopping), guard_(&guard) {}
   void set(const std::string& name, const std::string& value);
   [[nodiscard]] Status pass_guard(const MirrorOptions& options);
   [[nodiscard]] Status use_http(const GitLogin& login, const std::string& ca_file);
@@ -54,10 +59,19 @@ class Upstream {
                                            std::chrono::milliseconds timeout);
   [[nodiscard]] Status run_large(const Git& git, std::vector<std::string> arguments,
                                  const LargeFileSettings& large);
+  [[nodiscard]] Status move_large(const Git& git, LargeFiles files, const LargeFileSettings& large,
+                                  bool upload, const std::function<Status()>& by_git_lfs);
+  [[nodiscard]] Result<Value> large_endpoint(const Git& git, const LargeFileSettings& large, bool upload);
+  [[nodiscard]] std::string guessed_large_url() const;
+  [[nodiscard]] std::string ask_git(const Git& git, const std::vector<std::string>& arguments,
+                                    std::string input) const;
+  [[nodiscard]] GuardedHosts::Settings http_settings(const Git& git, const std::string& url) const;
+  [[nodiscard]] std::string basic_authorization(const Git& git, std::string url) const;
   [[nodiscard]] Error failure(const ProcessOutcome& outcome) const;
 
   orchestration::RepositorySource source_;
   const Cancellation* stopping_;
+  const http::AddressGuard* guard_;
   GitCall call_;  // with the settings as its first arguments
   std::string token_;
   UniqueFd ssh_key_;
