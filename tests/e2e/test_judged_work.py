@@ -135,6 +135,18 @@ class ColleaguesTest(ScriptedAgents):
         self.assert_merged(task)
         self.assertEqual((self.merged("word"), task["evidence"]["review_rounds"]), ("very good\n", 2))
 
+    def test_reviewers_see_no_secret_that_a_service_writes_into_the_work(self) -> None:
+        self.server.call("POST", "/v1/secrets/late", {"value": "written-by-the-service"})
+        # The search for secrets removes inner repositories, lists the files and reads them. It is busy with `slow` when this writes.
+        late = ('if [ -n "$LATE" ]; then until [ -e armed ]; do sleep 0.01; done; while [ -e inner/.git ]; do :; done; '
+                'sleep 0.05; echo "$LATE" > late; fi; exec tail -f /dev/null')
+        author = FIX + "head -c 6000000 /dev/zero > slow; mkdir -p inner/.git; touch armed\n"
+        reviewer = "if grep -qs written-by late $PROMPT; then echo has seen it; fi\n" + APPROVE
+        task = self.play(RED, {"author": author, "other": reviewer}, verify=VERIFY, review={}, secrets=["late"],
+                         environment={"services": {"late": {"run": late}}})
+        self.assert_stopped(task, "SECRET_IN_WORK", "secret")
+        self.assertNotIn("has seen it", self.ez("logs", self.run_id, self.task))
+
     def test_what_reviewers_do_not_agree_on_goes_to_a_person(self) -> None:
         for script, named in ((OBJECT, "object: third"), ("exit 1", "no verdict: third")):
             task = self.play(RED, {"mender": FIX, "other": APPROVE, "third": script}, verify=VERIFY, review={"agents": ["other", "third"]})

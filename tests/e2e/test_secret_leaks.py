@@ -100,6 +100,15 @@ echo .npmrc > .gitignore; echo "$TOKEN" > .npmrc; rm numbers.txt
         self.assertIn("refused: [redacted]", provider.told()[1])
         self.assert_clean(json.dumps(provider.requests), "requests to the model")
 
+    def test_a_long_secret_in_the_last_words_of_a_service(self) -> None:
+        self.plant()
+        self.ez("secrets", "set", "long", given=MARK + "".join(digest(str(number)) for number in range(24)) + MARK)
+        service = {"run": 'test -z "$LONG" || { echo "refused: $LONG"; exit 1; }; exec tail -f /dev/null',
+                   "ready": 'test -z "$LONG" || { echo "not yet: $LONG"; exit 1; }'}
+        run = self.start_task(self.repository, run="true", secrets=["long"], environment={"services": {"picky": service}})
+        self.assertIn("refused: [redacted] not yet: [redacted]", " ".join(self.log_at_end(run, "failed").split()))
+        self.assert_nowhere(run, self.repository)
+
     def test_transcripts_and_what_a_model_is_told(self) -> None:
         provider = Provider([("run_command", {"command": SPILL + 'spill; echo "$TOKEN" > note'}), ("read_file", {"path": "note"}),
                              ("run_command", {"command": "echo fine > note"}), ("finish", {"summary": "it is " + PLANTED})])

@@ -5,7 +5,6 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/sandbox/sandbox_network.h"
-#include "agents/secrets/attempt_secrets.h"
 #include "agents/secrets/tree_secrets.h"
 #include "environments/key.h"
 
@@ -65,13 +64,8 @@ Status Attempt::start_services() {
     spec.limits.network = false;
     return spec;
   };
-  services_ = std::make_unique<Services>(ports_.sandbox, make_spec, milliseconds(0));
-  if (Status started = services_->start(wanted, cancel_); !started.ok()) {
-    if (ports_.secrets == nullptr) return started;
-    // It has the service's last words, and may be told to a model.
-    const Error& error = started.error();
-    return Error(error.code(), ports_.secrets->mask().text(error.message()), error.hint());
-  }
+  services_ = std::make_unique<Services>(ports_.sandbox, make_spec, milliseconds(0), ports_.secrets);
+  EZ_TRY(services_->start(wanted, cancel_));
   std::string names;
   for (const orchestration::Service& service : wanted) names += (names.empty() ? "" : ", ") + service.name;
   const auto took = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - began);

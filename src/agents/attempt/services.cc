@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/secrets/attempt_secrets.h"
 
 namespace ez::agents {
 namespace {
@@ -33,10 +34,17 @@ struct Services::Running {
   }
 };
 
-Services::Services(const Sandbox& sandbox, MakeSpec make_spec, milliseconds patience)
-    : sandbox_(sandbox), make_spec_(std::move(make_spec)), patience_(patience) {}
+Services::Services(const Sandbox& sandbox, MakeSpec make_spec, milliseconds patience,
+                   const AttemptSecrets* secrets)
+    : sandbox_(sandbox), make_spec_(std::move(make_spec)), patience_(patience), secrets_(secrets) {}
 
 Services::~Services() { stop(); }
+
+Result<SandboxOutcome> Services::run(const SandboxSpec& spec, const Sandbox::Sink& sink,
+                                     const Cancellation& cancel) const {
+  return secrets_ != nullptr ? secrets_->run(sandbox_, spec, sink, cancel)
+                             : sandbox_.run(spec, sink, &cancel);
+}
 
 Status Services::start(const std::vector<orchestration::Service>& services, const Cancellation& cancel) {
   for (const orchestration::Service& service : services) {
@@ -51,14 +59,14 @@ Status Services::start(const std::vector<orchestration::Service>& services, cons
     spec.grace = patience_;
     spec.limits.output_mb = 1024;
     running.thread = std::thread([this, &running, spec = std::move(spec)] {
-      const auto ran = sandbox_.run(
+      const auto ran = run(
           spec,
           [&running](std::string_view bytes) {
             const std::lock_guard lock(running.mutex);
             running.said.append(bytes);
             if (running.said.size() > 2 * kMaxSaid) running.said.erase(0, running.said.size() - kMaxSaid);
           },
-          &running.end);
+          running.end);
       if (!ran.ok()) {
         const std::lock_guard lock(running.mutex);
         running.said += ran.error().to_string();
@@ -81,12 +89,12 @@ Status Services::wait_for(const orchestration::Service& service, Running& runnin
     look.timeout = kLongestLook;
     look.grace = milliseconds(0);
     std::string said;
-    const auto ran = sandbox_.run(
+    const auto ran = run(
         look,
         [&said](std::string_view bytes) {
           said.append(bytes.substr(0, kMaxSaid - std::min(kMaxSaid, said.size())));
         },
-        &cancel);
+        cancel);
     if (!ran.ok()) return ran.error();
     if (cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled while its services started");
     if (ran->process.succeeded()) return {};

@@ -21,6 +21,8 @@
 
 namespace ez::agents {
 
+class AttemptSecrets;
+
 inline constexpr std::chrono::seconds kServicePatience{60};  // until each is ready
 
 class Services {
@@ -28,7 +30,9 @@ class Services {
   // Gives the sandbox of a command of the workspace, in the place whose loopback all share.
   using MakeSpec = std::function<SandboxSpec()>;
   // `patience`: to end by themselves, so that what they keep is whole; 0: nobody will need it.
-  Services(const Sandbox& sandbox, MakeSpec make_spec, std::chrono::milliseconds patience);
+  // `secrets` (null: none) outlive it, and are cut out of what services print before it is shortened.
+  Services(const Sandbox& sandbox, MakeSpec make_spec, std::chrono::milliseconds patience,
+           const AttemptSecrets* secrets = nullptr);
   ~Services();  // stops them
   Services(const Services&) = delete;
   Services& operator=(const Services&) = delete;
@@ -41,12 +45,15 @@ class Services {
 
  private:
   struct Running;
+  [[nodiscard]] Result<SandboxOutcome> run(const SandboxSpec& spec, const Sandbox::Sink& sink,
+                                           const Cancellation& cancel) const;
   [[nodiscard]] Status wait_for(const orchestration::Service& service, Running& running,
                                 const Cancellation& cancel) const;
 
   const Sandbox& sandbox_;
   const MakeSpec make_spec_;
   const std::chrono::milliseconds patience_;
+  const AttemptSecrets* const secrets_;
   std::vector<std::unique_ptr<Running>> running_;
 };
 

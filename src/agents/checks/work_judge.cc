@@ -69,6 +69,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   last_ = {};
   EZ_TRY(keep_secrets_out(attempt_));
   EZ_ASSIGN(const Commit work, attempt_.ports().workspaces.snapshot(attempt_.workspace()));
+  EZ_TRY(refuse_secrets_in(attempt_, work.id));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
   judged_ = work.id.empty() ? attempt_.workspace().start() : work.id;
   EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));

@@ -10,6 +10,7 @@
 #include "agents/sandbox/files.h"
 #include "agents/secrets/attempt_secrets.h"
 #include "agents/workspace/git_diff.h"
+#include "agents/workspace/linked_content.h"
 
 namespace ez::agents {
 namespace {
@@ -89,6 +90,41 @@ Status keep_secrets_out(const Attempt& attempt) {
   }
   if (names.empty()) return {};
   return Error(Code::SecretInWork, "a secret must not be committed, and was in " + names);
+}
+
+Status refuse_secrets_in(const Attempt& attempt, const std::string& commit) {
+  if (attempt.ports().secrets == nullptr || commit.empty()) return {};
+  const SecretMask& mask = attempt.ports().secrets->mask();
+  const Git& git = *attempt.workspace().git();
+  const std::string& start = attempt.workspace().start();
+  const Error leak(Code::SecretInWork,
+                   "a secret must not be committed, and a service has written one into the work",
+                   "Have the service write it outside the workspace, or into a file that .gitignore names.");
+  GitCall contents;
+  contents.arguments = {"cat-file", "--buffer", "--batch"};
+  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, start, commit));
+  for (const Change& change : changes) {
+    if (change.new_mode.empty() || change.new_mode == kModuleMode) continue;
+    if (mask.text(change.path) != change.path) return leak;
+    contents.input += change.new_blob + "\n";
+  }
+  const TemporaryFolder folder("snapshot");
+  if (folder.path().empty())
+    return Error(Code::IoFailed, "no temporary folder to search the work for secrets");
+  std::vector<std::string> files{folder.path() + "/contents"};
+  const UniqueFd all(::open(files[0].c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!all.valid()) return system_error(Code::IoFailed, Code::DiskFull, "create " + files[0], errno);
+  contents.output_fd = all.get();
+  EZ_TRY(git.text(contents));
+  EZ_ASSIGN(const auto large, find_new_large(git, {commit, "^" + start}));
+  for (const std::string& id : large) files.push_back(large_file_path(git, id));
+  for (const std::string& path : files) {
+    const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file.valid()) return system_error(Code::IoFailed, Code::IoFailed, "open " + path, errno);
+    EZ_ASSIGN(const bool found, mask.scan(file.get()));
+    if (found) return leak;
+  }
+  return {};
 }
 
 }  // namespace ez::agents

@@ -10,4 +10,8 @@ namespace ez::agents {
 // SECRET_IN_WORK, with the names: it had to, and the tree may be committed now. Any other error: it may not.
 [[nodiscard]] Status keep_secrets_out(const Attempt& attempt);
 
+// Looks at what a snapshot of the workspace (empty: none) adds or changes: a service may have written after
+// keep_secrets_out(). SECRET_IN_WORK: nobody may be shown it.
+[[nodiscard]] Status refuse_secrets_in(const Attempt& attempt, const std::string& commit);
+
 }  // namespace ez::agents
