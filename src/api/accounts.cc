@@ -1,5 +1,6 @@
 // /v1/accounts and /v1/keys: people, services and their API keys, for administrators.
 #include "api/identity_call.h"
+#include "api/revocations.h"
 
 namespace ez::api {
 namespace {
@@ -49,6 +50,13 @@ Result<Value> issued_key_answer(IdentityCall& call, const Result<identity::Issue
   return view;
 }
 
+// {"ended": …} with what came from the account or key that the change ends, or {}.
+Result<Value> ending_answer(IdentityCall& call, const std::function<Result<identity::Withdrawn>()>& change) {
+  call.ends_access = true;
+  EZ_ASSIGN(Value ended, call.revocations.after(call.caller, change));
+  return ended.is_null() ? Value(Value::Map{}) : Value(Value::Map{{"ended", std::move(ended)}});
+}
+
 Result<Value> list_accounts(IdentityCall& call) {
   return call.identity.realm.store.read([&](const identity::Records& records) {
     Value::List items;
@@ -75,29 +83,43 @@ Result<Value> set_account(IdentityCall& call) {
   if (!call.fields.any("roles").is_null()) wanted.roles = read_names(call.fields, "roles");
   if (!call.fields.any("disabled").is_null()) wanted.disabled = call.fields.flag("disabled", false);
   EZ_TRY(call.fields.done());
-  EZ_ASSIGN(const auto account, call.identity.accounts.update(call.caller, call.parameter, wanted));
-  return account_view(account, call.identity.realm.settings);
+  Value view;
+  const auto update = [&]() -> Result<identity::Withdrawn> {
+    EZ_ASSIGN(const auto updated, call.identity.accounts.update(call.caller, call.parameter, wanted));
+    view = account_view(updated.account, call.identity.realm.settings);
+    return updated.ended;
+  };
+  EZ_ASSIGN(const Value ending, ending_answer(call, update));
+  if (const Value* ended = ending.find("ended")) view.set("ended", *ended);
+  return view;
 }
 
 Result<Value> reset_account(IdentityCall& call) {
+  call.ends_access = true;
   EZ_TRY(call.fields.done());
   EZ_ASSIGN(const auto invited, call.identity.accounts.reset(call.caller, call.parameter));
   return invited_view(call, invited);
 }
 
 Result<Value> sign_account_out(IdentityCall& call) {
+  call.ends_access = true;
   EZ_TRY(call.fields.done());
   return empty_answer(call.identity.accounts.sign_out(call.caller, call.parameter));
 }
 
 Result<Value> remove_account(IdentityCall& call) {
-  return empty_answer(call.identity.accounts.remove(call.caller, call.parameter));
+  return ending_answer(call, [&] { return call.identity.accounts.remove(call.caller, call.parameter); });
 }
 
 Result<Value> list_api_keys(IdentityCall& call) {
   return call.identity.realm.store.read([&](const identity::Records& records) {
     Value::List items;
-    for (const auto& [id, key] : records.keys) items.push_back(api_key_view(call, key));
+    for (const auto& [id, key] : records.keys) {
+      if (key.revoked) continue;
+      items.push_back(api_key_view(call, key));
+      const Status standing = identity::check_sources(call.identity.realm.settings, records, key.sources);
+      if (!standing.ok()) items.back().set("suspended", standing.error().message());
+    }
     return whole_list(std::move(items));
   });
 }
@@ -113,13 +135,14 @@ Result<Value> create_api_key(IdentityCall& call) {
 }
 
 Result<Value> rotate_api_key(IdentityCall& call) {
+  call.ends_access = true;
   const std::int64_t overlap_s = call.fields.number("overlap_s", kKeyDaySeconds, 0, 90 * kKeyDaySeconds);
   EZ_TRY(call.fields.done());
   return issued_key_answer(call, call.identity.keys.rotate(call.caller, call.parameter, overlap_s * 1000));
 }
 
 Result<Value> revoke_api_key(IdentityCall& call) {
-  return empty_answer(call.identity.keys.revoke(call.caller, call.parameter));
+  return ending_answer(call, [&] { return call.identity.keys.revoke(call.caller, call.parameter); });
 }
 
 }  // namespace

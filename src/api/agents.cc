@@ -2,6 +2,7 @@
 #include "api/context.h"
 #include "api/kept_answers.h"
 #include "api/long_poll.h"
+#include "api/own_worker.h"
 #include "api/pauses.h"
 #include "api/selection.h"
 #include "base/fields.h"
@@ -37,11 +38,15 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());
-  for (const std::uint64_t fence : agent.keep_fences()) context.kept_answers->orphan(Fence{fence});
-  propose(context, answer, std::move(command), [answer](const core::Reply& reply) {
-    const std::string id = to_text(reply.agent);
-    answer->responder().header("Location", "/v1/agents/" + id);
-    answer->json(201, Value(Value::Map{{"agent", Value(id)}, {"heartbeat_ms", Value(kHeartbeatMs)}}));
+  WorkerClaim claim{.name = agent.name(), .type = agent.type()};
+  for (const std::uint64_t fence : agent.keep_fences()) claim.leases.push_back(Fence{fence});
+  as_own_worker(context, answer, claim, [&context, answer, command, kept = claim.leases] {
+    for (const Fence fence : kept) context.kept_answers->orphan(fence);
+    propose(context, answer, command, [answer](const core::Reply& reply) {
+      const std::string id = to_text(reply.agent);
+      answer->responder().header("Location", "/v1/agents/" + id);
+      answer->json(201, Value(Value::Map{{"agent", Value(id)}, {"heartbeat_ms", Value(kHeartbeatMs)}}));
+    });
   });
   return {};
 }
@@ -95,15 +100,14 @@ Status remove_agent(Context& context, Request& request, const DeferredPtr& answe
   const std::string* reason = request.query.find("reason");
   command.mutable_remove_agent()->set_reason(reason == nullptr ? "removed by " + answer->principal()
                                                                : reason->substr(0, kMaxCommentBytes));
-  propose(context, answer, std::move(command),
-          [answer](const core::Reply&) { answer->responder().empty(204); });
+  as_own_worker(context, answer, {id}, [&context, answer, command] {
+    propose(context, answer, command, [answer](const core::Reply&) { answer->responder().empty(204); });
+  });
   return {};
 }
 
-Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_ASSIGN(const AgentId id, agent_of(request));
-  EZ_ASSIGN(const std::string_view body, http::json_body(request));
-  EZ_ASSIGN(const protocol::HeartbeatRequest beat, protocol::parse_heartbeat_request(body));
+void take_heartbeat(Context& context, const DeferredPtr& answer, AgentId id,
+                    const protocol::HeartbeatRequest& beat) {
   if (auto* healer = context.services.healer) healer->heard(id, beat.wait_ms, true, {});
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
@@ -123,6 +127,14 @@ Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) 
             }),
         std::chrono::milliseconds(beat.wait_ms));
   });
+}
+
+Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const AgentId id, agent_of(request));
+  EZ_ASSIGN(const std::string_view body, http::json_body(request));
+  EZ_ASSIGN(const protocol::HeartbeatRequest beat, protocol::parse_heartbeat_request(body));
+  as_own_worker(context, answer, {id},
+                [&context, answer, id, beat] { take_heartbeat(context, answer, id, beat); });
   return {};
 }
 

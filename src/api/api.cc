@@ -5,6 +5,7 @@
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/repositories.h"
+#include "api/revocations.h"
 #include "api/secrets.h"
 #include "api/selection.h"
 #include "api/traces.h"
@@ -12,11 +13,23 @@
 namespace ez::api {
 
 Api::Api(Services services) : context_(std::make_unique<Context>(std::move(services))) {
+  if (context_->services.identity != nullptr)
+    context_->revocations = std::make_shared<Revocations>(context_->services);
   collect_metrics(*context_);
   collect_queue_metrics(*context_);
 }
 
+void Api::start() {
+  if (context_->revocations) context_->revocations->start();
+}
+
+void Api::stop() {
+  observe(nullptr);
+  if (context_->revocations) context_->revocations->stop();
+}
+
 Api::~Api() {
+  stop();
   context_->timers.stop();
   context_->renders.stop();
   context_->transfers.stop();

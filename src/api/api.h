@@ -131,6 +131,10 @@ class Api {
 
   // Every route, with its permission. Once.
   void add_routes(Router& router);
+  // Begins to end what came from removed accounts and revoked keys (revocations.h). The engine has started.
+  void start();
+  // Before the server, the gateway and the triggers stop. Idempotent.
+  void stop();
   // Counts requests and their latencies by route; after add_routes(). Valid as long as the Api.
   [[nodiscard]] std::function<void(const Access&)> on_access();
   // The figures of that server enter the metrics; it must be told nullptr before the server goes.

@@ -1,6 +1,7 @@
 // Auctions as workers see them: the tasks on offer, and bids.
 #include "agents/llm/tool_box.h"
 #include "api/context.h"
+#include "api/own_worker.h"
 #include "base/fields.h"
 #include "core/auction.h"
 #include "core/variables.h"
@@ -84,7 +85,9 @@ Status list_offers(Context& context, Request& request, const DeferredPtr& answer
   EZ_TRY(request.query.only({"namespace", "wait_ms"}));
   EZ_ASSIGN(const AgentId id, agent_of(request));
   EZ_ASSIGN(const std::int64_t wait_ms, request.query.number("wait_ms", 0, 0, protocol::kMaxWaitMs));
-  await_offers(context, answer, id, context.services.clock.monotonic_us() + wait_ms * 1000, std::nullopt);
+  as_own_worker(context, answer, {id}, [&context, answer, id, wait_ms] {
+    await_offers(context, answer, id, context.services.clock.monotonic_us() + wait_ms * 1000, std::nullopt);
+  });
   return {};
 }
 
@@ -107,8 +110,9 @@ Status place_bid(Context& context, Request& request, const DeferredPtr& answer) 
   EZ_TRY(fields.done());
   place.set_run(run->value);
   place.set_agent(id.value);
-  propose(context, answer, std::move(command),
-          [answer](const core::Reply&) { answer->responder().empty(204); });
+  as_own_worker(context, answer, {id}, [&context, answer, command] {
+    propose(context, answer, command, [answer](const core::Reply&) { answer->responder().empty(204); });
+  });
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include "agents/llm/tool_box.h"
 #include "api/context.h"
 #include "api/overlap_board.h"
+#include "api/own_worker.h"
 #include "base/fields.h"
 #include "core/auction.h"
 #include "core/step_back.h"
@@ -24,12 +25,14 @@ constexpr std::size_t kMaxNamedFilesBytes = 1'000;
 // Answers with what `view` makes of a lease that still works, on the engine's loop.
 void answer_for_lease(Context& context, const DeferredPtr& answer, Fence fence,
                       std::function<Value(const core::State&, const core::Lease&)> view) {
-  context.services.engine.read([answer, fence, make = std::move(view)](const core::State& state) {
-    if (const core::Lease* lease = working_lease(state, fence)) {
-      answer->json(200, make(state, *lease));
-    } else {
-      answer->problem(Error(Code::LeaseStale, "the lease " + std::to_string(fence.value) + " is over"));
-    }
+  as_own_worker(context, answer, {.leases = {fence}}, [&context, answer, fence, make = std::move(view)] {
+    context.services.engine.read([answer, fence, make](const core::State& state) {
+      if (const core::Lease* lease = working_lease(state, fence)) {
+        answer->json(200, make(state, *lease));
+      } else {
+        answer->problem(Error(Code::LeaseStale, "the lease " + std::to_string(fence.value) + " is over"));
+      }
+    });
   });
 }
 

@@ -41,6 +41,7 @@ class OverlapBoard;
 class KeptAnswers;
 class LiveAgents;
 class QueueConsumers;
+class Revocations;
 
 struct Context {
   explicit Context(Services given)
@@ -65,6 +66,7 @@ struct Context {
   std::shared_ptr<KeptAnswers> kept_answers;
   std::shared_ptr<LiveAgents> live_agents;
   std::shared_ptr<QueueConsumers> queue_consumers;  // null without a queue
+  std::shared_ptr<Revocations> revocations;         // null without Services::identity
   // Last, so that their threads end before the rest goes.
   Timers timers;
   Background renders;                 // views as JSON: short tasks

@@ -1,4 +1,5 @@
 // Keys of the model gateway for use outside of runs: generate, list, revoke.
+#include "api/revocations.h"
 #include "api/secrets.h"
 #include "base/fields.h"
 #include "models/gateway/gateway.h"
@@ -27,13 +28,6 @@ Value gateway_key_view(const GatewayKey& key) {
                     {"used_microusd", key.drawn_microusd}};
 }
 
-// Its calls under way are broken off.
-Status end_gateway_key(Context& context, secrets::GatewayKeys& keys, const GatewayKey& key) {
-  EZ_TRY(keys.remove(key));
-  context.services.gateway->ledger().close(key.fence());
-  return {};
-}
-
 // Those of a namespace. Expired ones of all namespaces are removed on the way.
 Result<std::vector<GatewayKey>> live_gateway_keys(Context& context, secrets::GatewayKeys& keys,
                                                   const std::string& name_space) {
@@ -41,7 +35,7 @@ Result<std::vector<GatewayKey>> live_gateway_keys(Context& context, secrets::Gat
   std::vector<GatewayKey> live;
   for (const GatewayKey& key : all) {
     if (key.expires_ms <= context.services.clock.now_ms()) {
-      EZ_TRY(end_gateway_key(context, keys, key));
+      EZ_TRY(end_gateway_key(context.services, key));
     } else if (key.name_space == name_space) {
       live.push_back(key);
     }
@@ -55,6 +49,7 @@ Status generate_gateway_key(Context& context, Request& request, const DeferredPt
   GatewayKey key;
   key.name_space = request.name_space();
   key.created_by = answer->principal();
+  key.sources = sources_of_caller(context, *answer);
   key.provider = fields.need_line("provider", orchestration::kMaxNameLength);
   key.models = fields.lines("models", kMaxKeyModels, kMaxKeyModelBytes);
   key.budget_microusd =
@@ -98,7 +93,7 @@ Status revoke_gateway_key(Context& context, Request& request, const DeferredPtr&
     for (const GatewayKey& key : keys) {
       if (key.id != id.name) continue;
       EZ_TRY(answer->record("secret.revoke", "gateway-key/" + key.id));
-      EZ_TRY(end_gateway_key(context, store.gateway_keys(), key));
+      EZ_TRY(end_gateway_key(context.services, key));
       return gateway_key_view(key);
     }
     return Error(Code::SecretNotFound, "the namespace has no gateway key with that id",
@@ -107,6 +102,12 @@ Status revoke_gateway_key(Context& context, Request& request, const DeferredPtr&
 }
 
 }  // namespace
+
+Status end_gateway_key(const Services& services, const GatewayKey& key) {
+  Status removed = services.secrets->store->gateway_keys().remove(key);
+  services.gateway->ledger().close(key.fence());
+  return removed;
+}
 
 void add_gateway_key_routes(Router& router, Context& context) {
   add_route(router, context,

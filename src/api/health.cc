@@ -1,5 +1,6 @@
 // Health of the fleet and its dependencies, and the size of pools.
 #include "api/context.h"
+#include "api/own_worker.h"
 #include "base/fields.h"
 #include "healing/healer.h"
 
@@ -22,11 +23,13 @@ Status show_health(Context& context, Request& request, const DeferredPtr& answer
 Status report_guards(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(auto* const healer, healer_of(context, request));
   EZ_ASSIGN(const Value body, request.json_object());
-  EZ_ASSIGN(fleet::GuardReport read, fleet::read_guard_report(body));
-  render(context, answer, [answer, healer, report = std::move(read)] {
+  EZ_ASSIGN(const fleet::GuardReport read, fleet::read_guard_report(body));
+  const auto take = [answer, healer, report = read] {
     healer->heard(report);
     answer->json(200, Value(Value::Map{{"kept_ms", fleet::kGuardReportLifeMs}}));
-  });
+  };
+  as_own_worker(context, answer, {.name = read.worker},
+                [&context, answer, take] { render(context, answer, take); });
   return {};
 }
 
@@ -38,6 +41,10 @@ Status list_pools(Context& context, Request& request, const DeferredPtr& answer)
 
 Status report_pools(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(auto* const healer, healer_of(context, request));
+  if (has_certificate(*answer)) {
+    return Error(Code::PermissionDenied, "a worker's certificate does not speak for pools of other workers",
+                 "Report pools with the API key of a service that has the role agent.");
+  }
   // A member that a report drops is removed. Only a refusal is recorded: reports come twice a second.
   constexpr auto kRemove = security::Permission::kAgentRegister;
   if (!answer->may(kRemove, request.name_space())) EZ_TRY(answer->permit(kRemove, request.name_space()));

@@ -1,5 +1,6 @@
 #include "api/identity_call.h"
 
+#include "api/revocations.h"
 #include "base/base64.h"
 #include "http/limiter.h"
 #include "http/session_cookie.h"
@@ -32,10 +33,11 @@ Background& threads_of(Context& context, const IdentityEndpoint& endpoint) {
   return endpoint.lane == IdentityLane::kPasswords ? *context.password_checks : *context.provider_calls;
 }
 
-void answer_identity_call(const IdentityEndpoint& endpoint, IdentityCall call) {
+void answer_identity_call(Context& context, const IdentityEndpoint& endpoint, IdentityCall call) {
   const Result<Value> result = endpoint.answer(call);
   if (result.ok()) {
     call.answer.json(call.status, *result);
+    if (call.ends_access) recheck_open_requests(context);
     return;
   }
   if (!endpoint.refusal.empty())
@@ -55,10 +57,11 @@ Status post_identity_call(Context& context, const IdentityEndpoint& endpoint,
   const std::string parameter = request.parameters.empty() ? "" : request.parameters.front().second;
   if (!places->connect(caller.address))
     return Error(Code::Overloaded, "too many sign-ins from " + caller.address + " are waiting");
-  const auto task = [=] {
+  const auto task = [=, &context] {
     places->disconnect(caller.address);
-    answer_identity_call(
-        endpoint, {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path)});
+    answer_identity_call(context, endpoint,
+                         {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path),
+                          *context.revocations});
   };
   if (threads_of(context, endpoint).post(task)) return {};
   places->disconnect(caller.address);

@@ -16,6 +16,8 @@ struct IdentityCall {
   Deferred& answer;
   int status = 200;
   std::string resource;  // that the audit names when the call is refused
+  Revocations& revocations;
+  bool ends_access = false;  // open requests are looked at again after the answer
 };
 
 enum class IdentityLane : std::uint8_t { kStore, kPasswords, kProviders };

@@ -3,6 +3,7 @@
 
 #include "api/context.h"
 #include "api/follower.h"
+#include "api/own_worker.h"
 #include "api/task_control.h"
 #include "base/json.h"
 #include "base/utf8.h"
@@ -229,7 +230,7 @@ Status append_log(Context& context, Request& request, const DeferredPtr& answer)
   EZ_ASSIGN(const std::int64_t offset, request.query.number("offset", 0, 0, INT64_MAX));
   const storage::AttemptId id{run, request.parameter("task"), attempt};
   const auto bytes = std::make_shared<std::string>(std::move(request.body));
-  context.services.engine.read([&context, answer, id, fence, offset, bytes](const core::State& state) {
+  const auto append = [&context, answer, id, fence, offset, bytes](const core::State& state) {
     const auto lease = state.leases.find(Fence{static_cast<std::uint64_t>(fence)});
     if (lease == state.leases.end() || lease->second.run != id.run || lease->second.task_key != id.task ||
         lease->second.attempt != id.attempt) {
@@ -254,7 +255,9 @@ Status append_log(Context& context, Request& request, const DeferredPtr& answer)
         answer->problem(appended.error());
       }
     });
-  });
+  };
+  as_own_worker(context, answer, {.leases = {Fence{static_cast<std::uint64_t>(fence)}}},
+                [&context, append] { context.services.engine.read(append); });
   return {};
 }
 

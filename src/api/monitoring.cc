@@ -1,6 +1,7 @@
 #include "api/monitoring.h"
 
 #include <charconv>
+#include "api/own_worker.h"
 #include "api/run_filter.h"
 #include "core/snapshot.h"
 #include "observability/observer.h"
@@ -99,12 +100,14 @@ Status take_worker_log(Context& context, Request& request, const DeferredPtr& an
   const Value lines = fields.list("lines", kMaxWorkerLines);
   const auto dropped = static_cast<std::size_t>(fields.number("dropped", 0, 0, INT32_MAX));
   EZ_TRY(fields.done());
-  transfer(context, answer, [observer = context.services.observer, answer, worker, lines, dropped] {
+  const auto take = [observer = context.services.observer, answer, worker, lines, dropped] {
     const std::size_t taken =
         observer == nullptr ? 0
                             : observer->worker_logged(worker, answer->principal(), lines.as_list(), dropped);
     answer->json(200, Value(Value::Map{{"taken", static_cast<std::int64_t>(taken)}}));
-  });
+  };
+  as_own_worker(context, answer, {.name = worker},
+                [&context, answer, take] { transfer(context, answer, take); });
   return {};
 }
 

@@ -40,6 +40,7 @@ Result<Value> show_own_account(IdentityCall& call) {
 }
 
 Result<Value> sign_self_out(IdentityCall& call) {
+  call.ends_access = true;
   const bool everywhere = call.fields.flag("everywhere", false);
   EZ_TRY(call.fields.done());
   EZ_ASSIGN(const identity::Self self, call.identity.sessions.self(call.caller));
@@ -51,11 +52,13 @@ Result<Value> sign_self_out(IdentityCall& call) {
 }
 
 Result<Value> end_own_session(IdentityCall& call) {
+  call.ends_access = true;
   EZ_ASSIGN(const identity::Self self, call.identity.sessions.self(call.caller));
   return empty_answer(call.identity.sessions.end(call.caller, self.account.name, call.parameter));
 }
 
 Result<Value> change_own_password(IdentityCall& call) {
+  call.ends_access = true;
   const std::string current = call.fields.need_line("current", kMaxPasswordBytes);
   const std::string wanted = call.fields.need_line("password", kMaxPasswordBytes);
   EZ_TRY(call.fields.done());

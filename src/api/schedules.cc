@@ -2,6 +2,7 @@
 #include "core/schedule.h"
 
 #include "api/context.h"
+#include "api/revocations.h"
 #include "base/clock.h"
 #include "base/fields.h"
 #include "base/json.h"
@@ -139,6 +140,25 @@ Status read_settings(Request& request, const DeferredPtr& answer, core::pb::SetS
   return fields.done();
 }
 
+// Sets it as the caller's, and goes on with the reply. A schedule that an API key sets ends with that key.
+void propose_settings(Context& context, const DeferredPtr& answer, const core::pb::Command& command,
+                      const std::function<void(const core::Reply&)>& done) {
+  const identity::Sources sources = sources_of_caller(context, *answer);
+  if (sources.size() <= 1) return propose(context, answer, command, done);
+  propose(context, answer, command, [&context, answer, command, sources, done](const core::Reply& reply) {
+    const auto note = [&context, answer, sources, done, reply](const Cow<core::Schedule>& schedule) {
+      transfer(context, answer, [&context, answer, sources, done, reply, schedule] {
+        const Status noted = schedule->principal == answer->principal()
+                                 ? context.revocations->note_schedule(*schedule, sources)
+                                 : Status();
+        if (noted.ok()) return done(reply);
+        answer->problem(noted.error());
+      });
+    };
+    with_schedule(context, answer, command.set_schedule().namespace_(), command.set_schedule().name(), note);
+  });
+}
+
 Status set_schedule(Context& context, Request& request, const DeferredPtr& answer) {
   core::pb::Command command;
   core::pb::SetSchedule& settings = *command.mutable_set_schedule();
@@ -169,11 +189,45 @@ Status set_schedule(Context& context, Request& request, const DeferredPtr& answe
                                          {"preview", Value(true)}}));
       return;
     }
-    propose(context, answer, command, [&context, answer, name, name_space](const core::Reply& reply) {
-      answer_schedule(context, answer, name_space, name, reply.created ? 201 : 200);
-    });
+    propose_settings(context, answer, command,
+                     [&context, answer, name, name_space](const core::Reply& reply) {
+                       answer_schedule(context, answer, name_space, name, reply.created ? 201 : 200);
+                     });
   });
   return {};
+}
+
+core::pb::Command same_settings(const core::Schedule& schedule, const std::string& principal) {
+  core::pb::Command command;
+  core::pb::SetSchedule& out = *command.mutable_set_schedule();
+  out.set_namespace_(schedule.name_space);
+  out.set_name(schedule.name);
+  out.set_workflow(schedule.workflow);
+  out.set_version(schedule.version);
+  out.set_inputs(schedule.inputs);
+  out.set_priority(schedule.priority);
+  out.set_cadence(schedule.cadence);
+  out.set_zone(schedule.zone);
+  out.set_jitter_ms(schedule.jitter_ms);
+  out.set_overlap(static_cast<std::uint32_t>(schedule.overlap));
+  out.set_catch_up_ms(schedule.catch_up_ms);
+  out.set_comment(schedule.comment);
+  out.set_principal(principal);
+  return command;
+}
+
+// Whoever resumes a schedule whose account or key has ended takes it over: its runs are theirs from then on.
+void take_over_if_orphaned(Context& context, const DeferredPtr& answer, const core::Schedule& schedule,
+                           const std::function<void()>& resume) {
+  if (!context.revocations->is_orphaned(schedule)) return resume();
+  const Status allowed = answer->permit(Permission::kRunStart, schedule.name_space,
+                                        security::Object{schedule.workflow, answer->principal()});
+  if (!allowed.ok()) {
+    answer->problem(allowed.error().in("who set this schedule is gone, so resuming makes it yours"));
+    return;
+  }
+  propose_settings(context, answer, same_settings(schedule, answer->principal()),
+                   [resume](const core::Reply&) { resume(); });
 }
 
 template <ControlSchedule::Action action>
@@ -190,9 +244,19 @@ Status control_schedule(Context& context, Request& request, const DeferredPtr& a
   EZ_TRY(fields.done());
   const std::string name = control.name();
   const std::string name_space = control.namespace_();
-  propose(context, answer, std::move(command), [&context, answer, name, name_space](const core::Reply&) {
-    answer_schedule(context, answer, name_space, name, 200);
-  });
+  const auto apply = [&context, answer, command, name, name_space] {
+    propose(context, answer, command, [&context, answer, name, name_space](const core::Reply&) {
+      answer_schedule(context, answer, name_space, name, 200);
+    });
+  };
+  if (action == ControlSchedule::RESUME && context.revocations) {
+    with_schedule(context, answer, name_space, name,
+                  [&context, answer, apply](const Cow<core::Schedule>& found) {
+                    take_over_if_orphaned(context, answer, *found, apply);
+                  });
+  } else {
+    apply();
+  }
   return {};
 }
 

@@ -25,6 +25,9 @@ struct SecretServices {
 [[nodiscard]] Status with_secrets(Context& context, const DeferredPtr& answer,
                                   std::function<Result<Value>(secrets::Secrets&)> work, int status = 200);
 
+// Its calls under way are broken off. Waits for the disk.
+[[nodiscard]] Status end_gateway_key(const Services& services, const secrets::GatewayKey& key);
+
 void add_secret_routes(Router& router, Context& context);
 void add_gateway_key_routes(Router& router, Context& context);
 

@@ -1,5 +1,6 @@
 // The built-in authority: invitations, the certificates of workers, and their end.
 #include "api/context.h"
+#include "api/revocations.h"
 #include "base/fields.h"
 #include "security/authorizer.h"
 #include "security/tls/authority.h"
@@ -19,9 +20,10 @@ Result<security::Authority*> authority_of(const Context& context) {
 // Answers with what the change gives, which waits for the disk.
 Status change_authority(Context& context, const DeferredPtr& answer, int status,
                         std::function<Result<Value>()> change) {
-  transfer(context, answer, [answer, status, run = std::move(change)] {
+  transfer(context, answer, [&context, answer, status, run = std::move(change)] {
     const Result<Value> changed = run();
     changed.ok() ? answer->json(status, *changed) : answer->problem(changed.error());
+    if (changed.ok() && status == 200) recheck_open_requests(context);  // a worker was revoked
   });
   return {};
 }
@@ -66,8 +68,9 @@ Status invite_worker(Context& context, Request& request, const DeferredPtr& answ
   EZ_TRY(fields.done());
   EZ_ASSIGN(auto* authority, authority_of(context));
   EZ_TRY(answer->record("certificate.invite", "worker/" + name));
+  const identity::Sources sources = sources_of_caller(context, *answer);
   return change_authority(context, answer, 201, [=]() -> Result<Value> {
-    EZ_ASSIGN(const std::string token, authority->invite(name, expires_ms));
+    EZ_ASSIGN(const std::string token, authority->invite(name, expires_ms, sources));
     return Value(Value::Map{{"name", name}, {"token", token}, {"expires_at", format_time(expires_ms)}});
   });
 }

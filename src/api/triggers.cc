@@ -2,6 +2,7 @@
 #include "messaging/triggers.h"
 
 #include "api/context.h"
+#include "api/revocations.h"
 #include "base/fields.h"
 #include "queue/message.h"
 #include "teamwork/teamwork.h"
@@ -37,6 +38,7 @@ Value trigger_view(const Context& context, const messaging::TriggerState& state)
                         {"repeated", number(state.repeated)},
                         {"skipped", number(state.skipped)},
                         {"failed", number(state.failed)}});
+  if (!spec.pause_comment.empty()) view.set("pause_comment", Value(spec.pause_comment));
   if (!state.last_error.empty()) view.set("last_error", Value(state.last_error));
   if (!spec.forge.is_null() && context.services.teamwork != nullptr) {
     view.set("forge", spec.forge);
@@ -96,6 +98,7 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
   spec.when = fields.text("when", kMaxText);
   spec.paused = fields.flag("paused", false);
   spec.principal = answer->principal();
+  spec.sources = sources_of_caller(context, *answer);
   const Value inputs = fields.map("inputs");
   if (inputs.as_map().size() > kMaxInputs) fields.fail("inputs", "has more than 100 members");
   for (const auto& [name, text] : inputs.as_map()) {

@@ -6,6 +6,7 @@
 #include "api/knowledge.h"
 #include "api/live_agents.h"
 #include "api/long_poll.h"
+#include "api/own_worker.h"
 #include "api/traces.h"
 #include "api/work_request.h"
 #include "engine/work_item.h"
@@ -102,9 +103,7 @@ std::string gateway_url(const Context& context, const Request& request) {
          std::string(request.headers.find("host").value_or("127.0.0.1"));
 }
 
-Status work(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_ASSIGN(const std::string_view body, http::json_body(request));
-  EZ_ASSIGN(WorkBody read, read_work(body, context.services.blobs));
+void exchange_work(Context& context, const DeferredPtr& answer, WorkBody& read, std::string gateway) {
   if (context.services.gateway != nullptr) {
     // What the work cost is in the log before its result is.
     for (const auto& result : read.request.results) {
@@ -119,7 +118,7 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   auto waiting = context.services.engine.work(
-      std::move(read.request), [&context, answer, poll, url = gateway_url(context, request),
+      std::move(read.request), [&context, answer, poll, url = std::move(gateway),
                                 endings = std::move(read.endings)](Result<engine::WorkAnswer> result) {
         // What was accepted is so, whether the agent still listens or not.
         if (result.ok()) close_logs(context, endings, *result);
@@ -130,6 +129,20 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
             200, [&context, held, url] { return render_work(context, *held, url); });
       });
   poll->begin(std::move(waiting), std::chrono::milliseconds(read.wait_ms));
+}
+
+Status work(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::string_view body, http::json_body(request));
+  EZ_ASSIGN(WorkBody read, read_work(body, context.services.blobs));
+  if (!has_certificate(*answer)) {
+    exchange_work(context, answer, read, gateway_url(context, request));
+    return {};
+  }
+  WorkerClaim claim{read.request.agent};
+  for (const auto& result : read.request.results) claim.leases.push_back(Fence{result.fence()});
+  as_own_worker(context, answer, std::move(claim),
+                [&context, answer, held = std::make_shared<WorkBody>(std::move(read)),
+                 url = gateway_url(context, request)] { exchange_work(context, answer, *held, url); });
   return {};
 }
 

@@ -230,6 +230,7 @@ class Running final : public Role {
     http::Router router;
     api::add_console_routes(router);
     api_->add_routes(router);
+    api_->start();
     if (observer_) observer_->start();
     http::ServerOptions settings;
     settings.address = listen.address;
@@ -279,7 +280,7 @@ class Running final : public Role {
     if (agent_) agent_->stop(kAgentPatience);
     if (!url_.empty() && !leadership_) cli::remove_server_file(data_, ::getpid());
     if (leadership_) leadership_->stop();
-    if (api_) api_->observe(nullptr);
+    if (api_) api_->stop();
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
     forges_.cancel();

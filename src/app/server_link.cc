@@ -1,5 +1,7 @@
 #include "app/server_link.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 
@@ -19,6 +21,7 @@ Result<std::unique_ptr<ServerLink>> ServerLink::open(const cli::AgentOptions& op
   EZ_ASSIGN(const auto servers, http::parse_server_addresses(options.endpoint.url));
   const http::ServerAddress& server = servers.front();
   for (const http::ServerAddress& each : servers) link->origins_.push_back(each.authority());
+  link->name_ = options.name;
   link->file_ = options.endpoint.data + "/tls/workers/" + options.name + ".pem";
   link->client_.server = options.endpoint.url;
   if (!options.join_token.empty()) {
@@ -29,6 +32,7 @@ Result<std::unique_ptr<ServerLink>> ServerLink::open(const cli::AgentOptions& op
   http::ClientOptions tunnel;
   if (server.secure && !security::is_absent(link->file_)) {
     EZ_ASSIGN(tunnel.tls, link->use_certificate());
+    EZ_TRY(link->take_certified_name());
   } else {
     EZ_ASSIGN(link->client_, client_options(options.endpoint));
     tunnel.tls = link->client_.tls;
@@ -81,6 +85,36 @@ Result<std::shared_ptr<const http::TlsContext>> ServerLink::use_certificate() {
   client_.tls = context;
   thread_ = std::jthread([this, context, first = key->chain.front()] { keep_fresh(first, *context); });
   return std::shared_ptr<const http::TlsContext>(http::TlsContext::for_client(trust));
+}
+
+// The server lets a certificate work only under the name of its invitation, which only the server knows. Its
+// last answer is kept for a start while it is away.
+Status ServerLink::take_certified_name() {
+  constexpr std::string_view kWorker = "agent:";
+  const std::string note = file_ + ".name";
+  http::ClientRequest request;
+  request.target = "/v1/me";
+  request.timeout = std::chrono::seconds(5);
+  EZ_ASSIGN(const auto client, http::Client::create(client_));
+  const auto answer = client->send(request);
+  const auto me = parse_json(answer.ok() ? answer->body : "");
+  const auto noted = security::read_private_file(note);
+  std::string certified = noted.ok() ? *noted : name_;
+  if (me.ok() && me->string_or("principal", "").starts_with(kWorker))
+    certified = me->string_or("principal", "").substr(kWorker.size());
+  if (certified == name_) {
+    std::remove(note.c_str());
+    return {};
+  }
+  char host[256] = {};
+  if (::gethostname(host, sizeof host - 1) != 0 || name_ != host) {  // it was chosen with --name
+    return Error(Code::InvalidArgument,
+                 "this worker's certificate is for the name " + certified + ", not " + name_,
+                 "Rename " + file_ + " to " + certified + ".pem and start with `--name " + certified +
+                     "`, or join with a token of `ez tls invite " + name_ + "`.");
+  }
+  name_ = certified;
+  return noted.ok() && *noted == certified ? Status() : security::replace_private_file(note, certified);
 }
 
 Result<security::CertifiedKey> ServerLink::obtain(const std::string& target, Value body) {

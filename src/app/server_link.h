@@ -20,6 +20,8 @@ class ServerLink {
   ~ServerLink() { stop_.cancel(); }
 
   [[nodiscard]] const http::ClientOptions& client() const { return client_; }
+  // The worker's: that of its certificate, when it has one.
+  [[nodiscard]] const std::string& name() const { return name_; }
   // What a task calls in place of the gateway that the server names. Any thread.
   [[nodiscard]] std::string gateway_url(const std::string& named) const;
 
@@ -28,10 +30,12 @@ class ServerLink {
   [[nodiscard]] Status join(const std::string& token);
   // Gives a context that trusts the server and shows nothing.
   [[nodiscard]] Result<std::shared_ptr<const http::TlsContext>> use_certificate();
+  [[nodiscard]] Status take_certified_name();
   // Has a new key certified, and stores both.
   [[nodiscard]] Result<security::CertifiedKey> obtain(const std::string& target, Value body);
   void keep_fresh(security::Certificate current, http::TlsContext& context);
 
+  std::string name_;
   std::string file_;
   std::string heading_;  // the first line of the file: tells the token that was used
   http::ClientOptions client_;

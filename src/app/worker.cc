@@ -194,7 +194,8 @@ std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings
 
 }  // namespace
 
-Status work(const cli::AgentOptions& options) {
+Status work(const cli::AgentOptions& given) {
+  cli::AgentOptions options = given;
   cli::StopSignals signals;
   EZ_ASSIGN(const auto logger, telemetry::Logger::open(log_options(options), system_clock()));
   telemetry::set_process_logger(logger.get());
@@ -214,6 +215,7 @@ Status work(const cli::AgentOptions& options) {
   const agents::Sandbox sandbox(sandbox_of_worker(options));
   EZ_TRY(sandbox.check_shown());
   EZ_ASSIGN(const auto link, ServerLink::open(options));
+  options.name = link->name();
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
   EZ_ASSIGN(auto log_client, http::Client::create(client));

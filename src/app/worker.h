@@ -7,6 +7,6 @@ namespace ez::app {
 
 // Works until SIGTERM or SIGINT, then ends its leases and returns. Errors: those of the token file and of the
 // folder; a server that cannot be reached is waited for.
-[[nodiscard]] Status work(const cli::AgentOptions& options);
+[[nodiscard]] Status work(const cli::AgentOptions& given);
 
 }  // namespace ez::app

@@ -63,6 +63,7 @@ void Connection::close() {
   if (phase_ == Phase::kClosed) return;
   phase_ = Phase::kClosed;
   unlink();
+  forget_admission();
   shard_.loop()->forget(fd_);
   ::close(fd_);
   incoming_.reset();
@@ -191,6 +192,10 @@ void Connection::head_complete() {
   method_ = head.method;
   describe_peer(incoming.request);
   incoming.admit(shard_.shared().router, shard_.shared().gate, shard_.options(), shard_.fresh_request_id());
+  if (!incoming.refusal && incoming.request.principal) {
+    Gate::remember(incoming.request, admission_);
+    shard_.set_recheck(recheck_);
+  }
   head_only_ = method_ == Method::kHead;
   route_ = incoming.request.route == nullptr ? std::string_view()
                                              : std::string_view(incoming.request.route->pattern);
@@ -444,6 +449,7 @@ void Connection::written() {
 
 void Connection::answer_done() {
   unlink();
+  forget_admission();
   source_ = nullptr;
   std::string().swap(heartbeat_);
   if (const std::shared_ptr<Exchange> exchange = std::move(exchange_); exchange != nullptr)
@@ -520,9 +526,32 @@ void Connection::drain() {
 
 void Connection::cut() {
   if (phase_ != Phase::kHandling) return close();
+  break_off(shutting_down(), nullptr);
+}
+
+// Answers in place of the handler, which is told that the client is gone.
+void Connection::break_off(const Error& error, RefusalForm form) {
   const std::shared_ptr<Exchange> exchange = std::move(exchange_);
   exchange->gone();
-  answer_problem(shutting_down(), "", false, exchange->id);
+  answer_problem(error, "", false, exchange->id, form);
+}
+
+void Connection::forget_admission() {
+  recheck_.unlink();
+  admission_.principal.reset();
+}
+
+void Connection::recheck() {
+  if (!admission_.principal || phase_ == Phase::kSending) return;  // the last: its answer is whole
+  const Status holds = shard_.shared().gate.readmit(admission_, shard_.options().authority.get());
+  if (holds.ok()) return shard_.set_recheck(recheck_);
+  forget_admission();
+  const RefusalForm form = admission_.route->refusal_form;
+  if (phase_ == Phase::kHandling) return break_off(holds.error(), form);
+  if (phase_ == Phase::kStreaming && !last_piece_) return end_stream();
+  if (phase_ != Phase::kReceiving) return close();
+  incoming_.reset();
+  answer_problem(holds.error(), "", false, admission_.request_id, form);
 }
 
 }  // namespace ez::http

@@ -25,6 +25,12 @@ inline constexpr std::size_t kDeadlineCount = 6;
 
 class Connection final : public Watcher, public ExchangeOwner, public DeadlineLink {
  public:
+  // Its place among the open requests, beside the one among the deadlines.
+  struct Recheck : DeadlineLink {
+    explicit Recheck(Connection& connection) : owner(connection) {}
+    Connection& owner;
+  };
+
   Connection(Shard& shard, int fd) : shard_(shard), fd_(fd) {}
   ~Connection() override;
 
@@ -33,6 +39,8 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   void ready(std::uint32_t events) override;
   void exchange_ready() override;
   void timed_out(Deadline deadline);
+  // Ends the open request when its credential or its permission has ended.
+  void recheck();
   // The server stops: closes what is idle, ends streams, answers long-polls; the rest goes on.
   void drain();
   // The grace is over: answers what still waits and closes.
@@ -60,6 +68,8 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   bool receive(std::string_view bytes, std::size_t& used);
   void head_complete();
   void dispatch();
+  void forget_admission();
+  void break_off(const Error& error, RefusalForm form);
   void answer_problem(const Error& error, std::string headers, bool keep_alive, std::string id,
                       RefusalForm form = nullptr);
   void write_answer(Answer answer);
@@ -101,6 +111,8 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   std::string heartbeat_;
   Method method_ = Method::kOther;
   std::string_view route_;
+  Admission admission_;
+  Recheck recheck_{*this};
 };
 
 }  // namespace ez::http

@@ -2,10 +2,13 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
+
 #include "base/check.h"
 #include "http/limiter.h"
 #include "http/router.h"
 #include "http/session_cookie.h"
+#include "security/tls/authority.h"
 
 namespace ez::http {
 namespace {
@@ -148,6 +151,64 @@ Status Gate::admit(Request& request, const Route& route, std::string_view author
                                          .address = request.peer_address,
                                          .request_id = request.id,
                                          .provisional = route.asks_again});
+}
+
+void Gate::remember(const Request& request, Admission& admission) {
+  admission.principal = request.principal;
+  admission.route = request.route;
+  admission.method = request.method;
+  const Result<std::string_view> token = credential(request, *request.route);
+  admission.token = token.ok() ? *token : std::string_view();
+  admission.path = request.path;
+  admission.name_space = request.name_space();
+  admission.address = request.peer_address;
+  admission.request_id = request.id;
+}
+
+Status Gate::check_again(const Admission& admission, const security::Authority* authority) const {
+  const security::Principal& before = *admission.principal;
+  std::shared_ptr<const security::Principal> now = admission.principal;
+  if (!admission.token.empty()) {
+    EZ_ASSIGN(now, authenticator_->authenticate(admission.token));
+  } else if (authority != nullptr && authority->is_revoked(before)) {
+    return Error(Code::Unauthenticated, "the certificate of " + before.name + " was revoked",
+                 "Join with a new token of `ez tls invite NAME`.");
+  }
+  const std::string path = percent_decode(admission.path, false).value_or("");
+  const security::Decision decision =
+      options_.authorizer->decide({.principal = *now,
+                                   .permission = *admission.route->permission,
+                                   .name_space = admission.name_space,
+                                   .method = method_name(admission.method),
+                                   .path = path,
+                                   .address = admission.address,
+                                   .request_id = admission.request_id,
+                                   .provisional = admission.route->asks_again});
+  // A second factor has to be fresh when a request begins.
+  if (!decision.allowed && !decision.needs_second_factor)
+    return Error(Code::PermissionDenied, decision.reason);
+  // The handler of a read chooses what to show by the roles and groups with which it began.
+  const auto is_held = [&now](const security::Grant& grant) {
+    return std::ranges::count(now->roles, grant) > 0;
+  };
+  if (admission.method != Method::kGet ||
+      (std::ranges::all_of(before.roles, is_held) && std::ranges::is_permutation(before.groups, now->groups)))
+    return {};
+  return Error(Code::PermissionDenied, "the roles or groups of " + before.id + " have changed", "Ask again.");
+}
+
+Status Gate::readmit(const Admission& admission, const security::Authority* authority) const {
+  Status holds = check_again(admission, authority);
+  if (!holds.ok()) {
+    (void)options_.authorizer->audit().record({.principal = admission.principal->id,
+                                               .action = "request.end",
+                                               .resource = admission.path,
+                                               .allowed = false,
+                                               .reason = holds.error().message(),
+                                               .address = admission.address,
+                                               .request_id = admission.request_id});
+  }
+  return holds;
 }
 
 }  // namespace ez::http

@@ -6,6 +6,8 @@
 // namespace of the request). A handler that learns only from the object that another namespace is concerned
 // asks the Authorizer again. Every refusal goes to the audit.
 //
+// A request that stays open (an upload, a long poll, a stream, a download) has to pass again and again.
+//
 // Immutable and thread-safe. The Authenticator is shared with whoever changes its tokens.
 #pragma once
 
@@ -18,6 +20,10 @@
 #include "http/request.h"
 #include "security/authenticator.h"
 #include "security/authorizer.h"
+
+namespace ez::security {
+class Authority;
+}
 
 namespace ez::http {
 
@@ -34,6 +40,15 @@ struct GateOptions {
   std::shared_ptr<Limiter> limiter{};                                // of requests; null: none
 };
 
+// What is kept of an open request, to ask about it again.
+struct Admission {
+  std::shared_ptr<const security::Principal> principal;  // null: there is nothing to ask
+  const Route* route = nullptr;
+  Method method = Method::kOther;
+  std::string token;  // empty: it came with a certificate
+  std::string path, name_space, address, request_id;
+};
+
 class Gate {
  public:
   Gate(std::shared_ptr<const security::Authenticator> authenticator, GateOptions options);
@@ -41,8 +56,14 @@ class Gate {
   // Sets request.principal. Errors: REQUEST_INVALID (no Host or several), HOST_REFUSED, ORIGIN_REFUSED,
   // UNAUTHENTICATED, those of the Authorizer. `authority`: of a target in absolute form, else empty.
   [[nodiscard]] Status admit(Request& request, const Route& route, std::string_view authority) const;
+  // Of a request that admit() has let in with a principal.
+  static void remember(const Request& request, Admission& admission);
+  // Whether its credential and its permission still hold. `authority` may be null. Errors: UNAUTHENTICATED,
+  // PERMISSION_DENIED.
+  [[nodiscard]] Status readmit(const Admission& admission, const security::Authority* authority) const;
 
  private:
+  [[nodiscard]] Status check_again(const Admission& admission, const security::Authority* authority) const;
   [[nodiscard]] Status identify(Request& request, const Route& route, std::string_view authority) const;
   [[nodiscard]] Status check_host(std::string_view authority) const;
   [[nodiscard]] Status check_origin(const Request& request, std::string_view authority) const;

@@ -55,6 +55,10 @@ ServerFigures Server::figures() const {
                        shared.requests.load()};
 }
 
+void Server::recheck() const {
+  for (const auto& shard : impl_->shards) shard->recheck();
+}
+
 void Server::stop(std::chrono::milliseconds grace) {
   if (impl_->threads.empty()) return;
   const std::int64_t deadline_us = system_clock().monotonic_us() + grace.count() * 1000;

@@ -58,6 +58,7 @@ struct ServerOptions {
   std::chrono::milliseconds write_timeout{30'000};  // for every 16 KiB of an answer
   std::chrono::milliseconds linger_timeout{2'000};  // for the client to read the last answer before the close
   std::chrono::milliseconds heartbeat{15'000};      // see StreamOptions::heartbeat
+  std::chrono::milliseconds recheck{5'000};         // how often an open request has to pass the gate again
   std::function<void(const Access&)>
       on_access;                          // I/O thread, must not block; views are valid during the call
   std::shared_ptr<const TlsContext> tls;  // null: plain HTTP
@@ -82,6 +83,9 @@ class Server {
   [[nodiscard]] std::uint16_t port() const;  // the real one
   [[nodiscard]] ServerFigures figures() const;
   [[nodiscard]] const Router& router() const;
+
+  // Has all open requests pass the gate again now. One that fails is refused, or its stream ends.
+  void recheck() const;
 
   // Stops accepting, closes idle connections, ends streams, tells waiting long-polls SHUTTING_DOWN, lets the
   // other requests finish for at most `grace`, then answers SHUTTING_DOWN for them and closes. Returns when

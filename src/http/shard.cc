@@ -59,7 +59,8 @@ Shard::Shard(std::shared_ptr<EventLoop> loop, ServerShared& shared)
       deadlines_{
           DeadlineQueue(us(shared.options.idle_timeout)),   DeadlineQueue(us(shared.options.head_timeout)),
           DeadlineQueue(us(shared.options.body_timeout)),   DeadlineQueue(us(shared.options.write_timeout)),
-          DeadlineQueue(us(shared.options.linger_timeout)), DeadlineQueue(us(shared.options.heartbeat))} {
+          DeadlineQueue(us(shared.options.linger_timeout)), DeadlineQueue(us(shared.options.heartbeat))},
+      rechecks_(us(shared.options.recheck)) {
   loop_->set_stream_limit(shared.options.max_stream_bytes /
                           static_cast<std::size_t>(shared.options.io_threads));
   char prefix[20];
@@ -135,7 +136,17 @@ void Shard::stop(std::int64_t deadline_us) {
   }));
 }
 
+void Shard::recheck() {
+  (void)loop_->post(std::make_shared<Call>([this] {
+    for (std::size_t i = connections_.size(); i-- > 0;) {
+      if (i < connections_.size()) connections_[i]->recheck();
+    }
+  }));
+}
+
 std::int64_t Shard::round_done(std::int64_t now_us) {
+  while (DeadlineLink* due = rechecks_.pop_due(now_us))
+    static_cast<Connection::Recheck*>(due)->owner.recheck();
   std::int64_t next_us = std::numeric_limits<std::int64_t>::max();
   for (std::size_t i = 0; i < kDeadlineCount; ++i) {
     while (DeadlineLink* due = deadlines_[i].pop_due(now_us)) {
@@ -143,6 +154,7 @@ std::int64_t Shard::round_done(std::int64_t now_us) {
     }
     next_us = std::min(next_us, deadlines_[i].next_us());
   }
+  next_us = std::min(next_us, rechecks_.next_us());
   if (draining_) {
     if (now_us >= stop_deadline_us_) {
       for (std::size_t i = connections_.size(); i-- > 0;) {

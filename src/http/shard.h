@@ -35,6 +35,7 @@ class Shard final : public LoopOwner {
   void adopt(int fd, bool beyond_limit);
   // Any thread; ends run() when all connections are gone or at the deadline.
   void stop(std::int64_t deadline_us);
+  void recheck();  // any thread
   std::int64_t round_done(std::int64_t now_us) override;
   // Any thread: adopt() on the loop. Closes the socket when the loop has ended.
   void hand_over(int fd, bool beyond_limit);
@@ -49,6 +50,7 @@ class Shard final : public LoopOwner {
   void set_deadline(Connection& connection, Deadline deadline) {
     deadlines_[static_cast<std::size_t>(deadline)].add(connection, loop_->now_us());
   }
+  void set_recheck(Connection::Recheck& link) { rechecks_.add(link, loop_->now_us()); }
   [[nodiscard]] std::unique_ptr<Incoming> lend_incoming();
   void give_back(std::unique_ptr<Incoming> incoming);
   [[nodiscard]] std::string fresh_request_id();
@@ -63,6 +65,7 @@ class Shard final : public LoopOwner {
   const std::shared_ptr<EventLoop> loop_;
   ServerShared& shared_;
   std::array<DeadlineQueue, kDeadlineCount> deadlines_;
+  DeadlineQueue rechecks_;
   std::vector<std::unique_ptr<Connection>> connections_;
   std::vector<std::unique_ptr<Connection>>
       buried_;  // until the end of the round, as events may still name them

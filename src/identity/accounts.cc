@@ -26,12 +26,14 @@ Status Accounts::check_room(const Records& records, const std::string& name) {
                "Remove some with `ez account remove`.");
 }
 
-Invited Accounts::invite(Account account) const {
-  if (account.service || !account.is_local()) return {std::move(account), ""};
+Result<Invited> Accounts::invite(const Records& records, const Caller& caller, Account account) const {
+  if (account.service || !account.is_local()) return Invited{std::move(account), ""};
+  account.invited_by = sources_of(records, caller);
+  EZ_TRY(check_sources(realm_.settings, records, account.invited_by));
   std::string invitation = new_token(new_token_id(kInvitationPrefix));
   account.invitation_hash = sha256_hex(invitation);
   account.invitation_expires_ms = realm_.clock.now_ms() + kInvitationMs;
-  return {std::move(account), std::move(invitation)};
+  return Invited{std::move(account), std::move(invitation)};
 }
 
 Result<Invited> Accounts::add(const Caller& caller, const std::string& name, bool service,
@@ -43,9 +45,10 @@ Result<Invited> Accounts::add(const Caller& caller, const std::string& name, boo
   account.service = service;
   account.roles = roles;
   account.created_ms = realm_.clock.now_ms();
-  Invited invited = invite(account);
+  Invited invited;
   const auto decide = [&](const Records& records, Change& change) -> Status {
     EZ_TRY(check_room(records, name));
+    EZ_ASSIGN(invited, invite(records, caller, account));
     change.accounts[name] = invited.account;
     return realm_.record(caller, "account.create", "account/" + name,
                          audit_details(account, realm_.settings));
@@ -54,20 +57,24 @@ Result<Invited> Accounts::add(const Caller& caller, const std::string& name, boo
   return invited;
 }
 
-Result<Account> Accounts::update(const Caller& caller, const std::string& name, const AccountUpdate& wanted) {
+Result<Updated> Accounts::update(const Caller& caller, const std::string& name, const AccountUpdate& wanted) {
   if (wanted.roles) EZ_TRY(check_roles(*wanted.roles, realm_.authorizer));
   Account account;
+  Withdrawn ended;
   const auto decide = [&](const Records& records, Change& change) -> Status {
     EZ_ASSIGN(account, records.account(name));
     account.roles = wanted.roles.value_or(account.roles);
     account.disabled = wanted.disabled.value_or(account.disabled);
     if (account.disabled) change.end_sessions(records, name);
     change.accounts[name] = account;
+    if (wanted.disabled.value_or(false)) {
+      EZ_ASSIGN(ended, withdraw(realm_, records, change, caller, account.principal_id(), false));
+    }
     return realm_.record(caller, "account.update", "account/" + name,
                          audit_details(account, realm_.settings));
   };
   EZ_TRY(realm_.store.update(decide));
-  return account;
+  return Updated{std::move(account), std::move(ended)};
 }
 
 Result<Invited> Accounts::reset(const Caller& caller, const std::string& name) {
@@ -81,7 +88,7 @@ Result<Invited> Accounts::reset(const Caller& caller, const std::string& name) {
     account.sealed_totp.clear();
     account.recovery_hashes.clear();
     account.passkeys.clear();
-    invited = invite(std::move(account));
+    EZ_ASSIGN(invited, invite(records, caller, std::move(account)));
     change.accounts[name] = invited.account;
     change.end_sessions(records, name);
     return realm_.record(caller, "account.reset", "account/" + name);
@@ -98,19 +105,18 @@ Status Accounts::sign_out(const Caller& caller, const std::string& name) {
   });
 }
 
-Status Accounts::remove(const Caller& caller, const std::string& name) {
-  return realm_.store.update([&](const Records& records, Change& change) -> Status {
+Result<Withdrawn> Accounts::remove(const Caller& caller, const std::string& name) {
+  Withdrawn ended;
+  const auto decide = [&](const Records& records, Change& change) -> Status {
     EZ_ASSIGN(const Account account, records.account(name));
     change.accounts[name] = std::nullopt;
     change.end_sessions(records, name);
-    for (const auto& [id, key] : records.keys) {
-      if (key.account != name) continue;
-      change.keys[id] = std::nullopt;
-      EZ_TRY(realm_.record(caller, "key.revoke", "key/" + id));
-    }
+    EZ_ASSIGN(ended, withdraw(realm_, records, change, caller, account.principal_id(), true));
     return realm_.record(caller, "account.remove", "account/" + name,
                          Value::Map{{"principal", account.principal_id()}, {"roles", Value::List{}}});
-  });
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return ended;
 }
 
 }  // namespace ez::identity

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "identity/realm.h"
+#include "identity/sources.h"
 
 namespace ez::identity {
 
@@ -17,6 +17,11 @@ struct AccountUpdate {
   std::optional<bool> disabled;  // disabling ends its sessions; its keys rest until it is enabled
 };
 
+struct Updated {
+  Account account;
+  Withdrawn ended;  // when it is disabled
+};
+
 class Accounts {
  public:
   static constexpr std::int64_t kInvitationMs = 3 * kDayMs;
@@ -25,19 +30,19 @@ class Accounts {
 
   [[nodiscard]] Result<Invited> add(const Caller& caller, const std::string& name, bool service,
                                     const std::vector<std::string>& roles);
-  [[nodiscard]] Result<Account> update(const Caller& caller, const std::string& name,
+  [[nodiscard]] Result<Updated> update(const Caller& caller, const std::string& name,
                                        const AccountUpdate& wanted);
   // Forgets password, second factors and sessions.
   [[nodiscard]] Result<Invited> reset(const Caller& caller, const std::string& name);
   [[nodiscard]] Status sign_out(const Caller& caller, const std::string& name);
-  // With its keys and sessions.
-  [[nodiscard]] Status remove(const Caller& caller, const std::string& name);
+  // With its keys and sessions, and the keys and invitations that came from it.
+  [[nodiscard]] Result<Withdrawn> remove(const Caller& caller, const std::string& name);
 
   // Whether an account of that name can be added.
   [[nodiscard]] static Status check_room(const Records& records, const std::string& name);
 
  private:
-  [[nodiscard]] Invited invite(Account account) const;
+  [[nodiscard]] Result<Invited> invite(const Records& records, const Caller& caller, Account account) const;
 
   Realm& realm_;
 };

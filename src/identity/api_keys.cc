@@ -10,9 +10,10 @@ namespace {
 
 constexpr std::size_t kMaxApiKeys = 10'000;
 constexpr std::int64_t kExpiredKeysStayMs = 30 * kDayMs;  // so that their users are told what is wrong
+constexpr std::int64_t kRevokedKeysStayMs = kDayMs;
 
 Result<ApiKey> key_by_id(const Records& records, const std::string& id) {
-  if (const ApiKey* key = find_record(records.keys, id)) return *key;
+  if (const ApiKey* key = find_record(records.keys, id); key != nullptr && !key->revoked) return *key;
   return Error(Code::CredentialNotFound, "there is no API key with that id");
 }
 
@@ -21,10 +22,17 @@ Result<ApiKey> key_by_id(const Records& records, const std::string& id) {
 Result<IssuedKey> ApiKeys::issue(const Records& records, Change& change, const Caller& caller, ApiKey key,
                                  std::int64_t lifetime_ms) const {
   key.created_ms = realm_.clock.now_ms();
+  key.sources = sources_of(records, caller);
+  EZ_TRY(check_sources(realm_.settings, records, key.sources));
+  std::size_t count = 0;
   for (const auto& [id, other] : records.keys) {
-    if (other.expires_ms + kExpiredKeysStayMs < key.created_ms) change.keys[id] = std::nullopt;
+    if (other.expires_ms + (other.revoked ? kRevokedKeysStayMs : kExpiredKeysStayMs) < key.created_ms) {
+      change.keys[id] = std::nullopt;
+    } else if (!other.revoked) {
+      ++count;
+    }
   }
-  if (records.keys.size() - change.keys.size() >= kMaxApiKeys) {
+  if (count >= kMaxApiKeys) {
     return Error(Code::WrongState, "a server has at most " + std::to_string(kMaxApiKeys) + " API keys",
                  "Revoke some with `ez key revoke`.");
   }
@@ -79,12 +87,16 @@ Result<IssuedKey> ApiKeys::rotate(const Caller& caller, const std::string& id, s
   return issued;
 }
 
-Status ApiKeys::revoke(const Caller& caller, const std::string& id) {
-  return realm_.store.update([&](const Records& records, Change& change) -> Status {
-    EZ_TRY(key_by_id(records, id));
-    change.keys[id] = std::nullopt;
+Result<Withdrawn> ApiKeys::revoke(const Caller& caller, const std::string& id) {
+  Withdrawn ended;
+  const auto decide = [&](const Records& records, Change& change) -> Status {
+    EZ_ASSIGN(ApiKey key, key_by_id(records, id));
+    change.keys[id] = as_revoked(std::move(key), realm_.clock.now_ms());
+    EZ_ASSIGN(ended, withdraw(realm_, records, change, caller, id, true));
     return realm_.record(caller, "key.revoke", "key/" + id);
-  });
+  };
+  EZ_TRY(realm_.store.update(decide));
+  return ended;
 }
 
 }  // namespace ez::identity

@@ -2,7 +2,7 @@
 // Errors: ACCOUNT_NOT_FOUND, CREDENTIAL_NOT_FOUND, INVALID_ARGUMENT, WRONG_STATE.
 #pragma once
 
-#include "identity/realm.h"
+#include "identity/sources.h"
 
 namespace ez::identity {
 
@@ -22,7 +22,8 @@ class ApiKeys {
   // sooner.
   [[nodiscard]] Result<IssuedKey> rotate(const Caller& caller, const std::string& id,
                                          std::int64_t overlap_ms);
-  [[nodiscard]] Status revoke(const Caller& caller, const std::string& id);
+  // With the keys and invitations that came from it.
+  [[nodiscard]] Result<Withdrawn> revoke(const Caller& caller, const std::string& id);
 
  private:
   [[nodiscard]] Result<IssuedKey> issue(const Records& records, Change& change, const Caller& caller,

@@ -1,6 +1,7 @@
 #include "identity/authenticator.h"
 
 #include "base/sha256.h"
+#include "identity/sources.h"
 #include "identity/tokens.h"
 #include "security/token_file.h"
 
@@ -35,6 +36,11 @@ Result<Principal> principal_of_key(const Realm& realm, const Records& records, s
     return Error(Code::Unauthenticated,
                  "the API key " + key->id + " expired at " + format_time(key->expires_ms), kHint);
   EZ_ASSIGN(Principal principal, principal_of_account(realm, records, key->account));
+  if (const Status standing = check_sources(realm.settings, records, key->sources); !standing.ok()) {
+    return Error(Code::Unauthenticated,
+                 "the API key " + key->id + " ends with who made it, and " + standing.error().message(),
+                 kHint);
+  }
   principal.scopes = key->scopes;
   return principal;
 }

@@ -24,6 +24,11 @@ void each_member(Profile& profile, auto visit) {
   visit("groups", profile.groups);
 }
 
+void each_member(ScheduleNote& note, auto visit) {
+  visit("setting", note.setting);
+  visit("sources", note.sources);
+}
+
 void each_member(Account& account, auto visit) {
   visit("name", account.name);
   visit("service", account.service);
@@ -38,6 +43,8 @@ void each_member(Account& account, auto visit) {
   visit("recovery_hashes", account.recovery_hashes);
   visit("passkeys", account.passkeys);
   visit("profile", account.profile);
+  visit("invited_by", account.invited_by);
+  visit("schedules", account.schedules);
 }
 
 void each_member(ApiKey& key, auto visit) {
@@ -49,6 +56,8 @@ void each_member(ApiKey& key, auto visit) {
   visit("created_ms", key.created_ms);
   visit("expires_ms", key.expires_ms);
   visit("replaced_by", key.replaced_by);
+  visit("sources", key.sources);
+  visit("revoked", key.revoked);
 }
 
 void each_member(Session& session, auto visit) {

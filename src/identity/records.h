@@ -10,6 +10,8 @@
 
 namespace ez::identity {
 
+using Sources = std::vector<std::string>;  // sources.h
+
 struct Passkey {
   std::string id;  // base64url, like public_key
   std::string public_key;
@@ -30,6 +32,12 @@ struct Profile {
   std::vector<std::string> groups;
 };
 
+// Of a schedule that was set with an API key.
+struct ScheduleNote {
+  std::string setting;  // tells the schedule, and each time it was set from the others
+  Sources sources;
+};
+
 struct Account {
   std::string name;  // "ada"; of a provider: "corp:ada@example.com"
   bool service = false;
@@ -44,6 +52,8 @@ struct Account {
   std::vector<std::string> recovery_hashes;
   std::vector<Passkey> passkeys;
   Profile profile;
+  Sources invited_by;
+  std::vector<ScheduleNote> schedules;
 
   [[nodiscard]] bool is_local() const { return profile.provider.empty(); }
   [[nodiscard]] std::string principal_id() const;
@@ -58,6 +68,8 @@ struct ApiKey {
   std::int64_t created_ms = 0;
   std::int64_t expires_ms = 0;
   std::string replaced_by;
+  Sources sources;
+  bool revoked = false;  // it is kept only for what came from it, and is not shown
 };
 
 struct Session {

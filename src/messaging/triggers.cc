@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/fields.h"
 #include "base/json.h"
 #include "base/thread_name.h"
 #include "base/trace_context.h"
@@ -47,6 +48,8 @@ std::string encode(const TriggerSpec& spec) {
                                   {"when", Value(spec.when)},
                                   {"paused", Value(spec.paused)},
                                   {"forge", spec.forge},
+                                  {"sources", Value::List(spec.sources.begin(), spec.sources.end())},
+                                  {"pause_comment", Value(spec.pause_comment)},
                                   {"principal", Value(spec.principal)}}));
 }
 
@@ -61,6 +64,8 @@ Result<TriggerSpec> decode(const std::string& text) {
   spec.when = value.string_or("when", "");
   spec.paused = value.bool_or("paused", false);
   spec.principal = value.string_or("principal", "");
+  spec.sources = Fields(value).lines("sources", text.size(), text.size());
+  spec.pause_comment = value.string_or("pause_comment", "");
   if (const Value* forge = value.find("forge")) spec.forge = *forge;
   if (const Value* inputs = value.find("inputs"); inputs != nullptr && inputs->is_map()) {
     for (const auto& [name, input] : inputs->as_map()) {
@@ -227,6 +232,20 @@ void Triggers::end(const RunningPtr& trigger) {
 
 Status Triggers::set(const TriggerSpec& spec) {
   EZ_TRY(check_trigger(spec));
+  const std::lock_guard changing(change_mutex_);
+  return replace(spec);
+}
+
+Status Triggers::pause(const TriggerSpec& seen, const std::string& comment) {
+  const std::lock_guard changing(change_mutex_);
+  auto now = find(seen.name_space, seen.name);
+  if (!now.ok() || now->spec.principal != seen.principal || now->spec.sources != seen.sources) return {};
+  now->spec.paused = true;
+  now->spec.pause_comment = comment;
+  return replace(now->spec);
+}
+
+Status Triggers::replace(const TriggerSpec& spec) {
   RunningPtr old;
   {
     std::lock_guard lock(mutex_);
@@ -250,6 +269,7 @@ Status Triggers::set(const TriggerSpec& spec) {
 }
 
 Status Triggers::remove(const std::string& name_space, const std::string& name) {
+  const std::lock_guard changing(change_mutex_);
   RunningPtr old;
   {
     std::lock_guard lock(mutex_);
@@ -280,6 +300,14 @@ std::vector<TriggerState> Triggers::list(const std::string& name_space) {
                    trigger->last_error});
   }
   return out;
+}
+
+std::vector<TriggerSpec> Triggers::all() {
+  std::lock_guard lock(mutex_);
+  std::vector<TriggerSpec> specs;
+  specs.reserve(triggers_.size());
+  for (const auto& [name, trigger] : triggers_) specs.push_back(trigger->spec);
+  return specs;
 }
 
 Result<TriggerState> Triggers::find(const std::string& name_space, const std::string& name) {

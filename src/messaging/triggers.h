@@ -45,6 +45,8 @@ struct TriggerSpec {
   bool paused = false;
   std::string principal;  // who made it: its runs are started as that
   Value forge = {};       // what is watched on a forge, whose events come to the topic; null: nothing
+  std::vector<std::string> sources = {};  // identity/sources.h
+  std::string pause_comment = {};         // why the server has paused it
 };
 
 struct TriggerState {
@@ -77,9 +79,12 @@ class Triggers {
 
   // Makes or replaces it; durable when it returns. Waits for the log.
   [[nodiscard]] Status set(const TriggerSpec& spec);
+  // Pauses it, unless somebody else has set it since `seen` was read. Waits for the log.
+  [[nodiscard]] Status pause(const TriggerSpec& seen, const std::string& comment);
   // Forgets it and what waits for it. TRIGGER_NOT_FOUND. Waits for the log.
   [[nodiscard]] Status remove(const std::string& name_space, const std::string& name);
   [[nodiscard]] std::vector<TriggerState> list(const std::string& name_space);
+  [[nodiscard]] std::vector<TriggerSpec> all();  // of every namespace
   [[nodiscard]] Result<TriggerState> find(const std::string& name_space, const std::string& name);
 
  private:
@@ -97,6 +102,7 @@ class Triggers {
     bool again = false;     // one may take more
   };
 
+  [[nodiscard]] Status replace(const TriggerSpec& spec);  // with change_mutex_
   [[nodiscard]] Status begin(const TriggerSpec& spec);
   void end(const RunningPtr& trigger);
   void take(const RunningPtr& trigger);
@@ -110,6 +116,7 @@ class Triggers {
 
   engine::Engine& engine_;
   queue::EmbeddedBus& bus_;
+  std::mutex change_mutex_;  // one change at a time; taken before mutex_
   std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::pair<std::string, std::string>, RunningPtr> triggers_;

@@ -36,6 +36,7 @@ std::string encode_key(const GatewayKey& key) {
                             {"provider", key.provider},
                             {"models", Value::List(key.models.begin(), key.models.end())},
                             {"created_by", key.created_by},
+                            {"sources", Value::List(key.sources.begin(), key.sources.end())},
                             {"expires_ms", key.expires_ms},
                             {"budget_microusd", key.budget_microusd},
                             {"drawn_microusd", key.drawn_microusd}});
@@ -50,6 +51,7 @@ Result<GatewayKey> decode_key(const std::string& text) {
   key.provider = json.string_or("provider", "");
   key.models = Fields(json).lines("models", text.size(), text.size());
   key.created_by = json.string_or("created_by", "");
+  key.sources = Fields(json).lines("sources", text.size(), text.size());
   key.expires_ms = json.int_or("expires_ms", 0);
   key.budget_microusd = json.int_or("budget_microusd", 0);
   key.drawn_microusd = json.int_or("drawn_microusd", 0);
@@ -116,6 +118,10 @@ Status GatewayKeys::add(const GatewayKey& key) {
 
 Result<std::vector<GatewayKey>> GatewayKeys::all() {
   EZ_TRY(load());
+  return loaded();
+}
+
+std::vector<GatewayKey> GatewayKeys::loaded() const {
   const std::lock_guard lock(mutex_);
   std::vector<GatewayKey> found;
   for (const auto& [fence, key] : keys_) found.push_back(key);
@@ -124,10 +130,11 @@ Result<std::vector<GatewayKey>> GatewayKeys::all() {
 
 Status GatewayKeys::remove(const GatewayKey& key) {
   const std::lock_guard writing(write_mutex_);
-  EZ_TRY(records_.remove(kGatewayKeyRecords + key.id));
+  Status removed = records_.remove(kGatewayKeyRecords + key.id);
   const std::lock_guard lock(mutex_);
-  keys_.erase(key.fence());
-  return {};
+  if (removed.ok()) keys_.erase(key.fence());
+  if (const auto left = keys_.find(key.fence()); left != keys_.end()) left->second.expires_ms = 0;
+  return removed;
 }
 
 Result<GatewayKey> GatewayKeys::find(Fence fence) const {

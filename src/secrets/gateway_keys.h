@@ -27,6 +27,7 @@ struct GatewayKey {
   std::string provider;
   std::vector<std::string> models;  // patterns; empty: all
   std::string created_by;
+  std::vector<std::string> sources;  // identity/sources.h
   std::int64_t expires_ms = 0;
   std::int64_t budget_microusd = 0;
   std::int64_t drawn_microusd = 0;  // spent, or with the gateway for calls to come
@@ -50,6 +51,9 @@ class GatewayKeys {
   [[nodiscard]] Status add(const GatewayKey& key);
   // Expired ones too, until they are removed.
   [[nodiscard]] Result<std::vector<GatewayKey>> all();
+  // The same without waiting: none before load() has succeeded.
+  [[nodiscard]] std::vector<GatewayKey> loaded() const;
+  // When it fails, the key counts as expired until the server stops.
   [[nodiscard]] Status remove(const GatewayKey& key);
 
   // UNAUTHENTICATED.

@@ -94,11 +94,11 @@ class SecureCase(unittest.TestCase):
         self.assertGreater(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn(words, " ".join(done.stderr.split()))
 
-    def work(self, *arguments: str, env: dict | None = None) -> subprocess.Popen:
+    def work(self, *arguments: str, env: dict | None = None, name: tuple[str, ...] = ("--name", "far")) -> subprocess.Popen:
         direct = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         with open(self.server.log, "ab") as log:
             worker = subprocess.Popen(
-                [EZ, "agent", "--data", str(self.elsewhere), "--server", self.server.url, "--name", "far", *arguments],
+                [EZ, "agent", "--data", str(self.elsewhere), "--server", self.server.url, *name, *arguments],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={**direct, **(env or {})})
         self.addCleanup(worker.wait)
         self.addCleanup(worker.terminate)

@@ -77,6 +77,45 @@ class TlsTest(SecureCase):
         self.ez("tls", "revoke", "far")
         self.assertEqual(get(connection, "/v1/tls").status, 401)
 
+    def test_a_certificate_speaks_only_for_its_own_name(self) -> None:
+        server = self.serve()
+        self.refused("is for the name far, not near", "agent", "--server", server.url, "--name", "near", "--join", self.ez("tls", "invite", "far"))
+        self.ez("tls", "invite", "far-gpu")
+        server.register(ECHO)
+        run = server.start_run("echo")
+        other = server.call("POST", "/v1/agents", {"name": "far-east", "type": "exec"})["agent"]
+        [item] = server.call("POST", "/v1/work", {"agent": other, "want": 1, "wait_ms": 30_000})["tasks"]
+        connection = self.connect(server.trust(self.elsewhere / "tls/workers/near.pem"))
+
+        def ask(path: str, body: dict | None = None, method: str = "POST") -> tuple[int, dict]:
+            connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+            answer = connection.getresponse()
+            return answer.status, json.loads(answer.read())
+
+        own = ask("/v1/agents", {"name": "far", "type": "exec"})[1]["agent"]
+        self.assertEqual([ask("/v1/agents", {"name": "far-llm", "type": "llm"})[0], ask("/v1/work", {"agent": own, "want": 0})[0]], [201, 200])
+        result = {"run": run, "task": "say", "attempt": 1, "fence": item["fence"], "outcome": "succeeded"}
+        for call in [*(("/v1/agents", {"name": name, "type": kind}) for name, kind in
+                       (("near", "exec"), ("far-x", "exec"), ("far-gpu", "gpu"), ("far-east", "east"))),
+                     ("/v1/work", {"agent": other, "want": 1}), ("/v1/work", {"agent": own, "want": 0, "results": [result]}),
+                     (f"/v1/agents/{other}/heartbeat", {"leases": []}), (f"/v1/agents/{other}", None, "DELETE"), (f"/v1/agents/{other}/offers", None, "GET"),
+                     (f"/v1/agents/{other}/bids", {"run": run, "task": "say", "decline": True}), ("/v1/work/voters", {"fence": item["fence"]}),
+                     (f"/v1/runs/{run}/tasks/say/attempts/1/logs?fence={item['fence']}&offset=0", {}),
+                     ("/v1/work/log", {"worker": "far-east", "lines": []}), ("/v1/pools", {"pools": []})]:
+            status, problem = ask(*call)
+            self.assertEqual((status, problem.get("code")), (403, "PERMISSION_DENIED"), (call, problem))
+        self.assertEqual(server.run(run)["tasks"][0]["state"], "running")
+
+        connection.request("POST", "/v1/work", json.dumps({"agent": own, "want": 1, "wait_ms": 30_000}), {"Content-Type": "application/json"})
+        self.ez("tls", "revoke", "far")
+        self.assertEqual(connection.getresponse().status, 401)
+
+    def test_a_worker_without_a_name_takes_that_of_its_certificate(self) -> None:
+        server = self.serve()
+        self.work("--join", self.ez("tls", "invite", "invited"), name=())
+        self.assertIn("said over TLS", self.play())
+        self.assertEqual([agent["name"] for agent in server.call("GET", "/v1/agents")["items"]], ["invited"])
+
     def test_work_goes_on_when_the_first_certificates_have_expired(self) -> None:
         server = self.serve(security="tls: {certificate_lifetime: 12s}")
         first = self.connect().sock.getpeercert()

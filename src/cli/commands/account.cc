@@ -22,7 +22,7 @@ Result<int> post_account(Session& session, const Arguments& arguments, const std
   EZ_ASSIGN(const auto api, session.connect(endpoint));
   EZ_ASSIGN(Value view, api->post(target, body));
   std::string text = shown_member(view, "principal") + ": " + shown_member(view, "state") + ", roles " +
-                     shown_members(view, "effective_roles", "none") + "\n";
+                     shown_members(view, "effective_roles", "none") + "\n" + ended_text(view, false);
   if (view.find("invitation") != nullptr) {
     while (endpoint.url.ends_with('/')) endpoint.url.pop_back();
     const std::string link = endpoint.url + "/#invitation=" + shown_member(view, "invitation");
@@ -78,7 +78,8 @@ Result<int> run_account_logout(Session& session, const Arguments& arguments) {
 Result<int> run_account_remove(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove(account_target(arguments)));
-  return print_identity_answer(session, arguments, answer, "removed " + arguments.text("NAME") + "\n");
+  return print_identity_answer(session, arguments, answer,
+                               "removed " + arguments.text("NAME") + "\n" + ended_text(answer, true));
 }
 
 Result<int> run_account_password(Session& session, const Arguments& arguments) {
@@ -139,7 +140,7 @@ Command account_set_command() {
           "Replace an account's roles, disable or enable it",
           "  ez account set ada --role viewer --role maintainer@web\n  ez account set ada --disable\n",
           {kAccountRoles,
-           {"--disable", "", "end its sessions, refuse its keys and sign-ins"},
+           {"--disable", "", "end its access and what came from it, pause its schedules"},
            {"--enable", "", "let it in again"},
            kAccountJson},
           {kAccountName},
@@ -169,7 +170,7 @@ Command account_logout_command() {
 
 Command account_remove_command() {
   return {"account remove",
-          "Remove an account with its keys and sessions",
+          "Remove an account, and end all that came from it",
           "  ez account remove ci\n",
           {kAccountJson},
           {kAccountName},

@@ -53,7 +53,8 @@ Result<int> run_api_key_list(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Value::List keys, list_all(*api, "/v1/keys", 10'000));
   std::vector<std::vector<std::string>> rows{{"ID", "ACCOUNT", "STATE", "EXPIRES", "SCOPES", "LABEL"}};
   for (const Value& view : keys) {
-    rows.push_back({shown_member(view, "id"), shown_member(view, "account"), shown_member(view, "state"),
+    rows.push_back({shown_member(view, "id"), shown_member(view, "account"),
+                    view.find("suspended") != nullptr ? "suspended" : shown_member(view, "state"),
                     shown_member(view, "expires_at"), shown_members(view, "scopes", "*"),
                     shown_member(view, "label")});
   }
@@ -65,7 +66,8 @@ Result<int> run_api_key_list(Session& session, const Arguments& arguments) {
 Result<int> run_api_key_revoke(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove("/v1/keys/" + encode(api_key_id(arguments))));
-  return print_identity_answer(session, arguments, answer, "revoked " + api_key_id(arguments) + "\n");
+  return print_identity_answer(session, arguments, answer,
+                               "revoked " + api_key_id(arguments) + "\n" + ended_text(answer, true));
 }
 
 }  // namespace
@@ -98,8 +100,12 @@ Command key_rotate_command() {
 }
 
 Command key_revoke_command() {
-  return {"key revoke",      "End an API key now", "  ez key revoke ezk_3f9a0c71b2de\n",
-          {kApiKeyJson},     {kApiKeyId},          true,
+  return {"key revoke",
+          "End an API key now, and all that came from it",
+          "  ez key revoke ezk_3f9a0c71b2de\n",
+          {kApiKeyJson},
+          {kApiKeyId},
+          true,
           run_api_key_revoke};
 }
 

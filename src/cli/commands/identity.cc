@@ -4,6 +4,19 @@
 #include "cli/text.h"
 
 namespace ez::cli {
+namespace {
+
+std::string ended_item_text(const Value& item) {
+  if (item.is_string()) return item.as_string();
+  std::string text(item.string_or("id", item.string_or("name", "")));
+  if (const std::string_view account = item.string_or("account", ""); !account.empty())
+    text.append(" of ").append(account);
+  if (const std::string_view name_space = item.string_or("namespace", "default"); name_space != "default")
+    text.append(" in ").append(name_space);
+  return text;
+}
+
+}  // namespace
 
 int print_identity_answer(Session& session, const Arguments& arguments, const Value& answer,
                           const std::string& text) {
@@ -23,6 +36,32 @@ std::string shown_members(const Value& view, std::string_view key, std::string_v
     }
   }
   return printable(text.empty() ? if_empty : text);
+}
+
+std::string ended_text(const Value& answer, bool for_good) {
+  const Value* ended = answer.find("ended");
+  if (ended == nullptr) return "";
+  std::string text;
+  const auto add = [&](std::string_view key, const std::string& what, const std::string& way_on) {
+    const Value* items = ended->find(key);
+    if (items == nullptr || !items->is_list() || items->as_list().empty()) return;
+    std::string names;
+    for (const Value& item : items->as_list()) names += (names.empty() ? "" : ", ") + ended_item_text(item);
+    text += "  " + what + ": " + printable(names) + "\n    " + way_on + "\n";
+  };
+  add("api_keys", for_good ? "API keys revoked" : "API keys refused until it is enabled",
+      "`ez key create ACCOUNT` makes a new one for a program that needs it.");
+  add("gateway_keys", "gateway keys revoked", "`ez secrets generate` makes a new one.");
+  add("invitations", "invitations revoked", "`ez account reset NAME` invites the person again.");
+  add("join_tokens", "join tokens revoked", "`ez tls invite NAME` makes a new one.");
+  add("schedules", "schedules paused", "`ez schedule resume NAME` takes one over.");
+  add("triggers", "triggers paused", "`ez trigger resume NAME` takes one over.");
+  add("kept_accounts", "accounts that it invited, which stay", "`ez account remove NAME` removes one.");
+  add("kept_workers", "workers that it invited, which stay", "`ez tls revoke NAME` removes one.");
+  if (ended->find("problem") != nullptr)
+    text +=
+        "  Not all of it has ended yet; the server keeps trying: " + shown_member(*ended, "problem") + "\n";
+  return text;
 }
 
 Value option_list(const Arguments& arguments, std::string_view name) {

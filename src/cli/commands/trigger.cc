@@ -45,6 +45,8 @@ void print(Session& session, const Arguments& arguments, const Value& trigger) {
               << " starts " << printable(trigger.string_or("workflow", ""));
   if (trigger.int_or("version", 0) != 0) session.out << " version " << trigger.int_or("version", 0);
   session.out << (trigger.bool_or("paused", false) ? " (paused)" : "") << "\n";
+  if (const std::string_view why = trigger.string_or("pause_comment", ""); !why.empty())
+    session.out << "  paused because " << printable(why) << "\n";
   for (const Value* part : {trigger.find("forge"), trigger.find("watch")}) {
     if (part == nullptr) continue;
     for (const auto& [key, value] : part->as_map()) {

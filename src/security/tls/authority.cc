@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/base64.h"
+#include "base/fields.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "security/crypto/primitives.h"
@@ -17,6 +18,7 @@ constexpr std::int64_t kAuthorityLifetimeMs = 20LL * 365 * 86'400'000;
 constexpr std::string_view kJoinPrefix = "ezj_";  // then the secret, a dot, the thumbprint
 constexpr std::size_t kJoinPartBytes = 43;
 constexpr std::size_t kMaxWorkerName = 64;
+constexpr std::size_t kMaxWorkersFileBytes = 64 * 1024 * 1024;
 
 Result<CertifiedKey> load_or_create_authority(const std::string& path, std::int64_t now_ms) {
   if (is_absent(path)) {
@@ -63,7 +65,7 @@ Result<std::shared_ptr<Authority>> Authority::open(const std::string& folder, st
 
 Status Authority::load() {
   if (is_absent(file_)) return {};
-  EZ_ASSIGN(const std::string text, read_private_file(file_));
+  EZ_ASSIGN(const std::string text, read_private_file(file_, kMaxWorkersFileBytes));
   const auto json = parse_json(text);
   if (!json.ok() || !json->is_map()) {
     return Error(Code::IoFailed, file_ + " is damaged",
@@ -71,7 +73,8 @@ Status Authority::load() {
   }
   for (const auto& [id, entry] : json->as_map()) {
     workers_[id] = {std::string(entry.string_or("name", "")),
-                    std::string(entry.string_or("token_sha256", "")), entry.int_or("expires_ms", 0)};
+                    std::string(entry.string_or("token_sha256", "")), entry.int_or("expires_ms", 0),
+                    Fields(entry).lines("sources", text.size(), text.size())};
   }
   return {};
 }
@@ -81,7 +84,8 @@ Status Authority::store(Workers workers) {
   for (const auto& [id, worker] : workers)
     json.emplace_back(id, Value::Map{{"name", worker.name},
                                      {"token_sha256", worker.token_sha256},
-                                     {"expires_ms", worker.expires_ms}});
+                                     {"expires_ms", worker.expires_ms},
+                                     {"sources", Value::List(worker.sources.begin(), worker.sources.end())}});
   EZ_TRY(replace_private_file(file_, to_json(std::move(json))));
   const std::lock_guard lock(mutex_);
   workers_.swap(workers);
@@ -104,7 +108,8 @@ Result<CertifiedKey> Authority::certify_server(std::vector<std::string> hosts) c
   return CertifiedKey{key, {issued, certificate()}};
 }
 
-Result<std::string> Authority::invite(const std::string& name, std::int64_t expires_ms) {
+Result<std::string> Authority::invite(const std::string& name, std::int64_t expires_ms,
+                                      std::vector<std::string> sources) {
   constexpr std::string_view kOfNames = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
   if (name.empty() || name.size() > kMaxWorkerName || name[0] == '.' ||
       name.find_first_not_of(kOfNames) != std::string::npos)
@@ -117,7 +122,8 @@ Result<std::string> Authority::invite(const std::string& name, std::int64_t expi
                  "Remove some with `ez tls revoke`.");
   std::string token =
       std::string(kJoinPrefix) + to_base64url(random_bytes(32)) + "." + jwk_thumbprint(own_.key);
-  workers["worker-" + to_base64url(random_bytes(15))] = {name, sha256_hex(token), expires_ms};
+  workers["worker-" + to_base64url(random_bytes(15))] = {name, sha256_hex(token), expires_ms,
+                                                         std::move(sources)};
   EZ_TRY(store(std::move(workers)));
   return token;
 }
@@ -151,7 +157,7 @@ Result<std::string> Authority::join(std::string_view token, const Key& key) {
   EZ_ASSIGN(const auto found, invitation(token));
   Workers workers = unexpired();
   std::erase_if(workers, [&found](const auto& each) { return each.second.name == found.second.name; });
-  workers[found.first].name = found.second.name;
+  workers[found.first] = {found.second.name, "", 0, found.second.sources};
   return certify_worker(std::move(workers), found.first, key);
 }
 
@@ -170,6 +176,27 @@ Status Authority::revoke(const std::string& name) {
     return Error(Code::AgentNotFound, "no worker of that name has joined or is invited",
                  "`ez tls status` lists them.");
   return store(std::move(workers));
+}
+
+Status Authority::revoke_token(const std::string& token_sha256) {
+  const std::lock_guard lock(change_mutex_);
+  Workers workers = unexpired();
+  std::erase_if(workers, [&](const auto& each) { return each.second.token_sha256 == token_sha256; });
+  return store(std::move(workers));
+}
+
+bool Authority::is_revoked(const Principal& worker) const {
+  const std::lock_guard lock(mutex_);
+  return !workers_.contains(worker.credential);
+}
+
+bool Authority::has_closer_worker(const std::string& agent, const std::string& worker) const {
+  const std::lock_guard lock(mutex_);
+  return std::any_of(workers_.begin(), workers_.end(), [&](const auto& each) {
+    const std::string& name = each.second.name;
+    return name.size() > worker.size() && agent.starts_with(name) &&
+           (agent.size() == name.size() || agent[name.size()] == '-');
+  });
 }
 
 std::shared_ptr<const Principal> Authority::principal_of(const Certificate& verified) const {

@@ -31,8 +31,9 @@ class Authority {
 
   struct Worker {
     std::string name;
-    std::string token_sha256;     // empty: it has joined
-    std::int64_t expires_ms = 0;  // of the token, then of its newest certificate
+    std::string token_sha256;            // empty: it has joined
+    std::int64_t expires_ms = 0;         // of the token, then of its newest certificate
+    std::vector<std::string> sources{};  // of its token (identity/sources.h)
   };
 
   // Makes what is not there. `lifetime_ms`: of what it issues. Also CERTIFICATE_INVALID, KEY_INVALID.
@@ -44,7 +45,8 @@ class Authority {
   [[nodiscard]] Result<CertifiedKey> certify_server(std::vector<std::string> hosts) const;
 
   // The token. INVALID_ARGUMENT: the name; OVERLOADED: kMaxWorkers.
-  [[nodiscard]] Result<std::string> invite(const std::string& name, std::int64_t expires_ms);
+  [[nodiscard]] Result<std::string> invite(const std::string& name, std::int64_t expires_ms,
+                                           std::vector<std::string> sources = {});
   // Errors of the next three: UNAUTHENTICATED. The name that a token was made for.
   [[nodiscard]] Result<std::string> invited(std::string_view token) const;
   // A chain in PEM. Whoever had joined under that name before is out.
@@ -52,9 +54,15 @@ class Authority {
   [[nodiscard]] Result<std::string> renew(const Principal& worker, const Key& key);
   // Its certificates and tokens. AGENT_NOT_FOUND.
   [[nodiscard]] Status revoke(const std::string& name);
+  // Only that token, if it is still unused.
+  [[nodiscard]] Status revoke_token(const std::string& token_sha256);
 
   // For a certificate whose chain TLS has verified. Null: expired or revoked.
   [[nodiscard]] std::shared_ptr<const Principal> principal_of(const Certificate& verified) const;
+  // Whether what principal_of() gave has been revoked since.
+  [[nodiscard]] bool is_revoked(const Principal& worker) const;
+  // Whether a worker whose name is longer than `worker` is called `agent`, or a part of it before a dash.
+  [[nodiscard]] bool has_closer_worker(const std::string& agent, const std::string& worker) const;
   [[nodiscard]] std::vector<Worker> workers() const;  // by name
 
  private:
