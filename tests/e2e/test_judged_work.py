@@ -143,7 +143,7 @@ class ColleaguesTest(ScriptedAgents):
         author = FIX + "head -c 6000000 /dev/zero > slow; mkdir -p inner/.git; touch armed\n"
         reviewer = "if grep -qs written-by late $PROMPT; then echo has seen it; fi\n" + APPROVE
         task = self.play(RED, {"author": author, "other": reviewer}, verify=VERIFY, review={}, secrets=["late"],
-                         environment={"services": {"late": {"run": late}}})
+                         environment={"services": {"late": {"run": late, "ready": "true"}}})
         self.assert_stopped(task, "SECRET_IN_WORK", "secret")
         self.assertNotIn("has seen it", self.ez("logs", self.run_id, self.task))
 
