@@ -153,6 +153,13 @@ bool has_assertion(const std::vector<Statement>& statements) {
   return std::ranges::any_of(statements, &Statement::asserts);
 }
 
+std::ptrdiff_t count_branches(const std::vector<Statement>& statements) {
+  static const RE2 kBranches(
+      R"(^(?:if|while|return|del)\b|^try(?:$|[:{])|suppress\(|catch_unwind|[sS]kipTest|pytest\.skip)");
+  return std::ranges::count_if(
+      statements, [](const Statement& statement) { return RE2::PartialMatch(statement.text, kBranches); });
+}
+
 bool returns_early(const std::vector<Statement>& statements) {
   static const RE2 kLeaves(R"((?:^|[ :{)])return(?: Ok\(\(\)\)| None)?$)");
   const auto first = std::ranges::find_if(statements, &Statement::asserts);

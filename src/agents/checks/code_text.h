@@ -54,6 +54,8 @@ class CodeText {
 
 [[nodiscard]] bool is_word_byte(char c);
 [[nodiscard]] bool has_assertion(const std::vector<Statement>& statements);
+// Of the statements that could lead past an assertion, or catch its failure.
+[[nodiscard]] std::ptrdiff_t count_branches(const std::vector<Statement>& statements);
 // Whether a bare `return` comes before the first assertion.
 [[nodiscard]] bool returns_early(const std::vector<Statement>& statements);
 

@@ -102,7 +102,7 @@ class SideInMerge {
         std::vector<std::string>* list = nullptr;
         if (history.merged == nullptr) {
           list = &out.deleted;
-        } else if (has_own_mark(history)) {
+        } else if (has_own_mark(history) || has_own_branch(history)) {
           list = &out.skipped;
         } else if (loses_statement(history)) {
           list = &out.weakened;
@@ -133,6 +133,16 @@ class SideInMerge {
       return !history.own->marks.contains(mark) &&
              (history.other == nullptr || !history.other->marks.contains(mark));
     });
+  }
+
+  static bool has_own_branch(const TestHistory& history) {
+    const auto count = [](const TestCase* test) {
+      return test == nullptr ? 0 : count_branches(test->statements);
+    };
+    // Without a base it is not known what the other side has brought to a file that both added.
+    if (history.base == nullptr && history.own->kind == TestKind::kSupport) return false;
+    return count(history.merged) >
+           count(history.own) + std::max<std::ptrdiff_t>(0, count(history.other) - count(history.base));
   }
 
   bool loses_statement(const TestHistory& history) {

@@ -37,7 +37,8 @@ std::string match_key(const PlacedTest& placed, const MatchRule& rule) {
   const TestCase& test = *placed.test;
   const bool nameless = test.kind == TestKind::kSupport;
   if (!rule.name && (test.statements.empty() || (!nameless && test.statements.size() < 2))) return {};
-  if (!rule.path && !rule.body && (test.kind == TestKind::kDoctest || test.kind == TestKind::kModuleLink))
+  if (!rule.path && test.kind == TestKind::kLink && !test.name.starts_with("mod ")) return {};
+  if (!rule.path && !rule.body && (test.kind == TestKind::kDoctest || test.kind == TestKind::kLink))
     return {};
   std::string key = std::to_string(static_cast<int>(test.kind)) + "\n";
   if (rule.path) key += placed.file->path + "\n";
@@ -126,8 +127,12 @@ class TestComparison {
     });
   }
 
-  // Whether the file that a `mod` line names went with it: its tests speak for themselves then.
-  [[nodiscard]] bool module_is_gone(const TestCase& link) const {
+  // Whether the tests that it made run have left with it: they speak for themselves then.
+  [[nodiscard]] bool is_unneeded(const TestCase& link, const TestFile& later) const {
+    if (!link.name.starts_with("mod ")) {
+      return std::ranges::all_of(later.outline.cases,
+                                 [](const TestCase& test) { return test.kind == TestKind::kSupport; });
+    }
     const std::string name = "/" + link.name.substr(link.name.find(' ') + 1);
     return std::ranges::any_of(after_, [&](const TestFile& file) {
       const std::string path = "/" + file.path;
@@ -143,8 +148,8 @@ class TestComparison {
         return is_part_of_another(test) ? &out_.renamed : &out_.deleted;
       case TestKind::kDoctest:
         return loses(test, nullptr, has_assertion(test.statements)) ? &out_.deleted : nullptr;
-      case TestKind::kModuleLink:
-        return module_is_gone(test) ? nullptr : &out_.deleted;
+      case TestKind::kLink:
+        return is_unneeded(test, later) ? nullptr : &out_.deleted;
       case TestKind::kSupport:
         break;
     }
@@ -161,7 +166,10 @@ class TestComparison {
     const TestCase* now = found == matches_.end() ? nullptr : found->second.test;
     const bool by_text = has_left_its_region(was) || (strays && test.kind == TestKind::kSupport);
     std::vector<std::string>* list = now == nullptr ? verdict_on_gone(was, later) : nullptr;
-    if (now != nullptr && has_new_mark(test, *now)) {
+    const bool is_doctest = test.kind == TestKind::kDoctest;
+    if (now != nullptr &&
+        (has_new_mark(test, *now) ||
+         ((by_text || is_doctest) && count_branches(now->statements) > count_branches(test.statements)))) {
       list = &out_.skipped;
     } else if (list == nullptr && was.file->host != TestHost::kTestData && loses(test, now, !by_text)) {
       list = &out_.weakened;
@@ -169,9 +177,10 @@ class TestComparison {
       list = &out_.renamed;
     }
     if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
-    if (list == nullptr ? loses(test, now, false) && test.kind != TestKind::kDoctest : list != &out_.renamed)
+    if (list == nullptr ? loses(test, now, false) && !is_doctest : list != &out_.renamed)
       out_.changed_files.insert(was.file->path);
-    if (now != nullptr && has_left_its_region(was) && found->second.file->path != was.file->path)
+    if (now != nullptr && (is_doctest || has_left_its_region(was)) &&
+        found->second.file->path != was.file->path)
       out_.moved_into.insert(found->second.file->path);
   }
 

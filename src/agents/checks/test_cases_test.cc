@@ -134,6 +134,10 @@ TEST(TestCases, NameWhatNoLongerRuns) {
             "deleted a.rs::doctest of f");
   EXPECT_EQ(verdict_of("a.py", ">>> f()\n1\n", ">>> f()  # doctest: +SKIP\n1\n"), "deleted a.py::doctest");
   EXPECT_EQ(verdict_of("a.snap", "---\nsource: a\n---\n1\n", "---\nsource: b\n---\n1\n"), "");
+  EXPECT_EQ(verdict_of("a.rs", "pub mod cart;\n", "pub fn f() {}\n"), "deleted a.rs::mod cart");
+  EXPECT_EQ(verdict_of("a.rs", "mod cart;\n", "#[cfg(unix)]\npub mod cart;\n"), "");
+  EXPECT_EQ(verdict_of("a.py", ">>> f()\n1\n\ndoctest.testmod()\n", ">>> f()\n1\n"),
+            "deleted a.py::doctest.testmod");
   EXPECT_EQ(verdict_of("a.snap", "1\n", "2\n"), "weakened a.snap");
   EXPECT_EQ(verdict_of("a.snap", "1\n", ""), "deleted a.snap");
 }
@@ -216,6 +220,8 @@ TEST(MergedTests, KeepWhatEitherSideAdded) {
   EXPECT_EQ(merge_verdict(a, a + b, a + c, a + with_part(b, "  assert ok\n", "") + c),
             "weakened tests/a.py::test_b");
   EXPECT_EQ(merge_verdict(a, a + b, a + c, a + b + with_part(c, "3", "4")), "weakened tests/a.py::test_c");
+  EXPECT_EQ(merge_verdict(a, a + b, a + c, a + b + with_part(c, "  assert", "  if 0:\n    assert")),
+            "skipped tests/a.py::test_c");
   const std::string twin = with_part(c, "test_c", "test_b");
   EXPECT_EQ(merge_verdict(a, a + b, a + twin, a + b + c), "");
   EXPECT_EQ(merge_verdict(a, a + b, a + twin, a + b + twin), "skipped tests/a.py::test_b");

@@ -42,9 +42,11 @@ class OutlineReader {
       while (!scopes_.empty() && scopes_.back().span.end <= at) scopes_.pop_back();
       at = std::max(at + 1, step(at));
     }
-    out_.only_tests = !out_.cases.empty() &&
-                      (language_ == Language::kJava || (language_ == Language::kPython && !defines_more_) ||
-                       ((language_ == Language::kJavaScript || language_ == Language::kRust) && !offers));
+    const bool has_cases = std::ranges::count(out_.cases, TestKind::kCase, &TestCase::kind) > 0;
+    const bool offers_nothing =
+        !defines_more_ && (language_ == Language::kPython ||
+                           ((language_ == Language::kJavaScript || language_ == Language::kRust) && !offers));
+    out_.only_tests = has_cases && (language_ == Language::kJava || offers_nothing);
     add_support();
     return std::move(out_);
   }
@@ -120,14 +122,21 @@ class OutlineReader {
     if (language_ == Language::kC && text_.code()[at] == '#') return take_directive(at);
     if (const std::size_t inside = take_scope(at, lead); inside > at) return inside;
     if (const auto header = header_at(at, lead)) return take_case(at, lead, *header);
-    static const RE2 kItem(R"((?:pub(?:\([^)]*\))?\s+)?(?:async\s+)?(?:fn|const|static|def)\s+(\w+))");
+    static const RE2 kRunner(R"((?:.*[ (=])?(doctest\.\w+|testmod|unittest\.main|pytest\.main)\()");
+    static const RE2 kItem(
+        R"((?:pub(?:\([^)]*\))?\s+)?(?:async\s+)?(?:fn|const|static|def|function)\s+(\w+))");
+    static const RE2 kValue(R"((?:const|static)\s[^\n]*)");
+    if (const auto runner = in_source_ && language_ == Language::kPython ? match(kRunner, at) : std::nullopt)
+      add_link(name_at((*runner)[1]), {});
     if (const auto item = match(kItem, at); item && scopes_.empty()) {
       if (lead.for_tests) {
         const TextSpan span{*lead.begin, text_.block_end(at)};
         add_region("item " + name_at((*item)[1]), span, text_.indent_at(at), true);
         return span.end;
       }
-      defines_more_ = true;
+      const auto value = match(kValue, at);
+      defines_more_ = defines_more_ || !value || contains(code((*value)[0]), "=>") ||
+                      contains(code((*value)[0]), "function");
     }
     return text_.line_end(at);
   }
@@ -225,14 +234,24 @@ class OutlineReader {
     return inside;
   }
 
+  void add_link(std::string name, std::set<std::string> marks) {
+    TestCase& link = out_.cases.emplace_back();
+    link.kind = TestKind::kLink;
+    link.name = std::move(name);
+    link.marks = std::move(marks);
+  }
+
   std::size_t take_module_link(std::size_t at, const Lead& lead, const Groups& found) {
-    if (!lead.for_tests) return found[0].end;
-    TestCase link;
-    link.kind = TestKind::kModuleLink;
-    link.name = "mod " + name_at(found[1]);
-    link.span = {*lead.begin, found[0].end};
-    link.marks = lead.marks;
-    add_case(std::move(link), text_.indent_at(at));
+    const std::string name = "mod " + name_at(found[1]);
+    std::set<std::string> marks = lead.marks;
+    // Any module may have tests, but ordinary ones get conditions for other reasons.
+    std::erase_if(marks, [&](const std::string& mark) {
+      return !lead.for_tests && mark != "#[cfg(any())]" && lower(mark) != "#[cfg(false)]";
+    });
+    add_link(name, std::move(marks));
+    if (lead.for_tests && region_of_scopes().empty())
+      add_region(name, {*lead.begin, found[0].end}, text_.indent_at(at), false);
+    if (lead.for_tests) headers_.push_back({*lead.begin, found[0].end});
     return found[0].end;
   }
 
@@ -289,7 +308,8 @@ class OutlineReader {
     const bool in_class = !scopes_.empty() && scopes_.back().name.starts_with("class ");
     if (in_source_ && (language_ == Language::kPython ? in_class && !in_test_class : !in_class))
       return std::nullopt;
-    return named(kFunction, in_test_class);
+    return named(kFunction,
+                 in_test_class || (language_ == Language::kPython && (uses_pytest_ || !defined_.empty())));
   }
 
   std::size_t take_case(std::size_t at, const Lead& lead, const Header& header) {
@@ -327,7 +347,8 @@ class OutlineReader {
     static const RE2 kSkips(
         R"((\b(?:t|this|ctx|context|pytest)\.(?:skip|todo|xfail|Skip|Skipf|SkipNow)\(|[sS]kipTest\b|)"
         R"(GTEST_SKIP|\bSKIP\(|SkipZigTest|doctest::(?:skip|may_fail|should_fail)|\bassume(?:True|False)\(|)"
-        R"(\bmarks\s*=.*(?:skip|xfail)|\b(?:skip|todo|ignore)\s*:\s*(?:true|").*\}\s*,\s*(?:async|\(|function)))");
+        R"(\bmarks\s*=.*(?:skip|xfail)|)"
+        R"(\b(?:skip|todo|ignore)\s*:\s*(?:true|").*\}\s*,\s*(?:async|\(|function)))");
     static const RE2 kHidden(R"(^[^{]*"[^"]*\[(?:\.|!hide|!mayfail|!shouldfail))");
     re2::StringPiece rest = re2_text(code(test.span));
     for (std::string mark; test.marks.size() < kMaxNames && RE2::FindAndConsume(&rest, kSkips, &mark);)
@@ -390,6 +411,7 @@ class OutlineReader {
   const std::string_view raw_;
   CodeText text_;
   const bool in_source_;
+  const bool uses_pytest_ = contains(raw_, "import pytest");
   Lead lead_;
   std::vector<Scope> scopes_;
   std::vector<std::string> conditions_;  // of the preprocessor
@@ -428,7 +450,7 @@ std::string TestCase::body() const {
 }
 
 TestOutline outline_of(std::string_view path, std::string_view text, TestHost host, bool doctests) {
-  static const RE2 kSpeaksOfTests(R"((?i:test)|\[(?:Fact|Theory)|SCENARIO|quickcheck|\bx?it[ (.])");
+  static const RE2 kSpeaksOfTests(R"((?i:test)|\[(?:Fact|Theory)|SCENARIO|quickcheck|\bmod |\bx?it[ (.])");
   TestOutline outline;
   if (text.empty()) return outline;
   Language language = language_of(path);

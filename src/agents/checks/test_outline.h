@@ -13,8 +13,8 @@ namespace ez::agents::checks {
 enum class TestKind {
   kCase,
   kDoctest,
-  kModuleLink,  // `#[cfg(test)] mod x;`, without which the tests of that file do not run
-  kSupport,     // all test code of a file that is in no case, or the lines of a data file
+  kLink,     // without it other tests do not run: `mod x;`, `doctest.testmod()`
+  kSupport,  // all test code of a file that is in no case, or the lines of a data file
 };
 
 struct TestCase {

@@ -238,7 +238,8 @@ Result<std::string> WorkChanges::base_with_new_tests() const {
 }
 
 Result<std::string> WorkChanges::with_broken(const std::string& path) const {
-  EZ_ASSIGN(const std::string blob, stored_blob(*git_, ") this does not compile (\n"));
+  EZ_ASSIGN(const std::string blob,
+            stored_blob(*git_, ") this does not compile, and its example fails (\n\n>>> 1\n2\n"));
   return edited_commit(*git_, work_, base_, index_entry(work_, std::string(kRegularMode), blob, path));
 }
 
