@@ -1,6 +1,7 @@
 // Runs on their way from one server to another: GET /v1/runs/{run}/export gives the whole record of a run,
 // POST /v1/imports takes one. docs/formats/export.md describes what `ez export` makes of it.
 #include "api/context.h"
+#include "api/repositories.h"
 #include "api/run_filter.h"
 #include "base/base64.h"
 #include "base/fields.h"
@@ -110,9 +111,29 @@ void propose_import(Context& context, const DeferredPtr& answer, const ImportPtr
       answer->problem(command.error());
       return;
     }
-    propose(context, answer, std::move(command).value(), [answer, import](const core::Reply& reply) {
-      answer_import(answer, *import, reply.run, reply.created);
+    const auto take = [&context, answer, import,
+                       taken = std::make_shared<core::pb::Command>(std::move(*command))] {
+      propose(context, answer, std::move(*taken), [answer, import](const core::Reply& reply) {
+        answer_import(answer, *import, reply.run, reply.created);
+      });
+    };
+    RepositoryServices* const repositories = context.services.repositories;
+    const engine::ImportedRun& about = import->about;
+    if (!about.live || about.merged.empty() || repositories == nullptr ||
+        !orchestration::is_mirrored(about.repository))
+      return take();
+    // Without what it has merged it would fail, or go on as if it had that.
+    const bool posted = repositories->fetches.post([repositories, answer, import, take] {
+      const Status reached = repositories->mirrors.reach_base(
+          {import->name_space, import->about.repository, {"", "", "", import->about.merged, 0}});
+      if (reached.ok()) return take();
+      answer->problem(
+          Error(Code::ImportConflict,
+                "this server lacks what the run has merged (" + reached.error().message() +
+                    "); copy the contents of mirrors/ from the data directory that it comes from into "
+                    "this server's, and import again under the same namespace"));
     });
+    if (!posted) answer->problem(Error(Code::Overloaded, "too many requests wait for repositories"));
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "agents/mirror/borrowing.h"
 #include "api/api.h"
 #include "app/api_over_http.h"
 #include "app/data_formats.h"
@@ -13,6 +14,7 @@
 #include "http/server.h"
 #include "log/disk_posix.h"
 #include "log/read_only_log.h"
+#include "messaging/stored_triggers.h"
 #include "observability/store.h"
 #include "security/token_file.h"
 #include "telemetry/metrics.h"
@@ -35,6 +37,7 @@ class DataReader final : public cli::Api {
   }
 
   Status open(const std::string& data, const std::string& version) {
+    data_ = data;
     {
       // What opening the stores tidies up must not meet a server that begins to write.
       EZ_ASSIGN(const auto lock, log::posix_disk().lock_existing(data + "/log/LOCK"));
@@ -42,6 +45,7 @@ class DataReader final : public cli::Api {
       EZ_ASSIGN(history_, storage::History::open(data));
       EZ_ASSIGN(blobs_, storage::BlobStore::open(data, {}, system_clock()));
       EZ_ASSIGN(logs_, storage::AttemptLogs::open(data, {}));
+      agents::repair_all_borrowing(data + "/mirrors");
     }
     EZ_ASSIGN(auto log, log::open_read_only_log(log::posix_disk(), data + "/log"));
     EZ_ASSIGN(keys_, existing_data_keys(data));
@@ -77,7 +81,11 @@ class DataReader final : public cli::Api {
     return {};
   }
 
-  Result<Value> get(const std::string& target) override { return client_->get(target); }
+  Result<Value> get(const std::string& target) override {
+    constexpr std::string_view kTriggers = "/v1/triggers?namespace=";
+    return target.starts_with(kTriggers) ? list_triggers(target.substr(kTriggers.size()))
+                                         : client_->get(target);
+  }
   Result<Value> post(const std::string& target, const Value& body) override {
     return client_->post(target, body);
   }
@@ -95,6 +103,22 @@ class DataReader final : public cli::Api {
   void cancel() override { client_->cancel(); }
 
  private:
+  // For an export. They are in the queue's log, which nothing else here has to read.
+  Result<Value> list_triggers(const std::string& name_space) const {
+    Value::List items;
+    if (holds_log(data_ + "/queue")) {
+      EZ_ASSIGN(auto messages, log::open_read_only_log(log::posix_disk(), data_ + "/queue"));
+      EZ_ASSIGN(const auto bus,
+                queue::EmbeddedBus::open(encrypted_log(std::move(messages), keys_.get(), "queue")));
+      EZ_ASSIGN(const auto triggers, messaging::stored_triggers(*bus));
+      for (const messaging::TriggerSpec& trigger : triggers) {
+        if (trigger.name_space == name_space) items.push_back(messaging::trigger_settings(trigger));
+      }
+    }
+    return Value(Value::Map{{"items", std::move(items)}});
+  }
+
+  std::string data_;
   telemetry::Registry metrics_;
   std::unique_ptr<security::Keyring> keys_;
   std::unique_ptr<storage::History> history_;

@@ -4,6 +4,8 @@
 #include "app/data_formats.h"
 #include "app/data_reader.h"
 #include "app/flow_load.h"
+#include "app/integrity/diagnosis.h"
+#include "app/integrity/recovery.h"
 #include "app/planner_model.h"
 #include "app/rehearse.h"
 #include "app/serve.h"
@@ -15,6 +17,8 @@ int main(int argc, char** argv) {
   ez::cli::Ports ports;
   ports.connect = ez::app::api_over_http;
   ports.read_data = [](const std::string& data) { return ez::app::read_data(data, EZ_VERSION); };
+  ports.examine_data = ez::app::examine_data;
+  ports.recover_data = ez::app::recover_data;
   ports.formats = ez::app::data_formats();
   ports.serve = ez::app::serve;
   ports.work = ez::app::work;

@@ -6,8 +6,6 @@
 
 #include "app/encrypted_log.h"
 #include "cluster/member/backing.h"
-#include "log/disk_posix.h"
-#include "log/local_log.h"
 #include "secrets/master_key.h"
 #include "security/crypto/private_file.h"
 #include "telemetry/log.h"
@@ -79,28 +77,31 @@ Result<Stores> open_stores(const std::string& data, const security::SecurityFile
   fs::permissions(data, fs::perms::owner_all, failed);
   if (failed) return Error(Code::DataDirUnusable, "set the mode of " + data + ": " + failed.message());
   Stores stores;
-  log::OpenReport report;
-  EZ_ASSIGN(stores.log, log::open_local_log(log::posix_disk(), data + "/log", {}, &report));
-  if (report.torn_bytes > 0) {
-    EZ_LOG(kWarning, "up", "the log ended in an unfinished write, which was never acknowledged",
-           {"file", report.torn_file}, {"offset", report.torn_offset}, {"bytes", report.torn_bytes});
-  }
+  stores.inventory = std::make_unique<InventoryKeeper>(data, security_file);
+  std::unique_ptr<log::Log> queue_log;
+  const auto open_logs = [&](bool create) -> Status {
+    if (!stores.log && (create || holds_log(data + "/log"))) {
+      EZ_ASSIGN(stores.log, stores.inventory->open_log("log", {}));
+    }
+    if (!queue_log && (create || holds_log(data + "/queue"))) {
+      EZ_ASSIGN(queue_log, stores.inventory->open_log("queue", queue::EmbeddedBus::log_options()));
+    }
+    return {};
+  };
+  // Nothing is made in the place of what is missing before the directory is known to be whole.
+  EZ_TRY(open_logs(false));
+  const bool fresh = !stores.log;
+  EZ_TRY(stores.inventory->admit());
+  EZ_TRY(open_logs(true));
   EZ_ASSIGN(stores.keys, configured_data_keys(data, security_file));
   stores.log = encrypted_log(std::move(stores.log), stores.keys.get(), "log");
   EZ_TRY(open_projections(data, clock, stores));
-  log::OpenReport queue_report;
-  EZ_ASSIGN(auto queue_log, log::open_local_log(log::posix_disk(), data + "/queue",
-                                                queue::EmbeddedBus::log_options(), &queue_report));
-  if (queue_report.torn_bytes > 0) {
-    EZ_LOG(kWarning, "up", "the queue's log ended in an unfinished write, which was never acknowledged",
-           {"file", queue_report.torn_file}, {"offset", queue_report.torn_offset},
-           {"bytes", queue_report.torn_bytes});
-  }
   queue_log = encrypted_log(std::move(queue_log), stores.keys.get(), "queue");
   EZ_ASSIGN(stores.queue, queue::EmbeddedBus::open(std::move(queue_log)));
   EZ_TRY(empty_uploads(data));
-  EZ_LOG(kInfo, "up", "data directory opened", {"data", data}, {"fresh", report.fresh},
-         {"log_last", report.last_index.value}, {"segments", report.segments});
+  EZ_TRY(stores.inventory->begin());
+  EZ_LOG(kInfo, "up", "data directory opened", {"data", data}, {"fresh", fresh},
+         {"log_last", stores.log->last_index().value});
   return stores;
 }
 

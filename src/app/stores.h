@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "app/integrity/inventory_keeper.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "log/log.h"
@@ -20,8 +21,9 @@
 namespace ez::app {
 
 struct Stores {
-  std::unique_ptr<security::Keyring> keys;  // null: nothing is encrypted
-  std::unique_ptr<log::Log> log;            // taken by the engine; holds the lock of the directory
+  std::unique_ptr<InventoryKeeper> inventory;  // of a single server; ends after all the others
+  std::unique_ptr<security::Keyring> keys;     // null: nothing is encrypted
+  std::unique_ptr<log::Log> log;               // taken by the engine; holds the lock of the directory
   std::unique_ptr<storage::History> history;
   std::unique_ptr<storage::BlobStore> blobs;
   std::unique_ptr<storage::AttemptLogs> logs;
@@ -29,7 +31,7 @@ struct Stores {
 };
 
 // Opens or creates everything below `data`, the log with its lock first. Errors: DATA_DIR_LOCKED,
-// DATA_DIR_UNUSABLE, LOG_DAMAGED and the other errors of the stores.
+// DATA_DIR_UNUSABLE, DATA_MISMATCH, LOG_DAMAGED and the other errors of the stores.
 [[nodiscard]] Result<Stores> open_stores(const std::string& data, const security::SecurityFile& security_file,
                                          Clock& clock);
 

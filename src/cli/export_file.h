@@ -19,7 +19,8 @@
 
 namespace ez::cli {
 
-inline constexpr int kExportVersion = 1;
+inline constexpr int kExportVersion = 2;
+inline constexpr int kExportVersionOfRuns = 1;  // of a file without settings, which an older ez reads too
 inline constexpr std::size_t kMaxExportLine = 48 * 1024 * 1024;
 inline constexpr std::size_t kExportPiece = 512 * 1024;  // bytes of a blob or a log in one line
 

@@ -38,7 +38,7 @@ const std::vector<Group>& groups() {
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
        {"down", "cluster", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor",
-        "upgrade", "downgrade", "bench", "completion", "version"}}};
+        "upgrade", "downgrade", "recover", "bench", "completion", "version"}}};
   return all;
 }
 

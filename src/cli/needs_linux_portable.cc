@@ -16,6 +16,7 @@ Command agent_command() { return on_linux("agent"); }
 Command operator_command() { return on_linux("operator"); }
 Command doctor_command() { return on_linux("doctor"); }
 Command upgrade_command() { return on_linux("upgrade"); }
+Command recover_command() { return on_linux("recover"); }
 Command downgrade_command() { return on_linux("downgrade"); }
 Command do_command() { return on_linux("do"); }
 Command new_command() { return on_linux("new"); }

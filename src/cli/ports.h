@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "base/value.h"
 #include "cli/api_port.h"
+#include "cli/data_finding.h"
 #include "http/web.h"
 #include "orchestration/file/parse.h"
 #include "planning/planner.h"
@@ -152,6 +153,11 @@ struct Ports {
   std::function<Result<std::unique_ptr<Api>>(const Endpoint&)> connect;
   // A data directory that no server runs on: what can be read, and nothing changes. DATA_DIR_LOCKED.
   std::function<Result<std::unique_ptr<Api>>(const std::string& data)> read_data;
+  // For `ez doctor` and `ez recover`; an empty `security_file` is that of the directory.
+  std::function<std::vector<DataFinding>(const std::string& data, const std::string& security_file)>
+      examine_data;
+  std::function<Result<Recovery>(const std::string& data, const std::string& security_file, bool apply)>
+      recover_data;
   // Both return when a signal asked them to stop, or with the error that ended them.
   std::function<Status(const ServeOptions&)> serve;
   std::function<Status(const AgentOptions&)> work;

@@ -13,7 +13,15 @@
 namespace ez::cli {
 namespace {
 constexpr std::size_t kMaxFileBytes = 64 * 1024;
+
+// Tells a directory from its copies, whose server.json names the server of the original.
+std::string directory_identity(const std::string& data) {
+  struct stat info {};
+  if (::stat(data.c_str(), &info) != 0) return "";
+  return std::to_string(info.st_dev) + ":" + std::to_string(info.st_ino);
 }
+
+}  // namespace
 
 std::string server_file_path(const std::string& data) { return data + "/server.json"; }
 
@@ -55,6 +63,7 @@ Status write_server_file(const std::string& data, const ServerFile& file) {
   return write_private_file(server_file_path(data),
                             to_json(Value(Value::Map{{"url", Value(file.url)},
                                                      {"pid", Value(file.pid)},
+                                                     {"directory", Value(directory_identity(data))},
                                                      {"started", Value(file.started)},
                                                      {"version", Value(file.version)},
                                                      {"background", Value(file.background)}})) +
@@ -78,6 +87,8 @@ Result<std::optional<ServerFile>> find_server(const std::string& data) {
   ServerFile file{std::string(json->string_or("url", "")), json->int_or("pid", 0),
                   std::string(json->string_or("started", "")), std::string(json->string_or("version", "")),
                   json->bool_or("background", false)};
+  const std::string here = directory_identity(data);
+  if (json->string_or("directory", here) != here) return std::optional<ServerFile>();
   const std::string started = process_start(file.pid);
   if (file.url.empty() || started.empty() || started != file.started) return std::optional<ServerFile>();
   return std::optional<ServerFile>(std::move(file));

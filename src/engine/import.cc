@@ -1,5 +1,7 @@
 #include "engine/import.h"
 
+#include <algorithm>
+
 #include "base/sha256.h"
 #include "core/snapshot.h"
 #include "core/snapshot.pb.h"
@@ -41,6 +43,13 @@ Result<ImportedRun> look_at_record(std::string_view record) {
   out.workflow = run.workflow();
   const auto state = static_cast<core::RunState>(run.state());
   out.state = core::to_text(state);
+  out.repository = run.repository();
+  // One that took up another has its merges as its base.
+  const bool took_up =
+      run.resumed_from() != 0 || std::ranges::any_of(run.labels(), [](const core::pb::Label& label) {
+        return label.name() == orchestration::kOriginLabel;
+      });
+  out.merged = run.head().empty() && took_up ? run.base() : run.head();
   out.live = !core::is_terminal(state);
   out.finished_ms = run.finished_ms();
   if (!orchestration::is_label_value(out.origin))

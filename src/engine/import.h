@@ -20,6 +20,8 @@ struct ImportedRun {
       origin;  // the same for every export of the run, live or finished: "r12-" and 40 hexadecimal digits
   std::string workflow;
   std::string state;
+  std::string repository;
+  std::string merged;  // the commit after its last merge; empty: there was none
   bool live = false;
   std::int64_t finished_ms = 0;
 };

@@ -206,6 +206,8 @@ class LocalLog final : public Log {
     for (const StagedRecord& record : batch.records) {
       if (record.kind != format::RecordKind::kData) continue;
       durable_index_ = record.index;
+      if (options_.durable_index != nullptr)
+        options_.durable_index->store(record.index, std::memory_order_release);
       record_bytes_ += counted_bytes(record.body_bytes);
     }
     const std::uint64_t marked = marks_.empty() ? 0 : marks_.back().second;

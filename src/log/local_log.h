@@ -17,6 +17,7 @@
 // one thread of its own writes zeros into the next segment's file.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -40,11 +41,14 @@ struct LocalLogOptions {
   bool background_prepare = true;  // false: no thread, everything in the caller's (deterministic)
   Clock* clock = nullptr;          // nullptr: system_clock()
   Random* random = nullptr;        // names a new log; nullptr: system_random()
+  // Gets the index of each record that has become durable, for other threads; outlives the log.
+  std::atomic<std::uint64_t>* durable_index = nullptr;
 };
 
 // What opening found.
 struct OpenReport {
   bool fresh = false;  // a new log was created
+  std::uint64_t log_id = 0;
   LogIndex first_index;
   LogIndex last_index;
   Epoch epoch;  // largest seen

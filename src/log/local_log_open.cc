@@ -118,6 +118,7 @@ Result<OpenedDirectory> open_directory(Disk& disk, const std::string& directory,
     const Status resumed = resume(disk, directory, out);
     if (!resumed.ok()) return writing_error(resumed.error());
   }
+  out.report.log_id = found.log_id;
   out.report.first_index = LogIndex{found.first_index};
   out.report.last_index = LogIndex{found.last_index};
   out.report.epoch = Epoch{found.epoch};

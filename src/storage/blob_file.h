@@ -48,7 +48,7 @@ struct BlobStore::State {
   mutable std::mutex mutex;
   std::set<std::string, std::less<>> damaged;  // seen by a reader: the next put writes them again
   std::unique_ptr<Database> references;
-  Statement insert_ref, delete_owner, has_ref, select_owner;
+  Statement insert_ref, count_revision, delete_owner, has_ref, select_owner;
   bool trusted = false;
 
   std::mutex collect_mutex;

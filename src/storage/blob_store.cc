@@ -78,6 +78,10 @@ Status open_references(BlobStore::State& state, const std::string& path) {
   EZ_ASSIGN(state.references, Database::open(path, Database::Mode::kReadWrite, Code::BlobReferencesFailed));
   EZ_TRY(state.references->ensure_schema(kSchemaVersion, kSchema));
   EZ_ASSIGN(state.insert_ref, state.references->prepare("INSERT OR IGNORE INTO refs VALUES(?,?)"));
+  // By it an older copy of the file is told from the present one.
+  EZ_ASSIGN(state.count_revision,
+            state.references->prepare(
+                "INSERT INTO facts VALUES('revision',1) ON CONFLICT DO UPDATE SET value=value+1"));
   EZ_ASSIGN(state.delete_owner, state.references->prepare("DELETE FROM refs WHERE owner=?"));
   EZ_ASSIGN(state.has_ref, state.references->prepare("SELECT 1 FROM refs WHERE sha256=? LIMIT 1"));
   EZ_ASSIGN(state.select_owner,
@@ -108,6 +112,12 @@ Result<std::unique_ptr<BlobStore>> BlobStore::open(const std::string& folder, co
   EZ_TRY(scan(*state));
   EZ_TRY(open_references(*state, folder + "/blobs.db"));
   EZ_TRY(sync_folder(folder));
+  return std::unique_ptr<BlobStore>(new BlobStore(std::move(state)));
+}
+
+std::unique_ptr<BlobStore> BlobStore::open_for_reading(const std::string& folder) {
+  auto state = std::make_unique<State>();
+  state->folder = folder + "/blobs";
   return std::unique_ptr<BlobStore>(new BlobStore(std::move(state)));
 }
 
@@ -177,9 +187,12 @@ Status BlobStore::add_refs(std::string_view owner, std::span<const std::string> 
     return file_error("stat", state_->path(sha256), errno);
   }
   EZ_ASSIGN(Transaction transaction, Transaction::begin(*state_->references));
+  bool added = false;
   for (const std::string& sha256 : sha256s) {
     EZ_TRY(state_->insert_ref.bind(1, owner).bind(2, std::string_view(sha256)).run());
+    added = added || state_->references->changes() > 0;
   }
+  if (added) EZ_TRY(state_->count_revision.run());
   return transaction.commit();
 }
 
@@ -220,7 +233,7 @@ Result<CollectResult> BlobStore::collect(std::int64_t now_ms, std::int64_t grace
   if (!references_trusted()) {
     return Error(Code::WrongState,
                  "blobs.db was made new beside existing blobs: which ones are used is not known",
-                 "Restore blobs.db from a backup, or start the server so that it adds the references again.");
+                 "Restore blobs.db from a backup, or stop the server and run `ez recover`.");
   }
   const auto old_enough = [&](const struct stat& info) {
     return info.st_mtim.tv_sec * 1000 + info.st_mtim.tv_nsec / 1'000'000 + grace_ms < now_ms;

@@ -103,6 +103,8 @@ class BlobStore {
   // Errors: IO_FAILED, DISK_FULL, BLOB_REFERENCES_FAILED (blobs.db damaged or newer).
   [[nodiscard]] static Result<std::unique_ptr<BlobStore>> open(const std::string& folder,
                                                                const BlobLimits& limits, Clock& clock);
+  // Touches nothing; only encrypt_with(), stat(), get() and open_blob() may be called.
+  [[nodiscard]] static std::unique_ptr<BlobStore> open_for_reading(const std::string& folder);
   ~BlobStore();
   // Before any other call. Blobs are written encrypted from now on; the keys outlive the store.
   void encrypt_with(const security::Keyring& keys);

@@ -176,6 +176,7 @@ Status remove_data_snapshot(const std::string& data, const std::string& name) {
 
 Status restore_data_snapshot(const std::string& data, const std::string& name) {
   EZ_TRY(security::replace_private_file(data + kRestoreMark, name));
+  EZ_TRY(remove_whole(data + "/" + kInventoryFile));  // the stores go behind it on purpose
   EZ_TRY(clear_state(data, ""));
   EZ_TRY(copy_state(data + kSnapshotsFolder + name, data, ""));
   EZ_TRY(remove_whole(data + kRestoreMark));

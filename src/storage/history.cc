@@ -473,19 +473,24 @@ Result<std::uint64_t> History::remove(std::span<const RunId> ids) {
   return removed;
 }
 
+Status History::each_record(Database& database, const security::Keyring* keys,
+                            const std::function<void(RunId, std::string_view)>& visit) {
+  EZ_ASSIGN(Statement select, database.prepare("SELECT id, encoding, record FROM runs"));
+  for (;;) {
+    EZ_ASSIGN(const bool row, select.step());
+    if (!row) return {};
+    if (keys == nullptr && is_sealed_record(select.integer(1))) continue;
+    const RunId id{from_sql(select.integer(0))};
+    EZ_ASSIGN(const std::string record, open_record(keys, select.integer(1), select.blob(2), id));
+    visit(id, record);
+  }
+}
+
 Status History::check() const {
   const Status status = [&]() -> Status {
     const State::Reader reader(*state_);
     EZ_TRY(reader->check());
-    EZ_ASSIGN(Statement select, reader->prepare("SELECT id, encoding, record FROM runs"));
-    for (;;) {
-      EZ_ASSIGN(const bool row, select.step());
-      if (!row) return {};
-      if (state_->keys == nullptr && is_sealed_record(select.integer(1)))
-        continue;  // `ez doctor` has no keys
-      EZ_TRY(
-          open_record(state_->keys, select.integer(1), select.blob(2), RunId{from_sql(select.integer(0))}));
-    }
+    return each_record(*reader, state_->keys, [](RunId, std::string_view) {});
   }();
   if (!status.ok()) return advise(status.error());
   return {};

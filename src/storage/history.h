@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -31,6 +32,8 @@ class Keyring;
 }
 
 namespace ez::storage {
+
+class Database;
 
 inline constexpr std::size_t kReaders = 4;
 inline constexpr std::size_t kMaxListLimit = 1000;
@@ -131,8 +134,12 @@ class History {
   [[nodiscard]] Result<std::uint64_t> remove(std::span<const RunId> ids);
   [[nodiscard]] Result<std::uint64_t> remove(RunId id) { return remove(std::span(&id, 1)); }
 
-  // Reads the whole file: pages, indexes, and that every record unpacks. For `ez doctor`.
+  // Reads the whole file: pages, indexes, and that every record unpacks.
   [[nodiscard]] Status check() const;
+  // Unpacks the records of a history.db that the caller has opened. Without `keys` encrypted ones are left
+  // out.
+  [[nodiscard]] static Status each_record(Database& database, const security::Keyring* keys,
+                                          const std::function<void(RunId, std::string_view)>& visit);
 
  private:
   struct State;

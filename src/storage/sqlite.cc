@@ -27,6 +27,16 @@ int replicate_database(void* name, sqlite3* handle, const char* schema, int page
   return SQLITE_OK;
 }
 
+// With a write-ahead log its index is built in memory, which takes the exclusive mode; without one SQLite
+// would make that file, unless the database is said to be immutable.
+std::string untouched_uri(const std::string& path) {
+  std::string uri = path.starts_with('/') ? "file://" : "file:";
+  for (const char c : path) uri += c == '%' ? "%25" : c == '?' ? "%3f" : c == '#' ? "%23" : std::string(1, c);
+  struct stat journal {};
+  const bool has_journal = ::stat((path + "-wal").c_str(), &journal) == 0 && journal.st_size > 0;
+  return uri + (has_journal ? "?vfs=unix-none" : "?immutable=1");
+}
+
 }  // namespace
 
 Statement::Statement(Statement&& other) noexcept
@@ -77,6 +87,7 @@ void Statement::reset() {
   sqlite3_clear_bindings(statement_);
 }
 
+int Statement::columns() const { return sqlite3_column_count(statement_); }
 std::int64_t Statement::integer(int column) const { return sqlite3_column_int64(statement_, column); }
 std::string_view Statement::text(int column) const {
   const auto* data = reinterpret_cast<const char*>(sqlite3_column_text(statement_, column));
@@ -91,9 +102,10 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, Mode m
   // Nobody reads SQLite's count of its memory, for which each allocation of all threads takes one lock.
   [[maybe_unused]] static const int kUncounted = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
   std::unique_ptr<Database> database(new Database(path, failure));
-  const int flags =
-      mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
-  const int result = sqlite3_open_v2(path.c_str(), &database->handle_,
+  const int flags = mode == Mode::kReadWrite ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
+                                             : SQLITE_OPEN_READONLY | SQLITE_OPEN_URI;
+  const std::string place = mode == Mode::kUntouched ? untouched_uri(path) : path;
+  const int result = sqlite3_open_v2(place.c_str(), &database->handle_,
                                      flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nullptr);
   if (result != SQLITE_OK) return database->error(result, "open");
   if (mode == Mode::kReadWrite) ::chmod(path.c_str(), 0600);
@@ -101,6 +113,10 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, Mode m
   // Rows of a damaged file must not be trusted further than they are checked.
   sqlite3_db_config(database->handle_, SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
   sqlite3_db_config(database->handle_, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, nullptr);
+  if (mode == Mode::kUntouched) {
+    sqlite3_db_config(database->handle_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+    EZ_TRY(database->execute("PRAGMA locking_mode=EXCLUSIVE"));
+  }
   if (mode == Mode::kReadWrite) {
     EZ_TRY(
         database->execute("PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF;"

@@ -37,6 +37,7 @@ class Statement {
   [[nodiscard]] Status run();
   void reset();
 
+  [[nodiscard]] int columns() const;
   [[nodiscard]] std::int64_t integer(int column) const;   // column from 0
   [[nodiscard]] std::string_view text(int column) const;  // valid until the next step or reset
   [[nodiscard]] std::string_view blob(int column) const;  // likewise
@@ -50,7 +51,8 @@ class Statement {
 
 class Database {
  public:
-  enum class Mode { kReadWrite, kReadOnly };
+  // kUntouched reads without locks and makes no file beside it: for a database that nobody has open.
+  enum class Mode { kReadWrite, kReadOnly, kUntouched };
 
   // Opens or creates with WAL and synchronous=FULL: a commit that returned is durable.
   [[nodiscard]] static Result<std::unique_ptr<Database>> open(const std::string& path, Mode mode,

@@ -124,7 +124,7 @@ class EncryptionTest(SecureCase):
         backup = (self.box.data / "data.keys").rename(self.box.root / "backup")
         refused("has no data.keys")
         self.configure()
-        refused("DECRYPTION_FAILED")
+        refused("has no data.keys")
         backup.replace(self.box.data / "data.keys")
         self.configure("{file: ../next, previous: {file: ../master}}")
         self.server.start()

@@ -53,9 +53,10 @@ class SecretStoreTest(SecretCase):
         with closing(sqlite3.connect(self.box.data / "secrets.db")) as database, database:
             database.execute("UPDATE records SET sealed = (SELECT sealed FROM records WHERE path = 'secret/default/one')")
         aside = (self.box.data / "secrets.keys").rename(self.box.root / "keys")
-        self.start()
-        self.ez("secrets", "set", "three", "--random", fails="secrets.keys is missing")
+        self.ez("up", "--listen", "127.0.0.1:0", "--agents", "0", fails="has no secrets.keys")
         aside.rename(self.box.data / "secrets.keys")
+        (self.box.data / "inventory.json").unlink()  # it tells of the change
+        self.start()
         self.ez("secrets", "rekey", fails="secret/default/two")
         self.assertEqual(self.value_of("one"), "value of one")
 

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "agents/mirror/bare.h"
+#include "agents/mirror/borrowing.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git_diff.h"
 #include "agents/workspace/linked_content.h"
@@ -128,12 +129,14 @@ Status borrow_large(const Git& joint, const RepositoryPart& part, const std::str
 
 // What the joint repository needs of the parts besides their trees.
 Status borrow_from(const Git& joint, const std::vector<RepositoryPart>& parts) {
-  const auto known = split_lines(read_git_file(joint, "objects/info/alternates"));
+  const auto known = borrowing_lines(joint.common_dir());
   std::set<std::string> stores(known.begin(), known.end());
-  std::erase_if(stores, [](const std::string& store) { return ::access(store.c_str(), F_OK) != 0; });
+  std::erase_if(stores, [&joint](const std::string& line) {
+    return ::access(borrowed_store(joint.common_dir(), line).c_str(), F_OK) != 0;
+  });
   std::string ignored, attributes;
   for (const RepositoryPart& part : parts) {
-    stores.insert(part.git.common_dir() + "/objects");
+    stores.insert(borrowing_line(part.git.common_dir() + "/objects"));
     if (!part.source.is_address()) stores.merge(module_stores(part.git, part.start));
     ignored +=
         inherited_patterns(read_git_file(part.git, "info/exclude"), part.source.folder, part.source.name);

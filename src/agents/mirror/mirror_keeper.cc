@@ -12,6 +12,7 @@
 #include "agents/mirror/bare.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/git_run_branch.h"
+#include "base/clock.h"
 
 namespace ez::agents {
 namespace {
@@ -80,7 +81,19 @@ Result<bool> has_only_copy(const std::string& folder, const MirrorUsers& users,
   return !own.empty();
 }
 
+std::string removal_note(const std::string& folder) {
+  const std::size_t slash = folder.rfind('/');
+  return folder.substr(0, slash) + "/.removed-" + folder.substr(slash + 1, folder.rfind('.') - slash - 1);
+}
+
 }  // namespace
+
+std::int64_t mirror_removed_ms(const std::string& folder) {
+  std::int64_t removed_ms = 0;
+  if (const auto text = read_file(removal_note(folder), 64); text.ok())
+    std::istringstream(*text) >> removed_ms;
+  return removed_ms;
+}
 
 std::shared_ptr<void> MirrorKeeper::hold(const std::vector<std::string>& folders) {
   const auto release = [this, folders](void*) {
@@ -119,7 +132,10 @@ bool MirrorKeeper::remove_if_idle(const std::string& folder, std::chrono::millis
         std::rename(folder.c_str(), aside.c_str()) != 0)
       return false;
   }
+  const std::string now_ms = std::to_string(system_clock().now_ms());
+  const bool noted = write_file(removal_note(folder), now_ms).ok();
   [[maybe_unused]] const Status left_to_next_sweep = remove_tree(aside);
+  if (!noted) (void)write_file(removal_note(folder), now_ms).ok();  // the disk may have been full
   return true;
 }
 

@@ -30,6 +30,10 @@ struct MirrorUsers {
   std::function<bool(const std::string& run)> is_kept;  // in the history
 };
 
+// When a keeper last removed the mirror at `folder`; 0: never. It tells a mirror that was let go from a lost
+// one.
+[[nodiscard]] std::int64_t mirror_removed_ms(const std::string& folder);
+
 class MirrorKeeper {
  public:
   MirrorKeeper(std::string root, MirrorLimits limits) : root_(std::move(root)), limits_(limits) {}

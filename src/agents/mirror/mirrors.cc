@@ -1,8 +1,10 @@
 #include "agents/mirror/mirrors.h"
 
 #include "agents/mirror/bare.h"
+#include "agents/mirror/borrowing.h"
 #include "agents/mirror/joint.h"
 #include "agents/mirror/linked_transfer.h"
+#include "agents/mirror/mirror_check.h"
 #include "agents/workspace/git_start.h"
 
 namespace ez::agents {
@@ -135,6 +137,11 @@ Status follow_remote_branch(const RepositoryPart& part, const RemoteHead& there)
 
 }  // namespace
 
+Mirrors::Mirrors(MirrorOptions options)
+    : options_(std::move(options)), keeper_(options_.data + "/mirrors", options_.limits) {
+  repair_all_borrowing(options_.data + "/mirrors");
+}
+
 std::vector<std::string> Mirrors::folders_of(const RunRepository& run) const {
   std::vector<std::string> folders;
   const auto sources = orchestration::parse_repository_sources(run.repository);
@@ -188,6 +195,7 @@ Result<std::string> Mirrors::start_of(const RunRepository& run) const {
     EZ_ASSIGN(const Git own, Git::open(folder));
     return run_start(own, {origin.run, "", "", origin.base, 0}, {});
   }
+  repair_borrowing(folder);  // it may have been brought here while the server ran
   EZ_ASSIGN(const Git git, Git::open_dir(folder));
   if (!origin.head.empty()) {
     EZ_ASSIGN(const std::string head, git.commit_of(origin.head));
@@ -209,6 +217,20 @@ Result<std::string> Mirrors::start_of(const RunRepository& run) const {
   if (const std::string noted = read_git_file(git, note); is_object_id(noted)) return noted;
   EZ_TRY(write_git_file(git, note, start));
   return start;
+}
+
+Status Mirrors::reach_base(const RunRepository& run) const {
+  if (!is_object_id(run.origin.base)) return {};  // a name is looked up when the run begins
+  const auto held = keeper_.hold(folders_of(run));
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
+  const std::string folder = orchestration::repository_folder(options_.data, run.name_space, sources);
+  repair_borrowing(folder);
+  EZ_ASSIGN(const auto absent, absent_commits(folder, {run.origin.base}));
+  if (absent.empty()) return {};
+  const Error lacking(Code::RepositoryInvalid, "the commit " + run.origin.base + " is not in " + folder);
+  if (orchestration::is_joint(sources)) return lacking;  // no host has its commits
+  return prepare(run).ok() ? Status() : Status(lacking);
 }
 
 Result<std::vector<RepositoryPart>> Mirrors::parts(const RunRepository& run,

@@ -71,8 +71,7 @@ struct RemoteHead {
 
 class Mirrors {
  public:
-  explicit Mirrors(MirrorOptions options)
-      : options_(std::move(options)), keeper_(options_.data + "/mirrors", options_.limits) {}
+  explicit Mirrors(MirrorOptions options);
   // Breaks off all transfers, now and later, with SHUTTING_DOWN.
   void stop() { stopping_.cancel(); }
   [[nodiscard]] MirrorKeeper& keeper() { return keeper_; }
@@ -83,6 +82,9 @@ class Mirrors {
   [[nodiscard]] Result<std::string> prepare(const RunRepository& run) const;
   // The commit with which a run that exists begins: prepared once, and the same ever after.
   [[nodiscard]] Result<std::string> start_of(const RunRepository& run) const;
+  // Whether a run can go on from the commit origin.base: it is here, or can be fetched. For is_mirrored()
+  // only.
+  [[nodiscard]] Status reach_base(const RunRepository& run) const;
   // The work up to `commit` of the run's branch, in each repository; always the same. Also for a path.
   [[nodiscard]] Result<std::vector<RepositoryPart>> parts(const RunRepository& run,
                                                           const std::string& commit) const;

@@ -17,6 +17,7 @@
 #include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/workspace/file_lock.h"
+#include "agents/workspace/moved_record.h"
 #include "agents/workspace/secret_mark.h"
 #include "agents/workspace/workspace_parts.h"
 #include "base/random.h"
@@ -474,6 +475,7 @@ Result<std::size_t> WorkspaceManager::recover() {
     request.run_head = fields["run_head"];
     request.run_created_ms = static_cast<std::int64_t>(to_number(fields["run_created"]));
     workspace.git_dir_ = fields["git_dir"];
+    follow_moved_record(workspace.root_, request.repository, workspace.git_dir_);
     if (fields["mode"] != "none" && !request.repository.empty()) {
       auto git = Git::open(request.repository);
       if (git.ok())

@@ -2,6 +2,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <sstream>
 
 #include "agents/sandbox/files.h"
@@ -55,6 +56,11 @@ void Workspace::show_in(SandboxSpec& spec) const {
     std::istringstream lines(*alternates);
     for (std::string line; std::getline(lines, line);) {
       if (!line.empty() && line[0] == '/' && exists(line)) spec.mounts.push_back({line, line, false});
+      // A mirror beside a joint repository, as it is reached from /git/objects.
+      const std::filesystem::path lender = std::filesystem::path(line).parent_path().filename();
+      if (line == "../../" + lender.string() + "/objects" && lender.extension() == ".git" &&
+          exists(common + "/objects/" + line))
+        spec.mounts.push_back({common.substr(0, common.rfind('/')) + line.substr(5), line.substr(5), false});
     }
   }
   std::string config = shown_config(start_);

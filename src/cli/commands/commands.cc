@@ -163,6 +163,7 @@ const std::vector<Command>& all_commands() {
                                              doctor_command(),
                                              upgrade_command(),
                                              downgrade_command(),
+                                             recover_command(),
                                              bench_api_command(),
                                              bench_flow_command(),
                                              bench_gateway_command(),

@@ -128,6 +128,7 @@ namespace ez::cli {
 [[nodiscard]] Command doctor_command();
 [[nodiscard]] Command upgrade_command();
 [[nodiscard]] Command downgrade_command();
+[[nodiscard]] Command recover_command();
 [[nodiscard]] Command bench_api_command();
 [[nodiscard]] Command bench_flow_command();
 [[nodiscard]] Command bench_gateway_command();

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/export_file.h"
+#include "cli/export_settings.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
 
@@ -173,12 +174,19 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
     return Error(Code::InvalidArgument, path + " is there already", "Choose another name, or give --force.");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const std::vector<std::string> runs, choose(*api, arguments, filter));
+  const bool whole = all && filter.as_map().empty();
+  Value::List settings;
+  if (whole) {
+    // A server that goes on would start the same runs as the one that imports them.
+    EZ_ASSIGN(settings, exported_settings(*api, Session::name_space(arguments), !session.reads_data()));
+  }
   EZ_ASSIGN(const auto writer, ExportWriter::create(path));
-  EZ_TRY(writer->add(Value(Value::Map{{"ez_export", Value(kExportVersion)},
-                                      {"created_at", Value(format_time(system_clock().now_ms()))},
-                                      {"by", Value("ez " + session.ports.version)}})));
+  EZ_TRY(writer->add(
+      Value(Value::Map{{"ez_export", Value(settings.empty() ? kExportVersionOfRuns : kExportVersion)},
+                       {"created_at", Value(format_time(system_clock().now_ms()))},
+                       {"by", Value("ez " + session.ports.version)}})));
   Exporter exporter(*api, *writer, arguments.has("logs"));
-  if (all && filter.as_map().empty()) {
+  if (whole) {
     EZ_ASSIGN(const Value::List workflows, list_all(*api, "/v1/workflows", kMaxWorkflows));
     for (const Value& workflow : workflows) exporter.note_workflow(workflow);
   }
@@ -188,6 +196,7 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
     if (!added.ok() && (one || added.error().code() != Code::RunNotFound)) return added.error().in(id);
   }
   EZ_TRY(exporter.add_workflows());
+  for (const Value& line : settings) EZ_TRY(writer->add(line));
   EZ_TRY(exporter.add_blobs());
   EZ_TRY(writer->finish());
   const auto count = [](std::size_t number) { return Value(static_cast<std::int64_t>(number)); };
@@ -197,6 +206,7 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
                        {"runs", count(exporter.runs)},
                        {"live", count(exporter.live)},
                        {"workflows", count(exporter.workflows())},
+                       {"settings", count(settings.size())},
                        {"blobs", count(exporter.blobs())},
                        {"missing", Value(Value::List(exporter.missing.begin(), exporter.missing.end()))}}))
                 << "\n";
@@ -206,6 +216,12 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
   (writer->file().is_regular() ? session.out : session.err)
       << path << ": " << exporter.runs << " runs (" << exporter.live << " live), " << exporter.workflows()
       << " workflow versions, " << exporter.blobs() << " blobs, " << size_text(writer->file().size()) << "\n";
+  if (!settings.empty()) session.err << "With it go " << settings_text(settings) << ".\n";
+  if (whole) {
+    session.err << "Not in the file: other namespaces, commits in mirrors/, messages of the queue, pauses, "
+                   "cost totals, "
+                   "accounts, secrets, lessons and the audit record.\n";
+  }
   for (const std::string& sha256 : exporter.missing)
     session.err << "ez: the blob " << sha256 << " is no longer on the server; it is not in the file\n";
   return kExitOk;
@@ -219,7 +235,7 @@ Command export_command() {
           "  ez export r12 -o r12.ezx\n  ez export --all -o everything.ezx --logs\n"
           "  ez export --workflow deploy --label env=prod --finished-before 2026-11-01 -o old.ezx\n",
           run_filter_options({{"-o,--output", "FILE", "the file to write; - is standard output"},
-                              {"--all", "", "every run and every workflow of the namespace"},
+                              {"--all", "", "every run, workflow, schedule and trigger of the namespace"},
                               {"--logs", "", "what the attempts printed, too"},
                               {"--force", "", "replace FILE when it is there"},
                               {"--json", "", "as JSON"}}),

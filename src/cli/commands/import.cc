@@ -10,6 +10,7 @@
 #include "base/sha256.h"
 #include "cli/commands/commands.h"
 #include "cli/export_file.h"
+#include "cli/export_settings.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -57,7 +58,7 @@ Result<Contents> check_file(const std::string& path) {
       blob.clear();
       part = 0;
       hash.emplace();
-    } else if (kind != "log") {
+    } else if (kind != "log" && !is_exported_setting(line)) {
       return damaged(path + ": there is no line of the kind " + std::string(kind.substr(0, 32)));
     }
     if (kind == "run" || kind == "workflow")
@@ -173,6 +174,28 @@ class Importer {
     return answer.ok() ? Status() : Status(answer.error());
   }
 
+  // Last, so that no run of a schedule gets between those of the file.
+  Status take_setting(Value line) {
+    if (!is_exported_setting(line)) return {};
+    const Name name = name_of(line, "workflow");
+    const std::string label =
+        std::string(line.string_or("kind", "")) + " " + std::string(line.string_or("name", ""));
+    if (const auto version = versions_.find({name, line.int_or("version", 0)}); version != versions_.end())
+      line.set("version", version->second);
+    const auto made = import_setting(api_, name.first, line);
+    if (made.ok()) {
+      if (*made) settings.push_back(std::move(line));
+    } else if (made.error().retry()) {
+      return made.error().in(label);
+    } else {
+      refused.push_back(Value(Value::Map{{"run", Value(label)},
+                                         {"code", Value(made.error().name())},
+                                         {"message", Value(made.error().message())}}));
+    }
+    return {};
+  }
+
+  Value::List settings;  // that were made
   std::size_t imported = 0;
   std::size_t there = 0;
   std::size_t workflows_added = 0;
@@ -274,10 +297,12 @@ Result<int> run_import(Session& session, const Arguments& arguments) {
   EZ_TRY(importer.restore_newest());
   EZ_TRY(read_export(path, [&](const Value& line) { return importer.take_run(line); }));
   EZ_TRY(read_export(path, [&](const Value& line) { return importer.take_log(line); }));
+  EZ_TRY(read_export(path, [&](const Value& line) { return importer.take_setting(line); }));
   if (json) {
     session.out << to_json(Value(Value::Map{{"imported", count(importer.imported)},
                                             {"there", count(importer.there)},
                                             {"workflow_versions", count(importer.workflows_added)},
+                                            {"settings", count(importer.settings.size())},
                                             {"runs", Value(importer.mapping)},
                                             {"refused", Value(importer.refused)}}))
                 << "\n";
@@ -294,9 +319,10 @@ Result<int> run_import(Session& session, const Arguments& arguments) {
     }
     if (rows.size() > 1) session.out << table_text(rows);
     if (importer.mapping.size() > 20) session.out << "and " << importer.mapping.size() - 20 << " more\n";
+    if (!importer.settings.empty()) session.out << "Added " << settings_text(importer.settings) << ".\n";
     for (const Value& one : importer.refused) {
-      session.err << "ez: " << one.string_or("run", "") << ": " << one.string_or("code", "") << ": "
-                  << printable(one.string_or("message", "")) << "\n";
+      session.err << "ez: " << printable(one.string_or("run", "")) << ": " << one.string_or("code", "")
+                  << ": " << printable(one.string_or("message", "")) << "\n";
     }
   }
   return importer.refused.empty() ? kExitOk : kExitNegative;

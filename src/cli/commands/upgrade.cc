@@ -1,4 +1,4 @@
-// `ez upgrade` and `ez downgrade`: a data directory between two versions of ez.
+// `ez upgrade`, `ez downgrade` and `ez recover`: what changes a data directory while no server runs on it.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -29,12 +29,18 @@ Result<std::string> used_data_dir(const Arguments& arguments) {
 }
 
 // What root made here, the server's user could not open.
-Result<std::unique_ptr<log::DiskLock>> lock_as_owner(const std::string& data) {
+Status check_data_owner(const std::string& data) {
   struct stat info {};
-  if (::stat((data + "/log").c_str(), &info) == 0 && info.st_uid != ::geteuid()) {
+  const bool found = ::stat((data + "/log").c_str(), &info) == 0 || ::stat(data.c_str(), &info) == 0;
+  if (found && info.st_uid != ::geteuid()) {
     return Error(Code::DataDirUnusable, data + " belongs to another user",
                  "Run this as its owner: sudo -u '#" + std::to_string(info.st_uid) + "' ez …");
   }
+  return {};
+}
+
+Result<std::unique_ptr<log::DiskLock>> lock_as_owner(const std::string& data) {
+  EZ_TRY(check_data_owner(data));
   return log::posix_disk().lock(data + "/log/LOCK");
 }
 
@@ -190,7 +196,48 @@ Result<int> run_downgrade(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
+Result<int> run_recover(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  if (security::is_absent(data))
+    return Error(Code::DataDirUnusable, "there is no " + data, "Name the directory with --data.");
+  EZ_TRY(check_data_owner(data));
+  const bool apply = arguments.has("yes");
+  EZ_ASSIGN(const Recovery recovery, session.ports.recover_data(data, arguments.text("security"), apply));
+  Value::List losses;
+  std::string text;
+  for (const Recovery::Loss& loss : recovery.losses) {
+    losses.emplace_back(
+        Value::Map{{"subject", loss.subject}, {"text", loss.text}, {"consequence", loss.consequence}});
+    text += padded(loss.subject, 15) + printable(loss.text) + "\n" + padded("", 15) +
+            "Going on: " + loss.consequence + ".\n";
+  }
+  const bool done = apply || losses.empty();
+  if (!recovery.set_aside.empty()) text += "What was in the way is kept in " + recovery.set_aside + ".\n";
+  text += losses.empty() ? "Nothing is lost in " + data + ".\n"
+          : apply        ? "`ez up` starts with what is there.\n"
+                         : "Nothing was changed. Restore a whole backup, or accept this loss with --yes.\n";
+  print_either(session, arguments,
+               Value::Map{{"whole", done},
+                          {"losses", std::move(losses)},
+                          {"set_aside", recovery.set_aside.empty() ? Value() : Value(recovery.set_aside)}},
+               text);
+  return done ? kExitOk : kExitNegative;
+}
+
 }  // namespace
+
+Command recover_command() {
+  return {"recover",
+          "Accept what a data directory has lost, so that a server starts on the rest",
+          "  ez recover\n  ez recover --data /var/lib/ez --yes\n",
+          {kUpgradeData,
+           {"--security", "FILE", "the one that the server is given (DIR/security.yaml when it is there)"},
+           {"--yes", "", "do it; without this it says what is lost"},
+           {"--json", "", "as JSON"}},
+          {},
+          false,
+          run_recover};
+}
 
 Command upgrade_command() {
   return {"upgrade",
