@@ -99,7 +99,7 @@ Result<Stores> open_stores(const std::string& data, const security::SecurityFile
   queue_log = encrypted_log(std::move(queue_log), stores.keys.get(), "queue");
   EZ_ASSIGN(stores.queue, queue::EmbeddedBus::open(std::move(queue_log)));
   EZ_TRY(empty_uploads(data));
-  EZ_TRY(stores.inventory->begin());
+  stores.inventory->begin();
   EZ_LOG(kInfo, "up", "data directory opened", {"data", data}, {"fresh", fresh},
          {"log_last", stores.log->last_index().value});
   return stores;

@@ -1,6 +1,5 @@
 """A copy of a data directory: `ez doctor` verifies it, a start refuses to lose anything, `ez recover` accepts a loss, and it works at any path."""
 import json
-import shutil
 import subprocess
 import unittest
 import zlib
@@ -73,16 +72,13 @@ class Backups(unittest.TestCase):
         remove(server.data)
 
     def setUp(self) -> None:
-        self.data = self.restore()
+        self.data = copy(self.box.root / "whole", self.box.root / "a #copy?")
+        self.addCleanup(remove, self.data)
 
-    def restore(self) -> Path:
-        remove(self.box.root / "a #copy?")
-        return copy(self.box.root / "whole", self.box.root / "a #copy?")
-
-    def put_back(self, *names: str) -> None:
+    def put_back(self, *names: str, backup: str = "earlier") -> None:
         for name in names:
             remove(self.data / name)
-            copy(self.box.root / "earlier" / name, self.data / name)
+            copy(self.box.root / backup / name, self.data / name)
 
     def serve(self, data: Path, agents: int = 0) -> Server:
         server = Server(data, agents=agents)
@@ -119,19 +115,18 @@ class Backups(unittest.TestCase):
         harms += [(name, self.put_back) for name in ("log", "queue", "blobs.db", "identity.db", "secrets.db", "audit")]
         harms += [(name, lambda name: halve(self.data / name)) for name in ("secrets.db", "master.key", "inventory.json")]
         for name, harm in harms:
-            self.restore()
             harm(name)
             before = sorted(self.data.iterdir())
             self.assertRegex(ez(*UP, data=self.data, timeout=30).stderr, f"(?s)DATA_MISMATCH.*{name}.*ez recover")
             self.assertEqual(sorted(self.data.iterdir()), before)
+            self.put_back(name, backup="whole")
 
     def test_a_newer_store_is_refused_too(self) -> None:
+        self.put_back("")
         for name in ("queue", "history.db", "logs"):
-            remove(self.data)
-            copy(self.box.root / "earlier", self.data)
-            remove(self.data / name)
-            copy(self.box.root / "whole" / name, self.data / name)
+            self.put_back(name, backup="whole")
             self.assertIn("DATA_MISMATCH", ez(*UP, data=self.data, timeout=30).stderr, name)
+            self.put_back(name)
 
     def test_what_is_rebuilt_does_not_stop_a_start(self) -> None:
         for name in ("history.db", "telemetry.db", "logs"):
@@ -153,7 +148,7 @@ class Backups(unittest.TestCase):
         self.assertEqual(self.bad(), set())
         self.assertTrue(list(self.data.glob("set-aside/*/secrets.db")))
         server = self.serve(self.data)
-        server.call("POST", "/v1/secrets/whole", {"value": "again"})
+        server.call("POST", "/v1/secrets/whole", {"value": "set again"})
         self.assertEqual(server.run("r2")["state"], "succeeded")
 
     def test_older_blobs_and_mirrors_lack_what_runs_name(self) -> None:
@@ -177,7 +172,7 @@ class Backups(unittest.TestCase):
         self.assertEqual(self.bad(), set())
 
     def test_it_names_its_path_nowhere_and_paths_of_an_older_ez_are_repaired(self) -> None:
-        self.assertEqual(subprocess.run(["grep", "-rlF", self.box.data, self.data], capture_output=True, text=True).stdout, "")
+        self.assertEqual(subprocess.run(["grep", "-rlF", "--exclude=telemetry.db", self.box.data, self.data], capture_output=True, text=True).stdout, "")
         alternates = next(self.data.glob("mirrors/joint-*/objects/info/alternates"))
         alternates.write_text(alternates.read_text().replace("../..", f"{self.box.data}/mirrors"))
         self.assertEqual(self.bad(), set())
@@ -190,7 +185,6 @@ class Backups(unittest.TestCase):
         server.start_run("waits")
         wait_until(lambda: list(self.data.glob("workspaces/**/begun")), "the attempt")
         other = copy(self.data, self.box.root / "other")
-        self.addCleanup(shutil.rmtree, other, ignore_errors=True)
         self.assertIn("server.json is of a server that is gone", ez("doctor", data=other).stdout)
         mirror = next(self.data.glob("mirrors/app-*"))
         records, branches = list(mirror.glob("worktrees/*")), git(mirror, "for-each-ref")

@@ -1,11 +1,16 @@
 #include "app/integrity/inventory_keeper.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 
 #include "app/integrity/mismatches.h"
 #include "base/clock.h"
 #include "base/thread_name.h"
 #include "log/disk_posix.h"
+#include "storage/data_format.h"
+#include "storage/files.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -78,18 +83,19 @@ Status InventoryKeeper::admit() {
       lessons != nullptr && found.find("knowledge.db") != nullptr)
     found.stores["knowledge.db"] = *lessons;  // not read at a start
   noted_ = std::move(found);
-  // From here on the stores may be ahead of it.
-  return had_one ? write_inventory(data_, noted_) : Status();
+  // From here on the stores may be ahead of it. A full disk must not keep the server from making room.
+  if (!had_one || write_inventory(data_, noted_).ok()) return {};
+  const std::string path = data_ + "/" + storage::kInventoryFile;
+  return ::unlink(path.c_str()) == 0 ? Status() : Status(storage::file_error("remove", path, errno));
 }
 
-Status InventoryKeeper::begin() {
-  EZ_TRY(note_running());
+void InventoryKeeper::begin() {
+  // One that lags says nothing wrong, and the next round tries again.
+  (void)note_running().ok();
   thread_ = std::jthread([this] {
     name_thread("ez-inventory");
-    // One that lags says nothing wrong, and the next round tries again.
     while (!stop_.wait_for(kInventoryPause)) (void)note_running().ok();
   });
-  return {};
 }
 
 Status InventoryKeeper::note_running() {

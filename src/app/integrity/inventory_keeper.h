@@ -26,8 +26,8 @@ class InventoryKeeper {
                                                            log::LocalLogOptions options);
   // Once the logs that exist are open, and before anything is made or written. DATA_MISMATCH.
   [[nodiscard]] Status admit();
-  // Once all stores are open, with the lock of the directory. IO_FAILED.
-  [[nodiscard]] Status begin();
+  // Once all stores are open, with the lock of the directory.
+  void begin();
 
  private:
   struct FollowedLog {

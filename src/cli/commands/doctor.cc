@@ -78,7 +78,11 @@ class Doctor {
   // Where workspaces are; without a data directory yet, in the folder for temporary files.
   void look_at_environments() {
     const std::string folder = fs::is_directory(data_) && ::access(data_.c_str(), W_OK) == 0 ? data_ : "/tmp";
+    std::error_code failed;
+    const auto modified = fs::last_write_time(folder, failed);
     const environments::CloningTrial trial = environments::find_cloning(folder);
+    if (!failed && folder == data_)
+      fs::last_write_time(folder, modified, failed);  // the trial leaves no trace
     const std::string how = (is_mounted(trial.best) ? "attempts share prepared files ("
                                                     : "prepared files are copied for each attempt (") +
                             std::string(to_text(trial.best)) + ")";
