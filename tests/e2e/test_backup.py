@@ -184,7 +184,8 @@ class Backups(unittest.TestCase):
             {"id": "t", "workspace": "write", "run": "touch begun; until [ -e never ]; do sleep 1; done"}]}))
         server.start_run("waits")
         wait_until(lambda: list(self.data.glob("workspaces/**/begun")), "the attempt")
-        other = copy(self.data, self.box.root / "other")
+        other = self.box.root / "other"
+        subprocess.run(["cp", "-a", self.data, other], capture_output=True)  # files may vanish meanwhile
         self.assertIn("server.json is of a server that is gone", ez("doctor", data=other).stdout)
         mirror = next(self.data.glob("mirrors/app-*"))
         records, branches = list(mirror.glob("worktrees/*")), git(mirror, "for-each-ref")

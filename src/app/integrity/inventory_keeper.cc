@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <utility>
 
 #include "app/integrity/mismatches.h"
 #include "base/clock.h"
 #include "base/thread_name.h"
 #include "log/disk_posix.h"
+#include "security/crypto/private_file.h"
 #include "storage/data_format.h"
 #include "storage/files.h"
 #include "telemetry/log.h"
@@ -102,7 +104,8 @@ Status InventoryKeeper::note_running() {
   Inventory next = noted_;
   for (const auto& [name, mark] : take_inventory(data_, usual_, Look::kGlance).stores) {
     std::int64_t& position = next.stores[name].position;
-    position = std::max(position, mark.position);
+    // The head of the audit record may not be synced yet: it counts a round later.
+    if (name == "audit") position = std::max(position, std::exchange(audit_seen_, mark.position));
   }
   return note(std::move(next));
 }
@@ -118,7 +121,8 @@ Status InventoryKeeper::note(Inventory next) {
         (now == nullptr || !now->unreadable.empty()))
       next.stores[std::string(kind.name)] = *before;
   }
-  if (next == noted_) return {};
+  // A directory that was removed or moved meanwhile is not made again.
+  if (next == noted_ || security::is_absent(data_ + "/log/LOCK")) return {};
   EZ_TRY(write_inventory(data_, next));
   noted_ = std::move(next);
   return {};

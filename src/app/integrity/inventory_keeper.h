@@ -43,6 +43,7 @@ class InventoryKeeper {
   const UsualPlaces usual_;
   FollowedLog logs_[2] = {{"log"}, {"queue"}};
   Inventory noted_;  // as last written
+  std::int64_t audit_seen_ = 0;
   Cancellation stop_;
   std::jthread thread_;
 };
