@@ -64,6 +64,8 @@ class PublishingTasks {
  public:
   PublishingTasks(Workflow& workflow, const FollowUp& follow_up)
       : workflow_(workflow), follow_up_(follow_up) {
+    for (const Task& task : workflow.tasks)
+      superseded_.insert(task.supersedes.begin(), task.supersedes.end());
     for (std::uint32_t i = 0; i < workflow.tasks.size(); ++i) {
       const Task& task = workflow.tasks[i];
       if (task.compensates) continue;
@@ -107,8 +109,8 @@ class PublishingTasks {
     const auto& names = task.repositories.empty() ? workflow_.repositories : task.repositories;
     repositories_.insert(names.begin(), names.end());
     const auto same_check = [&](const Task& known) { return covers_check(known, task); };
-    all_checked_ = all_checked_ && has_repeatable_check(task);
-    if (has_repeatable_check(task) && checks_.size() < kMaxFinalChecks &&
+    all_checked_ = all_checked_ && has_repeatable_check(task) && !superseded_.contains(task.id);
+    if (has_repeatable_check(task) && !superseded_.contains(task.id) && checks_.size() < kMaxFinalChecks &&
         std::ranges::none_of(checks_, same_check))
       checks_.push_back(task);
     if (!task.prompt && !follow_up_.agent) return;
@@ -226,6 +228,7 @@ class PublishingTasks {
   std::vector<Task> checks_;            // the first task of each check
   std::vector<Task> authors_;           // and of each agent
   std::set<std::string> repositories_;  // that any task may change
+  std::set<std::string> superseded_;    // ids of tasks whose checks are outdated
   bool all_checked_ = true;
 };
 

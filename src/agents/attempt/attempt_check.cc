@@ -87,13 +87,15 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
                        &cancel_};
   std::optional<Resolver> resolver;
   if (item_.merge.resolver) resolver.emplace(*this, bodies);
-  std::string printed;  // by the check
+  std::string printed;     // by the check
+  std::string lost_tests;  // why the resolver's last result was not taken, if for that
   WorkspaceManager::Verify verify;
   if (item_.merge.verify.empty() && resolver) {
     request.checks_resolutions_only = true;
     verify = [&](Workspace& merged) -> Status {
       Status kept = checks::merge_keeps_tests(item_, merged);
       if (!kept.ok()) resolver->check_failed(kept.error(), "");
+      lost_tests = kept.ok() ? "" : kept.error().message();
       return kept;
     };
   } else if (!item_.merge.verify.empty()) {
@@ -106,8 +108,11 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
         checked_clean_ = false;
         checked = run_check(item_.merge.verify, "the check failed on the merged tree", printed);
       }
-      if (checked.ok() && resolver && resolver->has_tried())
+      lost_tests.clear();
+      if (checked.ok() && resolver && resolver->has_tried()) {
         checked = checks::merge_keeps_tests(item_, *workspace_);
+        if (!checked.ok()) lost_tests = checked.error().message();
+      }
       const WorkspaceGround* ground = workspace_->ground();
       result_.evidence =
           Value::Map{{"passed", checked.ok()}, {"environment", ground ? Value(ground->key()) : Value()}};
@@ -149,7 +154,10 @@ protocol::TaskResult Attempt::merge(const MakeBody& bodies) {
                              : "merged before: " + item_.merge.commit + " is part of " + into + " already");
     return std::move(result_);
   }
-  if (merged->check_failed) {
+  if (merged->check_failed && !lost_tests.empty()) {
+    fail(Error(Code::VerifyFailed, "the resolver's result is not taken: " + lost_tests));
+    merged->conflict = "The resolver's result is not taken: " + lost_tests + ".";
+  } else if (merged->check_failed) {
     fail(Error(Code::VerifyFailed,
                "the check fails on the merged tree of " + item_.merge.commit + " and " + into));
     merged->conflict += "\n" + printed.substr(printed.size() - std::min(printed.size(), kMaxCheckText / 2));
