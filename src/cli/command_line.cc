@@ -79,7 +79,8 @@ Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, con
     const std::string help(spec.help);
     CLI::Option* option = bound.app->add_option(std::string(spec.name), help);
     option->type_name("")->expected(1)->multi_option_policy(CLI::MultiOptionPolicy::Throw);
-    if (spec.many) option->expected(1, -1)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+    // Not as a list of CLI11, which would take "[a, b]" apart.
+    if (spec.many) bound.app->allow_extras();
     if (spec.required) option->required();
     bound.options.emplace_back(spec.name, option);
   }
@@ -89,12 +90,22 @@ Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, con
   return bound;
 }
 
-Arguments collect(const Bound& bound) {
+Result<Arguments> collect(const Bound& bound) {
   Arguments arguments;
   for (const auto& [name, option] : bound.options) {
     if (option->count() == 0) continue;
     const auto values = option->results();
     for (const std::string& value : values) arguments.add(name, value);
+  }
+  const std::vector<OperandSpec>& operands = bound.command->operands;
+  if (operands.empty() || !operands.back().many) return arguments;
+  for (const std::string& value : bound.app->remaining()) {
+    if (value == "--") continue;
+    if (value.starts_with('-')) {
+      return Error(Code::InvalidArgument, "there is no option " + value,
+                   "`ez " + std::string(bound.command->path) + " --help` lists what it takes.");
+    }
+    arguments.add(operands.back().name, value);
   }
   return arguments;
 }
@@ -223,7 +234,9 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
     if (!bound.app->parsed()) continue;
     if (bound.command->run == nullptr)
       return print_error(session, needs_linux("`ez " + std::string(bound.command->path) + "`"), json);
-    const Arguments arguments = collect(bound);
+    const Result<Arguments> collected = collect(bound);
+    if (!collected.ok()) return print_error(session, collected.error(), json);
+    const Arguments& arguments = *collected;
     session.when_idle = bound.command->when_idle;
     const Result<int> status = bound.command->run(session, arguments);
     session.end_started(arguments);

@@ -33,18 +33,25 @@ constexpr std::string_view kBaselineScript = R"sh(
             "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
         fi
       fi
-      echo '{"passed": false, "note": "The check fails before your change, too. It has to pass after it."}' \
+      echo '{"passed": false, "note": "The check fails before your change, too. It has to pass after it. "}' \
         > "$EZ_OUTPUT"
 )sh";
 
-// A YAML scalar for a key that takes templates.
-std::string literal_template(const std::string& text) {
+constexpr std::string_view kAsksForSubject =
+    "Begin your final summary with one short line that can be the subject of the commit.";
+
+// A YAML scalar for a key that takes templates: `text` as it is, then the template `more`.
+std::string literal_template(const std::string& text, const std::string& more = "") {
   std::string escaped;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text.compare(i, 3, "${{") == 0) escaped += '$';
     escaped += text[i];
   }
-  return to_json(Value(std::move(escaped)));
+  return to_json(Value(escaped + more));
+}
+
+std::string do_task_id(std::size_t index) {
+  return index == 0 ? "change" : "change" + std::to_string(index + 1);
 }
 
 std::string exact_dollars(std::int64_t microusd) {
@@ -61,11 +68,12 @@ std::string environment_lines(const Project& project) {
 
 std::string baseline_lines(const DoWorkflow& about) {
   std::string asked;
-  for (std::size_t i = 0; i < about.sentences.size(); ++i) asked += " ${{ inputs." + do_task_id(i) + " }}";
+  for (const std::string& sentence : about.sentences) asked += sentence + "\n";
   return "  # Before an agent is paid: can the check run here, and does it pass?\n  - id: " +
          std::string(kBaselineTask) +
          "\n    workspace: read\n    retry: {max_attempts: 1}\n    env:\n      CHECK: " +
-         literal_template(about.verify) + "\n      ASKED:" + asked + std::string(kBaselineScript);
+         literal_template(about.verify) + "\n      ASKED: " + literal_template(asked) +
+         std::string(kBaselineScript);
 }
 
 std::string task_lines(const DoWorkflow& about, std::size_t index) {
@@ -82,28 +90,23 @@ std::string task_lines(const DoWorkflow& about, std::size_t index) {
     out +=
         "    budget: {cost_usd: " + exact_dollars(std::max<std::int64_t>(about.budget_microusd / count, 1)) +
         "}\n";
-  out += "    prompt: |\n      ${{ inputs." + id + " }}\n\n";
-  if (checked) out += "      ${{ tasks." + std::string(kBaselineTask) + ".output.note }}\n";
-  out += "      Begin your final summary with one short line that can be the subject of the commit.\n";
+  const std::string note = checked ? "${{ tasks." + std::string(kBaselineTask) + ".output.note }}" : "";
+  out += "    prompt: " +
+         literal_template(about.sentences[index], "\n\n" + note + std::string(kAsksForSubject)) + "\n";
   return out + "    verify: " + literal_template(checked ? about.verify : "true") + "\n";
 }
 
 }  // namespace
 
-std::string do_task_id(std::size_t index) {
-  return index == 0 ? "change" : "change" + std::to_string(index + 1);
-}
-
-std::string do_workflow_text(const DoWorkflow& about, bool with_defaults) {
+std::string do_workflow_text(const DoWorkflow& about) {
   std::string out = "name: do\ninputs:\n  repo: {type: git}\n";
-  for (std::size_t i = 0; i < about.sentences.size(); ++i) {
-    out += "  " + do_task_id(i) + ": {type: string" +
-           (with_defaults ? ", default: " + to_json(Value(about.sentences[i])) : "") + "}\n";
-  }
   out += "repository: ${{ inputs.repo }}\n" + environment_lines(about.project);
   if (about.budget_microusd > 0) out += "budget: {cost_usd: " + exact_dollars(about.budget_microusd) + "}\n";
-  if (about.pull_request)
-    out += "publish:\n  pull_request: {title: \"${{ inputs.change }}\"}\n  follow_up: {tries: 0}\n";
+  if (about.pull_request) {
+    const std::string& first = about.sentences.front();
+    out += "publish:\n  pull_request: {title: " + literal_template(first.substr(0, first.find('\n'))) +
+           "}\n  follow_up: {tries: 0}\n";
+  }
   out += "defaults: {on_failure: fail, retry: {max_attempts: 2}}\ntasks:\n";
   if (!about.verify.empty()) out += baseline_lines(about);
   for (std::size_t i = 0; i < about.sentences.size(); ++i) out += task_lines(about, i);

@@ -22,11 +22,7 @@ struct DoWorkflow {
   bool pull_request = false;
 };
 
-// Of the task for that sentence, and of the input that holds the sentence.
-[[nodiscard]] std::string do_task_id(std::size_t index);
-
-// As YAML. Sentences are inputs, so that no text of theirs is taken for a template and each one does not make
-// a new version; `with_defaults` writes them as the inputs' defaults, for a file that is kept.
-[[nodiscard]] std::string do_workflow_text(const DoWorkflow& about, bool with_defaults);
+// As YAML; the repository is its only input. No text of a sentence is taken for a template.
+[[nodiscard]] std::string do_workflow_text(const DoWorkflow& about);
 
 }  // namespace ez::cli

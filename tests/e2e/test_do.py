@@ -4,9 +4,9 @@ import unittest
 
 from harness import Sandbox, ez, git, make_repository
 
-# The agent does what follows "run: " in its sentence.
+# The agent does what follows "by: " in its sentence.
 AGENT = {"runner": "cli", "limits": {"checks": 0}, "cli": {"command": [
-    "bash", "-ec", 'eval "$(sed -n "s/.* run: //p" "$0")"; printf "Round totals once\\n\\nEach line was rounded.\\n"', "{prompt_file}"]}}
+    "bash", "-ec", 'eval "$(sed -n "1s/.* by: //p" "$0")"; printf "Round totals once\\n\\nEach line was rounded.\\n"', "{prompt_file}"]}}
 PROJECT = {"shop.py": "TOTAL = 1\n", ".gitignore": "__pycache__\n",
            "test_shop.py": "import unittest, shop\nclass T(unittest.TestCase):\n    def test_it(self):\n        self.assertEqual(shop.TOTAL, 1)\n"}
 KEYS = ("ANTHROPIC_API_KEY", "CLAUDE_API_KEY", "OPENAI_API_KEY", "GEMINI_API_KEY", "CLAUDE_CODE_OAUTH_TOKEN")
@@ -37,7 +37,7 @@ class DoTest(unittest.TestCase):
         return done.stdout + done.stderr
 
     def test_a_sentence_becomes_a_checked_branch_and_a_file_that_runs_again(self):
-        said = self.ez("do", "Say ${{ nothing }} run: echo '# once' >> shop.py", "--save", "again.yaml")
+        said = self.ez("do", "Say ${{ nothing }} by: echo '# once' >> shop.py", "--save", "again.yaml")
         self.assertRegex(said, r"^check +python3 -m unittest discover\nproject +Python .*\nagent +mine ")
         self.assertRegex(said, r"(?s)Each line was rounded.*Checked: .* passes; 1 file changed, \+1 -0; cost .*git merge ez/r1\n")
         self.assertEqual(git(self.repository, "log", "--format=%s", "HEAD..ez/r1").splitlines(),
@@ -47,7 +47,7 @@ class DoTest(unittest.TestCase):
         self.assertEqual(git(self.repository, "diff", "ez/r1", "ez/r2"), "")
 
     def test_several_sentences_are_squashed_into_one_commit_of_the_person(self):
-        self.ez("do", "One run: touch a", "Two run: touch b", "--signoff", "--budget", "1")
+        self.ez("do", "One by: touch a", "Two by: touch b", "--signoff", "--budget", "1")
         self.assertEqual(git(self.repository, "show", "--format=%an", "--name-only").split(), ["Ada", "a", "b"])
         message = git(self.repository, "log", "-1", "--format=%B")
         self.assertIn("Signed-off-by: Ada <ada@example.org>", message)
@@ -55,7 +55,7 @@ class DoTest(unittest.TestCase):
 
     def test_work_that_fails_its_check_is_not_applied(self):
         head = git(self.repository, "rev-parse", "HEAD")
-        said = self.ez("do", "Break it run: echo TOTAL = 2 > shop.py", "--apply", status=1)
+        said = self.ez("do", "Break it by: echo TOTAL = 2 > shop.py", "--apply", status=1)
         self.assertIn("VERIFY_FAILED", said)
         self.assertEqual(git(self.repository, "rev-parse", "HEAD"), head)
 
@@ -63,17 +63,17 @@ class DoTest(unittest.TestCase):
         self.commit({"needs.py": "import not_installed\n"})
         for run, (verify, cause) in enumerate((("no-such-tool test", "no-such-tool: command not found"),
                                                ("python3 needs.py", "the package not_installed is not installed")), 1):
-            said = self.ez("do", "Fix it run: touch a", "--verify", verify, status=1)
+            said = self.ez("do", "Fix it by: touch a", "--verify", verify, status=1)
             self.assertRegex(said, f"(?s)The check cannot start: {cause}.*No agent was started")
             self.assertEqual(json.loads(self.ez("show", f"r{run}", "--json"))["tasks"][1]["attempt"], 0)
 
     def test_a_check_that_was_red_before_is_said_to_be(self):
         self.commit({"shop.py": "TOTAL = 2\n"})
-        self.assertIn("failed before and passes now", self.ez("do", "Fix it run: echo TOTAL = 1 > shop.py", "--apply"))
+        self.assertIn("failed before and passes now", self.ez("do", "Fix it by: echo TOTAL = 1 > shop.py", "--apply"))
         self.assertEqual((self.repository / "shop.py").read_text(), "TOTAL = 1\n")
 
     def test_a_changed_test_waits_for_one_command(self):
-        said = self.ez("do", "Count two run: sed -i s/1/2/ shop.py test_shop.py", status=1)
+        said = self.ez("do", "Count two by: sed -i s/1/2/ shop.py test_shop.py", status=1)
         self.assertIn("ez approve r1 change", said)
         self.ez("approve", "r1", "change")
         self.ez("follow", "r1")
@@ -81,7 +81,7 @@ class DoTest(unittest.TestCase):
 
     def test_mistakes_are_named_before_anything_starts(self):
         self.assertIn("Put the sentence in quotes", self.ez("do", "fix", "the", "totals", status=2))
-        self.assertIn("no agent type is named nobody", self.ez("do", "Fix it", "--agent", "nobody", status=2))
+        self.assertIn("no agent type is named nobody", self.ez("do", "Fix it", "--agent", "nobody", status=1))
         (self.box.data / "agents.yaml").unlink()
         done = ez("do", "Fix it", data=self.box.data, cwd=self.repository,
                   env={"HOME": str(self.box.root), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, "")})

@@ -76,7 +76,7 @@ void show_programs(const FoundAgent& agent, const std::string& verify, const std
 
 Status save_workflow(const std::string& path, const DoWorkflow& about) {
   EZ_ASSIGN(const auto file, OutputFile::create(path));
-  EZ_TRY(file->write(do_workflow_text(about, true)));
+  EZ_TRY(file->write(do_workflow_text(about)));
   return file->finish();
 }
 
@@ -136,13 +136,12 @@ Result<int> run_do(Session& session, const Arguments& given) {
 
   Arguments arguments = given;
   arguments.add("follow", "");
+  arguments.add("input", "repo=" + top);
   if (!server) show_programs(agent, given.text("verify"), data, arguments);
   MadeRun made;
   made.file.path = given.text("save", "ez do");
-  made.file.source = do_workflow_text(about, false);
+  made.file.source = do_workflow_text(about);
   made.file.parsed = orchestration::parse_workflow(made.file.source);
-  made.inputs.set("repo", top);
-  for (std::size_t i = 0; i < about.sentences.size(); ++i) made.inputs.set(do_task_id(i), about.sentences[i]);
   made.sum_up = [&](Api& api, const std::string& run) {
     return sum_up(session, given, api, run, about, apply);
   };

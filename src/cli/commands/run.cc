@@ -51,10 +51,8 @@ bool chooses_agents(const orchestration::Workflow& workflow) {
 }
 
 Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
-                              const Arguments& arguments, const MadeRun* made, Dangers& told) {
-  EZ_ASSIGN(Value inputs, made != nullptr
-                              ? Result<Value>(made->inputs)
-                              : read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
+                              const Arguments& arguments, Dangers& told) {
+  EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
   choose_repositories(*file.parsed.workflow, inputs, session.err);
   if (!arguments.has("json") && !arguments.has("with-changes"))
     say_what_is_left_out(*file.parsed.workflow, inputs, file.path, session.err);
@@ -167,7 +165,7 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
             find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
   EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
   FollowChoice choice = follow_choice(arguments);
-  const auto started = file ? start_run(session, *api, *file, arguments, made, choice.told_dangers)
+  const auto started = file ? start_run(session, *api, *file, arguments, choice.told_dangers)
                             : start_from(session, *api, arguments);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);

@@ -13,7 +13,6 @@ namespace ez::cli {
 // A workflow that is in no file. It is followed until it is over, or waits for nothing but a person.
 struct MadeRun {
   WorkflowFile file;
-  Value inputs;
   // In place of the usual summary, while the server is still there. Gives the exit status.
   std::function<Result<int>(Api& api, const std::string& run)> sum_up;
 };
