@@ -172,6 +172,11 @@ std::vector<cli::DataFinding> examine_data(const std::string& data, const std::s
   std::vector<cli::DataFinding> findings = std::move(exam->remarks);
   if (exam->faults.empty() && exam->found.find("log") == nullptr && !exam->is_member)
     findings.push_back({cli::DataVerdict::kGood, "log", "there is none yet", ""});
+  if (!exam->noted && exam->found.find("log") != nullptr) {
+    findings.push_back({cli::DataVerdict::kNotice, "inventory",
+                        "there is none, so a store that is missing or older may go unnoticed",
+                        "The next start writes it."});
+  }
   for (const Fault& fault : exam->faults) {
     if (fault.weight == Fault::Weight::kNotice) {
       findings.push_back({cli::DataVerdict::kNotice, fault.subject, fault.text + "; " + fault.loss, ""});

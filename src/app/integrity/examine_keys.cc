@@ -8,11 +8,11 @@
 #include "security/audit/verify.h"
 #include "security/crypto/private_file.h"
 #include "security/tls/certificate.h"
+#include "security/token_file.h"
 
 namespace ez::app {
 namespace {
 
-constexpr std::size_t kShortestTokenBytes = 43;
 constexpr std::size_t kNoticesKeyBytes = 32;
 constexpr char kNameSecurityFile[] = "Give the server's file with --security, and what that file names.";
 
@@ -41,8 +41,9 @@ void examine_plain_keys(Examination& exam) {
       key.ok() && key->size() != kNoticesKeyBytes)
     mark_unusable(exam, "notices.key", "it has the wrong length");
   for (const std::string name : {"token", "gateway.secret"}) {
-    const auto token = security::read_private_file(exam.path(name));
-    if (token.ok() && (token->size() < kShortestTokenBytes || token->find('\0') != std::string::npos))
+    const auto token = security::read_token(exam.path(name));
+    // The owner and the mode of a copy are no damage.
+    if (!token.ok() && token.error().message().ends_with("does not hold a token of ez"))
       exam.faults.push_back(
           {Fault::Weight::kBad, "token", name + " is damaged", "a new one is made", {name}});
   }
