@@ -17,11 +17,12 @@ constexpr std::string_view kBaselineScript = R"sh(
       cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
       said() { grep -m 1 -E -o "$1" "$log" | head -n 1; }
       if [ $status = 126 ] || [ $status = 127 ] || said '^make.*Error 127$' > /dev/null; then
-        cannot_start "$(said '[^ :]+: (command not found|not found|Permission denied|No such file)' || true)" \
+        line=$(said '[^ :]+: (command not found|not found|Permission denied|No such file)') || true
+        cannot_start "${line:-it ends with status $status}" \
           'Install that program, or name its folder with --show; --verify names another check.'
       fi
-      offline='Could not resolve host|failure in name resolution|getaddrinfo EAI_AGAIN|dns error|dial tcp: lookup'
-      if line=$(said "$offline|Could not transfer artifact"); then
+      offline='Could not resolve host|failure in name resolution|getaddrinfo EAI_AGAIN|dns error'
+      if line=$(said "$offline|dial tcp: lookup|Could not transfer artifact"); then
         cannot_start "it needs the network ($line), and checks have none." \
           'Install packages in the `setup` of .ez/environment.yaml, or name other tests with --verify.'
       fi

@@ -35,9 +35,9 @@ class Api:
         """Add a person or a service."""
         return cast("T.Account", self._transport.call("POST", "/v1/accounts", body, query={}, repeatable=repeatable))
 
-    def remove_account(self, name: str, *, repeatable: bool = False) -> dict[str, Any]:
+    def remove_account(self, name: str, *, repeatable: bool = False) -> T.RemoveAccountAnswer:
         """Remove an account."""
-        return cast("dict[str, Any]", self._transport.call("DELETE", f"/v1/accounts/{segment(name)}", query={}, repeatable=repeatable))
+        return cast("T.RemoveAccountAnswer", self._transport.call("DELETE", f"/v1/accounts/{segment(name)}", query={}, repeatable=repeatable))
 
     def set_account(self, name: str, body: T.SetAccountBody | None = None, *, repeatable: bool = False) -> T.Account:
         """Set an account's roles, or disable it."""
@@ -235,9 +235,9 @@ class Api:
         """Make an API key."""
         return cast("T.ApiKey", self._transport.call("POST", "/v1/keys", body, query={}, repeatable=repeatable))
 
-    def revoke_api_key(self, id: str, *, repeatable: bool = False) -> dict[str, Any]:
+    def revoke_api_key(self, id: str, *, repeatable: bool = False) -> T.RevokeApiKeyAnswer:
         """Revoke an API key."""
-        return cast("dict[str, Any]", self._transport.call("DELETE", f"/v1/keys/{segment(id)}", query={}, repeatable=repeatable))
+        return cast("T.RevokeApiKeyAnswer", self._transport.call("DELETE", f"/v1/keys/{segment(id)}", query={}, repeatable=repeatable))
 
     def rotate_api_key(self, id: str, body: T.RotateApiKeyBody | None = None, *, repeatable: bool = False) -> T.ApiKey:
         """Replace an API key."""
@@ -790,6 +790,10 @@ class Api:
     def put_large_file(self, sha256: str, body: bytes, *, namespace: str | None = None, repeatable: bool = False) -> None:
         """Store a large file."""
         return cast("None", self._transport.call("PUT", f"/v1/work/repository/lfs/{segment(sha256)}", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def land_repository_merge(self, body: T.LandRepositoryMergeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.LandRepositoryMergeAnswer:
+        """Move the run's branch to a merge that has passed its check."""
+        return cast("T.LandRepositoryMergeAnswer", self._transport.call("POST", "/v1/work/repository/merge", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def show_repository_parts(self, *, namespace: str | None = None, repeatable: bool = False) -> None:
         """Bring a merge into each repository of its run."""

@@ -48,6 +48,7 @@ ErrorCode = Literal[
     "CYPHER_UNSUPPORTED",
     "DATA_DIR_LOCKED",
     "DATA_DIR_UNUSABLE",
+    "DATA_MISMATCH",
     "DECRYPTION_FAILED",
     "DIALECT_UNSUPPORTED",
     "DISK_FULL",
@@ -194,6 +195,7 @@ ErrorCode = Literal[
 Account = TypedDict("Account", {
     "created_at": "str",
     "effective_roles": "list[str]",
+    "ended": NotRequired["Ended"],
     "groups": NotRequired["list[str]"],
     "invitation": NotRequired["str"],
     "kind": "Literal['person', 'service']",
@@ -288,6 +290,7 @@ ApiKey = TypedDict("ApiKey", {
     "replaced_by": NotRequired["str"],
     "scopes": "list[str]",
     "state": "Literal['active', 'replaced', 'expired']",
+    "suspended": NotRequired["str"],
 })
 AppendLogAnswer = TypedDict("AppendLogAnswer", {
     "size": "int",
@@ -547,6 +550,35 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
 })
 EditLessonBody = TypedDict("EditLessonBody", {
     "text": "str",
+})
+Ended_ApiKeys_Item = TypedDict("Ended_ApiKeys_Item", {
+    "account": NotRequired["str"],
+    "id": NotRequired["str"],
+    "label": NotRequired["str"],
+})
+Ended_GatewayKeys_Item = TypedDict("Ended_GatewayKeys_Item", {
+    "id": NotRequired["str"],
+    "namespace": NotRequired["str"],
+    "provider": NotRequired["str"],
+})
+Ended_Schedules_Item = TypedDict("Ended_Schedules_Item", {
+    "name": NotRequired["str"],
+    "namespace": NotRequired["str"],
+})
+Ended_Triggers_Item = TypedDict("Ended_Triggers_Item", {
+    "name": NotRequired["str"],
+    "namespace": NotRequired["str"],
+})
+Ended = TypedDict("Ended", {
+    "api_keys": "list[Ended_ApiKeys_Item]",
+    "gateway_keys": "list[Ended_GatewayKeys_Item]",
+    "invitations": "list[str]",
+    "join_tokens": "list[str]",
+    "kept_accounts": "list[str]",
+    "kept_workers": "list[str]",
+    "problem": NotRequired["str"],
+    "schedules": "list[Ended_Schedules_Item]",
+    "triggers": "list[Ended_Triggers_Item]",
 })
 ExplainDecisionAnswer = TypedDict("ExplainDecisionAnswer", {
     "allowed": "bool",
@@ -941,6 +973,15 @@ KnowledgeNode = TypedDict("KnowledgeNode", {
     "text": NotRequired["str"],
 })
 Labels: TypeAlias = "dict[str, str]"
+LandRepositoryMergeAnswer = TypedDict("LandRepositoryMergeAnswer", {
+    "result": "Literal['moved', 'outdated', 'not_here', 'recorded']",
+})
+LandRepositoryMergeBody = TypedDict("LandRepositoryMergeBody", {
+    "before": NotRequired["str"],
+    "branch": "str",
+    "head": NotRequired["str"],
+    "record_only": NotRequired["bool"],
+})
 ListAccountsAnswer = TypedDict("ListAccountsAnswer", {
     "items": "list[Account]",
     "next_cursor": "str | None",
@@ -1466,6 +1507,9 @@ Remark = TypedDict("Remark", {
     "kind": "str",
     "text": "str",
 })
+RemoveAccountAnswer = TypedDict("RemoveAccountAnswer", {
+    "ended": NotRequired["Ended"],
+})
 RemoveSilenceAnswer = TypedDict("RemoveSilenceAnswer", {
     "removed": NotRequired["bool"],
 })
@@ -1642,6 +1686,9 @@ RetryTaskBody = TypedDict("RetryTaskBody", {
     "comment": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
 })
+RevokeApiKeyAnswer = TypedDict("RevokeApiKeyAnswer", {
+    "ended": NotRequired["Ended"],
+})
 RevokeWorkerAnswer = TypedDict("RevokeWorkerAnswer", {
     "name": "str",
 })
@@ -1663,6 +1710,13 @@ RotateSecretBody = TypedDict("RotateSecretBody", {
 Run_Error_1 = TypedDict("Run_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
+})
+Run_FinalCheck_1 = TypedDict("Run_FinalCheck_1", {
+    "checks_left": NotRequired["int"],
+    "commit": NotRequired["str"],
+    "repairing": NotRequired["str | None"],
+    "state": NotRequired["Literal['running', 'repairing', 'done']"],
+    "task": NotRequired["str | None"],
 })
 Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
     "at": NotRequired["str"],
@@ -1694,6 +1748,7 @@ Run = TypedDict("Run", {
     "deadline_at": NotRequired["str | None"],
     "duration_ms": NotRequired["int | None"],
     "error": NotRequired["Run_Error_1 | None"],
+    "final_check": NotRequired["Run_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
@@ -1725,6 +1780,7 @@ RunArtifact = TypedDict("RunArtifact", {
 })
 RunCheck = TypedDict("RunCheck", {
     "commit": "str | None",
+    "final_check": NotRequired["dict[str, Any] | None"],
     "merge_check": NotRequired["dict[str, Any] | None"],
     "merged_head": "str",
     "task": "str",
@@ -1733,6 +1789,13 @@ RunCheck = TypedDict("RunCheck", {
 RunFull_Error_1 = TypedDict("RunFull_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
+})
+RunFull_FinalCheck_1 = TypedDict("RunFull_FinalCheck_1", {
+    "checks_left": NotRequired["int"],
+    "commit": NotRequired["str"],
+    "repairing": NotRequired["str | None"],
+    "state": NotRequired["Literal['running', 'repairing', 'done']"],
+    "task": NotRequired["str | None"],
 })
 RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
     "at": NotRequired["str"],
@@ -1771,6 +1834,7 @@ RunFull = TypedDict("RunFull", {
     "deadline_at": NotRequired["str | None"],
     "duration_ms": NotRequired["int | None"],
     "error": NotRequired["RunFull_Error_1 | None"],
+    "final_check": NotRequired["RunFull_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
@@ -2173,6 +2237,7 @@ Task = TypedDict("Task", {
     "duration_ms": NotRequired["int | None"],
     "error": NotRequired["Task_Error_1 | None"],
     "evidence": NotRequired["dict[str, Any]"],
+    "final_check": NotRequired["dict[str, Any]"],
     "findings": NotRequired["str | None"],
     "finished_at": NotRequired["str | None"],
     "group": NotRequired["str | None"],
@@ -2260,6 +2325,7 @@ Trigger = TypedDict("Trigger", {
     "last_error": NotRequired["str"],
     "name": "str",
     "namespace": "str",
+    "pause_comment": NotRequired["str"],
     "paused": "bool",
     "repeated": "int",
     "skipped": "int",

@@ -36,7 +36,7 @@ export class Api {
   }
 
   /** Remove an account. */
-  removeAccount(name: string, options?: CallOptions): Promise<Record<string, unknown>> {
+  removeAccount(name: string, options?: CallOptions): Promise<T.RemoveAccountAnswer> {
     return this.transport.call("DELETE", `/v1/accounts/${segment(name)}`, { ...options });
   }
 
@@ -286,7 +286,7 @@ export class Api {
   }
 
   /** Revoke an API key. */
-  revokeApiKey(id: string, options?: CallOptions): Promise<Record<string, unknown>> {
+  revokeApiKey(id: string, options?: CallOptions): Promise<T.RevokeApiKeyAnswer> {
     return this.transport.call("DELETE", `/v1/keys/${segment(id)}`, { ...options });
   }
 
@@ -978,6 +978,11 @@ export class Api {
   /** Store a large file. */
   putLargeFile(sha256: string, body: Uint8Array, query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
     return this.transport.call("PUT", `/v1/work/repository/lfs/${segment(sha256)}`, { body, query, ...options });
+  }
+
+  /** Move the run's branch to a merge that has passed its check. */
+  landRepositoryMerge(body: T.LandRepositoryMergeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.LandRepositoryMergeAnswer> {
+    return this.transport.call("POST", `/v1/work/repository/merge`, { body, query, ...options });
   }
 
   /** Bring a merge into each repository of its run. */

@@ -47,6 +47,7 @@ export type ErrorCode =
   | "CYPHER_UNSUPPORTED"
   | "DATA_DIR_LOCKED"
   | "DATA_DIR_UNUSABLE"
+  | "DATA_MISMATCH"
   | "DECRYPTION_FAILED"
   | "DIALECT_UNSUPPORTED"
   | "DISK_FULL"
@@ -194,6 +195,7 @@ export type Account = {
   created_at: string;
   /** With those that its provider's rules give. */
   effective_roles: Array<string>;
+  ended?: Ended;
   groups?: Array<string>;
   /** Only in the answer that makes it. */
   invitation?: string;
@@ -311,6 +313,8 @@ export type ApiKey = {
   replaced_by?: string;
   scopes: Array<string>;
   state: "active" | "replaced" | "expired";
+  /** Why it is refused for now: an account that it came from is disabled. */
+  suspended?: string;
 };
 
 export type AppendLogAnswer = {
@@ -651,6 +655,39 @@ export type DiscardDeadLettersBody = {
 
 export type EditLessonBody = {
   text: string;
+};
+
+export type Ended = {
+  api_keys: Array<{
+    account?: string;
+    id?: string;
+    label?: string;
+  }>;
+  gateway_keys: Array<{
+    id?: string;
+    namespace?: string;
+    provider?: string;
+  }>;
+  /** By account. */
+  invitations: Array<string>;
+  /** By worker. */
+  join_tokens: Array<string>;
+  /** They used its invitations, and stay. */
+  kept_accounts: Array<string>;
+  /** They joined with its tokens, and stay. */
+  kept_workers: Array<string>;
+  /** Why some of it has not ended yet. The server keeps trying. */
+  problem?: string;
+  /** Paused. */
+  schedules: Array<{
+    name?: string;
+    namespace?: string;
+  }>;
+  /** Paused. */
+  triggers: Array<{
+    name?: string;
+    namespace?: string;
+  }>;
 };
 
 export type ExplainDecisionAnswer = {
@@ -1125,6 +1162,20 @@ export type KnowledgeNode = {
 };
 
 export type Labels = Record<string, string>;
+
+export type LandRepositoryMergeAnswer = {
+  result: "moved" | "outdated" | "not_here" | "recorded";
+};
+
+export type LandRepositoryMergeBody = {
+  /** The commit of the branch now; empty when it is absent. */
+  before?: string;
+  branch: string;
+  /** The merge commit. Empty, with record_only: the branch could not be moved after all. */
+  head?: string;
+  /** After `not_here`: the worker moves the branch itself, once this has been answered. */
+  record_only?: boolean;
+};
 
 export type ListAccountsAnswer = {
   items: Array<Account>;
@@ -1825,6 +1876,10 @@ export type Remark = {
   text: string;
 };
 
+export type RemoveAccountAnswer = {
+  ended?: Ended;
+};
+
 export type RemoveSilenceAnswer = {
   removed?: boolean;
 };
@@ -2059,6 +2114,10 @@ export type RetryTaskBody = {
   mode?: "keep" | "redo";
 };
 
+export type RevokeApiKeyAnswer = {
+  ended?: Ended;
+};
+
 export type RevokeWorkerAnswer = {
   name: string;
 };
@@ -2102,6 +2161,16 @@ export type Run = {
   error?: {
     code?: string;
     message?: string;
+  } | null;
+  /** The checks of the merged tasks on the final tree; null before they begin. */
+  final_check?: {
+    checks_left?: number;
+    commit?: string;
+    /** The task whose merge broke that check. */
+    repairing?: string | null;
+    state?: "running" | "repairing" | "done";
+    /** Whose check runs, or is red. */
+    task?: string | null;
   } | null;
   /** When it ended. */
   finished_at?: string | null;
@@ -2164,6 +2233,8 @@ export type RunArtifact = Artifact & {
 export type RunCheck = {
   /** The work; the second parent of its merge. Null when a person settled a conflict on its branch. */
   commit: string | null;
+  /** As that of a task. */
+  final_check?: Record<string, unknown> | null;
   /** Whether the check `passed` on the merged tree; null when none ran there. */
   merge_check?: Record<string, unknown> | null;
   /** The run's branch after the merge; empty before it. */
@@ -2611,6 +2682,8 @@ export type Task = {
   } | null;
   /** What its checks said. */
   evidence?: Record<string, unknown>;
+  /** What its check said on the run's final tree: commit, passed, broken_by, waived_by, superseded_by. */
+  final_check?: Record<string, unknown>;
   /** Of the last attempt that failed: what the next one is told. */
   findings?: string | null;
   /** When it ended. */
@@ -2781,6 +2854,8 @@ export type Trigger = {
   last_error?: string;
   name: string;
   namespace: string;
+  /** Why the server has paused it. */
+  pause_comment?: string;
   paused: boolean;
   /** Messages whose run was there already. */
   repeated: number;
@@ -2907,7 +2982,7 @@ export type WorkItem = {
   };
   /** MCP servers by name: command and env, or url and headers; tools, timeout_ms. */
   mcp?: Record<string, Record<string, unknown>>;
-  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. */
+  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. With final_check, commit is only checked; green_at is where the search for the cause of a red check begins. */
   merge?: Record<string, unknown>;
   namespace?: string;
   /** JSON Schema of what a model has to give as its output. */

@@ -1,0 +1,56 @@
+#!/usr/bin/env python3
+"""What `ez do` adds to an agent and a check that take no time, on a repository of 10,000 files. EZ_BINARY names the ez."""
+import json
+import os
+import statistics
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
+from harness import EZ, Sandbox, git, make_repository  # noqa: E402
+
+FILES = 10_000
+ROUNDS = 7
+AGENT = {"runner": "cli", "cli": {"command": ["sh", "-c", "echo $EZ_RUN >> src/0/0; echo Change one file", "{prompt_file}"]}}
+
+
+def once(repository: Path, data: Path) -> tuple[float, float]:
+    """Seconds until its first line, and until its end."""
+    began = time.monotonic()
+    with subprocess.Popen([EZ, "do", "Change one file", "--verify", "true"], cwd=repository, stdout=subprocess.PIPE,
+                          stdin=subprocess.DEVNULL, env={**os.environ, "EZ_DATA": str(data)}) as process:
+        assert process.stdout is not None
+        said = process.stdout.readline()
+        first = time.monotonic() - began
+        said += process.stdout.read()
+    if process.returncode != 0:
+        sys.exit(said.decode())
+    return first, time.monotonic() - began
+
+
+def main() -> None:
+    box = Sandbox()
+    try:
+        box.data.mkdir()
+        (box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"instant": AGENT}}))
+        repository = make_repository(box.root / "repo")
+        for number in range(FILES):
+            path = repository / f"src/{number % 100}/{number}"
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(f"{number}\n" * 200)
+        (repository / ".ez").mkdir()
+        (repository / ".ez/environment.yaml").write_text("setup: touch ~/installed\n")
+        git(repository, "add", "-A")
+        git(repository, "commit", "-qm", "Add the files")
+        cold = once(repository, box.data)[1]
+        firsts, ends = zip(*(once(repository, box.data) for _ in range(ROUNDS)), strict=True)
+        print(json.dumps({"files": FILES, "with_setup_s": round(cold, 2), "first_line_ms": round(statistics.median(firsts) * 1000),
+                          "median_s": round(statistics.median(ends), 2), "longest_s": round(max(ends), 2)}))
+    finally:
+        box.close()
+
+
+if __name__ == "__main__":
+    main()
