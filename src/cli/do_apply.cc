@@ -44,33 +44,48 @@ Result<std::string> squashed_message(const std::string& repository, const std::s
 
 }  // namespace
 
-Status check_can_apply(const std::string& repository, const ApplyChoice& choice) {
-  if (!own_git(repository, {"diff", "--cached", "--quiet"}).ok()) {
-    return Error(Code::RepositoryInvalid,
-                 "--apply: changes are staged, and would become a part of the commit",
-                 "Commit or unstage them first.");
+Status prepare_applying(Applying& applying) {
+  const std::string& repository = applying.repository;
+  if (!own_git(repository, {"diff", "--cached", "--quiet"}).ok() ||
+      own_git(repository, {"rev-parse", "--quiet", "--verify", "MERGE_HEAD"}).ok()) {
+    return Error(Code::RepositoryInvalid, "--apply: changes are staged, or a merge is under way",
+                 "Commit them first, or take them back.");
   }
-  if (choice.squash && !own_git(repository, {"var", "GIT_COMMITTER_IDENT"}).ok()) {
+  if (applying.squash && !own_git(repository, {"var", "GIT_COMMITTER_IDENT"}).ok()) {
     return Error(Code::RepositoryInvalid, "--squash: git does not know who commits",
                  "Set user.name and user.email with `git config`.");
   }
+  EZ_ASSIGN(applying.position, own_git(repository, {"rev-parse", "HEAD", "--symbolic-full-name", "HEAD"}));
   return {};
 }
 
-Status apply_branch(const std::string& repository, const std::string& branch, const ApplyChoice& choice) {
-  EZ_TRY(check_can_apply(repository, choice));
+Status apply_branch(const Applying& applying, const std::string& branch) {
+  const std::string& repository = applying.repository;
   const std::string ref = "refs/heads/" + branch;
-  EZ_ASSIGN(const std::string message, squashed_message(repository, ref));
-  const auto merged = own_git(repository, {"merge", "--ff", choice.squash ? "--squash" : "--no-edit", ref});
-  if (!merged.ok()) {
-    // Nothing was staged before, so this takes back the merge alone.
-    [[maybe_unused]] const auto undone = own_git(repository, {"reset", "--merge"});
-    return merged.error();
-  }
-  if (!choice.squash) return {};
-  EZ_TRY(own_git(repository, {"commit", "--quiet", choice.signoff ? "--signoff" : "--no-signoff", "--file=-"},
-                 message));
-  return {};
+  std::string message;
+  const auto merge = [&]() -> Status {
+    Applying now = applying;
+    EZ_TRY(prepare_applying(now));
+    if (now.position != applying.position) {
+      return Error(Code::RepositoryInvalid,
+                   "--apply: you have committed or switched branches meanwhile, and the work was not checked "
+                   "with that");
+    }
+    EZ_ASSIGN(message, squashed_message(repository, ref));
+    EZ_TRY(own_git(repository, {"merge", "--ff-only", "--no-autostash",
+                                applying.squash ? "--squash" : "--no-squash", ref}));
+    return {};
+  };
+  if (const Status merged = merge(); !merged.ok())
+    return Error(merged.error().code(), merged.error().message(),
+                 "Nothing was applied; `git merge " + branch + "` takes it over.");
+  if (!applying.squash) return {};
+  const auto made =
+      own_git(repository, {"commit", "--quiet", applying.signoff ? "--signoff" : "--no-signoff", "--file=-"},
+              message);
+  return made.ok()
+             ? Status()
+             : Error(Code::GitFailed, made.error().message(), "The work is staged; `git commit` commits it.");
 }
 
 }  // namespace ez::cli

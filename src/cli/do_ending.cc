@@ -45,9 +45,10 @@ std::string stopped_task_text(const std::string& run, const Value& task, const F
   std::string out = state_mark(state, limits) + " " + id + ": " + printable(error_text(task)) + "\n";
   if (state == "conflict") {
     const std::string branch = printable(task.string_or("branch", ""));
-    return out + indented_lines(task.string_or("conflict", ""), "    ") + "  git diff HEAD..." + branch +
-           "   shows the work\n  ez approve" + both + "   accepts it; ez retry" + both +
-           " has it done again\n";
+    out += indented_lines(task.string_or("conflict", ""), "    ") + "  git diff HEAD..." + branch +
+           "   shows the work\n";
+    if (error_text(task).starts_with("REVIEW_NEEDED")) out += "  ez approve" + both + "   accepts it\n";
+    return out + "  ez retry" + both + "   has it done again\n";
   }
   if (state == "question") return out + "  ez answer" + both + " TEXT\n";
   return out + "  ez logs" + both + "   ez retry " + run + "\n";
@@ -88,6 +89,10 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
                                 : red_before     ? "Checked: " + check + " failed before and passes now"
                                                  : "Checked: " + check + " passes";
     out += state_mark(run.state, limits) + " " + verdict + "; " + facts + ".\n";
+  }
+  for (TaskPicture& task : run.tasks) {  // `true` stood in for the check
+    if (verify.empty())
+      std::erase_if(task.remarks, [](const std::string& text) { return text.starts_with("its check"); });
   }
   out += remarks_text(run);
   if (says_merge && !run.head.empty()) out += "\n  git merge " + printable(run.branch) + "\n";

@@ -1,8 +1,10 @@
 """`ez do`: from a sentence to a checked branch, with no file and no running server."""
 import json
+import signal
+import subprocess
 import unittest
 
-from harness import Sandbox, ez, git, make_repository
+from harness import EZ, Sandbox, ez, git, make_repository
 
 # The agent does what follows "by: " in its sentence.
 AGENT = {"runner": "cli", "limits": {"checks": 0}, "cli": {"command": [
@@ -58,6 +60,16 @@ class DoTest(unittest.TestCase):
         said = self.ez("do", "Break it by: echo TOTAL = 2 > shop.py", "--apply", status=1)
         self.assertIn("VERIFY_FAILED", said)
         self.assertEqual(git(self.repository, "rev-parse", "HEAD"), head)
+
+    def test_nothing_is_applied_to_a_branch_that_has_moved_meanwhile(self):
+        with subprocess.Popen([EZ, "do", "One by: touch a", "--apply", "--data", self.box.data], cwd=self.repository, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            self.assertIn("check", process.stdout.readline())
+            process.send_signal(signal.SIGSTOP)
+            git(self.repository, "switch", "-qc", "other")
+            process.send_signal(signal.SIGCONT)
+            self.assertIn("Nothing was applied; `git merge ez/r1`", process.stdout.read())
+        self.assertFalse((self.repository / "a").exists())
 
     def test_no_agent_starts_when_the_check_cannot(self):
         self.commit({"needs.py": "import not_installed\n"})

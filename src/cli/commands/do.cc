@@ -81,7 +81,7 @@ Status save_workflow(const std::string& path, const DoWorkflow& about) {
 }
 
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
-                   const DoWorkflow& about, const std::optional<ApplyChoice>& apply) {
+                   const DoWorkflow& about, const std::optional<Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
   const bool succeeded = view.string_or("state", "") == "succeeded";
   const bool applies = apply && succeeded && !view.string_or("head", "").empty();
@@ -91,10 +91,7 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
     session.out << text << std::flush;
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
-  const std::string branch(view.string_or("branch", ""));
-  const Status applied = apply_branch(std::string(view.string_or("repository", "")), branch, *apply);
-  if (!applied.ok())
-    return Error(applied.error().code(), applied.error().message(), "The work stays on " + branch + ".");
+  EZ_TRY(apply_branch(*apply, std::string(view.string_or("branch", ""))));
   if (!arguments.has("json"))
     session.out << "  It is " << (apply->squash ? "committed on" : "merged into") << " your branch.\n";
   return kExitOk;
@@ -106,13 +103,13 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_ASSIGN(const double budget, dollars_option(given, "budget", 0));
   about.budget_microusd = std::llround(budget * 1e6);
   about.pull_request = given.has("pr");
-  std::optional<ApplyChoice> apply;
+  EZ_ASSIGN(const std::string top, repository_here());
+  std::optional<Applying> apply;
   if (given.has("apply") || given.has("squash") || given.has("signoff"))
-    apply = ApplyChoice{given.has("squash") || given.has("signoff"), given.has("signoff")};
+    apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), ""};
   if (apply && (about.pull_request || given.has("with-changes")))
     return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
-  EZ_ASSIGN(const std::string top, repository_here());
-  if (apply) EZ_TRY(check_can_apply(top, *apply));
+  if (apply) EZ_TRY(prepare_applying(*apply));
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   const auto say = [&](std::string_view title, const std::string& text) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
@@ -120,6 +117,10 @@ Result<int> run_do(Session& session, const Arguments& given) {
 
   about.project = look_at_project(top);
   about.verify = strip(given.text("verify", about.project.test.empty() ? "" : about.project.verify));
+  if (apply && about.verify.empty()) {
+    return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
+                 "Name one with --verify; `--verify true` applies the work unchecked.");
+  }
   say("check", about.verify.empty() ? "none: no tests were found; --verify names a command" : about.verify);
   say("project", project_line(about.project, data));
   const auto endpoint = Session::endpoint(given);
