@@ -21,6 +21,7 @@ constexpr std::uint32_t kMaxCheckErrors = 3;  // in a row, of a check that could
 // A lease has time for the check, its repetition, and a bisection of all merges that a run may have.
 constexpr std::int64_t kChecksPerLease = 20;
 constexpr std::size_t kMaxCheckError = 500;
+constexpr std::size_t kMaxRepairedChecks = 20;  // of one repair
 constexpr std::size_t kShortCommit = 12;
 constexpr std::string_view kFinalRemark = "final_check";
 constexpr const char* kCheckFailed = "VERIFY_FAILED";
@@ -45,7 +46,7 @@ FinalCheck& edit_final_check(Run& run) {
 void give_verdict(Run& run, std::uint32_t index, const Value& verdict, const std::string& remark = "") {
   Task& task = run.tasks.write(index);
   auto detail = task.edit();
-  detail->final_evidence = to_json(verdict);
+  detail->final_evidence = verdict.is_null() ? "" : to_json(verdict);
   std::erase_if(detail->remarks, [](const Remark& one) { return one.kind == kFinalRemark; });
   if (!remark.empty()) {
     detail->remarks.resize(std::min(detail->remarks.size(), kMaxRemarks - 1));
@@ -87,7 +88,9 @@ std::map<std::string, std::string> superseded_checks(const Run& run) {
 bool has_check_on(const Run& run, const Task& task, const std::string& commit) {
   const orchestration::Task& definition = run.definition_of(task);
   if (task.state != TaskState::kSucceeded || !is_author(run.definition(), definition)) return false;
-  if (task.get().head.empty() && !task.seeded) return false;
+  if (definition.for_each && task.instance == kNoInstance) return false;
+  // In a resumed run its work may have been merged by the earlier one.
+  if (task.get().head.empty() && !run.resumed_from.valid()) return false;
   return definition.verify || (run.definition().gate && task.get().head == commit);
 }
 
@@ -140,6 +143,26 @@ std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::str
   return checks;
 }
 
+// The first is the task that runs the check. It was green at the merge of the newest one, which leaves the
+// fewest merges to search.
+std::vector<std::string> keys_of_check(const Run& run, std::vector<std::uint32_t> tasks) {
+  const auto rank = [&](std::uint32_t index) {
+    return std::pair(is_check_binding(run, run.tasks[index]), run.tasks[index].done_index);
+  };
+  std::iter_swap(tasks.begin(), std::ranges::max_element(tasks, {}, rank));
+  std::vector<std::string> keys;
+  for (const std::uint32_t index : tasks) keys.push_back(run.key_of(run.tasks[index]));
+  return keys;
+}
+
+// During a repair: "the check of a", or "the checks of a, b".
+std::string broken_checks_name(const Run& run) {
+  const auto& broken = run.final_check->pending;
+  std::string names;
+  for (const std::vector<std::string>& keys : broken) names += (names.empty() ? "" : ", ") + keys.front();
+  return (broken.size() == 1 ? "the check of " : "the checks of ") + names;
+}
+
 void offer_check(Context& context, Run& run) {
   const std::uint32_t index = run.find(run.final_check->pending.back().front());
   run.tasks.write(index).rechecks = true;
@@ -160,13 +183,7 @@ void begin_final_check(Context& context, Run& run) {
         give_verdict(run, index, Value::Map{{"commit", check.commit}, {"passed", true}});
       continue;
     }
-    // The check was green at the merge of the newest one, which leaves the fewest merges to search.
-    const auto rank = [&](std::uint32_t index) {
-      return std::pair(is_check_binding(run, run.tasks[index]), run.tasks[index].done_index);
-    };
-    std::iter_swap(tasks.begin(), std::ranges::max_element(tasks, {}, rank));
-    std::vector<std::string>& keys = check.pending.emplace_back();
-    for (const std::uint32_t index : tasks) keys.push_back(run.key_of(run.tasks[index]));
+    check.pending.push_back(keys_of_check(run, std::move(tasks)));
   }
   std::ranges::reverse(check.pending);
   run.final_check = std::make_shared<const FinalCheck>(std::move(check));
@@ -182,10 +199,7 @@ void end_repair(Context& context, Run& run) {
   }
   if (task.get().commit != run.final_check->merged_commit && task.get().remarks.size() < kMaxRemarks) {
     auto detail = task.edit();
-    detail->remarks.push_back(
-        {"repaired",
-         "it was done again because of the check of " + run.final_check->pending.back().front(),
-         {}});
+    detail->remarks.push_back({"repaired", "it was done again because of " + broken_checks_name(run), {}});
     task.detail = std::move(detail);
   }
   run.final_check = nullptr;
@@ -199,14 +213,44 @@ std::uint32_t culprit_of(const Run& run, std::uint32_t owner, const Value& broke
   return is_author(run.definition(), run.definition_of(run.tasks[found])) ? found : owner;
 }
 
-void begin_repair(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result,
-                  const std::string& reason) {
-  const std::string key = run.key_of(run.tasks[index]);
-  if (run.tasks[index].state != TaskState::kSucceeded)
-    return fail_run(context, run, {kCheckFailed, "task " + key + ": " + reason});
-  FinalCheck& check = edit_final_check(run);
-  check.repairing = key;
+// Tasks that only read are not held back while a task that writes is still to come.
+void remark_on_early_readers(Run& run, std::uint64_t since_index) {
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Task& task = run.tasks[i];
+    if (run.definition_of(task).workspace != orchestration::WorkspaceMode::kRead || task.attempt == 0 ||
+        (is_terminal(task.state) && task.done_index <= since_index))
+      continue;
+    give_verdict(run, i, Value(),
+                 "warning: it may have used the tree before the repair of " + broken_checks_name(run));
+  }
+}
+
+// Of the red checks, all that the same task broke as the first one become its repair.
+void begin_repair(Context& context, Run& run, const std::vector<std::vector<std::uint32_t>>& red) {
+  FinalCheck check{run.final_check->commit, {}, 0, "", ""};
+  std::string findings, error;
+  for (const std::vector<std::uint32_t>& tasks : red) {
+    std::vector<std::string> keys = keys_of_check(run, tasks);
+    const Task& owner = run.tasks[run.find(keys.front())];
+    const Value verdict = final_verdict(owner);
+    const std::string culprit(verdict.string_or("broken_by", keys.front()));
+    if (check.repairing.empty()) check.repairing = culprit;
+    if (culprit != check.repairing || check.pending.size() == kMaxRepairedChecks) continue;
+    findings += "The check of " + keys.front() + ": " + owner.get().findings + "\n";
+    if (error.empty()) error = verdict.string_or("error", "");
+    check.pending.push_back(std::move(keys));
+  }
+  const std::uint32_t index = run.find(check.repairing);
   check.merged_commit = run.tasks[index].get().commit;
+  const bool own = check.pending.front().front() == check.repairing;
+  run.final_check = std::make_shared<const FinalCheck>(std::move(check));
+  const std::string reason =
+      broken_check_text(run) + (!error.empty() ? ": it could not be run (" + error + ")"
+                                : own          ? ""
+                                               : " since the merge of this task");
+  if (run.tasks[index].state != TaskState::kSucceeded)
+    return fail_run(context, run, {kCheckFailed, "task " + run.final_check->repairing + ": " + reason});
+  remark_on_early_readers(run, run.tasks[index].done_index);
   wait_for_task_again(context, run, index);
   Task& task = run.tasks.write(index);
   task.seeded = false;
@@ -215,45 +259,43 @@ void begin_repair(Context& context, Run& run, std::uint32_t index, const pb::Rep
   auto detail = task.edit();
   if (detail->head_index == 0) detail->head_index = task.done_index;
   task.done_index = 0;
-  detail->findings = utf8_prefix(result.findings(), kMaxFindingsBytes);
+  detail->findings = utf8_prefix(findings, kMaxFindingsBytes);
   task.detail = std::move(detail);
   // A script would only do the same again, and no work fixes a check that cannot be run.
-  const bool for_person = !run.definition_of(task).prompt || result.error_code() != kCheckFailed;
-  attempt_failed(context, run, index, {kCheckFailed, reason}, result.exit_code(), for_person, false);
+  const bool for_person = !run.definition_of(task).prompt || !error.empty();
+  attempt_failed(context, run, index, {kCheckFailed, reason}, 0, for_person, false);
 }
 
 void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result) {
   const bool passed = result.outcome() == pb::ReportResult::SUCCEEDED;
   const std::string commit = run.final_check->commit;
-  const std::string where = " on the final tree " + commit.substr(0, kShortCommit);
-  std::string what = result.error_code() == kCheckFailed
-                         ? "fails" + where
-                         : "could not be run" + where + " (" +
-                               std::string(utf8_prefix(result.error_message(), kMaxCheckError)) + ")";
   Value verdict(Value::Map{{"commit", commit}, {"passed", passed}});
+  const bool ran = passed || result.error_code() == kCheckFailed;
+  if (!ran)
+    verdict.set("error", result.error_code() + ": " +
+                             std::string(utf8_prefix(result.error_message(), kMaxCheckError)));
   const Value evidence = parsed_or_null(result.evidence());
   const Value* broken_by = passed ? nullptr : evidence.find("broken_by");
   const std::uint32_t culprit = broken_by == nullptr ? index : culprit_of(run, index, *broken_by);
-  if (culprit != index) {
-    const std::string key = run.key_of(run.tasks[culprit]);
-    verdict.set("broken_by", key);
-    what += "; the merge of " + key + " broke it";
+  if (culprit != index) verdict.set("broken_by", run.key_of(run.tasks[culprit]));
+  const std::string warning = std::string("warning: its check ") + (ran ? "fails" : "could not be run") +
+                              " on the final tree " + commit.substr(0, kShortCommit) + "; `ez test " +
+                              to_text(run.id) + "` repeats it";
+  for (const std::string& key : run.final_check->pending.back()) {
+    const std::uint32_t member = run.find(key);
+    give_verdict(run, member, verdict, passed || is_check_binding(run, run.tasks[member]) ? "" : warning);
   }
-  const bool binding = is_check_binding(run, run.tasks[index]);
-  const std::string warning = "warning: its check " + what + "; `ez test " + to_text(run.id) + "` repeats it";
-  for (const std::string& key : run.final_check->pending.back())
-    give_verdict(run, run.find(key), verdict, passed || binding ? "" : warning);
-  if (!passed && binding)
-    return begin_repair(context, run, culprit, result,
-                        "the check of " + run.key_of(run.tasks[index]) + " " + what);
+  Task& task = run.tasks.write(index);
+  auto detail = task.edit();
+  detail->findings = passed ? std::string_view() : utf8_prefix(result.findings(), kMaxFindingsBytes);
+  task.detail = std::move(detail);
   FinalCheck& check = edit_final_check(run);
   check.pending.pop_back();
   check.tries = 0;
-  if (is_checking(run)) {
-    offer_check(context, run);
-  } else {
-    release_held_tasks(context, run);
-  }
+  if (is_checking(run)) return offer_check(context, run);
+  const auto red = distinct_checks(run, commit);
+  if (red.empty()) return release_held_tasks(context, run);
+  begin_repair(context, run, red);
 }
 
 }  // namespace
@@ -339,11 +381,14 @@ void time_out_final_check(Context& context, Run& run, std::uint32_t index) {
 }
 
 void waive_broken_check(Context& context, Run& run, std::uint32_t index, const std::string& principal) {
-  for (const std::string& key : run.final_check->pending.back()) {
-    Value verdict = final_verdict(run.tasks[run.find(key)]);
-    verdict.set("waived_by", principal);
-    give_verdict(run, run.find(key), verdict,
-                 "warning: its check is red on the final tree; " + principal + " agreed that it is outdated");
+  for (const std::vector<std::string>& keys : run.final_check->pending) {
+    for (const std::string& key : keys) {
+      Value verdict = final_verdict(run.tasks[run.find(key)]);
+      verdict.set("waived_by", principal);
+      give_verdict(
+          run, run.find(key), verdict,
+          "warning: its check is red on the final tree; " + principal + " agreed that it is outdated");
+    }
   }
   Task& task = run.tasks.write(index);
   auto detail = task.edit();
@@ -375,7 +420,8 @@ void release_held_tasks(Context& context, const Run& run) {
 }
 
 std::string broken_check_text(const Run& run) {
-  return "the check of " + run.final_check->pending.back().front() + " fails on the final tree";
+  return broken_checks_name(run) + (run.final_check->pending.size() == 1 ? " fails" : " fail") +
+         " on the final tree";
 }
 
 Value final_verdict(const Task& task) { return parsed_or_null(task.get().final_evidence); }

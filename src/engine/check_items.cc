@@ -16,11 +16,9 @@ Result<std::string> script_of(const core::Run& run, const core::Task* task, cons
   return script;
 }
 
-// One script that runs both; `title` is its first line, which logs show. A subshell that fails does not end
-// every shell by itself.
-std::string both_checks(const std::string& first, const std::string& second, const std::string& title) {
-  const auto step = [](const std::string& script) { return "(\n" + script + "\n)\ntest $? = 0\n"; };
-  return "# " + title + "\n" + (first.empty() ? "" : step(first)) + step(second);
+// A part of a script that runs several checks. A subshell that fails does not end every shell by itself.
+std::string check_step(const std::string& script) {
+  return script.empty() ? "" : "(\n" + script + "\n)\ntest $? = 0\n";
 }
 
 // The lines that turn the item's variables into those of `owner`.
@@ -59,8 +57,9 @@ Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& f
   EZ_ASSIGN(const std::string gate, script_of(run, nullptr, *run.definition().gate, "gate"));
   EZ_TRY(keep_from_shell(flow, *run.definition().gate, gate, "gate"));
   const std::string own = item.merge.verify;
-  item.merge.verify =
-      own.empty() || own == gate ? gate : both_checks(own, gate, "its own check, then the gate");
+  item.merge.verify = own.empty() || own == gate
+                          ? gate
+                          : "# its own check, then the gate\n" + check_step(own) + check_step(gate);
   return {};
 }
 
@@ -75,35 +74,39 @@ Status make_final_check(protocol::WorkItem& item, const core::Run& run, const co
   item.model_gateway = {};
   item.start_to_close_ms = run.definition_of(task).timeout.start_to_close_ms;
   if (core::is_check_binding(run, task))
-    item.merge.green_at = task.seeded ? item.workspace.base : task.get().head;
+    item.merge.green_at = task.get().head.empty() ? item.workspace.base : task.get().head;
   return task.get().head == commit ? add_gate(item, run, flow) : Status();
 }
 
-Status add_broken_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
-  const std::string& key = run.final_check->pending.back().front();
-  const core::Task& owner = run.tasks[run.find(key)];
+Status add_broken_checks(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
   const orchestration::Task& ours = run.definition_of(task);
-  const orchestration::Task& theirs = run.definition_of(owner);
-  if (std::ranges::count(ours.supersedes, theirs.id) > 0) return {};
-  std::string script;
-  if (theirs.verify) {
-    EZ_ASSIGN(script, script_of(run, &owner, *theirs.verify, "verify"));
+  const std::string surroundings = core::check_surroundings(ours);
+  std::string commands, steps;
+  for (const std::vector<std::string>& keys : run.final_check->pending) {
+    const core::Task& owner = run.tasks[run.find(keys.front())];
+    const orchestration::Task& theirs = run.definition_of(owner);
+    if (!theirs.verify || std::ranges::count(ours.supersedes, theirs.id) > 0) continue;
+    EZ_ASSIGN(const std::string script, script_of(run, &owner, *theirs.verify, "verify"));
+    commands += script + "\n\n";
+    // Here it would get other secrets, packages or files; the next final check runs it in its own place.
+    if (&owner == &task || core::depends_on_task(script) || core::check_surroundings(theirs) != surroundings)
+      continue;
+    EZ_ASSIGN(const std::string variables, variables_of(item, run, owner));
+    steps += check_step(variables + script);
   }
-  if (item.kind == protocol::WorkKind::kExecute) {
-    item.checks = rules_of_repair(ours);
-    item.findings = "The work of this task is merged, and is in the workspace. With it, " +
-                    core::broken_check_text(run) + (script.empty() ? "" : ":\n\n" + script) +
-                    "\n\nChange the code so that this check passes too, and keep what this task was asked "
-                    "for. If that check is outdated on purpose, say so: a person decides.\n\n" +
-                    item.findings;
-  }
-  // Elsewhere it would get other secrets, packages or files; the next final check runs it there.
-  if (script.empty() || &owner == &task || core::depends_on_task(script) ||
-      core::check_surroundings(ours) != core::check_surroundings(theirs))
+  if (!steps.empty())
+    item.verify = "# its own check, then what its merge broke\n" + check_step(item.verify) + steps;
+  if (item.kind == protocol::WorkKind::kMerge) {
+    item.merge.verify = item.verify;
     return {};
-  EZ_ASSIGN(const std::string variables, variables_of(item, run, owner));
-  item.verify = both_checks(item.verify, variables + script, "its own check, then that of " + key);
-  if (item.kind == protocol::WorkKind::kMerge) item.merge.verify = item.verify;
+  }
+  item.checks = rules_of_repair(ours);
+  item.findings =
+      "The work of this task is merged, and is in the workspace. With it, " + core::broken_check_text(run) +
+      ":\n\n" + commands +
+      "Change the code so that this passes too, and keep what this task was asked for. If a check is "
+      "outdated on purpose, say so: a person decides.\n\n" +
+      item.findings;
   return {};
 }
 

@@ -14,7 +14,8 @@ namespace ez::engine {
 // The item of a merge becomes that of the task's check on the final tree.
 [[nodiscard]] Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task,
                                       UntrustedFlow& flow);
-// The task's merge has broken another check: its agent is told, and that check has to pass with its own.
-[[nodiscard]] Status add_broken_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
+// The task's merge has broken other checks: its agent is told, and they have to pass with its own.
+[[nodiscard]] Status add_broken_checks(protocol::WorkItem& item, const core::Run& run,
+                                       const core::Task& task);
 
 }  // namespace ez::engine

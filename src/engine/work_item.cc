@@ -255,7 +255,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
     item.files.push_back({file.path, file.sha256, file.mode});
   const bool leased = lease.fence.valid();  // check_item() has no lease
   if (leased && task.rechecks) return make_final_check(item, run, task, flow);
-  if (leased && core::is_repairing(run, task)) EZ_TRY(add_broken_check(item, run, task));
+  if (leased && core::is_repairing(run, task)) EZ_TRY(add_broken_checks(item, run, task));
   if (task.get().selection) set_selection(item, run, task);
   return lease.merge ? add_gate(item, run, flow) : Status();
 }

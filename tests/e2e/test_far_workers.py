@@ -191,7 +191,7 @@ class FarWorkersTest(RepositoryCase):
         [shown] = self.finish(run, "failed")["tasks"]
         self.assertEqual((shown["state"], shown["attempt"], shown["error"]["code"]), ("failed", 1, "VERIFY_FAILED"))
         self.assertEqual(git(self.app, "show", "ez/r1:made"), "once\n")
-        self.assertIn("merged no work", ez("proof", run, data=self.data).stderr)
+        self.assertNotIn("merge: passed", self.ez("proof", run))  # it names the merge, which is on the branch
 
     def survive(self, worker: FarWorker, victim: str, call: tuple[bytes, int, bool]) -> None:
         process = worker if victim == "worker" else self.server

@@ -50,6 +50,22 @@ class FinalCheckTest(ScriptedAgents):
         self.assertIn("the merge of label broke the check", self.ez("logs", self.run_id, "price"))
         self.assertIn(f"passed on {run['head'][:12]}", self.ez("proof", self.run_id))
 
+    def test_one_repair_gets_all_checks_that_a_merge_broke_and_an_early_reader_is_warned(self):
+        made = {name: {"script": f"touch {name}", "verify": f"test -f {name}"} for name in "pqr"}
+        repairs = 'if [ -f label ]; then touch $(grep -o "^test -f [pqr]$" "$PROMPT" | cut -c9); else rm p q r; touch label; fi'
+        self.start({**made, "label": {**BREAKS, "script": repairs}, "look": {"workspace": "read", "run": "true"}, "last": {"run": "true"}})
+        self.assertEqual((self.end()["state"], self.tasks()["label"]["attempt"]), ("succeeded", 2))
+        self.assertIn("look: warning: it may have used the tree before the repair of the checks of p, q, r", self.ez("show", self.run_id))
+
+    def test_a_task_that_is_done_again_without_a_change_keeps_its_check_in_force(self):
+        self.start({"price": PRICE, "ask": {"approval": {}}, "label": {"run": BREAKS["script"]}})
+        wait_until(lambda: self.tasks()["ask"]["state"] == "approval", "the approval")
+        self.ez("retry", self.run_id, "price", "--keep")
+        wait_until(lambda: self.tasks()["price"]["attempt"] == 2 and self.tasks()["price"]["state"] == "succeeded", "its end")
+        self.ez("approve", self.run_id, "ask")
+        self.assertIn("the check of price fails", self.paused("label")["message"])
+        self.ez("cancel", self.run_id)
+
     def test_a_person_may_decide_that_the_check_is_outdated(self):
         self.start({"price": PRICE, "label": BREAKS})
         task = self.paused("label")

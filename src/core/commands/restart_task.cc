@@ -66,8 +66,14 @@ void reset(Context& context, Run& run, std::uint32_t index) {
   task.scheduled_ms = 0;
   task.started_ms = 0;
   task.finished_ms = 0;
-  task.done_index = 0;
   auto detail = std::make_shared<TaskDetail>();
+  // What it merged stays on the branch, and its check in force.
+  if (const TaskDetail& before = task.get(); context.semantics >= 6 && !before.head.empty()) {
+    detail->head = before.head;
+    detail->head_index = before.head_index != 0 ? before.head_index : task.done_index;
+    detail->merge_evidence = before.merge_evidence;
+  }
+  task.done_index = 0;
   detail->attempts = task.get().attempts;
   detail->conversation = task.get().conversation;
   detail->knowledge = task.get().knowledge;
