@@ -46,7 +46,7 @@ ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc language.cc path_glob.cc process.cc
-               process_portable.cc protected_paths.cc shortened.cc spool.cc)
+               process_portable.cc protected_paths.cc shortened.cc spool.cc tool_chains.cc tool_files.cc tool_versions.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc

@@ -195,6 +195,11 @@ void show_usage(Context& context, const Request& request, Responder responder) {
   models::Ledger& ledger = context.services.gateway->ledger();
   const security::Principal& principal = *request.principal;
   auto client = std::make_shared<ModelClient>(std::move(responder));
+  // A worker asks so before it starts a command-line agent.
+  if (const std::string* model = request.query.find("model"); model != nullptr) {
+    if (const auto served = context.services.gateway->config().resolve(*model); !served.ok())
+      return models::Gateway::refuse(ModelEndpoint::kChat, served.error(), *client);
+  }
   const auto answer = [&ledger, client](const models::AccountPtr& account) {
     client->answer(200, {}, usage_text(ledger.total(account)));
   };

@@ -52,7 +52,7 @@ Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
   }
   add("exec");
   EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
-  const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown});
+  const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown, "", {}, true});
   const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
   const auto signed_in = [&](const orchestration::AgentType& type) {
     return type.cli.sign_in.empty() || agents::find_agent_sign_in(type, home == nullptr ? "" : home).ok();

@@ -150,7 +150,7 @@ Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
 agents::Sandbox::Options sandbox_of_worker(const cli::AgentOptions& options) {
   std::vector<std::string> hidden = options.payload_keys;
   hidden.insert(hidden.end(), {options.endpoint.token_file, options.security_file, options.workspaces});
-  return {"", options.shown, options.endpoint.data, std::move(hidden)};
+  return {"", options.shown, options.endpoint.data, std::move(hidden), true};
 }
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.

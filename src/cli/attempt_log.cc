@@ -35,8 +35,8 @@ std::string missing_program(std::string_view line) {
 
 std::string advice_on_line(std::string_view line) {
   if (const std::string program = missing_program(line); !program.empty()) {
-    return "Tasks see the programs of the system, not those of your home: install " + program +
-           " with the system's packages, or show its folder to tasks with `ez up --show DIR`.";
+    return "Tasks see the programs of the system and the usual tool chains on the worker's PATH: install " +
+           program + ", or show its folder to tasks with `ez up --show DIR`.";
   }
   struct Module {
     std::string_view before, after;

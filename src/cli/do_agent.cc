@@ -7,11 +7,11 @@
 
 #include "agents/programs/agent_sign_in.h"
 #include "agents/programs/cli_runner.h"
+#include "agents/sandbox/tool_chains.h"
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
-#include "cli/tool_places.h"
 
 namespace ez::cli {
 namespace {
@@ -42,7 +42,6 @@ constexpr std::string_view kWaysToAnAgent =
 class AgentSearch {
  public:
   Status read(const std::string& data, Api* server) {
-    data_ = data;
     std::error_code failed;
     const std::string file = data + "/agents.yaml";
     EZ_ASSIGN(types_, load_agent_types(std::filesystem::exists(file, failed) ? file : ""));
@@ -117,7 +116,7 @@ class AgentSearch {
     std::string how = "built in";
     if (type.runner == "cli") {
       found.program = type.cli.command[0];
-      how = served_ ? found.program : find_tool(found.program, data_).found;
+      how = served_ ? found.program : agents::ToolChains().find(found.program);
       if (how.empty()) return missing(found.program + " is not on PATH");
     }
     if (!served_ && !type.cli.sign_in.empty()) {
@@ -135,7 +134,6 @@ class AgentSearch {
     return found;
   }
 
-  std::string data_;
   orchestration::AgentTypes types_;
   std::optional<models::ModelsConfig> models_;   // without a server
   std::optional<std::set<std::string>> served_;  // with one

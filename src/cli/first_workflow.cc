@@ -1,7 +1,5 @@
 #include "cli/first_workflow.h"
 
-#include "base/json.h"
-
 namespace ez::cli {
 namespace {
 
@@ -74,22 +72,19 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
-std::string test_task(const Project& project, const std::string& path) {
+std::string test_task(const Project& project) {
   std::string out = std::string(kTest) + std::string(project.network ? kNetwork : "");
-  if (!path.empty()) out += "    env: " + path + "\n";
   out += "    run: |";
   for (const std::string& line : project.test) out += "\n      " + line;
   return out + std::string(project.passes_empty ? kNoTestRan : "\n");
 }
 
 // Its check has no network, so what the tests install is its environment.
-std::string agent_task(const Project& project, const std::string& path) {
+std::string agent_task(const Project& project) {
   const bool tested = !project.test.empty();
   std::string out = replaced(std::string(kImprove), "BEFORE", tested ? "test" : "guide");
-  if (!project.setup.empty() || !path.empty()) out += "  #   environment:\n";
-  if (!path.empty()) out += "  #     env: " + path + "\n";
   if (!project.setup.empty()) {
-    out += "  #     network: [" + project.registry + "]\n  #     setup: |\n";
+    out += "  #   environment:\n  #     network: [" + project.registry + "]\n  #     setup: |\n";
     for (const std::string& line : project.setup) out += "  #       " + line + "\n";
   }
   return out + "  #   verify: " + (tested ? project.verify : "make test") + "\n";
@@ -100,14 +95,11 @@ std::string agent_task(const Project& project, const std::string& path) {
 std::string first_workflow_text(const FirstWorkflow& about) {
   const Project& project = about.project;
   const bool tested = !project.test.empty();
-  std::string path;
-  for (const std::string& folder : about.search) path += ":" + folder;
-  if (!path.empty()) path = "{PATH: " + to_json(Value("/usr/local/bin:/usr/bin:/bin" + path)) + "}";
   const std::string guide =
       replaced(std::string(kGuide), "TESTED",
                tested ? "        echo 'The tests: `" + project.test_name + "`.'\n        echo\n" : "");
   return replaced(std::string(kHead), "FILE", about.file) + replaced(guide, "GUIDE", about.guide) +
-         (tested ? test_task(project, path) : "") + agent_task(project, path);
+         (tested ? test_task(project) : "") + agent_task(project);
 }
 
 }  // namespace ez::cli

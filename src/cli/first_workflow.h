@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "cli/project.h"
 
@@ -11,8 +10,7 @@ namespace ez::cli {
 struct FirstWorkflow {
   std::string file;  // its own name: "ez.yaml"
   Project project;
-  std::string guide = "AGENTS.md";    // the file that it makes
-  std::vector<std::string> search{};  // folders in /usr that the tests need on PATH
+  std::string guide = "AGENTS.md";  // the file that it makes
 };
 
 [[nodiscard]] std::string first_workflow_text(const FirstWorkflow& about);

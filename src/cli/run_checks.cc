@@ -246,7 +246,7 @@ class Checker {
     places.cloning = environments::find_cloning(places.root).best;
     agents::WorkspaceManager workspaces(std::move(places));
     const agents::Sandbox sandbox(
-        agents::Sandbox::Options{"", arguments_.list("show"), data, {arguments_.text("token-file")}});
+        agents::Sandbox::Options{"", arguments_.list("show"), data, {arguments_.text("token-file")}, true});
     EZ_TRY(sandbox.check_shown());
     EZ_TRY(sandbox.probe());
     agents::Environments prepared(sandbox, workspaces, data + "/environments");

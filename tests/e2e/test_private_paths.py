@@ -94,7 +94,7 @@ class PrivatePaths(unittest.TestCase):
         script = self.sees_none_of(self.data / "token") + "git show HEAD:app/README.md"
         self.ez("run", self.workflow({"workspace": "read", "run": script}, repositories=sources), "--follow", "--show", str(self.home))
 
-    def test_init_advises_the_tool_alone(self) -> None:
+    def test_a_tool_of_the_path_is_shown_alone(self) -> None:
         other = self.write(".local/bin/other", "made-up")
         self.write(".local/lib/node_modules/bun/library", "echo the library ran")
         real = self.write(".local/lib/node_modules/bun/bin/bun.sh", '#!/bin/sh\n. "$(dirname "$0")/../library"\n' + f"test ! -e {other}\n", 0o755)
@@ -105,7 +105,7 @@ class PrivatePaths(unittest.TestCase):
         (repository / "bun.lock").touch()
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{link.parent}:/usr/bin:/bin"))
         command = self.ez("init", cwd=repository).splitlines()[-1].split()
-        self.assertEqual(command[-2:], ["--show", f"{link},{real.parents[1]}"])
+        self.assertEqual(command, ["ez", "run", "ez.yaml", "--follow"])
         self.ez(*command[1:], cwd=repository)
         self.assertIn("the library ran", self.ez("logs", "r1", "test"))
 

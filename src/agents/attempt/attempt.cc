@@ -19,6 +19,7 @@
 #include "agents/llm/tool_box.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/sandbox/tool_chains.h"
 #include "agents/secrets/attempt_secrets.h"
 #include "agents/secrets/tree_secrets.h"
 #include "agents/workspace/repository_path.h"
@@ -224,6 +225,20 @@ Status Attempt::write_inputs() const {
   return write_file(base + "/input.json", to_json(input));
 }
 
+void Attempt::choose_tools() {
+  const std::shared_ptr<const ToolView> before = std::move(tools_);
+  tools_ = plan_ ? plan_->tools : ports_.sandbox.tools().view(folder_reader(workspace_->tree()));
+  if (before && before->honoured == tools_->honoured && before->unmet == tools_->unmet) return;
+  for (const std::string& text : tools_->honoured) log_.note(text);
+  std::string unmet;
+  for (const std::string& text : tools_->unmet) {
+    log_.note(text);
+    unmet += (unmet.empty() ? "" : ". ") + text;
+  }
+  if (!before && !unmet.empty() && item_.kind == protocol::WorkKind::kExecute)
+    result_.remarks.push_back({"tool_version", shortened(unmet, protocol::kMaxRemarkBytes - 200), {}});
+}
+
 std::optional<milliseconds> Attempt::time_left() const {
   if (item_.start_to_close_ms <= 0) return std::nullopt;
   const auto used = std::chrono::duration_cast<milliseconds>(Steady::now() - began_);
@@ -239,11 +254,12 @@ SandboxSpec Attempt::sandbox_spec() const {
   const std::string base = ez_dir();
   SandboxSpec spec;
   spec.directory = "/workspace";
-  spec.environment = {
-      {"PATH", "/usr/local/bin:/usr/bin:/bin" + shown_search_path(ports_.sandbox.read_only())},
-      {"LANG", "C.UTF-8"},
-      {"TMPDIR", "/tmp"},
-      {"USER", "ez"}};
+  spec.tools = tools_ ? tools_ : ports_.sandbox.tools().view();
+  spec.environment = {{"PATH", spec.tools->path + shown_search_path(ports_.sandbox.read_only())},
+                      {"LANG", "C.UTF-8"},
+                      {"TMPDIR", "/tmp"},
+                      {"USER", "ez"}};
+  spec.environment.insert(spec.environment.end(), spec.tools->variables.begin(), spec.tools->variables.end());
   if (plan_) plan_->apply(*workspace_, ports_.sandbox.read_only(), spec);
   if (!item_.traceparent.empty()) spec.environment.emplace_back("TRACEPARENT", item_.traceparent);
   spec.environment.insert(spec.environment.end(), item_.env.begin(), item_.env.end());

@@ -200,6 +200,8 @@ class Attempt {
   [[nodiscard]] Result<std::optional<WorkspaceGround>> ground_for(WorkspaceRequest& request,
                                                                   EnvironmentNeed& need);
   [[nodiscard]] Status write_inputs() const;
+  // For the present workspace; says which versions they are, where its files ask for some.
+  void choose_tools();
   // The workspace is there: its inputs are laid out, and the services of its environment run. end_services()
   // before its files are looked at.
   [[nodiscard]] Status move_in();
@@ -238,6 +240,7 @@ class Attempt {
   std::vector<SandboxMount> shown_;
   std::vector<std::pair<std::string, std::string>> variables_;
   std::shared_ptr<const EnvironmentPlan> plan_;  // of the last ground_for(); null: it gave none
+  std::shared_ptr<const ToolView> tools_;        // of choose_tools()
   std::string key_stamps_;                       // as the work found them
   std::unique_ptr<SharedNetwork> network_;       // null: each command has a loopback of its own
   std::unique_ptr<Services> services_;

@@ -33,6 +33,7 @@ Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& req
 
 Status Attempt::move_in() {
   EZ_TRY(write_inputs());
+  choose_tools();
   if (!item_.sandbox.hosts.empty() || (plan_ && !plan_->wish.services.empty())) {
     EZ_ASSIGN(SharedNetwork network,
               SharedNetwork::open(sandbox_spec().place, item_.sandbox.hosts, "sandbox.network", log_));

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/sandbox/tool_versions.h"
 #include "agents/workspace/git_diff.h"
 #include "agents/workspace/repository_path.h"
 #include "environments/devcontainer.h"
@@ -175,8 +176,14 @@ class EnvironmentPlanner {
     if (SandboxSpec trial; !plan_.folder.empty() && !link_to_workspace(plan_.folder, from_.shown, trial))
       plan_.notes.push_back("devcontainer.json: `workspaceFolder` has no effect: the sandbox needs " +
                             plan_.folder);
-    std::string path = "/usr/local/bin:/usr/bin:/bin";
-    environments::Variables variables;
+    const auto at_top = [this](const std::string& name) -> std::optional<std::string> {
+      if (!has(name)) return std::nullopt;
+      auto text = file_at(from_.commit, name);
+      return text.ok() ? std::move(*text) : std::nullopt;
+    };
+    plan_.tools = plan_.wish.image.empty() ? from_.tools.view(at_top) : std::make_shared<const ToolView>();
+    std::string path = plan_.tools->path;
+    environments::Variables variables = plan_.tools->variables;
     if (const std::string& name = plan_.wish.image; !name.empty()) {
       EZ_ASSIGN(
           plan_.image,
@@ -201,7 +208,8 @@ class EnvironmentPlanner {
     const std::string path = search_path_in(wish.env);
     const environments::Guess guess = environments::guess(names, [&](std::string_view program) {
       // A setup that is written down may well install the program first.
-      return !wish.setup.empty() || !find_program_in({files, files}, program, path).empty();
+      return !wish.setup.empty() || plan_.tools->programs.contains(std::string(program)) ||
+             !find_program_in({files, files}, program, path).empty();
     });
     if (wish.setup.empty() && guess.setup.empty()) {
       for (const std::string& note : guess.notes) from_.log.note("environment: " + note);
@@ -227,7 +235,7 @@ class EnvironmentPlanner {
     const orchestration::Environment& wish = plan_.wish;
     environments::KeyParts parts;
     parts.base = plan_.image ? plan_.image->digest : environments::machine_base(from_.shown);
-    parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder;
+    parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder + plan_.tools->stamp;
     parts.setup = wish.setup + plan_.build;
     parts.variables = wish.env;
     for (const orchestration::Service& service : wish.services)
@@ -243,6 +251,7 @@ class EnvironmentPlanner {
     plan_.files.insert(plan_.files.end(), wish.key.begin(), wish.key.end());
     if (!wish.devcontainer.empty()) plan_.files.push_back(wish.devcontainer);
     plan_.files.emplace_back(orchestration::kEnvironmentFile);
+    plan_.files.insert(plan_.files.end(), version_file_names().begin(), version_file_names().end());
     for (const TreeEntry& file : files) {
       parts.files.emplace_back(file.path, file.id);
       plan_.files.push_back(file.path);
@@ -267,6 +276,7 @@ class EnvironmentPlanner {
 
 void EnvironmentPlan::apply(const Workspace& workspace, const std::vector<std::string>& shown,
                             SandboxSpec& spec) const {
+  spec.tools = tools;
   spec.environment.insert(spec.environment.end(), wish.env.begin(), wish.env.end());
   if (::access((workspace.tree() + "/.venv/pyvenv.cfg").c_str(), F_OK) == 0) {
     spec.environment.emplace_back("PATH", "/workspace/.venv/bin:" + search_path_in(wish.env));

@@ -22,9 +22,10 @@ namespace ez::agents {
 struct EnvironmentPlan {
   orchestration::Environment wish;  // with all that was left out filled in; `env` has those of the image too
   std::optional<CachedImage> image;
-  std::string folder;  // one more path of the workspace; empty: none
-  std::string start;   // a script for the beginning of each attempt; empty: none
-  std::string build;   // as in environments::Guess, like the next
+  std::shared_ptr<const ToolView> tools;  // never null; empty with an image
+  std::string folder;                     // one more path of the workspace; empty: none
+  std::string start;                      // a script for the beginning of each attempt; empty: none
+  std::string build;                      // as in environments::Guess, like the next
   bool build_leaves_programs = false;
   std::string key;                  // that all its variants share
   std::vector<std::string> files;   // of the repository, that decide the key
@@ -45,6 +46,7 @@ struct PlanSources {
   const std::vector<std::string>& shown;
   std::function<Result<CachedImage>(const std::string& name)> image;
   LogSpool& log;
+  const ToolChains& tools;
 };
 
 // Nullopt: it needs none. REQUEST_INVALID, GIT_FAILED, and the errors of `image`.

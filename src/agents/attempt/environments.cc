@@ -185,7 +185,7 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   EZ_ASSIGN(const std::string commit, workspaces_.start_of(git, request));
   if (commit.empty()) return std::optional<Prepared>();
   const auto image = [&](const std::string& name) { return cached_image(store_, name, renew_, log, cancel); };
-  const PlanSources sources{item, git, commit, sandbox_.read_only(), image, log};
+  const PlanSources sources{item, git, commit, sandbox_.read_only(), image, log, sandbox_.tools()};
   EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
   if (!plan) return std::optional<Prepared>();
   const EnvironmentNeed usual;

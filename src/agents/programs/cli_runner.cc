@@ -2,13 +2,11 @@
 
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -45,66 +43,18 @@ constexpr std::uint64_t kCliMiB = 1024 * 1024;
 constexpr std::size_t kMaxPromptArgument = 120 * 1024;  // the kernel's own bound of one word is 128 KiB
 constexpr std::size_t kMaxErrorTail = 2'000;            // of what it printed as errors
 constexpr std::int64_t kOutputFactor = 16;              // events are much longer than what is shown of them
-constexpr std::string_view kUsualPath = "/usr/local/bin:/usr/bin:/bin";
 constexpr std::string_view kPromptFile = "/ez/prompt.md";
-constexpr std::array<std::string_view, 5> kVisible{"/usr/", "/bin/", "/sbin/", "/lib/", "/lib64/"};
-
-// Whether a path without links lies in what sandboxes see; a folder that is shown may be a link itself.
-bool is_visible(const std::string& path, const std::vector<std::string>& shown) {
-  const auto below = [&](std::string_view folder) { return is_in_folder(path, folder); };
-  const auto below_shown = [&](const std::string& folder) {
-    char resolved[PATH_MAX];
-    return ::realpath(folder.c_str(), resolved) != nullptr && below(resolved);
-  };
-  return std::any_of(kVisible.begin(), kVisible.end(), below) ||
-         std::any_of(shown.begin(), shown.end(), below_shown);
-}
 
 // No other worker and no retry mends these.
 bool is_hopeless(Code code) {
   return code == Code::VerifyMissing || code == Code::GatewayMissing || code == Code::InputInvalid ||
-         code == Code::SignInMissing;
-}
-
-std::string last_value(const SandboxSpec& spec, std::string_view name) {
-  std::string value;
-  for (const auto& [key, text] : spec.environment) {
-    if (key == name) value = text;
-  }
-  return value;
+         code == Code::SignInMissing || code == Code::ModelNotFound;
 }
 
 }  // namespace
 
-std::string cli_search_path(const std::vector<std::string>& shown, const std::string& rest) {
-  std::string path;
-  for (const std::string& folder : shown)
-    path += folder + ":" + folder + "/bin:" + folder + "/node_modules/.bin:";
-  return path + rest;
-}
-
 bool asks_gateway(const orchestration::CliAgent& cli) {
   return mentions(cli, "{gateway}") || mentions(cli, "{key}");
-}
-
-Result<std::string> find_cli_program(const orchestration::AgentType& type, const Sandbox& sandbox) {
-  const std::string& name = type.cli.command[0];
-  const std::string path = cli_search_path(sandbox.read_only(), std::string(kUsualPath));
-  const std::string found = name.find('/') == std::string::npos
-                                ? find_program(name, path + shown_search_path(sandbox.read_only()))
-                                : name;
-  const auto missing = [&](const std::string& why) {
-    return Error(Code::AgentProgramMissing,
-                 "the program " + name + " of agent type " + type.name + " " + why);
-  };
-  if (found.empty()) return missing("is in none of " + path);
-  if (found[0] != '/') return missing("has to be a name or an absolute path");
-  char resolved[PATH_MAX];
-  if (::access(found.c_str(), X_OK) != 0 || ::realpath(found.c_str(), resolved) == nullptr)
-    return missing("is not there");
-  if (!is_visible(resolved, sandbox.read_only()))
-    return missing("lies in " + std::string(resolved) + ", which tasks do not see (--show)");
-  return found;
 }
 
 class CliRunner::Body final : public Attempt::Body {
@@ -178,7 +128,8 @@ class CliRunner::Body final : public Attempt::Body {
       if (!schema.ok()) return Error(Code::InputInvalid, "output_schema: " + schema.error().message());
       schema_ = std::move(*schema);
     }
-    EZ_ASSIGN(program_, locate(attempt));
+    EZ_ASSIGN(program_, locate_cli_program(type_, attempt.ports().sandbox, attempt.sandbox_spec()));
+    if (asks_models && mentions(type_.cli, "{model}")) EZ_TRY(check_model(attempt));
     if (!type_.cli.sign_in.empty()) {
       const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
       EZ_ASSIGN(sign_in_, find_agent_sign_in(type_, home == nullptr ? "" : home));
@@ -206,22 +157,14 @@ class CliRunner::Body final : public Attempt::Body {
     return {};
   }
 
-  // An image hides the machine's programs, but for those in folders that are shown.
-  [[nodiscard]] Result<std::string> locate(const Attempt& attempt) const {
-    const Sandbox& sandbox = attempt.ports().sandbox;
-    const SandboxImage& image = attempt.workspace().image();
-    if (image.folder.empty()) return find_cli_program(type_, sandbox);
-    const std::string& name = type_.cli.command[0];
-    if (auto outside = find_cli_program(type_, sandbox); outside.ok()) {
-      for (const std::string& folder : sandbox.read_only()) {
-        if (is_in_folder(*outside, folder)) return outside;
-      }
-    }
-    const std::string found = find_program_in(image, name, last_value(attempt.sandbox_spec(), "PATH"));
-    if (!found.empty()) return found;
-    return Error(Code::AgentProgramMissing,
-                 "the program " + name + " of agent type " + type_.name +
-                     " is neither in the task's image nor in a folder that tasks see (--show)");
+  // An agent that finds no model says so in words of its own, which name no key.
+  [[nodiscard]] Status check_model(const Attempt& attempt) const {
+    const Status served =
+        ask_for_model(web_, attempt.item(), filled("{model}", attempt.item(), ""), attempt.cancel());
+    const std::string other = type_.name + "-subscription";
+    if (served.ok() || types_.find(other) == nullptr) return served;
+    return Error(served.error().code(),
+                 served.error().message() + "; with a subscription, use the agent type " + other);
   }
 
   // The worker writes and mounts below the home folder, which a setup may have filled.
@@ -306,7 +249,8 @@ class CliRunner::Body final : public Attempt::Body {
     const protocol::WorkItem& item = attempt.item();
     SandboxSpec spec = attempt.sandbox_spec();
     if (has_proxy_) use_agent_proxy(spec);
-    spec.argv = {program_};
+    spec.argv = {program_.path};
+    spec.tools = program_.tools;
     const std::vector<std::string>& words = type_.cli.command;
     for (std::size_t i = 1; i < words.size(); ++i) {
       if (words[i] == "{resume}") {
@@ -319,7 +263,7 @@ class CliRunner::Body final : public Attempt::Body {
         return Error(Code::InputInvalid,
                      "the prompt has more than 120 KiB and cannot be a word of the command");
     }
-    const std::string own = last_value(spec, "PATH");
+    const std::string own = search_path_of(spec);
     spec.environment.emplace_back("PATH", cli_search_path(attempt.ports().sandbox.read_only(), own));
     if (sends_spans(attempt)) {
       spec.environment.insert(
@@ -545,7 +489,7 @@ class CliRunner::Body final : public Attempt::Body {
   http::Web& web_;
   const orchestration::AgentTypes& types_;
   const orchestration::AgentType& type_;
-  std::string program_;
+  CliProgram program_;
   std::optional<JsonSchema> schema_;
   std::unique_ptr<Conversation> own_talk_;
   Conversation* talk_ = nullptr;

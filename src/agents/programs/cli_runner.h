@@ -21,6 +21,7 @@
 #pragma once
 
 #include "agents/attempt/attempt.h"
+#include "agents/programs/cli_program.h"
 #include "http/web.h"
 #include "orchestration/agent_types/agent_types.h"
 
@@ -44,13 +45,6 @@ class CliRunner {
   http::Web& web_;
   const orchestration::AgentTypes& types_;
 };
-
-// Where the sandbox finds programs: of each folder of `shown` itself, its `bin` and its `node_modules/.bin`,
-// then `rest`.
-[[nodiscard]] std::string cli_search_path(const std::vector<std::string>& shown, const std::string& rest);
-// The program of a cli type as the sandbox will see it. AGENT_PROGRAM_MISSING.
-[[nodiscard]] Result<std::string> find_cli_program(const orchestration::AgentType& type,
-                                                   const Sandbox& sandbox);
 
 // Whether its models are called through the gateway, which needs a key for them.
 [[nodiscard]] bool asks_gateway(const orchestration::CliAgent& cli);

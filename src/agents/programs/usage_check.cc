@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include "base/json.h"
+#include "http/url.h"
 
 namespace ez::agents {
 namespace {
@@ -11,14 +12,19 @@ using std::chrono::milliseconds;
 constexpr milliseconds kUsagePause{50};  // doubles
 constexpr int kUsageTries = 7;           // some three seconds
 
-Result<GatewayUsage> usage_once(http::Web& web, const protocol::WorkItem& item, const Cancellation& cancel) {
+http::WebRequest usage_request(const protocol::WorkItem& item, const std::string& query,
+                               const Cancellation& cancel) {
   http::WebRequest request;
   request.method = "GET";
-  request.url = item.model_gateway.url + "/v1/usage";
+  request.url = item.model_gateway.url + "/v1/usage" + query;
   request.headers = {{"Authorization", "Bearer " + item.model_gateway.key}};
   request.timeout = milliseconds(10'000);
   request.cancel = &cancel;
-  EZ_ASSIGN(const http::WebAnswer answer, web.send(request));
+  return request;
+}
+
+Result<GatewayUsage> usage_once(http::Web& web, const protocol::WorkItem& item, const Cancellation& cancel) {
+  EZ_ASSIGN(const http::WebAnswer answer, web.send(usage_request(item, "", cancel)));
   if (answer.status != 200)
     return Error(Code::ModelKeyRefused, "the gateway's answer has status " + std::to_string(answer.status));
   auto body = parse_json(answer.body);
@@ -58,6 +64,19 @@ Result<GatewayUsage> ask_usage(http::Web& web, const protocol::WorkItem& item, c
     if (::poll(&cancelled, 1, static_cast<int>(pause.count())) > 0) return usage;
     pause *= 2;
   }
+}
+
+Status ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
+                     const Cancellation& cancel) {
+  const auto answer = web.send(usage_request(item, "?model=" + http::percent_encode(model), cancel));
+  if (!answer.ok() || answer->status != 404) return {};
+  const auto body = parse_json(answer->body);
+  const Value* error = body.ok() && body->is_map() ? body->find("error") : nullptr;
+  const std::string_view said = error != nullptr && error->is_map() ? error->string_or("message", "") : "";
+  const std::string start = std::string(Error(Code::ModelNotFound, "").name()) + ": ";
+  if (!said.starts_with(start)) return {};
+  const std::size_t hint = said.rfind(" (" + std::string(info(Code::ModelNotFound).hint));
+  return Error(Code::ModelNotFound, said.substr(0, hint).substr(start.size()));
 }
 
 bool differs(const CliUsage& agent, const GatewayUsage& gateway) {

@@ -29,4 +29,8 @@ struct GatewayUsage {
 [[nodiscard]] bool differs(const CliUsage& agent, const GatewayUsage& gateway);
 [[nodiscard]] Value usage_value(const CliUsage& usage);
 
+// MODEL_NOT_FOUND when the gateway says that no provider with a key serves that model; no other error.
+[[nodiscard]] Status ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
+                                   const Cancellation& cancel);
+
 }  // namespace ez::agents

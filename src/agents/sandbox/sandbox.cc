@@ -25,6 +25,7 @@
 #include "agents/sandbox/sandbox_command.h"
 #include "agents/sandbox/sandbox_network.h"
 #include "agents/sandbox/seccomp_filter.h"
+#include "agents/sandbox/tool_chains.h"
 #include "agents/sandbox/usage_meter.h"
 
 namespace ez::agents {
@@ -322,7 +323,8 @@ Sandbox::Sandbox() : Sandbox(Options{}) {}
 
 Sandbox::Sandbox(Options options)
     : options_(std::move(options)),
-      private_(std::make_shared<PrivatePaths>(options_.data, options_.hidden, options_.read_only)) {
+      private_(std::make_shared<PrivatePaths>(options_.data, options_.hidden, options_.read_only)),
+      tools_(std::make_shared<ToolChains>(options_.path_tools, shown_search_path(options_.read_only))) {
   if (options_.bwrap.empty()) options_.bwrap = find_program("bwrap", "/usr/bin:/bin:/usr/local/bin");
 }
 
@@ -396,6 +398,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
 }
 
 Status Sandbox::check_shown() const {
+  EZ_TRY(check_tools_setting());
   const PrivateView view = private_->look();
   for (const std::string& shown : options_.read_only) {
     const std::string holder = view.holder_of(shown);

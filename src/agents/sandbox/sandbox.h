@@ -46,6 +46,9 @@ struct SandboxImage {
   std::string original;  // the same as it was before the attempt, where this process can read it
 };
 
+struct ToolView;
+class ToolChains;
+
 struct SandboxSpec {
   std::vector<std::string> argv;                                 // argv[0] absolute, as the sandbox sees it
   std::vector<std::pair<std::string, std::string>> environment;  // complete
@@ -54,6 +57,7 @@ struct SandboxSpec {
   bool place_network = false;  // without limits.network: the loopback of the place, not one of its own
   int services_process = 0;    // with limits.network: what is served in its network is served inside too
   SandboxImage image;
+  std::shared_ptr<const ToolView> tools;  // whose files it sees; may be null
   bool as_root = false;              // the user inside has the number 0, and no more rights than otherwise
   std::vector<SandboxMount> mounts;  // in order: a parent comes before what lies in it
   std::vector<std::pair<std::string, std::string>> links;  // {what it says, where it is}: after the mounts
@@ -96,6 +100,7 @@ class Sandbox {
         read_only;       // more folders or programs of the machine to show, at the same path (tool chains)
     std::string data{};  // the data directory of this process, which is never shown
     std::vector<std::string> hidden{};  // likewise: its key files and working folders elsewhere
+    bool path_tools = false;            // tools() has the tool chains on the PATH of this process
   };
   using Sink = std::function<void(std::string_view)>;  // standard output and error, at most 64 KiB a call
 
@@ -112,10 +117,12 @@ class Sandbox {
   // INVALID_ARGUMENT when one of read_only() is private or lies in a data directory; run() leaves those out.
   [[nodiscard]] Status check_shown() const;
   [[nodiscard]] const std::vector<std::string>& read_only() const { return options_.read_only; }
+  [[nodiscard]] const ToolChains& tools() const { return *tools_; }
 
  private:
   Options options_;
-  std::shared_ptr<PrivatePaths> private_;  // copies share what it has found
+  std::shared_ptr<PrivatePaths> private_;    // copies share what it has found
+  std::shared_ptr<const ToolChains> tools_;  // likewise
 };
 
 }  // namespace ez::agents

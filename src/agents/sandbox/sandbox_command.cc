@@ -8,19 +8,27 @@
 #include <fstream>
 #include <sstream>
 
+#include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
 #include "agents/sandbox/sandbox_network.h"
+#include "agents/sandbox/tool_chains.h"
 
 namespace ez::agents {
 namespace {
 
 // Of /etc: what compilers, interpreters and TLS need. Nothing that names users, hosts or secrets of this
 // machine.
-constexpr const char* kEtc[] = {"ld.so.cache",    "ld.so.conf",      "ld.so.conf.d",    "alternatives",
-                                "ssl/certs",      "ssl/openssl.cnf", "ca-certificates", "pki/tls/certs",
-                                "pki/ca-trust",   "localtime",       "mime.types",      "protocols",
-                                "services",       "fonts",           "magic",           "bash.bashrc",
-                                "debian_version", "os-release",      "maven/m2.conf",   "maven/logging"};
+constexpr const char* kEtc[] = {"ld.so.cache",     "ld.so.conf",
+                                "ld.so.conf.d",    "alternatives",
+                                "ssl/certs",       "ssl/openssl.cnf",
+                                "ca-certificates", "pki/tls/certs",
+                                "pki/ca-trust",    "localtime",
+                                "mime.types",      "protocols",
+                                "services",        "fonts",
+                                "magic",           "bash.bashrc",
+                                "debian_version",  "os-release",
+                                "maven/m2.conf",   "maven/logging",
+                                "chromium.d",      "chromium/master_preferences"};
 constexpr std::string_view kEtcPrefixes[] = {"java-", "python3", "perl"};
 constexpr const char* kEtcNetwork[] = {"resolv.conf", "hosts", "host.conf", "gai.conf"};
 
@@ -80,6 +88,31 @@ class MachineFolders {
       if (!real.has_relative_path() || !hidden_.holder_of(real).empty()) continue;
       EZ_TRY(std::filesystem::is_directory(real, failed) ? bind(real, path)
                                                          : show_program(path, real, shown));
+    }
+    return {};
+  }
+
+  // In the same two turns, and before show(): what the operator shows may cover it.
+  Status show_tools(const ToolView& tools, const std::vector<std::string>& shown, bool inside_mounts) {
+    const auto is_due = [&](const std::string& path) {
+      if (std::ranges::any_of(shown, [&](const std::string& one) { return is_in_folder(path, one); }))
+        return false;
+      for (const SandboxMount& mount : spec_.mounts) {
+        // An earlier command may have put a link on the way.
+        if (path.starts_with(mount.target + "/"))
+          return inside_mounts && !passes_link(mount.source, path.substr(mount.target.size() + 1));
+      }
+      return !inside_mounts;
+    };
+    for (const std::string& path : tools.shown) {
+      if (is_due(path) && hidden_.holder_of(path).empty()) EZ_TRY(bind(path, path));
+    }
+    for (const auto& [path, target] : tools.links) {
+      if (is_due(path)) add({"--symlink", target, path});
+    }
+    for (const auto& [path, text] : tools.scripts) {
+      if (is_due(path) && command_.held.size() < kMaxShownFiles)
+        EZ_TRY(add_memory_file(command_, path, text, "0555"));
     }
     return {};
   }
@@ -167,6 +200,7 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
   const bool has_image = !spec.image.folder.empty();
   MachineFolders machine(spec, hidden, command);
   EZ_TRY(has_image ? mount_image(spec, options.read_only, out) : machine.show_system(own_network));
+  if (spec.tools) EZ_TRY(machine.show_tools(*spec.tools, options.read_only, false));
   EZ_TRY(machine.show(options.read_only, false));
 
   add({"--proc", "/proc", "--dev", "/dev"});
@@ -183,6 +217,7 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
     }
     add({mount.writable ? "--bind" : "--ro-bind", mount.source, mount.target});
   }
+  if (spec.tools) EZ_TRY(machine.show_tools(*spec.tools, options.read_only, true));
   EZ_TRY(machine.show(options.read_only, true));
   for (const auto& [target, link] : spec.links) add({"--symlink", target, link});
 

@@ -11,6 +11,7 @@
 #include <filesystem>
 
 #include "agents/sandbox/files.h"
+#include "agents/sandbox/tool_chains.h"
 
 namespace ez::agents {
 namespace {
@@ -89,6 +90,10 @@ Status mount_image(const SandboxSpec& spec, const std::vector<std::string>& show
     taken.push_back(std::filesystem::path(path).lexically_normal().string());
   };
   for (const std::string& folder : shown) take(folder);
+  if (spec.tools) {
+    std::ranges::for_each(spec.tools->shown, take);
+    for (const auto& [path, target] : spec.tools->links) take(path);
+  }
   for (const SandboxMount& mount : spec.mounts) take(mount.target);
   for (const auto& [text, path] : spec.links) take(path);
   for (const auto& [path, bytes] : spec.files) take(path);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/sandbox/tool_chains.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
@@ -76,6 +77,10 @@ bool link_to_workspace(const std::string& path, const std::vector<std::string>& 
   const auto in_the_way = [&](std::string_view other) {
     return is_in_folder(other, path) || is_in_folder(path, other);
   };
+  if (spec.tools &&
+      (std::ranges::any_of(spec.tools->shown, in_the_way) ||
+       std::ranges::any_of(spec.tools->links, [&](const auto& link) { return in_the_way(link.first); })))
+    return false;
   if (std::any_of(spec.mounts.begin(), spec.mounts.end(),
                   [&](const SandboxMount& mount) { return in_the_way(mount.target); }) ||
       std::any_of(shown.begin(), shown.end(), in_the_way) ||

@@ -10,10 +10,10 @@
 #include "cli/do_apply.h"
 #include "cli/do_ending.h"
 #include "cli/do_workflow.h"
+#include "cli/project_tools.h"
 #include "cli/repository.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
-#include "cli/tool_places.h"
 
 namespace ez::cli {
 namespace {
@@ -55,23 +55,10 @@ Result<std::string> repository_here() {
                    "git add -A && git commit -m 'First commit'` makes one; ez works on commits.");
 }
 
-std::string project_line(const Project& project, const std::string& data) {
+std::string project_line(const Project& project, const std::string& top) {
   if (project.language.empty()) return "not recognised";
-  std::string out = project.language + " (" + project.known_by + ")";
-  for (const std::string& program : project.programs) {
-    const std::string found = find_tool(program, data).found;
-    out += ", " + (found.empty() ? program + " is not installed" : found);
-  }
-  return out;
-}
-
-// The agent's program, and the one that starts the check, where a worker would not see them by itself.
-void show_programs(const FoundAgent& agent, const std::string& verify, const std::string& data,
-                   Arguments& arguments) {
-  for (const std::string& program : {agent.program, verify.substr(0, verify.find_first_of(" \t\n;"))}) {
-    if (program.empty() || program.starts_with('.')) continue;
-    for (const std::string& path : find_tool(program, data).shown) arguments.add("show", path);
-  }
+  const std::string tools = tools_text(project, top);
+  return project.language + " (" + project.known_by + ")" + (tools.empty() ? "" : ", " + tools);
 }
 
 Status save_workflow(const std::string& path, const DoWorkflow& about) {
@@ -122,7 +109,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
                  "Name one with --verify; `--verify true` applies the work unchecked.");
   }
   say("check", about.verify.empty() ? "none: no tests were found; --verify names a command" : about.verify);
-  say("project", project_line(about.project, data));
+  say("project", project_line(about.project, top));
   const auto endpoint = Session::endpoint(given);
   if (!endpoint.ok() && endpoint.error().code() != Code::ServerUnreachable) return endpoint.error();
   std::unique_ptr<Api> server;
@@ -138,7 +125,9 @@ Result<int> run_do(Session& session, const Arguments& given) {
   Arguments arguments = given;
   arguments.add("follow", "");
   arguments.add("input", "repo=" + top);
-  if (!server) show_programs(agent, given.text("verify"), data, arguments);
+  if (!server) {
+    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
+  }
   MadeRun made;
   made.file.path = given.text("save", "ez do");
   made.file.source = do_workflow_text(about);

@@ -255,7 +255,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   places.cloning = environments::find_cloning(places.root).best;
   places.max_idle = 0;
   agents::WorkspaceManager workspaces(std::move(places));
-  const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments.list("show"), data});
+  const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments.list("show"), data, {}, true});
   EZ_TRY(sandbox.check_shown());
   EZ_TRY(sandbox.probe());
   agents::Environments prepared(sandbox, workspaces, folder);

@@ -8,9 +8,9 @@
 
 #include "cli/commands/commands.h"
 #include "cli/first_workflow.h"
+#include "cli/project_tools.h"
 #include "cli/repository.h"
 #include "cli/text.h"
-#include "cli/tool_places.h"
 
 namespace ez::cli {
 namespace {
@@ -32,37 +32,6 @@ Status write_new(const std::string& path, const std::string& text) {
   return system_error(Code::IoFailed, Code::DiskFull, "write " + path, written < 0 ? why : ENOSPC);
 }
 
-// What the tests need of this machine that tasks do not find by themselves.
-struct ToolAdvice {
-  std::string text;
-  std::string shown;  // as --show takes it
-};
-
-ToolAdvice advice_on_tools(FirstWorkflow& about, const std::string& data) {
-  ToolAdvice advice;
-  std::string hidden;
-  for (const std::string& program : about.project.programs) {
-    const ToolPlace place = find_tool(program, data);
-    if (place.found.empty() && program == about.project.programs.front())
-      advice.text += "The tests need " + program + ", which is not installed here.\n";
-    if (!place.folder.empty() && std::ranges::count(about.search, place.folder) == 0)
-      about.search.push_back(place.folder);
-    if (!place.shown.empty()) hidden += (hidden.empty() ? "" : " and ") + program;
-    for (const std::string& path : place.shown) {
-      if (("," + advice.shown + ",").find("," + path + ",") == std::string::npos)
-        advice.shown += (advice.shown.empty() ? "" : ",") + path;
-    }
-  }
-  if (advice.shown.empty()) return advice;
-  if (advice.shown.find_first_of(" \"$&()*;<>?[\\`|") != std::string::npos)
-    advice.shown = "'" + advice.shown + "'";
-  advice.shown = printable(advice.shown);
-  advice.text += "Tasks see " + hidden +
-                 " only when that is asked for, as below; a server that stays takes " + "`ez up --show " +
-                 advice.shown + "`.\n";
-  return advice;
-}
-
 Result<int> run_init(Session& session, const Arguments& arguments) {
   const std::string top = repository_of(".");
   if (top.empty()) {
@@ -74,9 +43,6 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   about.project = look_at_project(top);
   std::error_code failed;
   if (fs::exists(top + "/" + about.guide, failed)) about.guide = "MAP.md";
-  const auto data = Session::data_dir(arguments);
-  const ToolAdvice advice =
-      about.project.test.empty() ? ToolAdvice() : advice_on_tools(about, data.ok() ? *data : "");
   EZ_TRY(write_new(about.file, first_workflow_text(about)));
   const Project& project = about.project;
   if (!project.language.empty())
@@ -91,11 +57,11 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
               << " on a branch of its own" << (project.test.empty() ? "" : ", and runs the tests")
               << ". Each line says what it is for.\n";
   if (project.only_builds) session.out << "It has no test files yet, so that command only builds it.\n";
-  session.out << advice.text;
+  if (!project.test.empty() && !project.programs.empty())
+    session.out << "Tools: " << printable(tools_text(project, top)) << ".\n";
   if (!has_commit(top))
     session.out << "First make a commit, because runs work on commits: git add -A && git commit\n";
-  session.out << "\n  ez run " << printable(about.file) << " --follow"
-              << (advice.shown.empty() ? "" : " --show " + advice.shown) << "\n";
+  session.out << "\n  ez run " << printable(about.file) << " --follow\n";
   return kExitOk;
 }
 

@@ -54,7 +54,15 @@ Result<std::vector<Target>> ModelsConfig::resolve(std::string_view name) const {
       return std::vector<Target>{{provider.name, std::string(name)}};
     }
   }
-  return Error(Code::ModelNotFound, "no provider that has a key here serves the model " + shown(name));
+  std::string message = "no provider that has a key here serves the model " + shown(name);
+  for (const ReadyMade& made : ready_made()) {
+    if (find(made.provider.name) != nullptr || !matches_any(made.provider.models, name)) continue;
+    std::string variables;
+    for (const std::string& variable : made.key_names)
+      variables += (variables.empty() ? "" : " or ") + variable;
+    message += "; set " + variables + " where the server starts";
+  }
+  return Error(Code::ModelNotFound, message);
 }
 
 Status ModelsConfig::allow(std::string_view agent_type, const std::vector<std::string>& task_models,

@@ -43,9 +43,10 @@ TEST(AgentTypes, ThoseOfTheHouse) {
     EXPECT_TRUE(own_account || mentions(type.cli, "{model}")) << type.name;
   }
   EXPECT_THAT(llm, ElementsAre("claude", "deepseek", "gemini", "gpt", "mistral"));
-  EXPECT_THAT(cli, ElementsAre("aider", "amp", "claude-code", "claude-code-subscription", "codex",
-                               "codex-subscription", "copilot", "copilot-subscription", "cursor",
-                               "gemini-cli", "goose", "kimi", "opencode", "qwen-code"));
+  EXPECT_THAT(cli,
+              ElementsAre("aider", "amp", "claude-code", "claude-code-subscription", "codex",
+                          "codex-subscription", "copilot", "copilot-subscription", "cursor", "gemini-cli",
+                          "gemini-cli-subscription", "goose", "kimi", "opencode", "qwen-code"));
   EXPECT_THAT(types.cli_prompt, HasSubstr("Do not commit"));
   EXPECT_THAT(types.system_prompt, HasSubstr("finish"));
   EXPECT_EQ(types.find("exec"), nullptr);

@@ -371,6 +371,35 @@ types:
       hosts: [chatgpt.com, api.openai.com, auth.openai.com]
       events: codex
 
+  gemini-cli-subscription:
+    runner: cli
+    models: [gemini-3.8-flash, gemini-3.1-pro-preview]
+    speciality: Gemini CLI on the Google account of whoever started the worker
+    cli:
+      command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",
+                "{resume}"]
+      resume: [--resume, latest]
+      session: [.gemini/tmp]
+      reads: [/GEMINI.md, /.gemini/skills/, /.agents/skills/]
+      env:
+        HTTPS_PROXY: "{proxy}"
+        GEMINI_CLI_TRUST_WORKSPACE: "true"
+        NO_BROWSER: "true"
+      files:
+        .gemini/settings.json: |
+          {
+            "security": {"auth": {"selectedType": "oauth-personal"}},
+            "general": {"enableAutoUpdate": false, "enableAutoUpdateNotification": false},
+            "privacy": {"usageStatisticsEnabled": false},
+            "telemetry": {"enabled": false},
+            "tools": {"exclude": ["google_web_search", "web_fetch", "ask_user"]},
+            "mcpServers": { {mcp} }
+          }
+      mcp: '"{name}": {"httpUrl": "{url}", "trust": true, "timeout": 600000}'
+      sign_in: [.gemini/oauth_creds.json]
+      hosts: [cloudcode-pa.googleapis.com, oauth2.googleapis.com, www.googleapis.com]
+      events: gemini-cli
+
   copilot-subscription:
     runner: cli
     speciality: GitHub Copilot CLI on the subscription of whoever started the worker
