@@ -107,10 +107,10 @@ class ToolChains(unittest.TestCase):
 
     def test_version_files_choose_the_tool_and_the_environment(self):
         self.nvm("98.1.0", "96.2.0", "96.10.0")
-        keys = {"environment": {"setup": "node > made-with"}}
-        self.assertIn("node 98.1.0\nnode 98.1.0\n", self.task("node; cat made-with", **keys))
+        keys = {"environment": {"setup": "node > ~/made-with"}}
+        self.assertIn("node 98.1.0\nnode 98.1.0\n", self.task("node; cat ~/made-with", **keys))
         self.commit({".nvmrc": "v96\n"})
-        self.assertIn("node 96.10.0\nnode 96.10.0\n", self.task("node; cat made-with", **keys))
+        self.assertIn("node 96.10.0\nnode 96.10.0\n", self.task("node; cat ~/made-with", **keys))
         self.assertNotIn("asks for", self.said)
         self.commit({".tool-versions": "nodejs 96.2.0 # pinned\n"})
         self.assertIn("node 96.2.0\n", self.task("node"))
@@ -135,7 +135,7 @@ class ToolChains(unittest.TestCase):
         self.commit({".nvmrc": "96\n"})
         self.box.data.mkdir(exist_ok=True)
         (self.box.data / "agents.yaml").write_text("version: 1\ntypes:\n  mine: {runner: cli, cli: {command: [helper, '{prompt}']}}\n")
-        log = self.task(agent={"type": "mine"}, prompt="Look.", verify="node")
+        log = self.task(agent={"type": "mine"}, prompt="Look.", verify="node", workspace="write")
         self.assertRegex(log, r"(?s)node 98\.1\.0\n.*node 96\.2\.0\n")
 
     def test_an_agent_without_a_key_is_not_started(self):

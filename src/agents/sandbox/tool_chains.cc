@@ -72,8 +72,6 @@ std::string add_launcher(const std::string& name, const ChainPath& program, cons
                          const ChainPath& interpreter, ToolView& view) {
   const ChainPath real = real_path_of(program);
   std::string path = std::string(kLaunchers) + "/" + name;
-  view.links.erase(path);
-  view.scripts.erase(path);
   if (prelude.empty() && interpreter.empty() && !interpreter_of_script(real).ends_with("sh")) {
     view.links[path] = real;
   } else {
@@ -146,7 +144,7 @@ class ToolSearch {
     if (!choice.fits)
       view_.unmet.push_back(asks + (version.empty() ? "; " : ", which is not installed; ") + used);
     if (choice.program == usual) return;
-    asked_[wish.program] = choice.program;
+    if (choice.program.filename() != "python") asked_[wish.program] = choice.program;  // not Python 2
     if (wish.program == "python3") asked_["python"] = choice.program;
     const ChainPath top = managed_folder_of(real_path_of(choice.program));
     if (!top.empty()) folders_.insert(folders_.begin(), choice.program.parent_path());
@@ -248,7 +246,7 @@ std::string ToolChains::add_program(const std::string& name, ToolView& view) con
   if (!node.empty()) show_tool_files(node, view);
   const std::string prelude = prelude_of_tool(program, view);
   if (node.empty() && prelude.empty() && is_system_folder(program.parent_path())) return program;
-  return add_launcher(name, program, prelude, node, view);
+  return add_launcher("of-agent/" + name, program, prelude, node, view);  // which is not on PATH
 }
 
 std::string ToolChains::find(const std::string& name, const TreeReader& tree) const {

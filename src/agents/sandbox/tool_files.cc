@@ -124,7 +124,8 @@ void show_own_files(const InstalledPath& real, ToolView& view) {
   if (const InstalledPath packages = node_packages_of(real); !packages.empty()) {
     add_tool_path(packages, view);
   } else if (!show_installation(top, view)) {
-    const bool is_package = !marks_below(top, "package.json").empty() && marks_below(top, ".git").empty();
+    const std::string package = R"("name": ")" + real.stem().string() + '"';  // as Yarn's installer leaves it
+    const bool is_package = head_of_file(top / "package.json").find(package) != std::string::npos;
     if (!managed_folder_of(real).empty() || (is_package && !is_shared_prefix(top))) {
       for (const InstalledPath& part : entries_of_folder(top)) {
         const std::string name = part.filename();
@@ -178,7 +179,7 @@ void show_by_its_path(const InstalledPath& program, ToolView& view, int depth) {
     if (no_link) break;
     step = (step.parent_path() / target).lexically_normal();
   }
-  if (lies_below(real, "/usr")) return;
+  if (lies_below(real, "/usr") && !lies_below(real, "/usr/local")) return;
   for (const InstalledPath& next : programs_behind_script(real)) show_by_its_path(next, view, depth + 1);
 }
 
