@@ -44,6 +44,7 @@ ez_client_part(orchestration *.cc)
 ez_client_part(security *.cc BUT audit_log.cc)
 ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
+ez_client_part(environments guess.cc installers.cc python_packages.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc language.cc path_glob.cc process.cc
                process_portable.cc protected_paths.cc shortened.cc spool.cc tool_chains.cc tool_files.cc tool_versions.cc)

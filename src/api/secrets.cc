@@ -6,6 +6,7 @@
 #include "base/base64.h"
 #include "base/fields.h"
 #include "base/future.h"
+#include "orchestration/file/environment.h"
 #include "security/crypto/primitives.h"
 #include "security/lease_keys.h"
 
@@ -35,7 +36,9 @@ Result<SecretsOfLease> secrets_of_lease(engine::Engine& engine, Fence fence) {
       if (run == nullptr || lease->second.cancelled)
         return done(Error(Code::LeaseStale, "the lease of this key has ended"));
       SecretsOfLease found{run->workflow->namespace_name, lease->second.task_key, {}};
-      for (const auto& need : run->definition_of(run->tasks[lease->second.task]).secrets)
+      const orchestration::Task& task = run->definition_of(run->tasks[lease->second.task]);
+      for (const auto& need : task.secrets) found.names.insert(need.name);
+      for (const auto& need : orchestration::setup_secrets_of(task.environment.get()))
         found.names.insert(need.name);
       done(std::move(found));
     });

@@ -69,7 +69,7 @@ TEST_F(FirstWorkflowTest, KnowsHowProjectsAreTested) {
   EXPECT_EQ(look({{"uv.lock", ""}, {"test_a.py", "def test_a(): pass\n"}}).verify, "uv run --no-sync pytest");
   EXPECT_EQ(look({{"pyproject.toml", "[project.optional-dependencies]\ntests = ['freezegun']\n"},
                   {"test_a.py", ""}})
-                .setup.back(),
+                .test.at(2),
             "pip install --quiet -e '.[tests]'");
   EXPECT_TRUE(look({{"notes.txt", "x"}}).test.empty());
 }

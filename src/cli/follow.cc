@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "cli/agent_advice.h"
 #include "cli/frame.h"
+#include "cli/install_progress.h"
 #include "cli/run_picture.h"
 #include "cli/run_trouble.h"
 #include "cli/signals.h"
@@ -288,6 +289,7 @@ class RunFollower {
       lock.unlock();
       const auto view = fetch ? api_.get(run_target(run_)) : Result<Value>(Value());
       look_for_agents();
+      look_for_installs();
       look_for_people();
       look_for_final_check();
       look_ahead();
@@ -321,6 +323,23 @@ class RunFollower {
       const std::string said = nobody_can(api_, run_, task, types_);
       if (said.empty() || !told_agents_.insert(said.substr(task.size())).second) continue;
       note(stamped(said));
+      signals_.wake();
+    }
+  }
+
+  void look_for_installs() {
+    if (choice_.show == FollowChoice::Show::kNothing) return;
+    std::vector<InstallProgress::Attempt> running;
+    {
+      std::lock_guard lock(mutex_);
+      for (const TaskPicture& task : picture_.tasks) {
+        if (task.state == "running" && !task.is_group && task.attempt > 0)
+          running.push_back({task.id, task.attempt});
+      }
+    }
+    for (const std::string& line :
+         installs_.look(api_, run_, running, system_clock().monotonic_us() / 1000)) {
+      note(stamped(line));
       signals_.wake();
     }
   }
@@ -457,6 +476,7 @@ class RunFollower {
   // Of the thread that looks closer:
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
+  InstallProgress installs_;
   std::string told_final_tree_;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_ = kFirstForecastMs;

@@ -6,27 +6,29 @@
 #include <initializer_list>
 
 #include "base/json.h"
+#include "environments/guess.h"
+#include "environments/python_packages.h"
 
 namespace ez::cli {
 namespace {
 
 namespace fs = std::filesystem;
 constexpr std::size_t kMaxRead = 1024 * 1024;
-constexpr int kMaxLooked = 5'000;  // files, for tests in them
-constexpr const char* kRequirementFiles[] = {
-    "requirements.txt",       "requirements-dev.txt",  "requirements-test.txt", "requirements_dev.txt",
-    "requirements_test.txt",  "dev-requirements.txt",  "test-requirements.txt", "requirements/test.txt",
-    "requirements/tests.txt", "tests/requirements.txt"};
+constexpr int kMaxLooked = 5'000;     // files, for tests in them
+constexpr std::size_t kMaxParts = 8;  // projects in folders of one that has no manifest of its own
 
 class Look {
  public:
   explicit Look(std::string folder) : folder_(std::move(folder)) {}
 
-  Project look() {
+  Project look(bool is_top) {
     Project found = by_language();
+    if (is_top && (found.known_by.empty() || found.known_by.find('*') != std::string::npos)) {
+      if (Project parts = of_parts(); !parts.test.empty()) found = std::move(parts);
+    }
     // A Makefile with such a target says how this project wants to be tested, whatever it is written in.
     for (const char* target : {"test", "check"}) {
-      if (!has_target(target)) continue;
+      if (!has_target(target) || (!found.test.empty() && needs_network(target))) continue;
       const std::string command = std::string("make ") + target;
       if (!found.test.empty()) found.test.pop_back();  // what installs packages stays
       if (found.manager == "cmake") found.test.clear();
@@ -38,6 +40,7 @@ class Look {
       if (found.language.empty()) found.known_by = "Makefile";
       break;
     }
+    if (has(".ez/environment.yaml")) found.setup.clear();  // a workflow's own would take its place
     return found;
   }
 
@@ -69,6 +72,17 @@ class Look {
     const std::size_t at = all.find("\n" + target + ":");
     return at != std::string::npos && all.compare(at + target.size() + 2, 1, "=") != 0;
   }
+  // Whether the recipe of that target installs packages or starts containers, which a check cannot.
+  [[nodiscard]] bool needs_network(const std::string& target) const {
+    const std::string all = "\n" + text(first({"GNUmakefile", "makefile", "Makefile"}));
+    const std::size_t begin = all.find("\n" + target + ":");
+    std::size_t end = all.find('\n', begin + 1);
+    while (end != std::string::npos && all.compare(end, 2, "\n\t") == 0) end = all.find('\n', end + 1);
+    const std::string recipe = all.substr(begin, end - begin);
+    const auto words = {" install", "npm ci", "uv sync", "go get", "\ttox", " tox", "\tnox", "docker"};
+    return std::ranges::any_of(words,
+                               [&](const char* word) { return recipe.find(word) != std::string::npos; });
+  }
   [[nodiscard]] bool any_file(std::string_view begin, std::string_view end) const {
     return !files(begin, end).empty();
   }
@@ -91,19 +105,64 @@ class Look {
     return found;
   }
 
+  // The tests of the projects in its folders, such as frontend/ and backend/.
+  [[nodiscard]] Project of_parts() const {
+    std::vector<std::string> names;
+    std::error_code failed;
+    for (fs::directory_iterator at(folder_, failed), last; !failed && at != last; at.increment(failed)) {
+      const std::string name = at->path().filename().string();
+      if (environments::is_project_folder(name + "/") && at->is_directory(failed)) names.push_back(name);
+      failed.clear();
+    }
+    std::ranges::sort(names);
+    Project out;
+    for (const std::string& name : names) {
+      Look inner(folder_ + "/" + name);
+      if (out.test.size() == kMaxParts ||
+          inner
+              .first({"package.json", "Cargo.toml", "go.mod", "pyproject.toml", "setup.py",
+                      "requirements.txt", "pom.xml", "build.gradle", "build.gradle.kts"})
+              .empty())
+        continue;
+      const Project part = inner.look(false);
+      if (part.test.empty() || !part.setup.empty()) continue;
+      out.test.push_back("(cd './" + name + "' && " + part.verify + ")");
+      out.verify += (out.verify.empty() ? "" : " && ") + out.test.back();
+      out.known_by += (out.known_by.empty() ? "" : ", ") + name + "/" + part.known_by;
+      if (out.language.empty())
+        out.language = part.language;
+      else if (out.language != part.language)
+        out.language = "several languages";
+      for (const std::string& program : part.programs) {
+        if (std::ranges::count(out.programs, program) == 0) out.programs.push_back(program);
+      }
+    }
+    out.test_name = "the tests of each folder";
+    return out;
+  }
+
   Project by_language() {
-    if (has("package.json")) return node();
+    if (!has("package.json")) return by_other_language();
+    // Without tests of its own, it may hold only the tools of a project in another language.
+    Project script = node();
+    if (!script.test.empty()) return script;
+    Project other = by_other_language();
+    return other.test.empty() || other.language == "shell" ? script : other;
+  }
+
+  Project by_other_language() {
     if (has("deno.json") || has("deno.jsonc"))
       return simple("JavaScript", "deno.json", "deno", {"deno test"}, true);
     if (has("Cargo.toml")) return rust();
     if (has("go.mod")) return go();
     const std::string python =
         first({"pyproject.toml", "setup.py", "setup.cfg", "requirements.txt", "tox.ini"});
-    if (!python.empty() || any_file("test_", ".py")) return of_python(python);
-    if (has("pom.xml"))
-      return simple("Java", "pom.xml", "mvn", {has("mvnw") ? "./mvnw -q test" : "mvn -q test"}, true);
-    if (const std::string gradle = first({"build.gradle.kts", "build.gradle"}); !gradle.empty())
-      return simple("Java", gradle, "gradle", {has("gradlew") ? "./gradlew test" : "gradle test"}, true);
+    const std::string gradle =
+        first({"build.gradle.kts", "build.gradle", "settings.gradle.kts", "settings.gradle"});
+    if (!python.empty() || (!has("pom.xml") && gradle.empty() && any_file("test_", ".py")))
+      return of_python(python);
+    if (has("pom.xml")) return java("pom.xml", "mvn", " -q test");
+    if (!gradle.empty()) return java(gradle, "gradle", " test");
     if (has("Gemfile")) {
       return installed_from(
           "rubygems", simple("Ruby", "Gemfile", "bundle",
@@ -157,14 +216,19 @@ class Look {
     return project;
   }
 
+  [[nodiscard]] Project java(const std::string& known_by, const char* program, const char* goal) const {
+    const std::string wrapper = program + std::string("w");
+    const std::string start = has(wrapper) ? "./" + wrapper : program;
+    Project out = simple("Java", known_by, program, {start + goal}, true);
+    out.verify = start + (known_by == "pom.xml" ? " -B --offline" : " --offline --no-daemon") + goal;
+    return out;
+  }
+
   [[nodiscard]] Project rust() const {
     const bool locked = has("Cargo.lock");
     Project out = simple("Rust", "Cargo.toml", "cargo", {"cargo test"},
                          locked ? says("Cargo.lock", "source = ") : says("Cargo.toml", "dependencies"));
-    if (locked || !out.network) return out;
-    out.registry = "crates";
-    out.setup = {"cargo fetch"};
-    out.verify = "cargo test --offline";
+    if (!locked && out.network) out.verify = "cargo test --offline";
     return out;
   }
 
@@ -209,26 +273,10 @@ class Look {
                          : out.manager == "yarn" ? "yarn install --frozen-lockfile"
                                                  : out.manager + " install --frozen-lockfile");
     }
-    if (out.manager == "bun" || (out.manager == "npm" && !has("package-lock.json"))) out.setup = out.test;
-    out.registry = "npm";
     out.test_name = out.verify = out.manager == "bun" ? "bun run test" : out.manager + " test";
     out.test.push_back(out.test_name);
     out.passes_empty = true;
     return out;
-  }
-
-  // The name of a list in that table of pyproject.toml which holds what the tests need; empty: there is none.
-  [[nodiscard]] std::string test_list(const std::string& table) const {
-    const std::string all = "\n" + text("pyproject.toml");
-    const std::size_t begin = all.find("\n[" + table + "]");
-    if (begin == std::string::npos) return {};
-    const std::string lists = all.substr(begin, all.find("\n[", begin + 1) - begin);
-    for (const std::string name : {"test", "tests", "testing", "dev"}) {
-      if (lists.find("\n" + name + " ") != std::string::npos ||
-          lists.find("\n" + name + "=") != std::string::npos)
-        return name;
-    }
-    return {};
   }
 
   // Whether `unittest discover`, begun in `top`, runs this file's tests. What it does not find, it passes.
@@ -255,30 +303,28 @@ class Look {
     out.language = "Python";
     out.known_by = known_by.empty() ? "test_*.py" : known_by;
     out.programs = {"python3"};
-    if (!any_file("test_", ".py") && !any_file("", "_test.py")) return out;
-    const std::string unittest = unittest_command();
-    bool pytest = unittest.empty() || has("conftest.py") || has("pytest.ini") || has("tests/conftest.py");
-    for (const char* name : {"pyproject.toml", "setup.cfg", "tox.ini"})
-      pytest = pytest || says(name, "pytest");
-    for (const char* name : kRequirementFiles) pytest = pytest || says(name, "pytest");
+    const std::string single = any_file("test_", ".py") ? "" : first({"test.py", "tests.py"});
+    if (!any_file("test_", ".py") && !any_file("", "_test.py") && single.empty()) return out;
+    const std::string unittest = single.empty()           ? unittest_command()
+                                 : discovered(single, "") ? "-m unittest discover"
+                                                          : "";
+    const environments::PythonPackages packages = environments::python_packages(
+        {[this](const std::string& name) { return has(name); },
+         [this](const std::string& name) { return has(name) ? text(name) : ""; }});
+    const bool pytest = unittest.empty() || packages.names_pytest;
     out.passes_empty = !pytest;
-    const std::string runner = pytest ? "pytest" : "python " + unittest;
-    const std::string extra = test_list("project.optional-dependencies");
-    const std::string group = test_list("dependency-groups");
+    const std::string runner =
+        pytest ? "pytest" + (single.empty() ? "" : " " + single) : "python " + unittest;
     out.registry = "pypi";
     out.manager = has("uv.lock") ? "uv" : has("poetry.lock") ? "poetry" : "pip";
     if (out.manager == "pip") {
-      with_pip(out, pytest, extra, group);
-      out.test_name = out.verify = pytest ? "python3 -m pytest" : "python3 " + unittest;
+      with_pip(out, pytest, packages);
+      out.test_name = out.verify = pytest ? "python3 -m " + runner : "python3 " + unittest;
     } else if (out.manager == "uv") {
-      const std::string more = (extra.empty() ? "" : " --extra " + extra) +
-                               (group.empty() || group == "dev" ? "" : " --group " + group);
-      if (!more.empty()) out.setup = {"uv sync --frozen" + more};
-      out.test_name = "uv run" + more + " " + runner;
+      out.test_name = "uv run" + packages.uv_options() + " " + runner;
       out.verify = "uv run --no-sync " + runner;  // it would build the project again, from the network
     } else {
-      out.test = {"poetry install --quiet" + (extra.empty() ? "" : " --extras " + extra)};
-      if (!extra.empty()) out.setup = {"POETRY_VIRTUALENVS_IN_PROJECT=1 " + out.test[0]};
+      out.test = {"poetry install --quiet" + packages.poetry_options()};
       out.test_name = out.verify = "poetry run " + runner;
     }
     if (out.manager != "pip") out.programs = {out.manager};
@@ -288,21 +334,15 @@ class Look {
   }
 
   // The lines that install what the tests import, if anything.
-  void with_pip(Project& out, bool pytest, const std::string& extra, const std::string& group) const {
-    std::string packages = pytest ? " pytest" : "";
-    for (const char* name : kRequirementFiles) {
-      if (has(name)) packages += std::string(" -r ") + name;
-    }
-    if (!group.empty()) packages += " --group " + group;
-    // Editable, so that the tests import the work and no copy of it.
-    if (has("setup.py") || says("pyproject.toml", "[build-system]") ||
-        says("pyproject.toml", "\ndependencies") || !extra.empty())
-      packages += extra.empty() ? " -e ." : " -e '.[" + extra + "]'";
-    if (packages.empty()) return;
+  void with_pip(Project& out, bool pytest, const environments::PythonPackages& packages) const {
+    std::string declared = has("requirements.txt") ? " -r requirements.txt" : "";
+    for (const std::string& list : packages.pip_lists()) declared += list;
+    declared += packages.pip_project();
+    if (declared.empty() && !pytest) return;
     out.test = {"python3 -m venv .venv", ". .venv/bin/activate"};
-    if (!group.empty()) out.test.emplace_back("pip install --quiet --upgrade pip");  // --group is of 25.1
-    out.test.push_back("pip install --quiet" + packages);
-    out.setup = out.test;
+    if (!packages.groups.empty()) out.test.emplace_back("pip install --quiet 'pip>=25.1'");  // for --group
+    out.test.push_back(std::string("pip install --quiet") + (pytest ? " pytest" : "") + declared);
+    if (declared.empty()) out.setup = out.test;  // a worker installs what is declared
   }
 
   const std::string folder_;
@@ -310,6 +350,6 @@ class Look {
 
 }  // namespace
 
-Project look_at_project(const std::string& folder) { return Look(folder).look(); }
+Project look_at_project(const std::string& folder) { return Look(folder).look(true); }
 
 }  // namespace ez::cli

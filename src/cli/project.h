@@ -19,7 +19,7 @@ struct Project {
   std::vector<std::string> programs;  // that the tests need, the one that starts them first: "cargo"
   // The same tests as a check, which has no network.
   std::string verify;
-  std::vector<std::string> setup;  // lines that install what it needs; empty: lock files say it, or nothing
+  std::vector<std::string> setup;  // lines that install what it needs; empty: a worker finds that itself
   std::string registry;            // the ecosystems that they ask: "npm"
 };
 

@@ -17,17 +17,6 @@ constexpr std::size_t kEndLines = 15;
 constexpr std::size_t kLineWidth = 300;
 constexpr int kDeepestChild = 8;
 
-// Without the colours that LogFilter lets through.
-std::string without_colors(const std::string& text) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t escape = std::min(text.find('\x1b', at), text.size());
-    out.append(text, at, escape - at);
-    at = escape == text.size() ? escape : std::min(text.find('m', escape), text.size() - 1) + 1;
-  }
-  return out;
-}
-
 bool any_stands(Api& api, const Value& run, int depth) {
   const std::string state(run.string_or("state", ""));
   const Value* counts = run.find("counts");
@@ -54,6 +43,16 @@ bool any_stands(Api& api, const Value& run, int depth) {
 }
 
 }  // namespace
+
+std::string without_colors(const std::string& text) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t escape = std::min(text.find('\x1b', at), text.size());
+    out.append(text, at, escape - at);
+    at = escape == text.size() ? escape : std::min(text.find('m', escape), text.size() - 1) + 1;
+  }
+  return out;
+}
 
 std::string end_of_log_text(Api& api, const std::string& run, const std::string& task, std::int64_t attempt) {
   if (attempt <= 0) return {};

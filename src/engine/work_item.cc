@@ -13,6 +13,7 @@
 #include "engine/check_items.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/environment.h"
 #include "protocol/session.h"
 
 namespace ez::engine {
@@ -211,7 +212,9 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   for (const orchestration::SecretNeed& need : definition.secrets)
     item.secrets.push_back({need.name, need.variable, need.as_file});
-  if (models != nullptr && !item.secrets.empty()) item.secrets_key = models->key;
+  const bool has_secrets =
+      !item.secrets.empty() || !orchestration::setup_secrets_of(definition.environment.get()).empty();
+  if (models != nullptr && has_secrets) item.secrets_key = models->key;
   set_agent(item, task.get().named_agent.empty() ? definition.agent : core::agent_need(run, task));
   item.output_schema = definition.output_schema;
   if (auto rules = orchestration::rules_in_force(definition)) {

@@ -13,21 +13,27 @@ namespace {
 struct Word {
   std::string_view member;
   std::string_view why;
+  bool in_image = false;  // an image that is given stands in for it
 };
 
 constexpr std::array<Word, 6> kRefused{{
     {"build",
      "it builds an image, which needs a container engine; build it once, push it or `docker save` it, and "
-     "name it as `image`"},
+     "name it as `image`",
+     true},
     {"dockerFile",
      "it builds an image, which needs a container engine; build it once, push it or `docker save` it, "
-     "and name it as `image`"},
+     "and name it as `image`",
+     true},
     {"dockerComposeFile",
-     "it starts several containers; name an `image`, and databases as `services` of the environment"},
+     "it starts several containers; name an `image`, and databases as `services` of the environment", true},
     {"initializeCommand",
      "it runs on the machine itself, outside of everything; do by hand what it does, or put it "
      "into the setup"},
-    {"features", "they are installed by scripts that need root; use an image that has them already"},
+    {"features",
+     "they are installed by scripts that need root; name an image that has them already as `image` of the "
+     "environment",
+     true},
     {"privileged", "no attempt has rights over the machine"},
 }};
 
@@ -125,7 +131,8 @@ std::string substituted(
 
 class Reader {
  public:
-  Reader(const Value& file, std::string_view repository) : file_(file), repository_(repository) {}
+  Reader(const Value& file, std::string_view repository, bool image_given)
+      : file_(file), repository_(repository), image_given_(image_given) {}
 
   Result<DevContainer> read() {
     for (const Word& one : kRefused) {
@@ -133,8 +140,10 @@ class Reader {
       const bool empty = found == nullptr || found->is_null() ||
                          (found->is_map() && found->as_map().empty()) ||
                          (found->is_bool() && !found->as_bool());
-      if (!empty)
+      if (empty) continue;
+      if (!one.in_image || !image_given_)
         return wrong("`" + std::string(one.member) + "` cannot be honoured: " + std::string(one.why));
+      note(one.member, "has no effect: the environment's `image` is used in its place");
     }
     EZ_ASSIGN(out_.folder, text("workspaceFolder"));
     out_.folder = local(out_.folder);
@@ -142,7 +151,8 @@ class Reader {
       return wrong("`workspaceFolder` has to begin with /");
     EZ_ASSIGN(out_.image, text("image"));
     out_.image = local(out_.image);
-    if (out_.image.empty()) note("image", "is not there; the machine's own programs are used");
+    if (out_.image.empty() && !image_given_)
+      note("image", "is not there; the machine's own programs are used");
     EZ_TRY(read_variables("containerEnv"));
     EZ_TRY(read_variables("remoteEnv"));
     for (const char* member : {"onCreateCommand", "updateContentCommand", "postCreateCommand"})
@@ -237,6 +247,7 @@ class Reader {
 
   const Value& file_;
   const std::string_view repository_;
+  const bool image_given_;
   DevContainer out_;
 };
 
@@ -260,12 +271,12 @@ Variables DevContainer::environment(const Variables& of_image) const {
   return out;
 }
 
-Result<DevContainer> read_devcontainer(std::string_view text, std::string_view repository) {
+Result<DevContainer> read_devcontainer(std::string_view text, std::string_view repository, bool image_given) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   const auto file = parse_json(plain_json(text));
   if (!file.ok()) return file.error().in("devcontainer.json");
   if (!file->is_map()) return wrong("it has to be a map");
-  return Reader(*file, repository).read();
+  return Reader(*file, repository, image_given).read();
 }
 
 }  // namespace ez::environments

@@ -25,7 +25,9 @@ struct DevContainer {
 };
 
 // `text`: JSON with comments. `repository`: the name of the repository's folder, which the file may use.
+// `image_given`: an image is named beside the file, and is taken to hold what the file would build.
 // JSON_INVALID, with the place; INVALID_ARGUMENT: what cannot be honoured.
-[[nodiscard]] Result<DevContainer> read_devcontainer(std::string_view text, std::string_view repository);
+[[nodiscard]] Result<DevContainer> read_devcontainer(std::string_view text, std::string_view repository,
+                                                     bool image_given = false);
 
 }  // namespace ez::environments

@@ -24,8 +24,9 @@ struct Search {
   enum Kind { kBriefing, kSolutions, kLessons };
   Kind kind = kBriefing;
   std::string name_space{}, repository{}, text{};
-  std::string vector{};  // of the text, by the graph's model; may be empty
-  std::string run{};     // whose solutions and refusals are left out
+  std::string vector{};             // of the text, by the graph's model; may be empty
+  std::string run{};                // whose solutions and refusals are left out
+  std::vector<std::string> same{};  // other names of the repository, whose lessons count too
 };
 
 // Who changes something, and when.
@@ -60,6 +61,8 @@ class Graph {
   [[nodiscard]] Result<bool> renew_vectors(const Embed& embed);
 
   [[nodiscard]] Result<Findings> find(const Search& search);
+  // The names under which a namespace has lessons.
+  [[nodiscard]] std::vector<std::string> repositories_with_lessons(const std::string& name_space);
 
   // A lesson or a task. KNOWLEDGE_NOT_FOUND, here and below.
   [[nodiscard]] Result<Node> item(const std::string& name_space, const std::string& id);

@@ -29,18 +29,49 @@ std::vector<std::string> ids_of_hits(const std::vector<Hit>& hits) {
   return ids;
 }
 
+// The best of each list first, and no text twice.
+std::vector<Node> lessons_in_turn(const std::vector<std::vector<Node>>& lists) {
+  std::vector<Node> lessons;
+  std::set<std::string> texts;
+  for (std::size_t rank = 0; rank < kFoundLessons; ++rank) {
+    for (const std::vector<Node>& list : lists) {
+      if (rank < list.size() && lessons.size() < kFoundLessons &&
+          texts.insert(list[rank].text("text")).second)
+        lessons.push_back(list[rank]);
+    }
+  }
+  return lessons;
+}
+
 }  // namespace
+
+std::vector<std::string> Graph::repositories_with_lessons(const std::string& name_space) {
+  std::vector<std::string> names;
+  const std::shared_lock memory(memory_);
+  for (const auto& [key, indexes] : indexes_) {
+    if (key.first == name_space && indexes.lessons.size() > 0) names.push_back(key.second);
+  }
+  return names;
+}
 
 Result<Findings> Graph::find(const Search& search) {
   const Terms terms = terms_of(search.text);
   Findings findings;
   std::shared_lock memory(memory_);
   EZ_TRY(check_loaded());
+  if (search.kind != Search::kSolutions) {
+    std::vector<std::string> names = search.same;
+    names.insert(names.begin(), search.repository);
+    std::vector<std::vector<Node>> lists;
+    for (const std::string& name : names) {
+      if (const auto known = indexes_.find({search.name_space, name}); known != indexes_.end())
+        lists.push_back(known->second.lessons.best(terms, kFoundLessons, search.kind == Search::kLessons));
+    }
+    findings.lessons = lessons_in_turn(lists);
+  }
   const auto place = indexes_.find({search.name_space, search.repository});
   if (place == indexes_.end()) return findings;
   const Indexes& indexes = place->second;
-  if (search.kind != Search::kSolutions)
-    findings.lessons = indexes.lessons.best(terms, kFoundLessons, search.kind == Search::kLessons);
   if (search.kind == Search::kLessons || search.repository.empty()) return findings;
 
   std::map<std::string, double> sums;

@@ -3,6 +3,7 @@
 #include "base/future.h"
 #include "engine/engine.h"
 #include "knowledge/run_facts.h"
+#include "knowledge/same_repository.h"
 #include "knowledge/store/neo4j_store.h"
 #include "knowledge/store/shared_edits.h"
 #include "knowledge/store/sqlite_store.h"
@@ -105,6 +106,7 @@ Result<Briefing> Service::tell(Fence fence, Search::Kind kind, const std::string
                 text.empty() ? task.text : clean_text(without_secrets(text), kMaxTaskTextBytes),
                 "",
                 task.run};
+  search.same = same_repositories(task.repository, graph_.repositories_with_lessons(task.name_space));
   const std::int64_t now_us = system_clock().monotonic_us();
   if (!config_.embedding_model.empty() && kind != Search::kLessons && now_us >= model_rests_until_us_) {
     const auto vectors = embedder_.embed(task.name_space, {search.text}, kPatienceOfAttempt);

@@ -1,8 +1,9 @@
-"""Five small projects with public packages: a setup, then an agent and its check without a network.
+"""Small projects with public packages: a setup, then an agent and its check without a network.
 
 They need the registries, so they run only with EZ_PUBLIC_PACKAGES=1 (scripts/soak).
 """
 import os
+import shutil
 import subprocess
 import unittest
 
@@ -53,7 +54,15 @@ class LanguagesTest(EnvironmentCase):
 
     def test_java(self) -> None:
         test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
-        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", setups=2, protect="none")
+        self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", protect="none")
+
+    @unittest.skipUnless(shutil.which("gradle"), "Gradle is not installed")
+    def test_gradle(self) -> None:
+        test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
+        build = "plugins { id 'java' }\nrepositories { mavenCentral() }\ndependencies { testImplementation 'junit:junit:4.13.2' }\n"
+        tools = os.path.dirname(os.path.dirname(os.path.realpath(shutil.which("gradle"))))
+        self.mended({"src/test/java/AppTest.java": test, "build.gradle": build}, "gradle --offline --no-daemon test", "true",
+                    "--show", tools, protect="none")
 
     def test_cpp(self) -> None:
         address = subprocess.check_output(["apt-get", "download", "--print-uris", "rapidjson-dev"], text=True).split("'")[1]

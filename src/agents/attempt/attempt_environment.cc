@@ -5,6 +5,7 @@
 #include "agents/attempt/services.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/sandbox/sandbox_network.h"
+#include "agents/secrets/attempt_secrets.h"
 #include "agents/secrets/tree_secrets.h"
 #include "environments/key.h"
 
@@ -24,6 +25,7 @@ bool Attempt::environment_is_certain() const { return !plan_ || plan_->fit == En
 Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& request, EnvironmentNeed& need) {
   plan_.reset();
   if (ports_.environments == nullptr) return std::optional<WorkspaceGround>();
+  need.secrets = ports_.secrets != nullptr ? ports_.secrets->source() : ports_.secret_source;
   EZ_ASSIGN(std::optional<Environments::Prepared> prepared,
             ports_.environments->of(item_, request, log_, cancel_, &need));
   if (!prepared) return std::optional<WorkspaceGround>();

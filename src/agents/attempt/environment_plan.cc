@@ -9,6 +9,7 @@
 #include "agents/sandbox/tool_versions.h"
 #include "agents/workspace/git_diff.h"
 #include "agents/workspace/repository_path.h"
+#include "agents/workspace/workspace_parts.h"
 #include "environments/devcontainer.h"
 #include "environments/guess.h"
 #include "environments/key.h"
@@ -18,6 +19,7 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxListingBytes = 64 * 1024 * 1024;
+constexpr std::size_t kMaxListedFolders = 500;  // of one level, in which projects are looked for
 
 // One registry that does not answer must not hold a task for long that has not asked for it.
 const std::vector<std::pair<std::string, std::string>>& impatient() {
@@ -32,6 +34,7 @@ struct TreeEntry {
   std::string path;
   std::string id;
   bool is_file = false;
+  bool is_folder = false;
 };
 
 // "100644 blob <id>\t<path>", each ended by NUL.
@@ -42,7 +45,7 @@ std::vector<TreeEntry> tree_entries(const std::string& listing) {
     const std::size_t blank = line.rfind(' ', tab);
     if (tab == std::string::npos || blank == std::string::npos) continue;
     out.push_back({line.substr(tab + 1), line.substr(blank + 1, tab - blank - 1),
-                   line.find(" blob ") < tab && !line.starts_with("120000")});
+                   line.find(" blob ") < tab && !line.starts_with("120000"), line.starts_with("040000")});
   }
   return out;
 }
@@ -58,6 +61,32 @@ Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& comm
   call.max_output_bytes = kMaxListingBytes;
   EZ_ASSIGN(const std::string listing, git.text(call));
   return tree_entries(listing);
+}
+
+// The files of `top`, and of its folders down to the depth at which projects are looked for.
+Result<std::vector<std::string>> files_near_top(const Git& git, const std::string& commit,
+                                                std::vector<TreeEntry> top, int depth) {
+  std::vector<std::string> files;
+  for (std::vector<TreeEntry> level = std::move(top);; --depth) {
+    GitCall call;
+    call.arguments = {"--literal-pathspecs", "ls-tree", "-z", "--full-tree", commit, "--"};
+    call.max_output_bytes = kMaxListingBytes;
+    std::size_t folders = 0;
+    for (const TreeEntry& entry : level) {
+      if (entry.is_file) files.push_back(entry.path);
+      if (entry.is_folder && entry.path[0] != '.' && ++folders <= kMaxListedFolders)
+        call.arguments.push_back(entry.path + "/");
+    }
+    if (depth == 0 || folders == 0) return files;
+    EZ_ASSIGN(const std::string listing, git.text(call));
+    level = tree_entries(listing);
+  }
+}
+
+std::string commands_of(const protocol::WorkItem& item) {
+  std::string text = item.run_command + "\n" + item.verify + "\n" + item.merge.verify;
+  for (const auto& variable : item.env) text += "\n" + variable.second;
+  return text;
 }
 
 std::string search_path_in(const environments::Variables& variables) {
@@ -86,7 +115,7 @@ class EnvironmentPlanner {
     if (declared.wish.none) return std::optional<EnvironmentPlan>();
     EZ_TRY(keep_trusted(declared.wish));
     EZ_TRY(take(std::move(declared)));
-    fill_in_guess();
+    EZ_TRY(fill_in_guess());
     if (plan_.asked_by.empty()) return std::optional<EnvironmentPlan>();
     EZ_TRY(make_key());
     return std::optional(std::move(plan_));
@@ -126,7 +155,8 @@ class EnvironmentPlanner {
     if (!json)
       return Error(Code::RequestInvalid,
                    "environment.devcontainer: the repository has no " + out.wish.devcontainer);
-    auto container = environments::read_devcontainer(*json, repository().filename().string());
+    auto container =
+        environments::read_devcontainer(*json, repository().filename().string(), !out.wish.image.empty());
     if (!container.ok()) return Error(Code::RequestInvalid, container.error().message());
     out.container = std::move(*container);
     if (out.wish.image.empty()) out.wish.image = out.container.image;
@@ -198,21 +228,30 @@ class EnvironmentPlanner {
     return {};
   }
 
-  void fill_in_guess() {
+  Status fill_in_guess() {
     orchestration::Environment& wish = plan_.wish;
-    std::vector<std::string> names;
-    for (const TreeEntry& entry : top_) {
-      if (entry.is_file) names.push_back(entry.path);
-    }
+    // A setup that is written down takes only its key and its network from the lock files at the top.
+    const bool written = !wish.setup.empty();
     const std::string files = plan_.image ? plan_.image->files() : "";
     const std::string path = search_path_in(wish.env);
-    const environments::Guess guess = environments::guess(names, [&](std::string_view program) {
+    environments::GuessSources sources;
+    EZ_ASSIGN(sources.files,
+              files_near_top(from_.git, from_.commit, top_, written ? 0 : environments::kGuessDepth));
+    sources.text = [&](const std::string& name) {
+      if (written) return std::string();
+      const auto text = file_at(from_.commit, name);
+      return text.ok() ? text->value_or("") : std::string();
+    };
+    sources.has_program = [&](std::string_view program) {
       // A setup that is written down may well install the program first.
-      return !wish.setup.empty() || plan_.tools->programs.contains(std::string(program)) ||
+      return written || plan_.tools->programs.contains(std::string(program)) ||
              !find_program_in({files, files}, program, path).empty();
-    });
+    };
+    sources.commands = commands_of(from_.item);
+    sources.failure_stops = !plan_.asked_by.empty();
+    const environments::Guess guess = environments::guess(sources);
     if (wish.setup.empty() && guess.setup.empty()) {
-      for (const std::string& note : guess.notes) from_.log.note("environment: " + note);
+      for (const std::string& note : guess.notes) from_.log.note("environment: " + line_safe(note));
     }
     if (plan_.asked_by.empty() && !guess.setup.empty()) {
       plan_.guessed = true;
@@ -224,11 +263,17 @@ class EnvironmentPlanner {
     }
     if (wish.setup.empty()) {
       wish.setup = guess.setup;
+      plan_.title = guess.title;
+      plan_.offline = guess.offline;
+      if (!guess.setup.empty()) {
+        for (const std::string& note : guess.notes) plan_.notes.push_back(line_safe(note));
+      }
       plan_.build = guess.build;
       plan_.build_leaves_programs = guess.build_leaves_programs;
     }
     if (wish.key.empty()) wish.key = guess.key;
     if (wish.network.empty()) wish.network = guess.network;
+    return {};
   }
 
   Status make_key() {
@@ -240,6 +285,10 @@ class EnvironmentPlanner {
     parts.variables = wish.env;
     for (const orchestration::Service& service : wish.services)
       parts.services += service.name + "\n" + service.run + "\n" + service.setup + "\n";
+    // What a secret has fetched is not for workflows without it, or for other namespaces.
+    const std::string& name_space = from_.item.namespace_name;
+    for (const orchestration::SetupSecret& secret : wish.secrets)
+      parts.services += "secret " + (name_space.empty() ? "default" : name_space) + "/" + secret.name + "\n";
     std::vector<TreeEntry> files;
     std::copy_if(top_.begin(), top_.end(), std::back_inserter(files), [&](const TreeEntry& entry) {
       return entry.is_file && std::count(wish.key.begin(), wish.key.end(), entry.path) > 0;

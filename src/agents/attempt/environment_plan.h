@@ -1,5 +1,5 @@
 // What an attempt's environment is to be: what its task says, or else the repository's own file, or else its
-// lock files. Read from a commit, never from a working tree.
+// lock files and manifests. Read from a commit, never from a working tree.
 //
 // Threads: any.
 #pragma once
@@ -27,11 +27,13 @@ struct EnvironmentPlan {
   std::string start;                      // a script for the beginning of each attempt; empty: none
   std::string build;                      // as in environments::Guess, like the next
   bool build_leaves_programs = false;
-  std::string key;                  // that all its variants share
-  std::vector<std::string> files;   // of the repository, that decide the key
-  std::vector<std::string> cached;  // the paths that `key` names with "!"
-  std::string asked_by;             // for the log
-  std::vector<std::string> notes;   // likewise, when it is made
+  std::string title;                                         // of a setup that was guessed, for people
+  std::vector<std::pair<std::string, std::string>> offline;  // as in environments::Guess
+  std::string key;                                           // that all its variants share
+  std::vector<std::string> files;                            // of the repository, that decide the key
+  std::vector<std::string> cached;                           // the paths that `key` names with "!"
+  std::string asked_by;                                      // for the log
+  std::vector<std::string> notes;                            // likewise, when it is made
   bool guessed = false;
   EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
 

@@ -3,11 +3,14 @@
 #include <algorithm>
 
 #include "agents/attempt/services.h"
+#include "agents/attempt/setup_secrets.h"
 #include "agents/attempt/setup_watch.h"
 #include "agents/attempt/shared_network.h"
 #include "agents/attempt/steps.h"
 #include "agents/sandbox/files.h"
 #include "agents/sandbox/sandbox_image.h"
+#include "agents/secrets/secret_forms.h"
+#include "agents/workspace/secret_mark.h"
 #include "agents/workspace/workspace_parts.h"
 #include "environments/copy.h"
 #include "environments/key.h"
@@ -32,6 +35,25 @@ std::string first_lines(std::string_view text) {
   return out.substr(0, 200);
 }
 
+std::string title_of(const EnvironmentPlan& plan) {
+  return first_lines(plan.title.empty() ? plan.wish.setup : plan.title);
+}
+
+// Install scripts set up hooks: they call `git config` and write into the hooks folder. They get a scratch
+// folder for both, in which the read-only parts of the repository are mounted.
+Status give_scratch_git(const std::string& scratch, SandboxSpec& spec) {
+  const auto config =
+      std::ranges::find_if(spec.files, [](const auto& file) { return file.first == "/git/config"; });
+  if (config == spec.files.end()) return {};
+  if (scratch.empty()) return Error(Code::IoFailed, "no temporary folder for the setup");
+  EZ_TRY(write_file(scratch + "/config", replace_all(config->second, "\thooksPath = /dev/null\n", "")));
+  EZ_TRY(make_folders(scratch + "/hooks"));
+  spec.files.erase(config);
+  spec.mounts.insert(spec.mounts.begin(), {scratch, "/git", true});
+  spec.measured.push_back(scratch);
+  return {};
+}
+
 std::string seconds(Steady::duration took) {
   const auto ms = std::chrono::duration_cast<milliseconds>(took).count();
   return std::to_string(ms / 1000) + "." + std::to_string(ms % 1000 / 100) + " s";
@@ -39,7 +61,10 @@ std::string seconds(Steady::duration took) {
 
 // ENVIRONMENT_FAILED with the end of what it printed; TASK_CANCELLED; SANDBOX_UNAVAILABLE.
 Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& script, LogSpool& log,
-                 const Cancellation& cancel) {
+                 const Cancellation& cancel, const AttemptSecrets* secrets = nullptr) {
+  const TemporaryFolder scratch("setup-git");
+  EZ_TRY(give_scratch_git(scratch.path(), spec));
+  if (secrets != nullptr) secrets->show_in(spec);
   spec.argv = {shell_of(spec.image), "-e", "/ez/setup.sh"};
   spec.files.emplace_back("/ez/setup.sh", script + "\n");
   std::string tail;
@@ -48,7 +73,8 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
     tail.append(bytes);
     if (tail.size() > 2 * kMaxSetupText) tail.erase(0, tail.size() - kMaxSetupText);
   };
-  EZ_ASSIGN(const SandboxOutcome ran, sandbox.run(spec, sink, &cancel));
+  EZ_ASSIGN(const SandboxOutcome ran, secrets != nullptr ? secrets->run(sandbox, spec, sink, cancel)
+                                                         : sandbox.run(spec, sink, &cancel));
   const std::optional<Error>& stopped = ran.process.stopped;
   if (stopped && stopped->code() == Code::TaskCancelled) return *stopped;
   if (ran.process.succeeded()) return {};
@@ -149,7 +175,7 @@ Result<WorkspaceGround> Environments::find_or_make(Search& search) {
   const std::vector<std::string> keys = store_.keys_ending(ending);
   if (std::optional<WorkspaceGround> found = find_variant(search, keys)) return std::move(*found);
   environments::EnvironmentStore::Request wanted;
-  wanted.title = search.item.workspace.repository + ": " + first_lines(plan.wish.setup);
+  wanted.title = search.item.workspace.repository + ": " + title_of(plan);
   wanted.source = search.commit;
   wanted.make = [&](const std::string& folder) { return prepare(search, folder); };
   wanted.tell = [&](std::string_view line) { search.log.note(line); };
@@ -207,7 +233,9 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
     log.note("environment " + held->key() + (held->is_new() ? "" : ", prepared earlier") + ", as " +
              plan->asked_by + " asks");
     request.commit = commit;  // the run's branch may have moved on to other lock files meanwhile
-    plan->image.reset();      // the environment has its own copy
+    if (!item.sandbox.network && item.sandbox.hosts.empty())
+      plan->wish.env.insert(plan->wish.env.begin(), plan->offline.begin(), plan->offline.end());
+    plan->image.reset();  // the environment has its own copy
     return std::optional(Prepared{std::move(*held), std::move(*plan)});
   }
   if (!plan->guessed || held.error().code() == Code::TaskCancelled) return held.error();
@@ -227,8 +255,10 @@ Status Environments::prepare(const Search& search, const std::string& folder) {
   if (!search.why.path.empty())
     log.note(line_safe(search.why.path) + " has changed, on which an earlier setup " +
              (search.why.fit == EnvironmentFit::kStale ? "depends" : "may depend"));
-  log.note("preparing an environment, once for all tasks that need it: " + first_lines(plan.wish.setup));
+  log.note("preparing an environment, once for all tasks that need it: " + title_of(plan));
   for (const std::string& note : plan.notes) log.note(note);
+  SetupSecrets secrets;
+  EZ_TRY(secrets.load(search.need.secrets, item, plan, log, search.cancel));
   const std::string image = plan.image ? folder + "/image" : "";
   if (plan.image) {
     EZ_TRY(make_folders(image));
@@ -254,7 +284,10 @@ Status Environments::prepare(const Search& search, const std::string& folder) {
     watch.apply(spec);
     return spec;
   };
-  const Status ran = run_scripts(search, make_spec, watch);
+  std::vector<std::string> written = {place.tree(), place.root() + "/home"};
+  if (plan.image) written.push_back(image);
+  Status ran = secrets.get() == nullptr ? Status() : write_file(secret_mark(place), "");
+  if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written);
   SetupInputs inputs = watch.finish(log);
   const auto notes = [&]() -> Result<std::vector<std::string>> {
     if (ran.ok()) return workspaces_.become_ground(std::move(place), folder);
@@ -279,7 +312,8 @@ Status Environments::prepare(const Search& search, const std::string& folder) {
 // The setup; then the services are started for the first time, filled, and ended so that what they keep is
 // whole.
 Status Environments::run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
-                                 SetupWatch& watch) const {
+                                 SetupWatch& watch, const SetupSecrets& secrets,
+                                 const std::vector<std::string>& written) const {
   const EnvironmentPlan& plan = search.plan;
   LogSpool& log = search.log;
   const Cancellation& cancel = search.cancel;
@@ -296,11 +330,12 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
     if (script.empty()) return Status();
     SandboxSpec spec = in_place();
     spec.as_root = plan.wish.setup_as_root;
-    return run_setup(sandbox_, std::move(spec), script, log, cancel);
+    return run_setup(sandbox_, std::move(spec), script, log, cancel, secrets.get());
   };
   EZ_TRY(run(plan.wish.setup));
   watch.set_paused(true);
   EZ_TRY(run(plan.build));
+  EZ_TRY(secrets.cut_from(written, log));
   watch.set_paused(false);
   Services services(sandbox_, in_place, kServiceEnd);
   EZ_TRY(services.start(plan.wish.services, cancel));

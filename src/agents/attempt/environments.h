@@ -3,8 +3,8 @@
 // from another commit serves as long as nothing differs that its setup read (setup_inputs.h).
 //
 // Setup runs files of the repository, so it runs in a sandbox, without anything that the agent's phase has:
-// no variables of the task, no keys. What was only guessed from lock files never stops a task: when it cannot
-// be prepared, the work goes on without it and the log says why.
+// no variables of the task, no keys, and only its own secrets. What was only guessed from lock files never
+// stops a task: when it cannot be prepared, the work goes on without it and the log says why.
 //
 // Threads: any number at once.
 #pragma once
@@ -35,11 +35,14 @@ inline constexpr std::uint64_t kEnvironmentBudget = 20ULL << 30;  // of all envi
 inline constexpr std::size_t kMaxSetupText = 1'600;               // of what a failed setup printed, its end
 inline constexpr std::size_t kMaxVariants = 8;  // of one key that are kept, besides those in use
 
+class SecretPort;
+class SetupSecrets;
 class SetupWatch;
 
 struct EnvironmentNeed {
   bool certain = false;            // one whose fit is uncertain does not serve
   std::string preferred;           // the key of one that is taken if it serves
+  SecretPort* secrets = nullptr;   // where a setup gets its own; null: there is no lease
   std::string failure;             // set by of(): why a setup that was guessed gave no environment
   bool tree_breaks_setup = false;  // set by of(): the same setup has worked on another tree, and fails here
 };
@@ -80,7 +83,8 @@ class Environments {
   [[nodiscard]] Result<WorkspaceGround> find_or_make(Search& search);
   [[nodiscard]] Status prepare(const Search& search, const std::string& folder);
   [[nodiscard]] Status run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
-                                   SetupWatch& watch) const;
+                                   SetupWatch& watch, const SetupSecrets& secrets,
+                                   const std::vector<std::string>& written) const;
   // The error of a guessed setup that failed lately on the same inputs.
   [[nodiscard]] Status earlier_failure(const Search& search);
 

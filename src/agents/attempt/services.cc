@@ -1,9 +1,11 @@
 #include "agents/attempt/services.h"
 
+#include <algorithm>
 #include <atomic>
 #include <mutex>
 #include <thread>
 
+#include "agents/sandbox/process_tree.h"
 #include "agents/sandbox/sandbox_image.h"
 #include "agents/secrets/attempt_secrets.h"
 
@@ -83,6 +85,13 @@ Status Services::wait_for(const orchestration::Service& service, Running& runnin
   const auto until = Steady::now() + kServicePatience;
   milliseconds pause = kFirstPause;
   while (running.process == 0 && !running.ended) std::this_thread::sleep_for(milliseconds(1));
+  // A sandbox whose command has not started yet would miss the signal that stops it.
+  const auto has_command = [&] {
+    const int init = running.process;
+    return std::ranges::any_of(descendants(init, 2), [init](int process) { return process != init; });
+  };
+  while (!running.ended && !has_command() && Steady::now() < until)
+    std::this_thread::sleep_for(milliseconds(1));
   while (!service.ready.empty()) {
     SandboxSpec look = make_spec_();
     look.argv = {shell_of(look.image), "-ec", service.ready};

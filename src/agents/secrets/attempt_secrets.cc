@@ -91,6 +91,7 @@ protocol::TaskResult AttemptSecrets::around(const AttemptPorts& ports, const pro
                                             LogSpool& log, const Cancellation& cancel, const Work& work) {
   const bool sealed = ports.sealed_inputs != nullptr && ports.sealed_inputs->are_in(item);
   if (!needs_secrets(item) && !sealed) return work(ports, item);
+  source_ = ports.secret_source;
   protocol::WorkItem opened = item;
   if (const Status loaded = load(ports, opened, log, cancel); !loaded.ok()) {
     log.note(loaded.error().to_string());
@@ -120,14 +121,33 @@ Status AttemptSecrets::load(const AttemptPorts& ports, protocol::WorkItem& item,
     log.note("this runs without the task's secrets: only an attempt gets them");
   } else if (needs_secrets(item)) {
     EZ_ASSIGN(const Value fetched, fetch_patiently(*ports.secret_source, item, cancel));
-    for (const protocol::SecretNeed& need : item.secrets) {
-      const Value* fields = fetched.find(need.name);
-      if (fields == nullptr || !fields->is_map())
-        return Error(Code::SecretNotFound, "the server did not send the secret " + need.name);
-      for (const auto& field : fields->as_map())
-        add(need, field.first, values.emplace_back(fields->string_or(field.first, "")));
-    }
+    EZ_TRY(take(fetched, item.secrets, values));
   }
+  return make_mask(values, log);
+}
+
+Status AttemptSecrets::load_only(SecretPort& source, const protocol::WorkItem& item,
+                                 const std::vector<protocol::SecretNeed>& needs, LogSpool& log,
+                                 const Cancellation& cancel) {
+  EZ_ASSIGN(const Value fetched, fetch_patiently(source, item, cancel));
+  std::vector<std::string> values;
+  EZ_TRY(take(fetched, needs, values));
+  return make_mask(values, log);
+}
+
+Status AttemptSecrets::take(const Value& fetched, const std::vector<protocol::SecretNeed>& needs,
+                            std::vector<std::string>& values) {
+  for (const protocol::SecretNeed& need : needs) {
+    const Value* fields = fetched.find(need.name);
+    if (fields == nullptr || !fields->is_map())
+      return Error(Code::SecretNotFound, "the server did not send the secret " + need.name);
+    for (const auto& field : fields->as_map())
+      add(need, field.first, values.emplace_back(fields->string_or(field.first, "")));
+  }
+  return {};
+}
+
+Status AttemptSecrets::make_mask(const std::vector<std::string>& values, LogSpool& log) {
   std::size_t bytes = 0;
   for (const std::string& value : values) {
     bytes += value.size();

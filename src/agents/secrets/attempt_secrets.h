@@ -39,6 +39,12 @@ class AttemptSecrets {
   [[nodiscard]] protocol::TaskResult around(const AttemptPorts& ports, const protocol::WorkItem& item,
                                             LogSpool& log, const Cancellation& cancel, const Work& work);
 
+  // In place of around(), for commands that have these secrets and not those of the task.
+  [[nodiscard]] Status load_only(SecretPort& source, const protocol::WorkItem& item,
+                                 const std::vector<protocol::SecretNeed>& needs, LogSpool& log,
+                                 const Cancellation& cancel);
+
+  [[nodiscard]] SecretPort* source() const { return source_; }  // of around(); may be null
   [[nodiscard]] const SecretMask& mask() const { return *mask_; }
   void show_in(SandboxSpec& spec) const;
   // As Sandbox::run(), with secrets cut out before anybody shortens what the command printed.
@@ -48,9 +54,13 @@ class AttemptSecrets {
  private:
   [[nodiscard]] Status load(const AttemptPorts& ports, protocol::WorkItem& item, LogSpool& log,
                             const Cancellation& cancel);
+  [[nodiscard]] Status take(const Value& fetched, const std::vector<protocol::SecretNeed>& needs,
+                            std::vector<std::string>& values);
+  [[nodiscard]] Status make_mask(const std::vector<std::string>& values, LogSpool& log);
   void add(const protocol::SecretNeed& need, const std::string& field, const std::string& value);
   void cut_from(protocol::TaskResult& result) const;
 
+  SecretPort* source_ = nullptr;
   std::vector<std::pair<std::string, std::string>> variables_;
   std::vector<std::pair<std::string, std::string>> files_;
   std::unique_ptr<const SecretMask> mask_;

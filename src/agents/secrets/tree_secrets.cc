@@ -49,7 +49,8 @@ Result<std::vector<std::string>> paths_to_commit(const Workspace& workspace) {
   return paths;
 }
 
-// Whether there was one.
+}  // namespace
+
 Result<bool> cut_secrets_from_path(const std::string& tree, const std::string& path, const SecretMask& mask) {
   const auto failed = [&path] { return system_error(Code::IoFailed, Code::DiskFull, path, errno); };
   const UniqueFd folder = folder_holding(tree, path);
@@ -75,8 +76,6 @@ Result<bool> cut_secrets_from_path(const std::string& tree, const std::string& p
   if (!copy.valid()) return failed();
   return mask.scan(file.get(), copy.get());
 }
-
-}  // namespace
 
 Status keep_secrets_out(const Attempt& attempt) {
   const Workspace& workspace = attempt.workspace();

@@ -1,8 +1,8 @@
 // `secrets` of a task: names, never values.
 #include <algorithm>
-#include <cctype>
 
 #include "orchestration/file/decoder.h"
+#include "orchestration/file/environment.h"
 #include "orchestration/file/schema.h"
 #include "orchestration/file/text.h"
 
@@ -10,12 +10,6 @@ namespace ez::orchestration {
 namespace {
 
 constexpr std::size_t kMaxTaskSecrets = 32;
-
-// npm-token is NPM_TOKEN.
-std::string variable_of_secret(std::string name) {
-  for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return name;
-}
 
 SecretNeed read_secret(Decoder& decoder, NodeId node) {
   SecretNeed need;
@@ -48,8 +42,7 @@ void read_secrets(Decoder& decoder, const Fields& fields, Task& task) {
     if (!is_name(need.name)) {
       decoder.error(node, "a secret needs a name of small letters, digits, `-` and `_`",
                     "Write `secrets: [npm-token]`; `ez secrets set npm-token` gives it its value.");
-    } else if (!is_identifier(variable) || variable.starts_with("EZ_") || variable == "HOME" ||
-               variable == "PATH") {
+    } else if (!is_secret_variable(variable)) {
       decoder.error(node, "the variable of a secret cannot be " + in_quotes(variable), other);
     } else if (sets_variable(task, need.variable)) {
       decoder.error(node, "the task sets the variable " + in_quotes(variable) + " twice", other);

@@ -1,9 +1,11 @@
 #include "orchestration/file/environment.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "base/fields.h"
 #include "orchestration/file/source_tree.h"
+#include "orchestration/file/text.h"
 #include "orchestration/network_list.h"
 
 namespace ez::orchestration {
@@ -89,7 +91,47 @@ void read_image_fields(ez::Fields& fields, Environment& out) {
     fields.fail("setup_as", "needs an `image`: the machine's own programs are read-only");
 }
 
+Result<SetupSecret> parse_setup_secret(const Value& value) {
+  SetupSecret out;
+  if (value.is_map()) {
+    ez::Fields fields(value, "environment.secrets");
+    out.name = fields.line("name", kMaxPathBytes);
+    out.variable = fields.line("env", kMaxPathBytes);
+    out.as_file = fields.flag("file", false);
+    EZ_TRY(fields.done());
+  } else if (value.is_string()) {
+    out.name = value.as_string();
+  }
+  if (!is_name(out.name)) {
+    return Error(Code::RequestInvalid,
+                 "environment.secrets: a secret needs a name of small letters, digits, `-` and `_`",
+                 "Write `secrets: [npm-token]`; `ez secrets set npm-token` gives it its value.");
+  }
+  if (out.variable.empty()) out.variable = variable_of_secret(out.name);
+  if (!is_secret_variable(out.variable)) {
+    return Error(Code::RequestInvalid,
+                 "environment.secrets: the variable of a secret cannot be " + out.variable,
+                 "Write `{name: " + out.name + ", env: OTHER_NAME}`.");
+  }
+  return out;
+}
+
 }  // namespace
+
+std::string variable_of_secret(std::string name) {
+  for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return name;
+}
+
+bool is_secret_variable(std::string_view variable) {
+  return is_identifier(variable) && !variable.starts_with("EZ_") && variable != "HOME" && variable != "PATH";
+}
+
+std::vector<SetupSecret> setup_secrets_of(const Value* environment) {
+  if (environment == nullptr || !environment->is_map() || environment->find("secrets") == nullptr) return {};
+  auto parsed = parse_environment(*environment);
+  return parsed.ok() ? std::move(parsed->secrets) : std::vector<SetupSecret>();
+}
 
 Result<Environment> parse_environment(const Value& value) {
   Environment out;
@@ -107,8 +149,20 @@ Result<Environment> parse_environment(const Value& value) {
   out.network = fields.lines("network", kMaxEnvironmentKeys, kMaxPathBytes);
   const Value variables = fields.map("env");
   const Value services = fields.map("services");
+  const Value secrets = fields.any("secrets");
   read_image_fields(fields, out);
   EZ_TRY(fields.done());
+  if (!secrets.is_null()) {
+    if (!secrets.is_list() || secrets.as_list().size() > kMaxSetupSecrets) {
+      return Error(Code::RequestInvalid,
+                   "environment.secrets has to be a list of at most " + std::to_string(kMaxSetupSecrets),
+                   "Write `secrets: [npm-token]`.");
+    }
+    for (const Value& given : secrets.as_list()) {
+      EZ_ASSIGN(SetupSecret secret, parse_setup_secret(given));
+      out.secrets.push_back(std::move(secret));
+    }
+  }
   for (const std::string& path : out.key) {
     if (!is_inside(path))
       return Error(Code::RequestInvalid,
@@ -156,6 +210,11 @@ Result<Environment> parse_environment_file(std::string_view text) {
   }
   auto parsed = parse_environment(tree->to_value(tree->root()));
   if (!parsed.ok()) return parsed.error().in(kEnvironmentFile);
+  if (!parsed->secrets.empty()) {
+    return Error(Code::RequestInvalid,
+                 std::string(kEnvironmentFile) + ": a repository cannot ask for secrets",
+                 "Name them in the `environment` of the workflow.");
+  }
   return parsed;
 }
 

@@ -18,6 +18,7 @@ inline constexpr std::size_t kMaxSetupBytes = 64 * 1024;
 inline constexpr std::size_t kMaxEnvironmentKeys = 100;
 inline constexpr std::size_t kMaxEnvironmentVariables = 100;
 inline constexpr std::size_t kMaxServices = 10;
+inline constexpr std::size_t kMaxSetupSecrets = 32;
 
 // A server beside the commands, at its usual port of their loopback.
 struct Service {
@@ -25,6 +26,13 @@ struct Service {
   std::string run;    // a shell script that does not end
   std::string ready;  // succeeds when it answers; empty: at once
   std::string setup;  // runs once, when the environment is prepared and the service answers
+};
+
+// A secret of the setup alone.
+struct SetupSecret {
+  std::string name;
+  std::string variable;
+  bool as_file = false;  // the variable holds the path of a file with the value
 };
 
 struct Environment {
@@ -35,6 +43,7 @@ struct Environment {
       network;  // ecosystems and hosts that the setup may ask; empty: those of the lock files
   std::vector<std::pair<std::string, std::string>> env;  // of the setup and of all commands after it
   std::vector<Service> services;
+  std::vector<SetupSecret> secrets;
   std::string image;           // its name in a registry, or a path; empty: the machine's own programs
   bool setup_as_root = false;  // in an image
   std::string devcontainer;    // the path of such a file, which says what is not said here; empty: none
@@ -42,7 +51,13 @@ struct Environment {
 
 // REQUEST_INVALID, naming the member.
 [[nodiscard]] Result<Environment> parse_environment(const Value& value);
-// The text of such a file, in YAML or JSON.
+// Those that it names; none when it is null or not valid.
+[[nodiscard]] std::vector<SetupSecret> setup_secrets_of(const Value* environment);
+// npm-token is NPM_TOKEN.
+[[nodiscard]] std::string variable_of_secret(std::string name);
+// Whether a secret, of a task or of a setup, may have this variable.
+[[nodiscard]] bool is_secret_variable(std::string_view variable);
+// The text of such a file, in YAML or JSON. It cannot name secrets.
 [[nodiscard]] Result<Environment> parse_environment_file(std::string_view text);
 
 }  // namespace ez::orchestration

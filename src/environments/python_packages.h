@@ -1,0 +1,37 @@
+// What a Python project declares that its tests need. The worker installs it, and `ez init` writes it down.
+//
+// Pure. Threads: any.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace ez::environments {
+
+// The files of one folder, by their paths relative to it.
+struct FolderFiles {
+  std::function<bool(const std::string&)> has;
+  std::function<std::string(const std::string&)> text;  // empty: there is no such file
+};
+
+struct PythonPackages {
+  bool is_package = false;                // pip can install the project itself
+  bool names_pytest = false;              // in its settings or requirements
+  std::vector<std::string> requirements;  // files for tests and development; never requirements.txt
+  std::vector<std::string> extras;        // those for tests; `dev` where nothing is named for tests
+  std::vector<std::string> groups;        // likewise, of [dependency-groups]
+  std::vector<std::string> poetry_groups;
+  std::vector<std::string> of_tox;  // `deps` of [testenv] that hold without a condition
+
+  // Arguments, each with a blank before it; empty: none are needed.
+  [[nodiscard]] std::string pip_project() const;  // editable, so that tests import the work and no copy
+  [[nodiscard]] std::string uv_options() const;
+  [[nodiscard]] std::string poetry_options() const;
+  // One entry for each list, so that a list that cannot be installed does not take the others with it.
+  [[nodiscard]] std::vector<std::string> pip_lists() const;
+};
+
+[[nodiscard]] PythonPackages python_packages(const FolderFiles& files);
+
+}  // namespace ez::environments
