@@ -110,7 +110,7 @@ class ToolChains(unittest.TestCase):
         keys = {"environment": {"setup": "node > ~/made-with"}}
         self.assertIn("node 98.1.0\nnode 98.1.0\n", self.task("node; cat ~/made-with", **keys))
         self.commit({".nvmrc": "v96\n"})
-        self.assertIn("node 96.10.0\nnode 96.10.0\n", self.task("node; cat ~/made-with", **keys))
+        self.assertIn("node 96.10.0\nnode 96.10.0\n", self.task("node; cat ~/made-with; [[ $PATH != *v98.1.0* ]]", **keys))
         self.assertNotIn("asks for", self.said)
         self.commit({".tool-versions": "nodejs 96.2.0 # pinned\n"})
         self.assertIn("node 96.2.0\n", self.task("node"))

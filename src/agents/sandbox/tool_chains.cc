@@ -103,6 +103,10 @@ class ToolSearch {
   }
 
  private:
+  [[nodiscard]] bool is_replaced(const ChainPath& folder) const {
+    return std::ranges::count(replaced_, folder) > 0;
+  }
+
   [[nodiscard]] std::vector<std::string> names_to_find() const {
     std::vector<std::string> names = words_between(kKnownPrograms, " ");
     const std::size_t most = names.size() + kMaxPackagedTools;
@@ -123,7 +127,9 @@ class ToolSearch {
     view_.programs = fixed;
     for (const std::string& name : names_to_find()) {
       const ChainPath found = first_program(folders_, name);
-      if (found.empty()) continue;
+      // These would work with the Python that was replaced.
+      const bool is_bound = name == "pip" || name == "pip3" || name == "pytest";
+      if (found.empty() || (is_bound && is_replaced(found.parent_path()))) continue;
       const std::string shown = find_program(name, shown_path_);
       if (shown.empty() || real_path_of(shown) == real_path_of(found)) view_.programs.emplace(name, found);
     }
@@ -143,7 +149,9 @@ class ToolSearch {
     if (choice.fits) view_.honoured.push_back(asks + ": " + used);
     if (!choice.fits)
       view_.unmet.push_back(asks + (version.empty() ? "; " : ", which is not installed; ") + used);
-    if (choice.program == usual) return;
+    if (real_path_of(choice.program) == real_path_of(usual)) return;
+    if (!managed_folder_of(real_path_of(usual.parent_path())).empty())
+      replaced_.push_back(usual.parent_path());
     if (choice.program.filename() != "python") asked_[wish.program] = choice.program;  // not Python 2
     if (wish.program == "python3") asked_["python"] = choice.program;
     const ChainPath top = managed_folder_of(real_path_of(choice.program));
@@ -165,7 +173,7 @@ class ToolSearch {
     for (const ChainPath& folder : folders_) {
       past_system = past_system || folder == "/usr/bin" || folder == "/bin";
       const auto is_in_it = [&](const auto& one) { return ChainPath(one.second).parent_path() == folder; };
-      if (std::ranges::any_of(view_.programs, is_in_it)) add(folder);
+      if (!is_replaced(folder) && std::ranges::any_of(view_.programs, is_in_it)) add(folder);
     }
     std::vector<ChainPath> pythons =
         view_.programs.contains("uv") ? pythons_of_uv() : std::vector<ChainPath>();
@@ -211,6 +219,7 @@ class ToolSearch {
   const std::string& shown_path_;
   std::vector<ChainPath> folders_;
   std::map<std::string, std::string> asked_;  // the programs that version files have changed
+  std::vector<ChainPath> replaced_;           // the folders that those came from before
   ToolView view_;
 };
 
