@@ -49,6 +49,12 @@ class DependenciesTest(EnvironmentCase):
         self.assertEqual(logs.count("the environment is ready"), 1, logs)
         self.assertNotIn("is not installed", logs)
 
+    def test_asking_git_for_a_version_reads_no_sources(self) -> None:
+        self.commit({"shop.py": "A = 1\n"})
+        self.serve()
+        logs = self.finished(reads("true"), environment={"setup": "git describe --always --dirty; git status --porcelain"})
+        self.assertNotRegex(logs, "the setup read .*shop.py")
+
     def test_a_secret_of_the_setup_stays_nowhere(self) -> None:
         self.commit({".gitignore": "deps/\n", ".npmrc": "\n"})
         self.serve()

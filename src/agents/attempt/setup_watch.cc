@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "agents/sandbox/files.h"
 #include "agents/workspace/workspace_parts.h"
@@ -13,12 +14,22 @@ namespace {
 constexpr std::size_t kMaxNamedInputs = 5;
 constexpr std::uint64_t kMaxSetupEntries = 2'000'000;
 constexpr std::chrono::milliseconds kMeasurePause{200};
+constexpr std::chrono::seconds kIndexShift{2};
 
 std::string copy_of_head(const Workspace& place) {
   std::string path = place.root() + "/setup-head";
   // Without the file the watch reports that it is incomplete.
   [[maybe_unused]] const Status best_effort = write_file(path, place.start() + "\n");
   return path;
+}
+
+// Git reads every file that is as new as the index to see whether it has changed, so `git describe --dirty`
+// would make all sources inputs of the setup. The index is dated later while the setup runs.
+void shift_index_time(const Workspace& place, std::chrono::seconds by) {
+  const std::string index = place.git_call().git_dir + "/index";
+  std::error_code failed;
+  const auto written = std::filesystem::last_write_time(index, failed);
+  if (!failed) std::filesystem::last_write_time(index, written + by, failed);
 }
 
 std::string scripts_of(const EnvironmentPlan& plan) {
@@ -35,7 +46,9 @@ std::string scripts_of(const EnvironmentPlan& plan) {
 }  // namespace
 
 SetupWatch::SetupWatch(const Workspace& place, const EnvironmentPlan& plan)
-    : place_(place), plan_(plan), head_(copy_of_head(place)), watch_(place.tree(), head_) {}
+    : place_(place), plan_(plan), head_(copy_of_head(place)), watch_(place.tree(), head_) {
+  shift_index_time(place_, kIndexShift);
+}
 
 void SetupWatch::apply(SandboxSpec& spec) {
   if (!watch_.created()) return;
@@ -73,6 +86,7 @@ Status SetupWatch::check_disk(std::int64_t limit_mb) {
 
 SetupInputs SetupWatch::finish(LogSpool& log) {
   environments::Reads reads = watch_.finish();
+  shift_index_time(place_, -kIndexShift);
   const std::string scripts = scripts_of(plan_);
   if (scripts.empty()) return SetupInputs::observed({}, place_.tree(), "", true);
   if (reads.incomplete.empty() && reads.marker_read) reads.incomplete = "it used git";
