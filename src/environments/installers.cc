@@ -197,6 +197,9 @@ MaybeInstaller java_installer(const InstallPlace& place) {
       out.build += (out.build.empty() ? "" : "\n") + program + " -B " + goal +
                    " -Dmaven.test.failure.ignore=true || true\n" + program + " -B -q clean || true";
     }
+    // A `target` that the setup leaves is kept out of commits, also where .gitignore does not name it.
+    out.build += R"sh(
+find . -name pom.xml ! -path '*/src/*' -exec sh -c 'mkdir -p "${1%/*}/target"' sh {} ';')sh";
     return out;
   }
   const std::string file =

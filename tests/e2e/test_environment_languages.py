@@ -26,7 +26,7 @@ class LanguagesTest(EnvironmentCase):
         self.variables = {"EZ_INTERNAL_HOSTS": "npm,pypi,crates,maven,debian"}  # a mirror may answer for them
         self.commit(files)
         subprocess.run(lock, shell=True, cwd=self.repository, check=True, capture_output=True)
-        self.commit({".gitignore": "deps/\napp\n"})
+        self.commit({".gitignore": "deps/\napp\nbuild/\n"})
         offline = 'test -z "$HTTPS_PROXY"; test "$(grep -c : /proc/net/dev)" = 1'
         self.agent_type(f"{offline}; if {check}; then exit 1; fi; sed -i s/41/42/ {next(iter(files))}")
         self.serve("--agent-types", "exec,mine", *options)
