@@ -274,9 +274,9 @@ std::string ToolChains::describe(const std::string& name, const TreeReader& tree
 
 TreeReader folder_reader(std::string folder) {
   return [top = std::move(folder)](const std::string& name) -> std::optional<std::string> {
-    const auto file = open_beneath(top, name);
-    if (!file.ok()) return std::nullopt;
-    auto text = read_all(file->get(), kMaxVersionFileBytes);
+    std::error_code failed;
+    if (!std::filesystem::is_regular_file(top + "/" + name, failed)) return std::nullopt;
+    auto text = read_file(top + "/" + name, kMaxVersionFileBytes);
     return text.ok() ? std::optional(std::move(*text)) : std::nullopt;
   };
 }
