@@ -128,7 +128,7 @@ class PullRequestTest(ForgeCase):
             [lease] = self.until(lambda: list(self.box.data.glob(f"*/sessions/{self.run_id}-*/lease.json")))
             item = json.loads(json.loads(lease.read_text())["item"])
             del item["conversation"]["untrusted"]  # what came from the review
-        self.assertEqual({key: item.get(key) for key in rules}, rules)
+            self.assertEqual({key: item.get(key) for key in rules}, rules)
             self.ez("cancel", self.run_id)
 
     def test_a_revision_is_told_what_was_asked(self) -> None:
