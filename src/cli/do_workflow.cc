@@ -15,6 +15,10 @@ constexpr std::string_view kBaselineScript = R"sh(
       bash -eo pipefail -c "$CHECK" 2>&1 | tee "$log" || status=$?
       if [ $status = 0 ]; then echo '{"passed": true, "note": ""}' > "$EZ_OUTPUT"; exit 0; fi
       cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
+      if [ -n "${EZ_SETUP_FAILED:-}" ]; then
+        cannot_start "the project's dependencies could not be installed; the log says why." \
+          'Fix that, or write the `setup` in .ez/environment.yaml; `none` there installs nothing.'
+      fi
       said() { grep -m 1 -E -o "$1" "$log" | head -n 1; }
       if [ $status = 126 ] || [ $status = 127 ] || said '^make.*Error 127$' > /dev/null; then
         line=$(said '[^ :]+: (command not found|not found|Permission denied|No such file)') || true

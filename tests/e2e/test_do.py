@@ -79,6 +79,11 @@ class DoTest(unittest.TestCase):
             self.assertRegex(said, f"(?s)The check cannot start: {cause}.*No agent was started")
             self.assertEqual(json.loads(self.ez("show", f"r{run}", "--json"))["tasks"][1]["attempt"], 0)
 
+    def test_a_failed_install_is_named_as_the_cause(self):
+        self.commit({"requirements.txt": "./no-such-folder\n"})
+        said = self.ez("do", "Fix it by: touch a", "--verify", "false", status=1)
+        self.assertRegex(said, "(?s)dependencies could not be installed.*No agent was started")
+
     def test_a_check_that_was_red_before_is_said_to_be(self):
         self.commit({"shop.py": "TOTAL = 2\n"})
         self.assertIn("failed before and passes now", self.ez("do", "Fix it by: echo TOTAL = 1 > shop.py", "--apply"))

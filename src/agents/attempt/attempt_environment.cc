@@ -10,6 +10,11 @@
 #include "environments/key.h"
 
 namespace ez::agents {
+namespace {
+
+constexpr std::string_view kSetupFailed = "EZ_SETUP_FAILED";
+
+}  // namespace
 
 Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& request) {
   EnvironmentNeed need;
@@ -28,6 +33,8 @@ Result<std::optional<WorkspaceGround>> Attempt::ground_for(WorkspaceRequest& req
   need.secrets = ports_.secrets != nullptr ? ports_.secrets->source() : ports_.secret_source;
   EZ_ASSIGN(std::optional<Environments::Prepared> prepared,
             ports_.environments->of(item_, request, log_, cancel_, &need));
+  std::erase_if(variables_, [](const auto& variable) { return variable.first == kSetupFailed; });
+  if (!need.failure.empty()) variables_.emplace_back(kSetupFailed, "1");
   if (!prepared) return std::optional<WorkspaceGround>();
   plan_ = std::make_shared<const EnvironmentPlan>(std::move(prepared->plan));
   return std::optional(std::move(prepared->ground));
