@@ -96,6 +96,14 @@ class DoTest(unittest.TestCase):
         self.ez("follow", "r1")
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 2\n")
 
+    def test_tests_may_go_with_their_code_when_that_is_asked(self):
+        self.commit({"tax.py": "def rate():\n    return 19\n",
+                     "test_tax.py": PROJECT["test_shop.py"].replace("shop.TOTAL, 1", "tax.rate(), 19").replace("shop", "tax")})
+        self.assertIn("removed tests together with their code: test_tax.py::test_it", self.ez("do", "Drop the tax by: rm *tax.py"))
+        self.assertIn("ez approve", self.ez("do", "Lower the tax by: rm *tax.py", status=1))
+        self.commit({"tax.py": "def rate():\n    return 20\n"})
+        self.assertIn("ez approve", self.ez("do", "Remove the bug by: rm *tax.py", status=1))
+
     def test_mistakes_are_named_before_anything_starts(self):
         self.assertIn("Put the sentence in quotes", self.ez("do", "fix", "the", "totals", status=2))
         self.assertIn("no agent type is named nobody", self.ez("do", "Fix it", "--agent", "nobody", status=1))

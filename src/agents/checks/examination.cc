@@ -16,7 +16,6 @@ constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated 
 constexpr std::size_t kMaxDetailBytes = 6 * 1024;
 constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
 
-bool is_guarded(const WorkFile& file) { return file.guarded; }
 bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
 
 bool lacks_environment(const Result<CheckRun>& ran) {
@@ -119,7 +118,17 @@ class Examiner {
     return {};
   }
 
+  // Tests may go with their code where the task asks for a removal, and none of them was failing.
   Status name_lost_tests() {
+    if (!changes_.retired().names.empty() && asks_for_removal(attempt_.item().prompt)) {
+      EZ_TRY(run_before());
+      if (before_->passed()) {
+        retired_files_ = changes_.retired().files;
+        out_.remarks.push_back(
+            {"tests_removed", "it removed tests together with their code: " + name_list(tests_.deleted), {}});
+        return {};
+      }
+    }
     if (const Status kept = keeps_tests(tests_); !kept.ok()) out_.doubts.push_back(kept.error().message());
     return {};
   }
@@ -155,12 +164,15 @@ class Examiner {
   }
 
   Status check_protected() {
+    const auto is_guarded = [&](const WorkFile& file) {
+      return file.guarded && !retired_files_.contains(file.path);
+    };
     EZ_ASSIGN(const std::string commit, changes_.without(is_guarded));
     if (commit == changes_.work()) return {};
     EZ_ASSIGN(CheckRun ran, run_protected(commit));
     if (ran.passed()) return {};
     EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
-    const auto is_withheld = [&](const WorkFile& file) { return file.guarded && !needed(file); };
+    const auto is_withheld = [&](const WorkFile& file) { return is_guarded(file) && !needed(file); };
     const std::vector<std::string> withheld = changes_.paths(is_withheld);
     if (withheld.empty()) return {};
     if (withheld != changes_.paths(is_guarded)) {
@@ -265,6 +277,7 @@ class Examiner {
     out_.evidence.set("protected_changes", name_values(changed));
     const auto is_remarkable = [&](const WorkFile& file) {
       const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
+      if (retired_files_.contains(file.path)) return false;
       return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
     };
     changed = changes_.paths(is_remarkable);
@@ -310,6 +323,7 @@ class Examiner {
   const WorkChanges& changes_;
   const TestChanges& tests_;
   std::optional<CheckRun> before_;
+  std::set<std::string> retired_files_;
   bool needs_changes_ = false;  // to protected files, to pass
   bool red_ = false;
   bool flaky_ = false;

@@ -52,6 +52,25 @@ bool has_new_mark(const TestCase& was, const TestCase& now) {
   return !std::ranges::includes(was.marks, now.marks);
 }
 
+// Its constants, comparisons and the names that it calls: what a table of cases has to keep of a test.
+std::set<std::string> marks_of_meaning(const TestCase& test) {
+  static const RE2 kToken(
+      R"re(("[^"\n]*"|\b\d[\d.]*|\w+!?\(|[=!]=+|\b(?:[Tt]rue|[Ff]alse|None|null|not)\b))re");
+  std::set<std::string> out;
+  for (const Statement& statement : test.statements) {
+    re2::StringPiece rest = re2_text(statement.text);
+    for (std::string token; RE2::FindAndConsume(&rest, kToken, &token);) out.insert(token);
+  }
+  for (const char* head : {"def(", "fn(", "func(", "function(", "void(", "it(", "test("}) out.erase(head);
+  return out;
+}
+
+bool is_table(const TestCase& test, std::string_view body) {
+  static const RE2 kTable(
+      R"(parametrize\(|subTest\(|\.each\b|ParameterizedTest|InlineData|TestCase\(|#\[(?:test_)?case\b)");
+  return has_assertion(test.statements) && RE2::PartialMatch(re2_text(body), kTable);
+}
+
 // A program without cases is one test.
 bool is_test_program(const TestFile& file) {
   static const RE2 kProgram(
@@ -127,6 +146,21 @@ class TestComparison {
     });
   }
 
+  // The check of the protected tree still runs the test as it was.
+  bool has_become_a_row(const TestCase& was, const TestFile& later) {
+    if (was.kind != TestKind::kCase || !has_assertion(was.statements) || ++searched_ > kMaxRegrouped)
+      return false;
+    const std::set<std::string> wanted = marks_of_meaning(was);
+    const auto has_row = [&](const auto& other) {
+      const TestCase& table = *other.first;
+      return is_table(table, other.second) && !has_new_mark(was, table) &&
+             count_branches(table.statements) <= count_branches(was.statements) &&
+             std::ranges::any_of(later.outline.cases, [&](const TestCase& one) { return &one == &table; }) &&
+             std::ranges::includes(marks_of_meaning(table), wanted);
+    };
+    return !wanted.empty() && !is_table(was, was.body()) && std::ranges::any_of(written_, has_row);
+  }
+
   // Whether the tests that it made run have left with it: they speak for themselves then.
   [[nodiscard]] bool is_unneeded(const TestCase& link, const TestFile& later) const {
     if (!link.name.starts_with("mod ")) {
@@ -176,6 +210,8 @@ class TestComparison {
     } else if (now != nullptr && test.kind == TestKind::kCase && now->name != test.name) {
       list = &out_.renamed;
     }
+    if ((list == &out_.deleted || list == &out_.weakened) && !by_text && has_become_a_row(test, later))
+      list = &out_.renamed;
     if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
     if (list == nullptr ? loses(test, now, false) && !is_doctest : list != &out_.renamed)
       out_.changed_files.insert(was.file->path);

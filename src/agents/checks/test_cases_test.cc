@@ -6,6 +6,7 @@
 
 #include "agents/checks/inline_tests.h"
 #include "agents/checks/merged_tests.h"
+#include "agents/checks/retired_tests.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -163,6 +164,46 @@ TEST(TestCases, AFormatterOrANewNameWeakensNothing) {
   EXPECT_EQ(verdict("def test_b():\n  assert f('a', 1) == 2"), "renamed tests/a.py::test_a");
   EXPECT_EQ(verdict("def test_b():\n  assert g()\n  assert f('a', 1) == 2"), "renamed tests/a.py::test_a");
   EXPECT_EQ(verdict("def b():\n  assert f('a', 1) == 2"), "deleted tests/a.py::test_a");
+}
+
+TEST(TestCases, MayBecomeRowsOfATable) {
+  const std::string before = "def test_a():\n  assert f(1) == 2\ndef test_b():\n  assert f(3) == 4\n";
+  const std::string table =
+      "@pytest.mark.parametrize('x, y', [(1, 2), (3, 4)])\ndef test_a(x, y):\n  assert f(x) == y\n";
+  const auto verdict = [&](const std::string& after) { return verdict_of("tests/a.py", before, after); };
+  EXPECT_EQ(verdict(table), "renamed tests/a.py::test_a; renamed tests/a.py::test_b");
+  EXPECT_EQ(verdict(with_part(table, ", (3, 4)", "")),
+            "deleted tests/a.py::test_b; renamed tests/a.py::test_a");
+  for (const auto& [part, other] :
+       {std::pair("f(x) == y", "f(x)"), {"f(x)", "g(x)"}, {"  assert", "  if 0:\n    assert"}})
+    EXPECT_EQ(verdict(with_part(table, part, other)),
+              "deleted tests/a.py::test_b; weakened tests/a.py::test_a");
+  EXPECT_EQ(verdict("@pytest.mark.skip\n" + table), "deleted tests/a.py::test_b; skipped tests/a.py::test_a");
+  EXPECT_EQ(verdict_of("tests/a.js", "it('one', () => {\n  expect(f(1)).toBe(2)\n})\n",
+                       "it.each([[1, 2]])('all', (x, y) => {\n  expect(f(x)).toBe(y)\n})\n"),
+            "renamed tests/a.js::one");
+}
+
+TEST(RetiredTests, GoOnlyWithTheirCode) {
+  const std::string f = "def f():\n  return 1\n", g = "def g():\n  return 2\n";
+  const std::string of_f = "def test_f():\n  assert f() == 1\n", of_g = "def test_g():\n  assert g() == 2\n";
+  const auto names = [](const TestFiles& before, const TestFiles& after) {
+    return retired_tests(before, after, compare_tests(before, after)).names;
+  };
+  const auto after = [&](const std::string& code, const std::string& tests) {
+    return names(
+        {file_of_test("a.py", f + g), file_of_test("tests/a.py", "from a import f, g\n" + of_f + of_g)},
+        {file_of_test("a.py", code), file_of_test("tests/a.py", tests)});
+  };
+  using Names = std::set<std::string>;
+  EXPECT_EQ(after(f, "from a import f\n" + of_f), Names{"g"});
+  EXPECT_EQ(after("", ""), (Names{"f", "g"}));
+  EXPECT_EQ(after(f + g, of_f), Names{});
+  EXPECT_EQ(after(f, ""), Names{});
+  EXPECT_EQ(after(f + with_part(g, "g(", "h("), of_f), Names{});
+  EXPECT_EQ(after(f, "from stub import f\n" + of_f), Names{});
+  EXPECT_EQ(after(f, with_part(of_f, "1", "2")), Names{});
+  EXPECT_EQ(names({file_of_test("a.rs", rust_with_test())}, {file_of_test("a.rs", "\n")}), Names{"f"});
 }
 
 TEST(InlineTests, GoWithTheCodeOfAnotherVersion) {

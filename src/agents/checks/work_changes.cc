@@ -63,6 +63,16 @@ Result<std::string> edited_commit(const Git& git, const std::string& commit, con
   return git.text({"commit-tree", tree, "-p", parent, "-m", "a tree for a check"});
 }
 
+// When git cannot tell, it does.
+Result<bool> code_uses_any(const Git& git, const std::string& commit, const std::set<std::string>& names) {
+  GitCall call;
+  call.arguments = {"grep", "-qwIF"};
+  for (const std::string& name : names) call.arguments.insert(call.arguments.end(), {"-e", name});
+  call.arguments.insert(call.arguments.end(), {commit, "--", ":(exclude)*.md", ":(exclude)*.rst"});
+  EZ_ASSIGN(const ProcessOutcome found, git.run(call));
+  return found.exit_code != 1;
+}
+
 // The text of a build file without the words that name those files.
 std::string without_names(std::string_view text, const std::vector<std::string>& paths) {
   std::set<std::string_view> names;
@@ -187,6 +197,10 @@ Status WorkChanges::examine_tests() {
   const TestChanges more = compare_tests(freed[0], freed[1]);
   tests_.added.insert(tests_.added.end(), more.added.begin(), more.added.end());
   tests_.added_in_source = tests_.added_in_source || more.added_in_source;
+  RetiredTests retired = retired_tests(guarded[0], guarded[1], tests_);
+  if (retired.names.empty()) return {};
+  EZ_ASSIGN(const bool used, code_uses_any(*git_, work_, retired.names));
+  if (!used) retired_ = std::move(retired);
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agents/checks/protected_paths.h"
+#include "agents/checks/retired_tests.h"
 #include "agents/checks/test_cases.h"
 #include "agents/workspace/git_diff.h"
 
@@ -36,6 +37,8 @@ class WorkChanges {
   [[nodiscard]] const std::string& work() const { return work_; }
   // What is deleted, skipped or weakened is told of protected files only.
   [[nodiscard]] const TestChanges& tests() const { return tests_; }
+  // Not empty: each deleted test used code of which nothing is left in the work.
+  [[nodiscard]] const RetiredTests& retired() const { return retired_; }
   [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;
   // For people and models, of at most so many bytes.
   [[nodiscard]] Result<std::string> diff(const Filter& which, std::size_t max_bytes) const;
@@ -72,6 +75,7 @@ class WorkChanges {
   std::string work_;
   std::vector<WorkFile> files_;
   TestChanges tests_;
+  RetiredTests retired_;
 };
 
 }  // namespace ez::agents::checks
