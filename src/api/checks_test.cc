@@ -68,6 +68,11 @@ TEST(ApiChecks, ListsMergedTasksWithTheirRenderedChecks) {
   do_task(agent, std::string(40, '1'), std::string(40, 'a'));
   do_task(agent, "", "");
   do_task(agent, std::string(40, '3'), std::string(40, 'c'));
+  EXPECT_EQ(world.get("/v1/runs/r1").text_of("state"), "running");
+  const Value final_check = agent.take();
+  EXPECT_EQ(final_check.find("merge")->string_or("commit", ""), std::string(40, 'c'));
+  EXPECT_EQ(final_check.find("merge")->string_or("verify", ""), "test 'a b'");
+  ASSERT_EQ(agent.work({TestAgent::result(final_check, "succeeded")}, 0, 0).status, 200);
   EXPECT_EQ(world.get("/v1/runs/r1").text_of("state"), "succeeded");
   const Answer all = checks();
   ASSERT_EQ(all.status, 200) << all.text;

@@ -67,7 +67,8 @@ TEST_F(FirstWorkflowTest, KnowsHowProjectsAreTested) {
   EXPECT_EQ(look({{"go.mod", ""}, {"Makefile", "all:\n\ntest: all\n\tgo test\n"}}).test_name, "make test");
   EXPECT_EQ(look({{"Makefile", "test := 1\ncheck:\n\ttrue\n"}}).test_name, "make check");
   EXPECT_EQ(look({{"uv.lock", ""}, {"test_a.py", "def test_a(): pass\n"}}).verify, "uv run --no-sync pytest");
-  EXPECT_EQ(look({{"pyproject.toml", "[project.optional-dependencies]\ntests = ['freezegun']\n"},
+  EXPECT_EQ(look({{"pyproject.toml",
+                   "[project]\nname = 'a'\n[project.optional-dependencies]\ntests = ['freezegun']\n"},
                   {"test_a.py", ""}})
                 .test.at(2),
             "pip install --quiet -e '.[tests]'");

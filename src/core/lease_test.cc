@@ -317,14 +317,18 @@ TEST(Snapshot, RestoredStateIsTheSameAndGoesOnTheSame) {
   }
 }
 
-TEST(Transitions, TerminalStatesHaveNoWayOut) {
+TEST(Transitions, OnlyARepairLeadsOutOfATerminalState) {
   for (int from = 0; from < kTaskStates; ++from) {
     if (!is_terminal(static_cast<TaskState>(from))) {
       EXPECT_TRUE(next_state(static_cast<TaskState>(from), TaskEvent::kCancel).has_value()) << from;
       continue;
     }
     for (int event = 0; event <= static_cast<int>(TaskEvent::kCancel); ++event) {
-      EXPECT_FALSE(next_state(static_cast<TaskState>(from), static_cast<TaskEvent>(event)).has_value());
+      const auto what = static_cast<TaskEvent>(event);
+      const bool repairs =
+          static_cast<TaskState>(from) == TaskState::kSucceeded &&
+          (what == TaskEvent::kBackOff || what == TaskEvent::kPause || what == TaskEvent::kFail);
+      EXPECT_EQ(next_state(static_cast<TaskState>(from), what).has_value(), repairs) << from << " " << event;
     }
   }
 }

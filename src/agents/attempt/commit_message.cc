@@ -22,7 +22,7 @@ bool is_conventional(const std::string& subject) {
 
 // Without the marks of a Markdown heading or of emphasis, a label before it, and the full stop.
 std::string plain_line(std::string_view text) {
-  static const RE2 marks(R"(^(?:[#>\s]|[-*] )+|\*\*|[.\s]+$)");
+  static const RE2 marks(R"(^(?:[#>\s]|[-*] )+|[.\s]*(?:\*\*)?[.\s]*$|\*\*)");
   static const RE2 label(R"((?i)^(commit )?(subject|summary|message): *)");
   text = strip(text);
   std::string line(text.substr(0, text.find('\n')));

@@ -26,7 +26,8 @@ void RefusalMemory::remember(const std::string& key, const RefusedMembers& membe
   if (entries_.size() >= kMaxModelsWithRefusals && !entries_.contains(key))
     entries_.erase(
         std::ranges::min_element(entries_, {}, [](const auto& each) { return each.second.since_ms; }));
-  RefusedMembers& known = entries_.try_emplace(key, Entry{{}, now_ms}).first->second.members;
+  entries_.try_emplace(key, Entry{{}, now_ms});
+  RefusedMembers& known = entries_.at(key).members;
   for (const RefusedMember& member : members) {
     if (std::ranges::count(known, member) > 0) continue;
     if (known.size() == kMaxRefusedOfModel) known.erase(known.begin());
