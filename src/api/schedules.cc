@@ -1,5 +1,6 @@
 // Schedules: set, list, show, pause, resume, trigger, backfill, delete.
 #include "core/schedule.h"
+#include "core/schedule_codec.h"
 
 #include "api/context.h"
 #include "api/revocations.h"
@@ -200,18 +201,7 @@ Status set_schedule(Context& context, Request& request, const DeferredPtr& answe
 core::pb::Command same_settings(const core::Schedule& schedule, const std::string& principal) {
   core::pb::Command command;
   core::pb::SetSchedule& out = *command.mutable_set_schedule();
-  out.set_namespace_(schedule.name_space);
-  out.set_name(schedule.name);
-  out.set_workflow(schedule.workflow);
-  out.set_version(schedule.version);
-  out.set_inputs(schedule.inputs);
-  out.set_priority(schedule.priority);
-  out.set_cadence(schedule.cadence);
-  out.set_zone(schedule.zone);
-  out.set_jitter_ms(schedule.jitter_ms);
-  out.set_overlap(static_cast<std::uint32_t>(schedule.overlap));
-  out.set_catch_up_ms(schedule.catch_up_ms);
-  out.set_comment(schedule.comment);
+  core::encode_schedule_settings(schedule, out);
   out.set_principal(principal);
   return command;
 }

@@ -5,22 +5,6 @@
 namespace ez::core {
 namespace {
 
-void encode_settings(const Schedule& schedule, pb::SetSchedule& out) {
-  out.set_namespace_(schedule.name_space);
-  out.set_name(schedule.name);
-  out.set_workflow(schedule.workflow);
-  out.set_version(schedule.version);
-  out.set_inputs(schedule.inputs);
-  out.set_priority(schedule.priority);
-  out.set_cadence(schedule.cadence);
-  out.set_zone(schedule.zone);
-  out.set_jitter_ms(schedule.jitter_ms);
-  out.set_overlap(static_cast<std::uint32_t>(schedule.overlap));
-  out.set_catch_up_ms(schedule.catch_up_ms);
-  out.set_comment(schedule.comment);
-  out.set_principal(schedule.principal);
-}
-
 void decode_settings(const pb::SetSchedule& in, Schedule& schedule) {
   schedule.name_space = in.namespace_();
   schedule.name = in.name();
@@ -39,9 +23,25 @@ void decode_settings(const pb::SetSchedule& in, Schedule& schedule) {
 
 }  // namespace
 
+void encode_schedule_settings(const Schedule& schedule, pb::SetSchedule& out) {
+  out.set_namespace_(schedule.name_space);
+  out.set_name(schedule.name);
+  out.set_workflow(schedule.workflow);
+  out.set_version(schedule.version);
+  out.set_inputs(schedule.inputs);
+  out.set_priority(schedule.priority);
+  out.set_cadence(schedule.cadence);
+  out.set_zone(schedule.zone);
+  out.set_jitter_ms(schedule.jitter_ms);
+  out.set_overlap(static_cast<std::uint32_t>(schedule.overlap));
+  out.set_catch_up_ms(schedule.catch_up_ms);
+  out.set_comment(schedule.comment);
+  out.set_principal(schedule.principal);
+}
+
 void encode_schedule(const Schedule& schedule, pb::ScheduleRecord& out) {
   out.set_number(schedule.number);
-  encode_settings(schedule, *out.mutable_settings());
+  encode_schedule_settings(schedule, *out.mutable_settings());
   out.set_revision(schedule.revision);
   out.set_created_ms(schedule.created_ms);
   out.set_updated_ms(schedule.updated_ms);

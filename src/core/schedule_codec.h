@@ -1,4 +1,4 @@
-// Schedule ↔ protobuf. Internal to core; others use snapshot.h.
+// Schedule ↔ protobuf.
 #pragma once
 
 #include "base/result.h"
@@ -7,8 +7,10 @@
 namespace ez::core {
 namespace pb {
 class ScheduleRecord;
-}
+class SetSchedule;
+}  // namespace pb
 
+void encode_schedule_settings(const Schedule& schedule, pb::SetSchedule& out);
 void encode_schedule(const Schedule& schedule, pb::ScheduleRecord& out);
 // Into the state, with what is derived of it. Errors: SNAPSHOT_DAMAGED.
 [[nodiscard]] Status decode_schedule(const pb::ScheduleRecord& in, State& state);
