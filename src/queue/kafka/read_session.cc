@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <cstring>
-#include <deque>
 #include <map>
 #include <set>
 
@@ -33,6 +32,16 @@ constexpr int kServeMs = 100;  // how late a rebalance is noticed
 constexpr std::size_t kPiece = 256;
 
 std::int64_t read_now_us() { return system_clock().monotonic_us(); }
+
+// librdkafka itself repeats a read that failed for any other reason.
+Status refusal_in(const rd_kafka_message_s& record) {
+  if (record.err == RD_KAFKA_RESP_ERR_NO_ERROR || record.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return {};
+  const char* name = record.rkt != nullptr ? ::rd_kafka_topic_name(record.rkt) : "";
+  const Error error = to_error(record.err, std::string("reading ") + name);
+  if (error.code() == Code::QueueRefused) return error;
+  EZ_LOG(kDebug, "queue", "Kafka's consumer says", {"error", error.to_string()});
+  return {};
+}
 
 class KafkaRead final : public broker::ReadSession, private Told {
  public:
@@ -74,10 +83,9 @@ class KafkaRead final : public broker::ReadSession, private Told {
     int urgency = 0;
     Queue queue;
     Window window;
-    std::deque<queue::kafka::Fetched> early;  // came by the queue of the consumer before this one was apart
-    bool apart = false;                       // its own queue has given something
-    bool spoken = false;                      // since it was assigned: a message, or that there is none
-    std::int64_t purged = 0;                  // what was before is not given out any more
+    queue::kafka::Fetched first;  // taken from the queue by serve(), and not given out yet
+    bool spoken = false;          // since it was assigned: a message, or that there is none
+    std::int64_t purged = 0;      // what was before is not given out any more
   };
   using PartKey = std::pair<std::uint32_t, int>;  // source, partition
 
@@ -89,7 +97,7 @@ class KafkaRead final : public broker::ReadSession, private Told {
   void drain(Part& part, std::size_t want, Fetched& out);
   [[nodiscard]] bool gathering() const;
   [[nodiscard]] static bool waiting(const Part& part) {
-    return !part.early.empty() || ::rd_kafka_queue_length(part.queue.get()) > 0;
+    return part.first || ::rd_kafka_queue_length(part.queue.get()) > 0;
   }
   [[nodiscard]] Part* find(PartKey key) {
     const auto found = parts_.find(key);
@@ -218,6 +226,9 @@ void KafkaRead::add_part(const rd_kafka_topic_partition_s& one, int count) {
     failed_ = Error(Code::QueueUnreachable, std::string("no queue for a partition of ") + one.topic);
     return;
   }
+  // Before the assignment. Later, librdkafka would have joined it to the consumer's queue, and reading it
+  // would give the messages of other partitions.
+  ::rd_kafka_queue_forward(part.queue.get(), nullptr);
   const std::uint64_t news = 1;
   ::rd_kafka_queue_io_event_enable(part.queue.get(), news_.notify_descriptor(), &news, sizeof news);
   parts_.insert_or_assign(PartKey{source->second, one.partition}, std::move(part));
@@ -234,24 +245,14 @@ void KafkaRead::revoked(rd_kafka_topic_partition_list_s* list) {
 
 Status KafkaRead::serve() {
   if (!client_) return {};
-  // The queue of a partition is given to the consumer's anew when fetching begins.
+  while (const queue::kafka::Fetched record{::rd_kafka_consumer_poll(client_->get(), 0)})
+    EZ_TRY(refusal_in(*record));
+  // A queue's length also counts librdkafka's own entries, so only a record shows that a partition answered.
   for (auto& [key, part] : parts_) {
-    if (!part.apart) ::rd_kafka_queue_forward(part.queue.get(), nullptr);
-  }
-  while (true) {
-    queue::kafka::Fetched record(::rd_kafka_consumer_poll(client_->get(), 0));
-    if (!record) break;
-    const char* name = record->rkt != nullptr ? ::rd_kafka_topic_name(record->rkt) : "";
-    Part* part = find(name, record->partition);
-    if (record->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-      if (part != nullptr) part->spoken = true;
-    } else if (record->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      const Error error = to_error(record->err, std::string("reading ") + name);
-      if (error.code() == Code::QueueRefused) return error;
-      EZ_LOG(kDebug, "queue", "Kafka's consumer says", {"error", error.to_string()});
-    } else if (part != nullptr) {
-      part->early.push_back(std::move(record));
-    }
+    rd_kafka_message_t* record = nullptr;
+    if (part.spoken || ::rd_kafka_consume_batch_queue(part.queue.get(), 0, &record, 1) != 1) continue;
+    part.first.reset(record);
+    part.spoken = true;
   }
   EZ_TRY(client_->check());
   return failed_ ? Status(*failed_) : Status();
@@ -261,8 +262,7 @@ Status KafkaRead::serve() {
 
 bool KafkaRead::gathering() const {
   if (parts_.empty() || read_now_us() - assigned_us_ > kGatherUs) return false;
-  return std::ranges::any_of(parts_,
-                             [](const auto& one) { return !one.second.spoken && !waiting(one.second); });
+  return std::ranges::any_of(parts_, [](const auto& one) { return !one.second.spoken; });
 }
 
 bool KafkaRead::hot() const {
@@ -275,7 +275,8 @@ bool KafkaRead::hot() const {
 
 void KafkaRead::take_record(Part& part, const rd_kafka_message_s& record, Fetched& out) {
   part.spoken = true;
-  if (record.err != RD_KAFKA_RESP_ERR_NO_ERROR) return;  // the end of the partition, for now
+  if (const Status read = refusal_in(record); !read.ok()) failed_ = read.error();
+  if (record.err != RD_KAFKA_RESP_ERR_NO_ERROR) return;  // mostly the end of the partition, for now
   if (!part.window.fetched(record.offset)) return;
   if (record.offset < part.purged) {
     part.window.settled(record.offset);
@@ -289,9 +290,7 @@ void KafkaRead::take_record(Part& part, const rd_kafka_message_s& record, Fetche
 
 void KafkaRead::drain(Part& part, std::size_t want, Fetched& out) {
   while (out.entries.size() < want && part.window.span() < kWindow) {
-    if (!part.early.empty()) {
-      const queue::kafka::Fetched record = std::move(part.early.front());
-      part.early.pop_front();
+    if (const queue::kafka::Fetched record = std::move(part.first)) {
       take_record(part, *record, out);
       continue;
     }
@@ -300,7 +299,6 @@ void KafkaRead::drain(Part& part, std::size_t want, Fetched& out) {
     const std::size_t most = std::min({want - out.entries.size(), room, kPiece});
     const ssize_t got = ::rd_kafka_consume_batch_queue(part.queue.get(), 0, records, most);
     if (got <= 0) return;
-    part.apart = true;
     for (ssize_t i = 0; i < got; ++i) {
       take_record(part, *records[i], out);
       ::rd_kafka_message_destroy(records[i]);
