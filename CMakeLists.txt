@@ -98,9 +98,9 @@ if(EZ_TESTS)
 endif()
 
 include(cmake/EzSbom.cmake)
-foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
-               identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
-               kube healing forge teamwork api cli app)
+foreach(module base expression log protocol telemetry orchestration queue core environments fleet security http
+               sandbox storage engine forge git identity kube models secrets cluster healing knowledge messaging
+               observability planning rehearsal teamwork workplace api checks runners cli worker app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

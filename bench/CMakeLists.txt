@@ -7,7 +7,7 @@ ez_suite(selection_bench NO_TEST MODULES engine expression orchestration core ba
 ez_suite(history_bench NO_TEST MODULES storage base SOURCES history_bench.cc)
 ez_suite(anomaly_bench NO_TEST MODULES observability base SOURCES anomaly_bench.cc)
 ez_suite(knowledge_bench NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES knowledge_bench.cc)
-ez_suite(retrieval_bench NO_TEST MODULES knowledge agents storage base LIBS GTest::gtest SOURCES retrieval_bench.cc)
+ez_suite(retrieval_bench NO_TEST MODULES knowledge worker storage base LIBS GTest::gtest SOURCES retrieval_bench.cc)
 ez_suite(cypher_tck NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES cypher_tck.cc)
 ez_suite(native_rabbitmq NO_TEST LIBS rabbitmq Threads::Threads SOURCES native_rabbitmq.cc)
 ez_suite(native_redis NO_TEST LIBS hiredis Threads::Threads SOURCES native_redis.cc)

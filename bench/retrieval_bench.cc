@@ -6,12 +6,12 @@
 #include <cstdio>
 #include <iostream>
 
-#include "agents/knowledge/outline.h"
 #include "base/json.h"
 #include "knowledge/graph.h"
 #include "knowledge/store/sqlite_store.h"
 #include "knowledge/text.h"
 #include "storage/test_support.h"
+#include "worker/steps/outline.h"
 
 namespace ez::knowledge {
 namespace {

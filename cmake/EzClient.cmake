@@ -46,8 +46,9 @@ ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
 ez_client_part(environments guess.cc installers.cc python_packages.cc)
 ez_client_part(models glob.cc ready_made.cc)
-ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc language.cc path_glob.cc process.cc
-               process_portable.cc protected_paths.cc shortened.cc spool.cc tool_chains.cc tool_files.cc tool_versions.cc)
+ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc tool_files.cc tool_versions.cc)
+ez_client_part(git file_lock.cc git.cc git_locks.cc spool.cc)
+ez_client_part(checks check_text.cc language.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc

@@ -1,8 +1,8 @@
 // Auctions as workers see them: the tasks on offer, and bids.
-#include "agents/llm/tool_box.h"
 #include "api/context.h"
 #include "api/own_worker.h"
 #include "base/fields.h"
+#include "base/shortened.h"
 #include "core/auction.h"
 #include "core/variables.h"
 #include "engine/selection/scorebook.h"
@@ -21,7 +21,7 @@ Value offer_view(const core::Run& run, const core::Task& task) {
   const auto rendered = [&](const std::optional<Template>& text, Template::Quoting quoting) {
     if (!text) return Value();
     const auto out = core::render(run, &task, *text, quoting);
-    return Value(agents::shortened(out.ok() ? *out : text->source(), kMaxOfferedText));
+    return Value(shortened(out.ok() ? *out : text->source(), kMaxOfferedText));
   };
   const std::int64_t worth = definition.worth_microusd;
   return Value::Map{

@@ -4,10 +4,10 @@
 // it began. The repository is read on the server's machine, on the pool for what takes longer.
 #include <array>
 
-#include "agents/workspace/changes.h"
-#include "agents/workspace/run_merges.h"
 #include "api/context.h"
 #include "api/task_control.h"
+#include "git/workspace/changes.h"
+#include "git/workspace/run_merges.h"
 #include "orchestration/repository_source.h"
 
 namespace ez::api {

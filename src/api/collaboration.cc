@@ -1,10 +1,10 @@
 // What attempts learn of each other: overlapping changes, what merged tasks were for, the weights of voters.
-#include "agents/checks/check_text.h"
-#include "agents/llm/tool_box.h"
 #include "api/context.h"
 #include "api/overlap_board.h"
 #include "api/own_worker.h"
 #include "base/fields.h"
+#include "base/name_list.h"
+#include "base/shortened.h"
 #include "core/auction.h"
 #include "core/step_back.h"
 #include "core/variables.h"
@@ -67,8 +67,8 @@ Value overlap_view(const core::Lease& lease, const OverlapBoard::Overlap& found)
   return Value::Map{{"task", lease.task_key},
                     {"other_run", to_text(found.other->run)},
                     {"other_task", found.other->task_key},
-                    {"files", agents::checks::name_values(found.meeting.files)},
-                    {"same_lines", agents::checks::name_values(found.meeting.same_lines)}};
+                    {"files", name_values(found.meeting.files)},
+                    {"same_lines", name_values(found.meeting.same_lines)}};
 }
 
 core::pb::Command overlap_warning(const core::Lease& lease, const core::Lease& other,
@@ -92,8 +92,7 @@ bool settle_overlap(Context& context, const core::Run& run, const core::Lease& l
   const orchestration::Task& definition = run.definition_of(task);
   const bool wanted = definition.overlap == "tell" || definition.overlap == "order";
   if (!wanted || lease.merge || core::contract_of(task) != nullptr) return false;
-  const std::string files =
-      agents::shortened(agents::checks::name_list(found.meeting.same_lines), kMaxNamedFilesBytes);
+  const std::string files = shortened(name_list(found.meeting.same_lines), kMaxNamedFilesBytes);
   const auto unheeded = [](const Result<core::Reply>&) {};
   if (definition.overlap == "order" && found.other->fence < lease.fence &&
       !definition.retry.ends_when_lost() &&
@@ -171,9 +170,8 @@ Status list_intents(Context& context, Request& request, const DeferredPtr& answe
           if (!definition.needs_agent()) continue;
           const Template& asked = definition.prompt ? *definition.prompt : *definition.run;
           const auto text = engine::UntrustedFlow(run, run.tasks[index], ancestors).render_prompt(asked);
-          items.emplace_back(
-              Value::Map{{"task", key},
-                         {"text", agents::shortened(text.ok() ? *text : asked.source(), kMaxIntentBytes)}});
+          items.emplace_back(Value::Map{
+              {"task", key}, {"text", shortened(text.ok() ? *text : asked.source(), kMaxIntentBytes)}});
         }
         return Value(Value::Map{{"items", std::move(items)}, {"recorded", calls_are_recorded(context)}});
       });

@@ -2,8 +2,8 @@
 
 #include <future>
 
-#include "agents/llm/message.h"
 #include "base/json.h"
+#include "protocol/model_error.h"
 
 namespace ez::api {
 namespace {
@@ -17,7 +17,7 @@ Error error_of_answer(int status, const std::string& body) {
         return Error(own->code, message.substr(std::min(message.size(), message.find(':') + 2)));
     }
   }
-  return agents::model_error(status, body);
+  return protocol::model_error(status, body);
 }
 
 // Gives the whole answer, or an error when the gateway lets go of it without one.

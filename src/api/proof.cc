@@ -4,10 +4,10 @@
 
 #include <map>
 
-#include "agents/workspace/file_lock.h"
 #include "api/context.h"
 #include "base/json.h"
 #include "engine/work_item.h"
+#include "git/workspace/file_lock.h"
 #include "security/crypto/dsse.h"
 
 namespace ez::api {

@@ -5,15 +5,15 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "agents/mirror/bare.h"
-#include "agents/mirror/bundle.h"
-#include "agents/mirror/own_folders.h"
-#include "agents/remote/served_repository.h"
-#include "agents/workspace/linked_content.h"
-#include "agents/workspace/spool.h"
 #include "base/fields.h"
 #include "base/future.h"
 #include "base/sha256.h"
+#include "git/mirror/bare.h"
+#include "git/mirror/bundle.h"
+#include "git/mirror/own_folders.h"
+#include "git/remote/served_repository.h"
+#include "git/workspace/linked_content.h"
+#include "git/workspace/spool.h"
 #include "security/confinement.h"
 #include "security/lease_keys.h"
 #include "telemetry/log.h"

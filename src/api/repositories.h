@@ -1,8 +1,8 @@
 // The endpoints by which workers and people reach the repository of a run.
 #pragma once
 
-#include "agents/mirror/mirrors.h"
 #include "api/context.h"
+#include "git/mirror/mirrors.h"
 
 namespace ez::api {
 

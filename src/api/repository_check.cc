@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "agents/workspace/git_changes.h"
-#include "agents/workspace/git_start.h"
 #include "core/variables.h"
+#include "git/workspace/git_changes.h"
+#include "git/workspace/git_start.h"
 #include "orchestration/file/parse.h"
 #include "security/confinement.h"
 

@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "agents/mirror/mirrors.h"
 #include "base/result.h"
 #include "base/value.h"
 #include "core/run.h"
+#include "git/mirror/mirrors.h"
 
 namespace ez::api {
 

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <thread>
 
-#include "agents/programs/cli_runner.h"
 #include "app/llm_test_world.h"
+#include "runners/programs/cli_runner.h"
 
 namespace ez::app {
 namespace {
@@ -56,7 +56,7 @@ class CliAgentTest : public LlmWorld {
     auto parsed = protocol::parse_work_item(to_json(work));
     EXPECT_TRUE(parsed.ok()) << parsed.error().to_string();
     const agents::Sandbox sandbox({"", {dir_ / "tools"}});
-    agents::CliRunner runner({sandbox, workspaces_, artifacts_}, *web_, types_);
+    agents::TestWorker runner({sandbox, workspaces_}, artifacts_, types_);
     const protocol::TaskResult done = runner.run(*parsed, log_, cancel_);
     auto result = protocol::parse_task_result(to_json(done));
     EXPECT_TRUE(result.ok()) << result.error().to_string();

@@ -5,8 +5,8 @@
 
 #include <memory>
 
-#include "agents/attempt/worker.h"
 #include "http/client.h"
+#include "worker/loop/worker.h"
 
 namespace ez::app {
 

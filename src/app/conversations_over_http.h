@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "agents/conversation/inbox.h"
 #include "http/client.h"
+#include "runners/conversation/inbox.h"
 
 namespace ez::app {
 

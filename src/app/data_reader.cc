@@ -2,7 +2,6 @@
 
 #include <optional>
 
-#include "agents/mirror/borrowing.h"
 #include "api/api.h"
 #include "app/api_over_http.h"
 #include "app/data_formats.h"
@@ -11,6 +10,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "engine/engine.h"
+#include "git/mirror/borrowing.h"
 #include "http/server.h"
 #include "log/disk_posix.h"
 #include "log/read_only_log.h"

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "agents/knowledge/attempt_knowledge.h"
 #include "http/client.h"
+#include "worker/steps/knowledge.h"
 
 namespace ez::app {
 

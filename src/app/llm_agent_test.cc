@@ -127,7 +127,7 @@ TEST_F(LlmAgentTest, ErrorsOfTheGatewayHaveCodes) {
   }
   protocol::WorkItem nowhere = item("none");
   nowhere.model_gateway.url = "";
-  agents::LlmRunner runner({sandbox_, workspaces_, artifacts_}, *web_, types_);
+  agents::TestWorker runner({sandbox_, workspaces_}, artifacts_, types_);
   EXPECT_EQ(runner.run(nowhere, log_, cancel_).error_code, "GATEWAY_MISSING");
   nowhere.model_gateway.url = "http://127.0.0.1:1";
   EXPECT_EQ(runner.run(nowhere, log_, cancel_).error_code, "MODEL_UNAVAILABLE");

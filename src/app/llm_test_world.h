@@ -9,12 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "agents/attempt/test_ports.h"
-#include "agents/llm/llm_runner.h"
-#include "agents/llm/scripted_model.h"
-#include "agents/llm/transcript.h"
 #include "base/json.h"
-#include "http/web.h"
+#include "runners/llm/scripted_model.h"
+#include "runners/llm/transcript.h"
+#include "worker/test_worker.h"
+#include "workplace/job/test_ports.h"
 
 namespace ez::app {
 
@@ -63,7 +62,7 @@ class LlmWorld : public ::testing::Test {
     // Through JSON, as a real item comes and a real result goes.
     auto parsed = protocol::parse_work_item(to_json(item));
     EXPECT_TRUE(parsed.ok()) << parsed.error().to_string();
-    agents::LlmRunner runner({sandbox_, workspaces_, artifacts_}, *web_, types_);
+    agents::TestWorker runner({sandbox_, workspaces_}, artifacts_, types_);
     const protocol::TaskResult done = runner.run(*parsed, log_, cancel_);
     auto result = protocol::parse_task_result(to_json(done));
     EXPECT_TRUE(result.ok()) << result.error().to_string();
@@ -101,7 +100,6 @@ class LlmWorld : public ::testing::Test {
   agents::WorkspaceManager workspaces_{options(dir_)};
   agents::FolderArtifacts artifacts_{dir_ / "blobs"};
   orchestration::AgentTypes types_ = types("max_turns: 40");
-  std::unique_ptr<http::Web> web_ = std::make_unique<http::Web>("test", 8);
   agents::MemoryLog log_;
   Cancellation cancel_;
 };

@@ -4,9 +4,9 @@
 #include <csignal>
 #include <stop_token>
 
-#include "agents/sandbox/usage_meter.h"
 #include "fleet/worker_guards.h"
 #include "kube/probe_server.h"
+#include "sandbox/usage_meter.h"
 #include "telemetry/log.h"
 
 namespace ez::app {

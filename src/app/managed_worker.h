@@ -5,10 +5,10 @@
 #include <thread>
 #include <vector>
 
-#include "agents/attempt/worker.h"
-#include "agents/collaboration/server_calls.h"
 #include "cli/signals.h"
 #include "http/server.h"
+#include "worker/calls/server_calls.h"
+#include "worker/loop/worker.h"
 
 namespace ez::app {
 

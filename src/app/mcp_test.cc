@@ -3,8 +3,8 @@
 // (mcp_packages_test.cc).
 #include <thread>
 
-#include "agents/mcp/mcp_client.h"
 #include "app/mcp_test_world.h"
+#include "runners/mcp/mcp_client.h"
 
 namespace ez::app {
 namespace {

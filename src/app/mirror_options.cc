@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "agents/mirror/own_folders.h"
 #include "cluster/member/mirror_volume.h"
+#include "git/mirror/own_folders.h"
 #include "secrets/credential.h"
 #include "security/confinement.h"
 

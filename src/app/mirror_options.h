@@ -1,8 +1,8 @@
 // The section `git` of security.yaml: how the server reaches repositories by address.
 #pragma once
 
-#include "agents/mirror/mirrors.h"
 #include "app/abuse_limits.h"
+#include "git/mirror/mirrors.h"
 #include "secrets/secrets.h"
 
 namespace ez::app {

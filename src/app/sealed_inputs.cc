@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "agents/sandbox/files.h"
-#include "agents/secrets/secret_forms.h"
-#include "agents/workspace/file_lock.h"
 #include "base/clock.h"
 #include "base/sha256.h"
+#include "git/workspace/file_lock.h"
+#include "sandbox/files.h"
 #include "security/crypto/private_file.h"
+#include "workplace/job/secret_forms.h"
 
 namespace ez::app {
 namespace {

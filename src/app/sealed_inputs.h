@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agents/secrets/attempt_secrets.h"
 #include "security/sealed_input.h"
+#include "workplace/job/attempt_secrets.h"
 
 namespace ez::app {
 

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "agents/secrets/attempt_secrets.h"
 #include "http/client.h"
+#include "workplace/job/attempt_secrets.h"
 
 namespace ez::app {
 

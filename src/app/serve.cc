@@ -9,7 +9,6 @@
 #include <optional>
 #include <thread>
 
-#include "agents/sandbox/private_paths.h"
 #include "api/api.h"
 #include "api/console.h"
 #include "api/knowledge.h"
@@ -44,6 +43,7 @@
 #include "messaging/dispatch.h"
 #include "messaging/stored_triggers.h"
 #include "observability/observer.h"
+#include "sandbox/private_paths.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"

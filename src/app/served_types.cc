@@ -4,12 +4,12 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "agents/programs/agent_sign_in.h"
-#include "agents/programs/cli_runner.h"
-#include "agents/sandbox/sandbox.h"
 #include "app/private_files.h"
 #include "base/fields.h"
 #include "cli/agent_types_file.h"
+#include "runners/programs/agent_sign_in.h"
+#include "runners/programs/cli_runner.h"
+#include "sandbox/sandbox.h"
 
 namespace ez::app {
 

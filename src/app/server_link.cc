@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "agents/programs/gateway_door.h"
 #include "app/api_over_http.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "base/thread_name.h"
+#include "runners/programs/gateway_door.h"
 #include "security/crypto/private_file.h"
 #include "security/tls/authority.h"
 #include "telemetry/log.h"

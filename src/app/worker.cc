@@ -9,22 +9,6 @@
 #include <list>
 #include <thread>
 
-#include "agents/a2a/a2a_agents.h"
-#include "agents/attempt/environments.h"
-#include "agents/attempt/exec_runner.h"
-#include "agents/attempt/worker.h"
-#include "agents/checks/colleagues.h"
-#include "agents/collaboration/server_calls.h"
-#include "agents/conversation/session.h"
-#include "agents/conversation/session_store.h"
-#include "agents/llm/llm_runner.h"
-#include "agents/mcp/mcp_sign_in.h"
-#include "agents/programs/cli_runner.h"
-#include "agents/remote/repositories.h"
-#include "agents/sandbox/orphans.h"
-#include "agents/sandbox/process_cgroup.h"
-#include "agents/sandbox/sandbox.h"
-#include "agents/workspace/workspace.h"
 #include "app/abuse_limits.h"
 #include "app/child_agent.h"
 #include "app/control_plane_over_http.h"
@@ -37,10 +21,25 @@
 #include "app/worker_log.h"
 #include "cli/agent_types_file.h"
 #include "cli/signals.h"
+#include "git/remote/repositories.h"
+#include "git/workspace/workspace.h"
 #include "http/web.h"
+#include "runners/conversation/session_store.h"
+#include "runners/mcp/mcp_sign_in.h"
+#include "runners/programs/cli_runner.h"
+#include "runners/runners.h"
+#include "sandbox/orphans.h"
+#include "sandbox/process_cgroup.h"
+#include "sandbox/sandbox.h"
 #include "security/confinement.h"
 #include "security/crypto/private_file.h"
 #include "telemetry/log.h"
+#include "worker/attempt/session.h"
+#include "worker/calls/server_calls.h"
+#include "worker/loop/a2a_bidder.h"
+#include "worker/loop/worker.h"
+#include "worker/run_item.h"
+#include "workplace/environment/environments.h"
 
 namespace ez::app {
 namespace {
@@ -117,27 +116,6 @@ agents::Worker::Options settings_of(const cli::AgentOptions& options, const std:
   return settings;
 }
 
-protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, const agents::A2aAgents& remotes,
-                              agents::Colleagues colleagues, const protocol::WorkItem& item,
-                              agents::LogPort& log, const Cancellation& cancel) {
-  ports.colleagues = &colleagues;
-  agents::LlmRunner models(ports, web, colleagues.types);
-  agents::CliRunner programs(ports, web, colleagues.types);
-  const auto is_program = [&](const protocol::WorkItem& of) {
-    const orchestration::AgentType* type = colleagues.types.find(of.agent_type);
-    return type != nullptr && type->runner == "cli";
-  };
-  colleagues.bodies = [&](const protocol::WorkItem& of) -> Result<std::unique_ptr<agents::Attempt::Body>> {
-    if (remotes.contains(of.agent_type)) return agents::a2a_body(remotes.at(of.agent_type));
-    return is_program(of) ? programs.body_of(of) : models.body_of(of);
-  };
-  if (remotes.contains(item.agent_type) && item.kind == protocol::WorkKind::kExecute)
-    return agents::run_made(ports, item, log, cancel, colleagues.bodies);
-  if (item.agent_type != "exec" && item.kind == protocol::WorkKind::kExecute)
-    return is_program(item) ? programs.run(item, log, cancel) : models.run(item, log, cancel);
-  return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
-}
-
 Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
   const std::string& named = options.security_file;
   if (!named.empty() && security::is_absent(named))
@@ -171,19 +149,20 @@ agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLi
 // One that goes on with what an earlier worker of its name was doing, and keeps what a later one needs for
 // that.
 std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings,
-                                                const agents::AttemptPorts& ports,
-                                                agents::ControlPlane& plane, agents::Worker::Runner inner) {
-  settings.interrupted = ports.sessions->interrupted(settings.registration.type);
+                                                const agents::ServerPorts& ports, agents::ControlPlane& plane,
+                                                agents::Worker::Runner inner) {
+  settings.interrupted = ports.sessions.interrupted(settings.registration.type);
   // A fence alone may be that of another server's lease.
   std::erase_if(settings.interrupted, [&](const protocol::WorkItem& item) {
     const auto known =
-        ports.conversations->exchange(Value::Map{{"key", item.model_gateway.key}}, Cancellation());
+        ports.conversations.exchange(Value::Map{{"key", item.model_gateway.key}}, Cancellation());
     return !known.ok() && !known.error().retry();
   });
-  settings.settled = [sessions = ports.sessions](Fence fence, bool taken) { sessions->close(fence, taken); };
-  auto keeping = [ports, run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
-                                                 const Cancellation& cancel) {
-    const Status kept = agents::outlives_worker(ports, item) ? ports.sessions->open(item) : Status();
+  settings.settled = [&ports](Fence fence, bool taken) { ports.sessions.close(fence, taken); };
+  auto keeping = [&ports, run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
+                                                  const Cancellation& cancel) {
+    const Status kept =
+        agents::outlives_worker(ports.sealed_inputs, item) ? ports.sessions.open(item) : Status();
     if (!kept.ok())
       EZ_LOG(kWarning, "agent", "a session will not outlive this worker", {"run", item.run},
              {"task", item.task}, {"error", kept.error().to_string()});
@@ -271,24 +250,19 @@ Status work(const cli::AgentOptions& given) {
   EZ_ASSIGN(auto calls_client, http::Client::create(for_calls));
   agents::ServerCalls server_calls(std::move(calls_client));
   const agents::McpSignIns sign_ins(options.sign_ins);
+  const agents::RunnerPorts for_runners{*web, types, &sign_ins};
+  const agents::Agents runners{types, options.types,
+                               std::bind_front(agents::make_runner, for_runners, std::cref(remotes))};
+  const agents::ServerPorts server{server_calls,      *secret_source, sealed_inputs,
+                                   *knowledge_source, *conversations, sessions};
   std::vector<std::unique_ptr<agents::Worker>> workers;
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    agents::AttemptPorts ports{sandbox, workspaces, *planes[i], &sign_ins, &environments};
-    ports.server = &server_calls;
-    ports.knowledge_source = knowledge_source.get();
-    ports.tools.push_back(&agents::knowledge_tools());
-    ports.secret_source = secret_source.get();
-    ports.sealed_inputs = &sealed_inputs;
-    ports.conversations = conversations.get();
-    ports.sessions = &sessions;
-    agents::Worker::Runner run = [&, ports](const protocol::WorkItem& item, agents::LogPort& log,
-                                            const Cancellation& cancel) {
-      return run_work(ports, *web, remotes, {types, options.types, {}}, item, log, cancel);
-    };
+    const agents::WorkerPorts ports{{sandbox, workspaces, &environments}, *planes[i], runners, &server};
+    agents::Worker::Runner run = std::bind_front(agents::run_item, ports);
     run = with_usage(std::move(run));
     workers.push_back(
-        resuming_worker(settings_of(options, options.types[i], types), ports, *planes[i],
+        resuming_worker(settings_of(options, options.types[i], types), server, *planes[i],
                         own_log.around(within_bounds(std::move(run), limits, *link, repositories))));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});

@@ -7,9 +7,9 @@
 #include <map>
 #include <mutex>
 #include <thread>
-#include "agents/attempt/worker.h"
 #include "http/client.h"
 #include "telemetry/log.h"
+#include "worker/loop/worker.h"
 
 namespace ez::app {
 

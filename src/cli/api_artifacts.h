@@ -3,8 +3,8 @@
 // Threads: one at a time. The Api outlives it.
 #pragma once
 
-#include "agents/attempt/artifacts.h"
 #include "cli/api_port.h"
+#include "workplace/job/artifacts.h"
 
 namespace ez::cli {
 

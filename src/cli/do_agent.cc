@@ -5,13 +5,13 @@
 #include <filesystem>
 #include <set>
 
-#include "agents/programs/agent_sign_in.h"
-#include "agents/programs/cli_runner.h"
-#include "agents/sandbox/tool_chains.h"
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "runners/programs/agent_sign_in.h"
+#include "runners/programs/cli_runner.h"
+#include "sandbox/tool_chains.h"
 
 namespace ez::cli {
 namespace {

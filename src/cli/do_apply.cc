@@ -4,10 +4,10 @@
 
 #include <cstdlib>
 
-#include "agents/sandbox/process.h"
 #include "base/ascii.h"
 #include "base/split.h"
 #include "cli/text.h"
+#include "sandbox/process.h"
 
 namespace ez::cli {
 namespace {

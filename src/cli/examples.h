@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "agents/sandbox/files.h"
 #include "base/embedded_file.h"
 #include "base/result.h"
+#include "sandbox/files.h"
 
 namespace ez::cli {
 

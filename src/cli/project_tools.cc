@@ -1,7 +1,7 @@
 #include "cli/project_tools.h"
 
-#include "agents/sandbox/process.h"
-#include "agents/sandbox/tool_chains.h"
+#include "sandbox/process.h"
+#include "sandbox/tool_chains.h"
 
 namespace ez::cli {
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "agents/sandbox/process.h"
+#include "sandbox/process.h"
 
 namespace ez::cli {
 namespace {

@@ -7,11 +7,8 @@
 #include <set>
 #include <thread>
 
-#include "agents/attempt/attempt.h"
-#include "agents/attempt/environments.h"
-#include "agents/attempt/final_check.h"
-#include "agents/workspace/run_merges.h"
 #include "base/json.h"
+#include "checks/final_check.h"
 #include "cli/api_artifacts.h"
 #include "cli/frame.h"
 #include "cli/log_filter.h"
@@ -20,6 +17,9 @@
 #include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "git/workspace/run_merges.h"
+#include "workplace/environment/environments.h"
+#include "workplace/job/run_job.h"
 
 namespace ez::cli {
 namespace {
@@ -255,7 +255,7 @@ class Checker {
     for (Check& check : checks_) {
       if (check.work.merge.verify.empty() && check.verdict.empty()) check.verdict = "unchecked";
       if (check.verdict.empty()) {
-        EZ_TRY(run_one({sandbox, workspaces, artifacts_, nullptr, &prepared}, check));
+        EZ_TRY(run_one({sandbox, workspaces, &prepared}, check));
         if (signal_ != 0) return {};
       }
       if (!json()) print(check, std::min<std::size_t>(width, 40));
@@ -263,7 +263,7 @@ class Checker {
     return {};
   }
 
-  Status run_one(const agents::AttemptPorts& ports, Check& check) {
+  Status run_one(const agents::Host& host, Check& check) {
     protocol::WorkItem item = check.work;
     item.workspace.repository = place_.repository;
     CheckLog log(arguments_.has("verbose") && !json() ? &session_.out : nullptr);
@@ -271,7 +271,8 @@ class Checker {
     protocol::TaskResult result;
     std::atomic<bool> done{false};
     std::thread worker([&] {
-      result = agents::recheck_item(ports, item, check.at, log, cancel);
+      result = agents::run_job({host, artifacts_, item, log, cancel},
+                               [&](const agents::Job& job) { return agents::recheck(job, check.at); });
       done.store(true);
       signals_.wake();
     });

@@ -1,1 +1,1 @@
-ez_module(log TIER 3 DEPS base)
+ez_module(log TIER 1 DEPS base)

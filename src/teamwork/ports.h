@@ -1,9 +1,9 @@
 // What the parts of this module work with. All of it outlives them.
 #pragma once
 
-#include "agents/mirror/mirrors.h"
 #include "core/run.h"
 #include "forge/forges.h"
+#include "git/mirror/mirrors.h"
 #include "security/authorizer.h"
 
 namespace ez::core::pb {

@@ -1,1 +1,1 @@
-ez_module(telemetry TIER 3 DEPS base)
+ez_module(telemetry TIER 1 DEPS base)

@@ -23,7 +23,7 @@ HEAVY = re.compile(
 COMMANDS = "the commands of the log are the words of this interface (docs/adr/0002-commands-are-protobuf.md)"
 HEAVY_ALLOWED: dict[str, str] = {
     "src/security/crypto/openssl.h": "only the sources that call OpenSSL include it",
-    "src/agents/re2_text.h": "only the sources that call RE2 include it",
+    "src/base/re2_text.h": "only the sources that call RE2 include it",
     "src/core/apply.h": COMMANDS,
     "src/core/commands/command.h": COMMANDS,
     "src/core/run_codec.h": COMMANDS,
@@ -32,6 +32,9 @@ HEAVY_ALLOWED: dict[str, str] = {
     "src/engine/resume.h": COMMANDS,
     "src/api/context.h": COMMANDS,
 }
+
+# Modules that are older than the rule about folders, and whose folders include each other. The list only shrinks.
+CYCLES_ALLOWED = {"cli", "core", "knowledge", "models", "observability", "orchestration", "queue", "security", "teamwork"}
 
 # Files in which a rule about words does not hold, because they name the words themselves.
 WORDS_ALLOWED = {
@@ -170,63 +173,61 @@ def modules(tree: Tree) -> dict[str, Module]:
     return found
 
 
-def diagram(text: str) -> tuple[set, dict[str, int], int]:
-    """Edges, tiers and the first line of the mermaid graph of docs/ARCHITECTURE.md."""
-    edges, tiers, start, tier, inside = set(), {}, 0, None, False
-    for number, line in lines(text):
-        line = line.strip()
-        if line.startswith("```"):
-            if inside:
-                break
-            inside, start = line == "```mermaid", number
-            continue
-        if not inside:
-            continue
-        group = re.match(r"subgraph tier(\d+)\b", line)
-        edge = re.fullmatch(r"(\w+) --> (\w+)", line)
-        if group:
-            tier = int(group.group(1))
-        elif line == "end":
-            tier = None
-        elif edge:
-            edges.add(edge.groups())
-        elif tier is not None and re.fullmatch(r"\w+", line):
-            tiers[line] = tier
-    return edges, tiers, start
+def reachable(arrows: dict[str, set[str]], start: str) -> set[str]:
+    """All that one or more arrows lead to."""
+    found: set[str] = set()
+    todo = [start]
+    while todo:
+        new = arrows.get(todo.pop(), set()) - found
+        found |= new
+        todo += new
+    return found
+
+
+def direct_arrows(declared: dict[str, Module]) -> set[tuple[str, str]]:
+    """The dependencies that no chain of others implies."""
+    arrows = {name: set(module.deps) for name, module in declared.items()}
+    return {(name, dep) for name, deps in arrows.items() for dep in deps
+            if not any(dep in reachable(arrows, other) for other in deps - {dep})}
 
 
 def rule_diagram(tree: Tree) -> Iterator[Finding]:
-    """The diagram is what the build declares, exactly."""
+    """The diagram has the dependencies that the build declares, without the implied ones; the page names each module."""
     page = "docs/ARCHITECTURE.md"
-    if page not in tree.files:
-        yield Finding(page, 1, "diagram", "is missing")
-        return
-    edges, tiers, start = diagram(tree.files[page])
+    text = tree.files.get(page, "")
     declared = modules(tree)
+    graph = re.search(r"```mermaid\n(.*?)```", text, re.DOTALL)
+    start = text.count("\n", 0, graph.start()) + 1 if graph else 1
+    drawn = {(source, to) for source, targets in re.findall(r"(\w+) --> (.*)", graph.group(1) if graph else "")
+             for to in re.findall(r"\w+", targets)}
+    wanted = direct_arrows(declared)
+    for source, to in sorted(wanted - drawn):
+        yield Finding(page, start, "diagram", f"missing: {source} --> {to} (declared in {declared[source].path})")
+    for source, to in sorted(drawn - wanted):
+        yield Finding(page, start, "diagram", f"{source} --> {to} is not declared, or other arrows imply it")
     for name, module in sorted(declared.items()):
-        if name not in tiers:
-            yield Finding(page, start, "diagram", f"module {name} is not in the diagram")
-        elif tiers[name] != module.tier:
-            yield Finding(page, start, "diagram", f"{name}: tier {tiers[name]} drawn, {module.tier} in {module.path}")
-        drawn = {to for source, to in edges if source == name}
-        for dep in sorted(module.deps - drawn):
-            yield Finding(page, start, "diagram", f"missing: {name} --> {dep} (declared in {module.path})")
-        for dep in sorted(drawn - module.deps):
-            yield Finding(page, start, "diagram", f"too much: {name} --> {dep} (not declared in {module.path})")
+        if f"`{name}`" not in text:
+            yield Finding(page, 1, "diagram", f"does not say what `{name}` is for")
         for dep in sorted(module.deps):
             if dep in declared and declared[dep].tier >= module.tier:
                 yield Finding(module.path, 1, "diagram", f"tier {module.tier} may not depend on {dep}")
-    for source, to in sorted(edges):
-        for name in (source, to):
-            if name not in tiers:
-                yield Finding(page, start, "diagram", f"the edge {source} --> {to} names {name}, which has no tier")
 
 
-def warnings(tree: Tree) -> list[str]:
-    """Modules that are drawn but have no folder yet."""
-    _, tiers, _ = diagram(tree.files.get("docs/ARCHITECTURE.md", ""))
-    return [f"warning: docs/ARCHITECTURE.md draws {name}, which has no src/{name}/CMakeLists.txt"
-            for name in sorted(set(tiers) - set(modules(tree)))]
+def rule_folders(tree: Tree) -> Iterator[Finding]:
+    """Inside a module, includes between folders run one way. The files at its top count as one folder."""
+    def folder(path: str) -> str:
+        return "/".join(path.split("/")[:-1][:2])
+
+    includes = [(path, number, folder(path.removeprefix("src/")), folder(found.group(1)))
+                for path, text in tree.code() if path.startswith("src/") and not is_test(path)
+                for number, line in lines(text) if (found := re.match(r'#include "([^"]+)"', line))]
+    arrows: dict[str, set[str]] = {}
+    for _, _, source, to in includes:
+        if source != to and source.split("/")[0] == to.split("/")[0]:
+            arrows.setdefault(source, set()).add(to)
+    for path, number, source, to in includes:
+        if to in arrows.get(source, ()) and source.split("/")[0] not in CYCLES_ALLOWED and source in reachable(arrows, to):
+            yield Finding(path, number, "folders", f"{source} includes {to}, which leads back to it")
 
 
 def rule_includes(tree: Tree) -> Iterator[Finding]:
@@ -265,7 +266,7 @@ def rule_headers(tree: Tree) -> Iterator[Finding]:
                 yield Finding(path, number, "header", f"{found.group(1)} is heavy: include it in the .cc file")
     for path, reason in HEAVY_ALLOWED.items():
         # Only in the tree that the list is about; the tests of this program check small trees.
-        here = any(name.startswith(path.rsplit("/", 1)[0] + "/") for name in tree.files)
+        here = "tests/tidy/tidy.py" in tree.files
         if (here and path not in tree.files) or not reason:
             yield Finding("tests/tidy/tidy.py", 1, "header", f"HEAVY_ALLOWED: {path} is gone or has no reason")
 
@@ -328,21 +329,19 @@ def parents(folder: str) -> Iterator[str]:
         folder = posixpath.dirname(folder)
 
 
-RULES = [rule_sizes, rule_words, rule_machine_paths, rule_errors, rule_diagram, rule_includes, rule_headers, rule_links,
-         rule_reach]
+RULES = [rule_sizes, rule_words, rule_machine_paths, rule_errors, rule_diagram, rule_folders, rule_includes,
+         rule_headers, rule_links, rule_reach]
 
 
-def check(root: str) -> tuple[list[Finding], list[str]]:
+def check(root: str) -> list[Finding]:
     tree = Tree(root)
-    return sorted(finding for rule in RULES for finding in rule(tree)), warnings(tree)
+    return sorted(finding for rule in RULES for finding in rule(tree))
 
 
 def main() -> int:
     here = os.path.dirname(os.path.abspath(__file__))
     root = sys.argv[1] if len(sys.argv) > 1 else os.path.dirname(os.path.dirname(here))
-    findings, said = check(root)
-    for warning in said:
-        print(warning)
+    findings = check(root)
     for finding in findings:
         print(finding)
     print(f"tidy: {len(findings)} breaches of {len(RULES)} rules" if findings else f"tidy: {len(RULES)} rules hold")

@@ -18,8 +18,7 @@ GOOD = {
     "src/log/log.cc": '#include <sqlite3.h>\n\n#include "base/x.h"\n',
     "src/log/log_test.cc": 'void f() { EXPECT_TRUE(g()); }\n',
     "docs/errors/INTERNAL.md": "# INTERNAL\n",
-    "docs/ARCHITECTURE.md": "# Map\n\n## The map\n\n```mermaid\ngraph TD\n  subgraph tier4 [tier 4]\n    log\n  end\n"
-                            "  subgraph tier0 [tier 0]\n    base\n  end\n  log --> base\n```\n"
+    "docs/ARCHITECTURE.md": "# Map\n\n## The map\n\n`base`, `log`\n\n```mermaid\ngraph TD\n  log --> base\n```\n"
                             "[code](errors/INTERNAL.md) [here](#the-map) [web](https://example.org/x) [all](errors/)\n",
 }
 
@@ -34,7 +33,7 @@ class TidyTest(unittest.TestCase):
                 os.makedirs(os.path.dirname(os.path.join(root, path)), exist_ok=True)
                 with open(os.path.join(root, path), "w", encoding="utf-8") as file:
                     file.write(text)
-            found, self.warned = tidy.check(root)
+            found = tidy.check(root)
             return [(finding.path, finding.rule) for finding in found]
 
     def breaks(self, path, text, rule, where=None):
@@ -42,7 +41,6 @@ class TidyTest(unittest.TestCase):
 
     def test_a_good_tree_has_no_findings(self):
         self.assertEqual(self.findings(), [])
-        self.assertEqual(self.warned, [])
 
     def test_sizes(self):
         self.breaks("src/log/long.cc", "\n" * 601, "file-size")
@@ -80,12 +78,18 @@ class TidyTest(unittest.TestCase):
         name = "docs/ARCHITECTURE.md"
         self.breaks(name, page.replace("  log --> base\n", ""), "diagram")
         self.breaks(name, page.replace("  log --> base\n", "  log --> base\n  base --> log\n"), "diagram")
-        self.breaks(name, page.replace("tier4", "tier3"), "diagram")
         self.breaks("src/storage/CMakeLists.txt", "ez_module(storage TIER 4)\n", "diagram", name)
-        drawn = page.replace("    log\n", "    log\n    agents\n").replace("log --> base", "log --> base\n  agents --> base")
-        self.assertEqual(self.findings({name: drawn}), [])
-        self.assertEqual(len(self.warned), 1)
-        self.assertIn("agents", self.warned[0])
+        api = {"src/api/CMakeLists.txt": "ez_module(api TIER 5 DEPS base log)\n"}
+        page = page.replace("`log`", "`log`, `api`")
+        self.assertEqual(self.findings({**api, name: page.replace("TD\n", "TD\n  api --> log\n")}), [])
+        implied = page.replace("TD\n", "TD\n  api --> log & base\n")
+        self.assertEqual(self.findings({**api, name: implied}), [(name, "diagram")])
+
+    def test_folders(self):
+        down = {"src/log/a/x.cc": '#include "log/b/y.h"\n', "src/log/b/y.cc": '#include "log/z.h"\n'}
+        self.assertEqual(self.findings(down), [])
+        found = self.findings({**down, "src/log/z.cc": '#include "log/a/x.h"\n'})
+        self.assertEqual(found, [(path, "folders") for path in (*down, "src/log/z.cc")])
 
     def test_includes(self):
         self.breaks("src/base/y.cc", '#include "log/log.h"\n', "include")

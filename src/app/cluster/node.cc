@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <shared_mutex>
 
-#include "agents/sandbox/private_paths.h"
 #include "app/abuse_limits.h"
 #include "app/access_control.h"
 #include "app/child_agent.h"
@@ -23,6 +22,7 @@
 #include "cluster/store/address.h"
 #include "http/listener.h"
 #include "log/disk_posix.h"
+#include "sandbox/private_paths.h"
 #include "storage/files.h"
 #include "telemetry/log.h"
 

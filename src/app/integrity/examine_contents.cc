@@ -1,15 +1,15 @@
 // Blobs and mirrors: each by itself, and whether they have what the runs name.
 #include <algorithm>
 
-#include "agents/mirror/bare.h"
-#include "agents/mirror/mirror_check.h"
-#include "agents/mirror/mirror_keeper.h"
 #include "app/integrity/examination.h"
 #include "app/integrity/looking.h"
 #include "app/integrity/recorded_runs.h"
 #include "base/sha256.h"
 #include "cli/text.h"
 #include "engine/run_blobs.h"
+#include "git/mirror/bare.h"
+#include "git/mirror/mirror_check.h"
+#include "git/mirror/mirror_keeper.h"
 #include "orchestration/labels.h"
 #include "orchestration/repository_source.h"
 #include "security/crypto/private_file.h"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "agents/mirror/bare.h"
 #include "app/integrity/examination.h"
 #include "app/integrity/looking.h"
 #include "app/integrity/recorded_runs.h"
 #include "engine/run_blobs.h"
+#include "git/mirror/bare.h"
 #include "log/disk_posix.h"
 #include "log/local_log.h"
 #include "queue/embedded/embedded_bus.h"

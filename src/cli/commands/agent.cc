@@ -5,7 +5,6 @@
 #include <thread>
 
 #include <cstdlib>
-#include "agents/mcp/mcp_sign_in.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/logins.h"
@@ -13,6 +12,7 @@
 #include "cli/text.h"
 #include "orchestration/file/definition.h"
 #include "orchestration/file/text.h"
+#include "runners/mcp/mcp_sign_in.h"
 
 namespace ez::cli {
 namespace {

@@ -6,12 +6,12 @@
 #include <fstream>
 #include <vector>
 
-#include "agents/attempt/environments.h"
-#include "agents/sandbox/files.h"
-#include "agents/sandbox/sandbox.h"
-#include "agents/workspace/workspace.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "git/workspace/workspace.h"
+#include "sandbox/files.h"
+#include "sandbox/sandbox.h"
+#include "workplace/environment/environments.h"
 
 namespace ez::cli {
 namespace {

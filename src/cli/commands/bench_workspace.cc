@@ -7,11 +7,11 @@
 #include <thread>
 #include <vector>
 
-#include "agents/sandbox/files.h"
-#include "agents/sandbox/sandbox.h"
-#include "agents/workspace/workspace.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "git/workspace/workspace.h"
+#include "sandbox/files.h"
+#include "sandbox/sandbox.h"
 
 namespace ez::cli {
 namespace {

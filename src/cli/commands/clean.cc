@@ -1,12 +1,12 @@
 // clean: removes branches of runs whose work has been taken over. The repository is on this machine.
 #include <filesystem>
 
-#include "agents/workspace/git_clean.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "git/workspace/git_clean.h"
 
 namespace ez::cli {
 namespace {

@@ -4,10 +4,6 @@
 
 #include <filesystem>
 
-#include "agents/sandbox/machine.h"
-#include "agents/sandbox/process.h"
-#include "agents/sandbox/sandbox.h"
-#include "agents/sandbox/sandbox_network.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/doctor_models.h"
@@ -15,6 +11,10 @@
 #include "cli/text.h"
 #include "environments/cloning.h"
 #include "environments/egress.h"
+#include "sandbox/machine.h"
+#include "sandbox/process.h"
+#include "sandbox/sandbox.h"
+#include "sandbox/sandbox_network.h"
 
 namespace ez::cli {
 namespace {

@@ -8,10 +8,6 @@
 #include <filesystem>
 #include <thread>
 
-#include "agents/attempt/environments.h"
-#include "agents/attempt/exec_runner.h"
-#include "agents/sandbox/files.h"
-#include "agents/sandbox/sandbox_image.h"
 #include "base/clock.h"
 #include "base/input_file.h"
 #include "base/json.h"
@@ -21,6 +17,11 @@
 #include "cli/text.h"
 #include "environments/store.h"
 #include "orchestration/file/parse.h"
+#include "sandbox/files.h"
+#include "sandbox/sandbox_image.h"
+#include "workplace/environment/environments.h"
+#include "workplace/job/run_job.h"
+#include "workplace/visit.h"
 
 namespace ez::cli {
 namespace {
@@ -171,48 +172,48 @@ class RawTerminal {
 };
 
 // A shell of a person in the place of an agent.
-class ShellBody final : public agents::Attempt::Body {
- public:
-  ShellBody(std::ostream& out, int& status) : out_(out), status_(status) {}
-  Status work(agents::Attempt& attempt) override {
-    agents::SandboxSpec spec = attempt.sandbox_spec();
-    spec.argv = {"/bin/sh"};
-    spec.input = STDIN_FILENO;
-    constexpr const char* kScript = "/usr/bin/script";  // gives the shell a terminal of its own
-    const bool terminal =
-        ::isatty(STDIN_FILENO) == 1 && !agents::find_program_in(spec.image, kScript, "").empty();
-    if (terminal) {
-      winsize size{};
-      ::ioctl(STDIN_FILENO, TIOCGWINSZ, &size);
-      const char* type = std::getenv("TERM");
-      spec.environment.emplace_back("TERM", type == nullptr ? "dumb" : type);
-      spec.argv = {kScript, "-qfec",
-                   "stty rows " + std::to_string(size.ws_row) + " cols " + std::to_string(size.ws_col) +
-                       "; exec ${SHELL:-/bin/bash} -i",
-                   "/dev/null"};
-      spec.environment.emplace_back("SHELL", agents::shell_of(spec.image));
-    }
-    std::optional<RawTerminal> raw;
-    if (terminal) raw.emplace();
-    EZ_ASSIGN(const agents::SandboxOutcome ended,
-              attempt.run_command(std::move(spec), std::chrono::milliseconds(0),
-                                  [this](std::string_view bytes) { out_ << bytes << std::flush; }));
-    if (ended.process.stopped) return *ended.process.stopped;
-    status_ = ended.process.exit_code;
-    return {};
+Status open_shell(agents::Workplace& place, std::ostream& out, int& status) {
+  agents::SandboxSpec spec = place.sandbox_spec();
+  spec.argv = {"/bin/sh"};
+  spec.input = STDIN_FILENO;
+  constexpr const char* kScript = "/usr/bin/script";  // gives the shell a terminal of its own
+  const bool terminal =
+      ::isatty(STDIN_FILENO) == 1 && !agents::find_program_in(spec.image, kScript, "").empty();
+  if (terminal) {
+    winsize size{};
+    ::ioctl(STDIN_FILENO, TIOCGWINSZ, &size);
+    const char* type = std::getenv("TERM");
+    spec.environment.emplace_back("TERM", type == nullptr ? "dumb" : type);
+    spec.argv = {kScript, "-qfec",
+                 "stty rows " + std::to_string(size.ws_row) + " cols " + std::to_string(size.ws_col) +
+                     "; exec ${SHELL:-/bin/bash} -i",
+                 "/dev/null"};
+    spec.environment.emplace_back("SHELL", agents::shell_of(spec.image));
   }
+  std::optional<RawTerminal> raw;
+  if (terminal) raw.emplace();
+  EZ_ASSIGN(const agents::SandboxOutcome ended,
+            place.run_command(std::move(spec), std::chrono::milliseconds(0),
+                              [&out](std::string_view bytes) { out << bytes << std::flush; }));
+  if (ended.process.stopped) return *ended.process.stopped;
+  status = ended.process.exit_code;
+  return {};
+}
 
- private:
-  std::ostream& out_;
-  int& status_;
-};
-
-class CommandBody final : public agents::Attempt::Body {
- public:
-  Status work(agents::Attempt& attempt) override {
-    return attempt.run_script(attempt.item().run_command, Code::CommandFailed, "the command failed");
-  }
-};
+// The item's command, or without one a shell.
+protocol::TaskResult look_around(const agents::Job& job, std::ostream& out, int& status) {
+  protocol::TaskResult result = agents::unfinished_result(job);
+  const auto look = [&](agents::Workplace& place) {
+    if (job.item.run_command.empty()) return open_shell(place, out, status);
+    std::vector<std::string> left;
+    const auto end = place.run_script(job.item.run_command, Code::CommandFailed, "the command failed", &left);
+    result.exit_code = end.exit_code;
+    return end.status;
+  };
+  const Status looked = agents::visit_tree(job, {agents::workspace_of(job.item)}, look).status;
+  agents::conclude(job, looked, result);
+  return result;
+}
 
 // --setup, or the environment and the network of a task of a workflow file.
 Status take_wish(const Arguments& arguments, protocol::WorkItem& item) {
@@ -272,17 +273,14 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
       fs::absolute(arguments.text("REPOSITORY", "."), failed).lexically_normal().string();
   item.workspace.run_branch = "ez/r0";
   EZ_TRY(take_wish(arguments, item));
-  const agents::AttemptPorts ports{sandbox, workspaces, artifacts, nullptr, &prepared};
   ScreenLog log(session.out);
-  ShellBody shell(session.out, status);
-  CommandBody plain;
-  agents::Attempt::Body& body = command.empty() ? static_cast<agents::Attempt::Body&>(shell) : plain;
   StopSignals signals;
   Cancellation cancel;
   protocol::TaskResult result;
   std::atomic<bool> done{false};
   std::thread worker([&] {
-    result = agents::run_item(ports, item, log, cancel, body);
+    result = agents::run_job({{sandbox, workspaces, &prepared}, artifacts, item, log, cancel},
+                             [&](const agents::Job& job) { return look_around(job, session.out, status); });
     done.store(true);
     signals.wake();
   });

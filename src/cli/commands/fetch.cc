@@ -6,13 +6,13 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "agents/workspace/git.h"
 #include "base/file_io.h"
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/text.h"
+#include "git/workspace/git.h"
 #include "orchestration/repository_source.h"
 
 namespace ez::cli {

@@ -4,7 +4,6 @@
 #include <optional>
 #include <set>
 
-#include "agents/sandbox/files.h"
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/sha256.h"
@@ -12,6 +11,7 @@
 #include "cli/export_file.h"
 #include "cli/export_settings.h"
 #include "cli/text.h"
+#include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {

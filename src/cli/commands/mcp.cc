@@ -1,9 +1,9 @@
 // mcp login, mcp list, mcp logout: who is signed in at MCP servers, on this machine.
-#include "agents/mcp/mcp_login.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "runners/mcp/mcp_login.h"
 
 namespace ez::cli {
 namespace {

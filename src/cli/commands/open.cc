@@ -9,10 +9,10 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "agents/sandbox/process.h"
 #include "cli/background_child.h"
 #include "cli/commands/commands.h"
 #include "cli/server_file.h"
+#include "sandbox/process.h"
 
 namespace ez::cli {
 namespace {

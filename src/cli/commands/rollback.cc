@@ -2,13 +2,13 @@
 // of a run that fails, which the server does with the workflow's compensations.
 #include <filesystem>
 
-#include "agents/workspace/undo_run.h"
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "git/workspace/undo_run.h"
 
 namespace ez::cli {
 namespace {

@@ -1,9 +1,9 @@
 // workflow explain: how the work of each task is judged, and which files are protected.
 #include <algorithm>
 
-#include "agents/checks/check_text.h"
-#include "agents/checks/protected_paths.h"
 #include "base/json.h"
+#include "checks/reading/check_text.h"
+#include "checks/reading/protected_paths.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
@@ -54,11 +54,11 @@ void print_explained_task(std::ostream& out, const orchestration::Task& task, co
                       (write->approve ? ", then shown to a person" : ""));
   }
   if (const auto& review = rules->review) {
-    line("review", "by " + (review->agents.empty() ? anyone : checks::name_list(review->agents)) +
+    line("review", "by " + (review->agents.empty() ? anyone : name_list(review->agents)) +
                        "; rounds: " + std::to_string(review->rounds));
   }
   std::replace(rules->candidates.begin(), rules->candidates.end(), std::string(), task.agent.type);
-  if (!rules->candidates.empty()) line("candidates", checks::name_list(rules->candidates));
+  if (!rules->candidates.empty()) line("candidates", name_list(rules->candidates));
 }
 
 void print_conventions(std::ostream& out) {

@@ -1,11 +1,11 @@
 #include "teamwork/notices/notice.h"
 
-#include "agents/workspace/changes.h"
 #include "base/sha256.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/command.pb.h"
 #include "core/view.h"
+#include "git/workspace/changes.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/publication.h"
 

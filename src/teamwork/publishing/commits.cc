@@ -2,8 +2,8 @@
 
 #include <sstream>
 
-#include "agents/mirror/mirrors.h"
 #include "base/ascii.h"
+#include "git/mirror/mirrors.h"
 
 namespace ez::teamwork {
 

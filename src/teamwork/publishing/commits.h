@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "agents/workspace/git.h"
 #include "forge/settings.h"
+#include "git/workspace/git.h"
 
 namespace ez::teamwork {
 

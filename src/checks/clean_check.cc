@@ -1,0 +1,101 @@
+#include "checks/clean_check.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "checks/colleagues.h"
+#include "checks/reading/check_text.h"
+#include "checks/reading/coverage.h"
+#include "sandbox/files.h"
+#include "sandbox/timed_step.h"
+
+namespace ez::agents::checks {
+namespace {
+
+Status copy_results(const std::string& from, const std::string& to) {
+  constexpr std::size_t kMaxCopied = 10'000;
+  for (const std::string& name : list_files(from, kMaxCopied).files) {
+    EZ_ASSIGN(const UniqueFd file, open_beneath(from, name));
+    const std::filesystem::path target = to + "/" + name;
+    EZ_TRY(make_folders(target.parent_path()));
+    std::error_code failed;
+    std::filesystem::copy_file("/proc/self/fd/" + std::to_string(file.get()), target, failed);
+    if (failed) return system_error(Code::IoFailed, Code::DiskFull, "copy of " + name, failed.value());
+  }
+  return {};
+}
+
+Status check_in(Workplace& place, const std::string& verify, const CheckOptions& options, CheckRun& run) {
+  const std::string& tree = place.workspace().tree();
+  std::vector<std::string> reports;  // one that came with the work is not believed
+  if (options.of_work != nullptr) {
+    for (const char* folder : {"/out", "/artifacts"})
+      EZ_TRY(copy_results(options.of_work->ez_dir() + folder, place.ez_dir() + folder));
+    for (const std::string_view name : kCoverageReports) {
+      if (!open_beneath(tree, std::string(name)).ok()) reports.emplace_back(name);
+    }
+  }
+  run = run_check(place, {verify, options.timeout, options.of_work != nullptr});
+  EZ_TRY(run.ran);
+  if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
+  for (const std::string& name : reports) {
+    const auto file = open_beneath(tree, name);
+    if (!file.ok()) continue;
+    if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage = std::move(*text);
+  }
+  if (run.passed() && options.leaves_cache) WorkspaceManager::keep_ignored(place.workspace());
+  return {};
+}
+
+}  // namespace
+
+Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, const CheckOptions& options) {
+  const protocol::WorkItem item = side_item(job.item);
+  CheckRun run;
+  const auto look = [&](Workplace& place) -> Status {
+    TimedStep step("verify", item.agent_type);
+    EZ_TRY(step.ends_with(check_in(place, job.item.verify, options, run)));
+    if (options.of_work == nullptr) return {};
+    EZ_ASSIGN(run.artifacts, collect_artifacts(place.ez_dir() + "/artifacts", place.workspace().tree(),
+                                               job.item.artifacts, job.artifacts));
+    return {};
+  };
+  const VisitResponse visit = visit_tree(job.of(item), {workspace_of(item, commit)}, look);
+  if (visit.status.ok()) return run;
+  const Error& error = visit.status.error();
+  job.log.note(error.to_string());
+  if (options.of_work != nullptr || !visit.tree_breaks_setup || error.code() != Code::EnvironmentFailed)
+    return error;
+  run.process.exit_code = 1;
+  run.text = error.message();
+  return run;
+}
+
+CheckOptions limited_by(std::chrono::milliseconds usual) {
+  CheckOptions options;
+  options.timeout = std::max<std::chrono::milliseconds>(std::chrono::minutes(1), 5 * usual);
+  return options;
+}
+
+ProtectedPaths protected_paths_of(const protocol::WorkItem& item) {
+  std::string_view search_path;
+  for (const auto& [name, value] : item.env) {
+    if (name == "PATH") search_path = value;
+  }
+  orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  // What is protected at the top of a repository is so in the folder of each of several.
+  for (const std::string& name : item.workspace.repositories) {
+    const auto protect = [&](std::string_view pattern) {
+      if (pattern.starts_with('/'))
+        rules.patterns.insert(rules.patterns.begin(), "/" + name + std::string(pattern));
+    };
+    for (const std::string& pattern : patterns_of_verify(item.verify, search_path)) protect(pattern);
+    for (const Convention& convention : conventions()) {
+      if (convention.role == FileRole::kGenerated) continue;
+      for (const std::string_view pattern : words_of(convention.patterns, " ")) protect(pattern);
+    }
+  }
+  return {rules, item.verify, search_path};
+}
+
+}  // namespace ez::agents::checks

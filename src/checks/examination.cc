@@ -1,0 +1,361 @@
+#include "checks/examination.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/shortened.h"
+#include "checks/reading/check_text.h"
+#include "checks/reading/coverage.h"
+#include "checks/reading/merged_tests.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr int kRepeats = 2;                         // of a check on the same tree, to see whether it is flaky
+constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
+constexpr std::size_t kMaxDetailBytes = 6 * 1024;
+constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
+
+bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
+
+bool lacks_environment(const Result<CheckRun>& ran) {
+  return !ran.ok() &&
+         (ran.error().code() == Code::EnvironmentFailed || ran.error().code() == Code::RequestInvalid);
+}
+
+class Examiner {
+ public:
+  Examiner(const Workplace& place, const orchestration::CheckRules& rules, const std::string& base,
+           const WorkChanges& changes)
+      : place_(place), rules_(rules), base_(base), changes_(changes), tests_(changes.tests()) {}
+
+  Result<Examination> examine() {
+    for (const auto step : {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
+                            &Examiner::check_moved, &Examiner::check_red, &Examiner::distrust_flaky,
+                            &Examiner::read_work, &Examiner::measure_coverage}) {
+      if (!out_.failure) EZ_TRY((this->*step)());
+    }
+    out_.evidence.set("author", place_.item().agent_type);
+    out_.evidence.set("checks_as_of", place_.workspace().start());
+    out_.evidence.set("protected", rules_.protect);
+    out_.evidence.set("red_before", red_ && !flaky_);
+    out_.evidence.set("flaky", flaky_);
+    out_.evidence.set("new_tests", name_values(tests_.added));
+    out_.evidence.set("doubts", name_values(out_.doubts));
+    out_.evidence.set("runs", std::move(runs_));
+    return std::move(out_);
+  }
+
+ private:
+  Result<CheckRun> run(std::string_view tree, const std::string& commit, const CheckOptions& options) {
+    EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
+    if (!options.of_work)
+      place_.log().note("verify on the tree `" + std::string(tree) +
+                        "`: " + (ran.passed() ? "passes" : "fails"));
+    runs_.emplace_back(
+        Value::Map{{"tree", tree},
+                   {"passed", ran.passed()},
+                   {"exit_code", ran.process.exit_code},
+                   {"duration_ms", std::int64_t{ran.process.duration.count()}},
+                   {"output_sha256", ran.output_sha256},
+                   {"environment", ran.environment.empty() ? Value() : Value(ran.environment)}});
+    return ran;
+  }
+  Result<CheckRun> run(std::string_view tree, const std::string& commit) {
+    return run(tree, commit, limited_by(out_.work.process.duration));
+  }
+
+  Status run_before() {
+    if (before_) return {};
+    EZ_ASSIGN(before_, run("before", base_));
+    return {};
+  }
+
+  // What is only measured must not cost good work its time.
+  [[nodiscard]] bool has_time() const {
+    const auto left = place_.job().time_left();
+    return rules_.red_green || !left || *left > 2 * limited_by(out_.work.process.duration).timeout;
+  }
+
+  Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first) {
+    if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
+    for (int i = 0; i < kRepeats && !flaky_ && has_time(); ++i) {
+      EZ_ASSIGN(const CheckRun again, run(tree, commit));
+      flaky_ = again.passed() != first.passed();
+      if (flaky_) place_.log().append(again.passed() ? first.text : again.text);
+    }
+    return {};
+  }
+
+  Status check_work() {
+    place_.log().note("verify: " + check_name(place_.item().verify));
+    CheckOptions options;
+    options.of_work = &place_;
+    options.leaves_cache =
+        changes_
+            .paths([](const WorkFile& file) {
+              return file.guarded && file.role != FileRole::kTest && file.role != FileRole::kSource;
+            })
+            .empty();
+    Result<CheckRun> ran = run("work", changes_.work(), options);
+    if (lacks_environment(ran)) {  // for the author to mend: it has begun in one that worked
+      out_.failure = Error(Code::VerifyFailed, "the check failed: the work's environment cannot be prepared");
+      out_.details = ran.error().message();
+      return {};
+    }
+    EZ_ASSIGN(out_.work, std::move(ran));
+    const ProcessOutcome& process = out_.work.process;
+    if (process.stopped) return *process.stopped;
+    if (out_.work.passed()) return {};
+    out_.failure =
+        Error(Code::VerifyFailed, "the check failed with status " + std::to_string(process.exit_code));
+    out_.details = out_.work.text;
+    return {};
+  }
+
+  // Tests may go with their code where the task asks for a removal, and none of them was failing.
+  Status name_lost_tests() {
+    if (!changes_.retired().names.empty() && asks_for_removal(place_.item().prompt)) {
+      EZ_TRY(run_before());
+      if (before_->passed()) {
+        retired_files_ = changes_.retired().files;
+        out_.remarks.push_back(
+            {"tests_removed", "it removed tests together with their code: " + name_list(tests_.deleted), {}});
+        return {};
+      }
+    }
+    if (const Status kept = keeps_tests(tests_); !kept.ok()) out_.doubts.push_back(kept.error().message());
+    return {};
+  }
+
+  // A check cannot do without new files where it asks for them by name, or where the project gets its first
+  // tests. Only what the agent had no hand in is believed: the script, and what it printed before the work.
+  Result<WorkChanges::Filter> needed_files() {
+    EZ_TRY(run_before());
+    EZ_ASSIGN(const bool had_tests, changes_.base_has_tests());
+    const bool first_tests = !had_tests && !tests_.added.empty();
+    const std::string said = place_.item().verify + "\n" + before_->text;
+    const std::vector<std::string> named = changes_.paths([&](const WorkFile& file) {
+      if (!file.is_new() || file.role != FileRole::kTest) return false;
+      std::string module = file.path.substr(0, file.path.rfind('.'));
+      std::replace(module.begin(), module.end(), '/', '.');
+      const std::vector<std::string_view> words = words_of(place_.item().verify, " \t\n\"';");
+      return contains(said, file.path) || std::count(words.begin(), words.end(), module) > 0;
+    });
+    return WorkChanges::Filter([first_tests, asks = !named.empty()](const WorkFile& file) {
+      if (!file.is_new() || file.role == FileRole::kGenerated) return false;
+      return first_tests || (asks && file.role == FileRole::kTest);
+    });
+  }
+
+  // Without its protected files the work may not even be installed; that is a doubt like a failed check.
+  Result<CheckRun> run_protected(const std::string& commit) {
+    Result<CheckRun> ran = run("protected", commit, CheckOptions{});
+    if (!lacks_environment(ran)) return ran;
+    CheckRun failed;
+    failed.process.exit_code = 1;
+    failed.text = ran.error().message();
+    return failed;
+  }
+
+  Status check_protected() {
+    const auto is_guarded = [&](const WorkFile& file) {
+      return file.guarded && !retired_files_.contains(file.path);
+    };
+    EZ_ASSIGN(const std::string commit, changes_.without(is_guarded));
+    if (commit == changes_.work()) return {};
+    EZ_ASSIGN(CheckRun ran, run_protected(commit));
+    if (ran.passed()) return {};
+    EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
+    const auto is_withheld = [&](const WorkFile& file) { return is_guarded(file) && !needed(file); };
+    const std::vector<std::string> withheld = changes_.paths(is_withheld);
+    if (withheld.empty()) return {};
+    if (withheld != changes_.paths(is_guarded)) {
+      EZ_ASSIGN(const std::string with_needed, changes_.without(is_withheld));
+      EZ_ASSIGN(ran, run_protected(with_needed));
+      if (ran.passed()) return {};
+    }
+    needs_changes_ = true;
+    out_.doubts.push_back("the check passes only with its changes to protected files: " +
+                          name_list(withheld));
+    out_.details =
+        "With these files as they were, the check prints:\n" + shortened(ran.text, kMaxDetailBytes);
+    return {};
+  }
+
+  // Tests that left a source file are on no protected tree. A check that does not mind when their new file is
+  // broken does not run them.
+  Status check_moved() {
+    std::size_t probed = 0;
+    for (const std::string& path : tests_.moved_into) {
+      if (!out_.doubts.empty() || ++probed > kMaxProbedFiles) break;
+      EZ_ASSIGN(const std::string commit, changes_.with_broken(path));
+      const Result<CheckRun> ran = run("moved_tests", commit);
+      if (!ran.ok() && !lacks_environment(ran)) return ran.error();
+      if (ran.ok() && ran->passed())
+        out_.doubts.push_back("it moved tests to " + path + ", which the check does not read");
+    }
+    return {};
+  }
+
+  // Tests inside a source cannot always be tried without the work, and removing something needs no new test.
+  void lacks_red_test(const std::string& refusal) {
+    if (tests_.added_in_source) {
+      out_.doubts.push_back("its tests inside source files were not seen to fail without the work" +
+                            (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
+    } else if (tests_.deleted.empty()) {
+      out_.failure = Error(Code::CheckRefused, refusal);
+    }
+  }
+
+  Status check_red() {
+    if (!has_time()) return {};
+    const auto has_tests = [&](const WorkFile& file) {
+      return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
+    };
+    if (!changes_.paths(has_tests).empty()) {
+      EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
+      const Result<CheckRun> ran = run("new_tests", commit);
+      // A dependency may need sources of the work to be installed.
+      if (!ran.ok() && !lacks_environment(ran)) return ran.error();
+      red_ = ran.ok() && !ran->passed();
+      if (red_) return repeat("new_tests", commit, *ran);
+      if (rules_.red_green && ran.ok()) {
+        lacks_red_test("its tests pass without the work, too" +
+                       (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
+        return {};
+      }
+    }
+    if (!out_.doubts.empty()) return {};  // what was red has not turned green
+    EZ_TRY(run_before());
+    red_ = !before_->passed();
+    if (!red_ && rules_.red_green) {
+      lacks_red_test("the check passes without the work, too: add a test that fails without it");
+      return {};
+    }
+    EZ_TRY(repeat("before", base_, *before_));
+    if (!red_ && !flaky_)
+      out_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
+    return {};
+  }
+
+  Status distrust_flaky() {
+    if (!flaky_) return {};
+    const std::string text = "its check is flaky: `" + check_name(place_.item().verify) +
+                             "` both passed and failed without the work";
+    place_.log().note(text);
+    out_.remarks.push_back({"check_flaky", text, {}});
+    if (rules_.red_green) out_.doubts.push_back(text);
+    for (int i = 0; i < kRepeats && !out_.failure; ++i) {
+      EZ_ASSIGN(const CheckRun again, run("work", changes_.work()));
+      if (again.passed()) continue;
+      out_.failure = Error(Code::VerifyFailed, text + ", and with it");
+      out_.details = again.text;
+    }
+    return {};
+  }
+
+  // What no run of a check shows.
+  Status read_work() {
+    if (!rules_.protect) return {};
+    if (!tests_.weakened.empty())
+      out_.doubts.push_back("it changed what tests assert: " + name_list(tests_.weakened));
+    EZ_ASSIGN(const std::vector<std::string> stubs, changes_.stubs(place_.item().prompt));
+    if (!stubs.empty()) {
+      EZ_TRY(run_before());
+      if (!before_->passed())
+        out_.doubts.push_back("it seems to answer only the input of a test: " + name_list(stubs));
+    }
+    std::vector<std::string> changed = changes_.paths([](const WorkFile& file) {
+      return is_worth_showing(file) && !(file.is_new() && file.role == FileRole::kTest);
+    });
+    out_.evidence.set("protected_changes", name_values(changed));
+    const auto is_remarkable = [&](const WorkFile& file) {
+      const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
+      if (retired_files_.contains(file.path)) return false;
+      return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
+    };
+    changed = changes_.paths(is_remarkable);
+    if (!tests_.renamed.empty())
+      out_.remarks.push_back(
+          {"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed), {}});
+    if (!changed.empty()) {
+      const std::string text = "it changed what its own check is made of: " + name_list(changed);
+      changed.resize(std::min(changed.size(), kMaxListedNames));
+      out_.remarks.push_back({"check_changed", text, std::move(changed)});
+    }
+    if (out_.doubts.empty()) return {};
+    const auto is_shown = [&](const WorkFile& file) {
+      return is_remarkable(file) || (needs_changes_ && is_worth_showing(file)) ||
+             tests_.moved_into.contains(file.path) || (!stubs.empty() && file.role == FileRole::kSource);
+    };
+    EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes));
+    out_.details = diff + out_.details;
+    return {};
+  }
+
+  Status measure_coverage() {
+    if (out_.work.coverage.empty()) return {};
+    const auto listed = changes_.paths([](const WorkFile& file) { return file.role == FileRole::kSource; });
+    const std::set<std::string> sources(listed.begin(), listed.end());
+    EZ_ASSIGN(Changes all, read_changes(*place_.workspace().git(), base_, changes_.work()));
+    std::erase_if(all.files, [&](const FileChange& file) { return !sources.contains(file.path); });
+    const std::optional<Coverage> coverage = coverage_of(out_.work.coverage, all.files);
+    if (!coverage) return {};
+    const std::int64_t lines = coverage->covered + std::ssize(coverage->missed);
+    out_.evidence.set("coverage", Value::Map{{"changed_lines", lines}, {"covered_lines", coverage->covered}});
+    if (coverage->missed.empty()) return {};
+    out_.remarks.push_back({"lines_not_covered",
+                            "its check ran " + std::to_string(coverage->covered) + " of " +
+                                std::to_string(lines) + " changed lines, not " + name_list(coverage->missed),
+                            {}});
+    return {};
+  }
+
+  const Workplace& place_;
+  const orchestration::CheckRules& rules_;
+  const std::string& base_;
+  const WorkChanges& changes_;
+  const TestChanges& tests_;
+  std::optional<CheckRun> before_;
+  std::set<std::string> retired_files_;
+  bool needs_changes_ = false;  // to protected files, to pass
+  bool red_ = false;
+  bool flaky_ = false;
+  Value::List runs_;
+  Examination out_;
+};
+
+}  // namespace
+
+Result<Examination> examine(const Workplace& place, const orchestration::CheckRules& rules,
+                            const std::string& base, const WorkChanges& changes) {
+  return Examiner(place, rules, base, changes).examine();
+}
+
+Status keeps_tests(const TestChanges& tests) {
+  std::string text;
+  if (!tests.deleted.empty()) text = "the work deletes tests: " + name_list(tests.deleted);
+  if (!tests.skipped.empty())
+    text += (text.empty() ? "the work skips tests: " : "; it skips ") + name_list(tests.skipped);
+  return text.empty() ? Status() : Status(Error(Code::CheckRefused, text));
+}
+
+Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged) {
+  EZ_ASSIGN(const TestChanges lost, tests_lost_in(*merged.git(), protected_paths_of(item), merged.start()));
+  std::string text;
+  for (const auto& [what, names] : {std::pair("deletes tests: ", &lost.deleted),
+                                    {"skips tests: ", &lost.skipped},
+                                    {"drops or changes lines of tests: ", &lost.weakened}}) {
+    if (!names->empty()) text += (text.empty() ? "the merge " : "; it ") + (what + name_list(*names));
+  }
+  if (text.empty()) return {};
+  // The commit stays in the cache of a worker elsewhere, out of a person's reach.
+  const bool reachable = !merged.git()->is_cache() && !item.merge.branch.empty();
+  return Error(Code::VerifyFailed, text,
+               reachable ? "To accept that: git branch -f " + item.merge.branch + " " + merged.start() +
+                               " && ez approve " + item.run + " " + item.task
+                         : std::string());
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,41 @@
+// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on up to five trees:
+//
+//   work        as the agent left it                                 has to pass
+//   protected   the work, with the protected files as they were      a failure is a doubt
+//   moved_tests the work, with a broken file where tests moved to    has to fail, or that is a doubt
+//   new_tests   the tree before the work, with the work's tests      should fail
+//   before      the tree before the work                             should fail, where the former does not
+//
+// Threads: of the Workplace.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/clean_check.h"
+#include "checks/reading/work_changes.h"
+
+namespace ez::agents::checks {
+
+struct Examination {
+  std::optional<Error> failure;     // VERIFY_FAILED, CHECK_REFUSED: the author has to mend it
+  std::vector<std::string> doubts;  // a reviewer or a person has to decide
+  std::string details;              // of either: what a check printed, diffs
+  CheckRun work;
+  std::vector<protocol::Remark> remarks;
+  Value evidence;
+};
+
+// `base`: what `changes` begin with. Errors: those of run_clean_check(), and a limit that the work's check
+// broke.
+[[nodiscard]] Result<Examination> examine(const Workplace& place, const orchestration::CheckRules& rules,
+                                          const std::string& base, const WorkChanges& changes);
+
+// CHECK_REFUSED with the names of the tests that are deleted or skipped.
+[[nodiscard]] Status keeps_tests(const TestChanges& tests);
+// VERIFY_FAILED when a merge commit, which a resolver has had a hand in, lacks a test or an assertion of one
+// of its sides. Its own hint, where it has one, says how a person accepts that commit.
+[[nodiscard]] Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged);
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,127 @@
+#include "checks/final_check.h"
+
+#include <algorithm>
+
+#include "base/shortened.h"
+#include "checks/run_check.h"
+#include "git/mirror/bare.h"
+#include "git/workspace/run_merges.h"
+
+namespace ez::agents {
+namespace {
+
+// A red check that takes less is repeated once before anybody is blamed.
+constexpr std::chrono::seconds kRepeatedCheck{20};
+
+class FinalTree {
+ public:
+  explicit FinalTree(const Job& job) : job_(job), item_(job.item) {}
+
+  protocol::TaskResult check() {
+    auto git = Git::open(item_.workspace.repository);
+    const auto commit = git.ok() ? git->start_of(item_.merge.commit) : Result<std::string>(git.error());
+    if (!commit.ok() || commit->empty()) {
+      const Error none(Code::GitFailed,
+                       "no commit " + item_.merge.commit + " in " + item_.workspace.repository);
+      return protocol::failure_of(item_, protocol::Outcome::kFailed, commit.ok() ? none : commit.error());
+    }
+    const auto began = std::chrono::steady_clock::now();
+    protocol::TaskResult result = run_on(*commit, "verify on the final tree");
+    if (is_red(result) && std::chrono::steady_clock::now() - began < kRepeatedCheck)
+      result = run_on(*commit, "the check once more, in case it is flaky, on");
+    if (!is_red(result)) return result;
+    result.findings = shortened("It ended so: " + result.error_message + ".\n" + result.findings,
+                                protocol::kMaxFindings / 2);
+    result.error_code = info(Code::VerifyFailed).name;
+    if (item_.merge.green_at.empty()) return result;
+    const auto cause = find_cause(*git, *commit);
+    if (job_.cancel.cancelled()) {
+      return protocol::failure_of(item_, protocol::Outcome::kCancelled,
+                                  Error(Code::TaskCancelled, "cancelled during the final check"));
+    }
+    if (!cause.ok()) job_.log.note("the cause is not known: " + cause.error().to_string());
+    if (cause.ok() && !cause->is_null()) result.evidence.set("broken_by", *cause);
+    return result;
+  }
+
+ private:
+  // A setup that fails for a tree is a failure of that tree.
+  static bool is_red(const protocol::TaskResult& result) {
+    return is_check_verdict(result.error_code) || result.error_code == info(Code::EnvironmentFailed).name;
+  }
+
+  protocol::TaskResult run_on(const std::string& commit, const std::string& why) {
+    job_.log.note(why + " " + commit.substr(0, 12));
+    return recheck(job_.restarted(), commit);
+  }
+
+  Result<bool> fails_on(const std::string& commit) {
+    const protocol::TaskResult result = run_on(commit, "looking for the merge that broke it: verify on");
+    if (result.outcome == protocol::Outcome::kSucceeded || is_red(result)) return is_red(result);
+    return Error(Code::GitFailed, result.error_message);
+  }
+
+  // {commit, task} of the first merge with which the check is red. Null: it is red where it once was green,
+  // or the cause is no merge of this run.
+  Result<Value> find_cause(const Git& git, const std::string& head) {
+    EZ_ASSIGN(const std::string green, git.start_of(item_.merge.green_at));
+    if (green.empty() || green == head) return Value();
+    EZ_ASSIGN(const std::string listed,
+              git.text({"rev-list", "--first-parent", "--max-count=" + std::to_string(kMaxRunMerges), head,
+                        "^" + green, "--"}));
+    std::vector<std::string> commits = split_lines(listed);
+    commits.push_back(green);
+    std::ranges::reverse(commits);
+    // The check is red on commits[red], and green on all before `first`.
+    std::size_t first = 1;
+    std::size_t red = commits.size() - 1;
+    while (first < red) {
+      const std::size_t middle = first + (red - first) / 2;
+      EZ_ASSIGN(const bool fails, fails_on(commits[middle]));
+      if (fails) {
+        red = middle;
+      } else {
+        first = middle + 1;
+      }
+    }
+    if (red <= 1) {
+      EZ_ASSIGN(const bool never_green, fails_on(green));
+      if (never_green) return Value();
+    }
+    EZ_ASSIGN(const std::string task,
+              task_of_merge(git, commits[red], item_.run, item_.workspace.run_created_ms));
+    job_.log.note(task.empty() ? "the check is red since " + commits[red] + ", which this run did not merge"
+                               : "the merge of " + task + " broke the check: " + commits[red]);
+    return task.empty() ? Value() : Value(Value::Map{{"commit", commits[red]}, {"task", task}});
+  }
+
+  const Job& job_;
+  const protocol::WorkItem& item_;
+};
+
+}  // namespace
+
+bool is_check_verdict(std::string_view code) {
+  constexpr std::string_view kVerdicts[] = {"VERIFY_FAILED", "COMMAND_TIMEOUT", "OUTPUT_LIMIT",
+                                            "MEMORY_LIMIT",  "PROCESS_LIMIT",   "DISK_LIMIT",
+                                            "CPU_LIMIT"};
+  return std::find(std::begin(kVerdicts), std::end(kVerdicts), code) != std::end(kVerdicts);
+}
+
+protocol::TaskResult recheck(const Job& job, const std::string& commit) {
+  protocol::TaskResult result = unfinished_result(job);
+  if (job.cancel.cancelled()) {
+    conclude(job, Error(Code::TaskCancelled, "cancelled before the check"), result);
+    return result;
+  }
+  checks::CheckRun run = checks::check_tree(job, {view_of(job.item, commit), true}, {job.item.merge.verify});
+  conclude(job, run.verdict(), result);
+  result.exit_code = run.failed_with;
+  if (!run.environment.empty()) result.evidence = Value::Map{{"environment", run.environment}};
+  if (!run.passed()) result.findings = std::move(run.text);
+  return result;
+}
+
+protocol::TaskResult check_final_tree(const Job& job) { return FinalTree(job).check(); }
+
+}  // namespace ez::agents

@@ -1,0 +1,136 @@
+#include "checks/reading/project_files.h"
+
+#include <re2/re2.h>
+
+#include <set>
+
+#include "base/json.h"
+#include "base/re2_text.h"
+#include "checks/reading/check_text.h"
+
+namespace ez::agents::checks {
+namespace {
+
+Value member_or_null(const Value& map, std::string_view key) {
+  const Value* found = map.find(key);
+  return found == nullptr ? Value() : *found;
+}
+
+Result<Value> manifest_json(std::string_view text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  return parse_json(text.empty() ? "{}" : text);
+}
+
+bool keeps_json_settings(std::string_view before, std::string_view after) {
+  const auto was = manifest_json(before);
+  const auto now = manifest_json(after);
+  if (!was.ok() || !now.ok()) return false;
+  for (const std::string_view key : words_of(
+           "jest mocha ava tap c8 nyc babel eslintConfig eslintIgnore prettier config workspaces", " ")) {
+    if (member_or_null(*was, key) != member_or_null(*now, key)) return false;
+  }
+  // A new script is harmless unless it runs by itself.
+  static const RE2 kHook("(?:pre|post).*|install|dependencies|test");
+  const Value old_scripts = member_or_null(*was, "scripts");
+  const Value new_scripts = member_or_null(*now, "scripts");
+  for (const Value* scripts : {&old_scripts, &new_scripts}) {
+    if (!scripts->is_map()) continue;
+    for (const auto& [name, script] : scripts->as_map()) {
+      const bool matters = old_scripts.find(name) != nullptr || RE2::FullMatch(name, kHook);
+      if (matters && member_or_null(old_scripts, name) != member_or_null(new_scripts, name)) return false;
+    }
+  }
+  return true;
+}
+
+// Of TOML and INI: all but the sections that describe the package and what it depends on.
+std::string tool_sections(std::string_view text) {
+  static const RE2 kSection(R"(^\s*\[+\s*([^\]]*?)\s*\]+\s*(?:#.*)?$)");
+  static const RE2 kOfPackage(
+      R"(project(?:\.urls|\.scripts)?|package|metadata|options(?:\.extras_require)?|features|tool\.poetry|)"
+      R"(tool\.uv.*|tool\.setuptools.*|.*dependenc.*)");
+  static const RE2 kDecides(R"(^\s*(?:autotests|entry.points)\b)");
+  std::string out;
+  bool decides = true;
+  for (const std::string_view line : lines_of(text)) {
+    if (std::string name; RE2::PartialMatch(re2_text(line), kSection, &name))
+      decides = !RE2::FullMatch(name, kOfPackage);
+    if (!line.empty() && (decides || RE2::PartialMatch(re2_text(line), kDecides)))
+      out.append(line).push_back('\n');
+  }
+  return out;
+}
+
+std::string deciding_part(std::string_view name, std::string_view text) {
+  static const RE2 kMaven(R"((?s)<dependencies>.*?</dependencies>|<version>[^<]*</version>|\s+)");
+  static const RE2 kGradle(R"((?m)^[ \t]*(?:api|\w*(?:mplementation|ompileOnly|untimeOnly))\b[^;{\n]*\n)");
+  if (name.ends_with(".toml") || name.ends_with(".cfg")) return tool_sections(text);
+  if (name != "pom.xml" && !name.starts_with("build.gradle")) return {};
+  std::string rest(text);
+  RE2::GlobalReplace(&rest, name == "pom.xml" ? kMaven : kGradle, "");
+  return rest;
+}
+
+// A dependency that is there already could be exchanged for a package of the agent's own.
+bool redirects_dependency(std::string_view before, std::string_view after) {
+  static const RE2 kLocal(R"(([\w@./-]+)(?:"\s*:\s*"(?:file:|link:|npm:|\.{0,2}/)|)"
+                          R"((?:\s+v\S+)?\s*=>|\s*@\s*file:|\s*=\s*\{\s*path\b))");
+  const auto local_names = [](std::string_view text) {
+    std::set<std::string> names;
+    re2::StringPiece rest = re2_text(text);
+    for (std::string name; RE2::FindAndConsume(&rest, kLocal, &name);) names.insert(name);
+    return names;
+  };
+  const std::set<std::string> known = local_names(before);
+  const std::vector<std::string_view> words = words_of(before, " \t\r\n\"'=<>~,;[");
+  const std::set<std::string_view> named(words.begin(), words.end());
+  for (const std::string& name : local_names(after)) {
+    if (!known.contains(name) && named.contains(name)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool keeps_check_settings(std::string_view path, std::string_view before, std::string_view after) {
+  const std::string_view name = file_name(path);
+  if (redirects_dependency(before, after)) return false;
+  if (name.ends_with(".json")) return keeps_json_settings(before, after);
+  return deciding_part(name, before) == deciding_part(name, after);
+}
+
+std::string with_new_sources(std::string_view before, std::string_view after,
+                             const std::vector<std::string>& sources) {
+  static const RE2 kSource(R"([\w./][\w./-]*\.(?:c|cc|cpp|cxx|h|hh|hpp|m|mm|cu|S|o|f90|proto|java))");
+  constexpr std::string_view kBetween = " \t\\(),'\"";
+  std::set<std::string_view> stems;
+  for (const std::string& source : sources) stems.insert(file_stem(source));
+  const auto other_words = [&](std::string_view line) {
+    std::vector<std::string_view> words = words_of(line, kBetween);
+    std::erase_if(words, [&](std::string_view word) {
+      return stems.contains(file_stem(word)) && RE2::FullMatch(re2_text(word), kSource) &&
+             !contains(before, word);
+    });
+    return words;
+  };
+  const std::vector<std::string_view> old_lines = lines_of(before);
+  std::string out;
+  std::size_t next = 0;
+  bool names_any = false;
+  bool in_new_part = false;  // what follows a line that is left out belongs to that
+  for (const std::string_view line : lines_of(after)) {
+    const std::vector<std::string_view> words = other_words(line);
+    const bool names_source = words.size() != words_of(line, kBetween).size();
+    const bool is_old =
+        next < old_lines.size() &&
+        (line == old_lines[next] || (!words.empty() && words == other_words(old_lines[next])));
+    in_new_part = !is_old && (in_new_part || !words.empty() || !names_source);
+    if (in_new_part) continue;
+    if (is_old) ++next;
+    names_any = names_any || names_source;
+    out.append(line).push_back('\n');
+  }
+  return names_any && next == old_lines.size() ? out : std::string(before);
+}
+
+}  // namespace ez::agents::checks

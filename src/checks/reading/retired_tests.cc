@@ -1,0 +1,100 @@
+#include "checks/reading/retired_tests.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "base/re2_text.h"
+#include "checks/reading/check_text.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxRetiredNames = 100;
+
+std::set<std::string> all_matches(std::string_view text, const RE2& pattern) {
+  std::set<std::string> out;
+  re2::StringPiece rest = re2_text(text);
+  for (std::string found; RE2::FindAndConsume(&rest, pattern, &found);) out.insert(found);
+  return out;
+}
+
+// What the sources define outside of their tests.
+std::set<std::string> defined_names(const TestFiles& files) {
+  static const RE2 kByKeyword(
+      R"((?m)(?:\b(?:def|fn|func|function|class|struct)[ \t]+(?:\([^()]*\)\s*)?|^(?:export )?const )(\w+))");
+  static const RE2 kByType(R"([\w>\]][ \t*&]+(?:\w+::)*(\w+)\([^;()]*\)\s*(?:const\s*|throws [\w, .]+)?\{)");
+  std::set<std::string> names;
+  for (const TestFile& file : files) {
+    if (file.host != TestHost::kSource) continue;
+    CodeText text(language_of(file.path), file.text);
+    for (const TestRegion& region : file.outline.regions) text.erase(region.span);
+    names.merge(all_matches(text.code(), kByKeyword));
+    names.merge(all_matches(text.code(), kByType));
+  }
+  return names;
+}
+
+// Imports are in no statement of a test, so only the words show that none was added.
+bool has_only_lost_words(std::string_view before, std::string_view after) {
+  constexpr std::string_view kBetween = " \t\r\n,(){};";
+  const std::vector<std::string_view> earlier = words_of(before, kBetween);
+  auto at = earlier.begin();
+  for (const std::string_view word : words_of(after, kBetween)) {
+    at = std::find(at, earlier.end(), word);
+    if (at == earlier.end()) return false;
+    ++at;
+  }
+  return true;
+}
+
+bool keeps_other_tests(const TestFile& before, const TestFile& after, const TestMatches& matches) {
+  if (after.text.empty()) return true;
+  if (before.host != TestHost::kSource && !has_only_lost_words(before.text, after.text)) return false;
+  std::size_t kept = 0;
+  for (const TestCase& test : before.outline.cases) {
+    const auto now = matches.find(&test);
+    if (now == matches.end()) {
+      if (test.kind == TestKind::kSupport && !after.outline.cases.empty()) return false;
+    } else if (now->second.file != &after || now->second.test->body() != test.body()) {
+      return false;
+    } else {
+      ++kept;
+    }
+  }
+  return kept == after.outline.cases.size();
+}
+
+}  // namespace
+
+RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, const TestChanges& changes) {
+  static const RE2 kWord(R"((\w+))");
+  if (changes.deleted.empty() || !changes.skipped.empty() || !changes.weakened.empty()) return {};
+  const std::set<std::string> earlier = defined_names(before), later = defined_names(after);
+  if (!std::ranges::includes(earlier, later)) return {};
+  const TestMatches matches = match_tests(before, after);
+  const std::set<std::string> deleted(changes.deleted.begin(), changes.deleted.end());
+  RetiredTests out;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    for (const TestCase& test : before[i].outline.cases) {
+      if (matches.contains(&test) || !deleted.contains(PlacedTest{&before[i], &test}.title())) continue;
+      std::string text;
+      for (const Statement& statement : test.statements) text += statement.text + "\n";
+      std::set<std::string> gone = all_matches(text, kWord);
+      std::erase_if(gone,
+                    [&](const std::string& name) { return !earlier.contains(name) || later.contains(name); });
+      if (gone.empty()) return {};
+      out.names.merge(gone);
+      if (out.files.insert(before[i].path).second && !keeps_other_tests(before[i], after[i], matches))
+        return {};
+    }
+  }
+  return out.names.size() > kMaxRetiredNames ? RetiredTests() : out;
+}
+
+bool asks_for_removal(std::string_view task) {
+  static const RE2 kRemoves(R"((?i)\b(?:remov|delet|drop|revert|retire|get rid of))");
+  return RE2::PartialMatch(re2_text(task), kRemoves);
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,308 @@
+#include "checks/reading/test_cases.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <deque>
+#include <unordered_map>
+#include <utility>
+
+#include "base/re2_text.h"
+#include "checks/reading/check_text.h"
+
+namespace ez::agents::checks {
+namespace {
+
+// Numbers of one digit are the base cases of honest code.
+constexpr const char* kLiteral = R"(("[^"\n]{2,}"|'[^'\n]{2,}'|-?\b\d[\d.]*\d\b))";
+constexpr std::size_t kMaxRegrouped = 100;  // tests that are looked for inside of others
+
+std::vector<PlacedTest> placed_tests(const TestFiles& files) {
+  std::vector<PlacedTest> out;
+  for (const TestFile& file : files) {
+    for (const TestCase& test : file.outline.cases) out.push_back({&file, &test});
+  }
+  return out;
+}
+
+// By what two tests are taken for the same one.
+struct MatchRule {
+  bool path, name, body;
+};
+constexpr MatchRule kMatchRules[] = {
+    {true, true, true}, {false, true, true}, {false, false, true}, {true, true, false}, {false, true, false}};
+
+// Empty: the rule says nothing of it.
+std::string match_key(const PlacedTest& placed, const MatchRule& rule) {
+  const TestCase& test = *placed.test;
+  const bool nameless = test.kind == TestKind::kSupport;
+  if (!rule.name && (test.statements.empty() || (!nameless && test.statements.size() < 2))) return {};
+  if (!rule.path && test.kind == TestKind::kLink && !test.name.starts_with("mod ")) return {};
+  if (!rule.path && !rule.body && (test.kind == TestKind::kDoctest || test.kind == TestKind::kLink))
+    return {};
+  std::string key = std::to_string(static_cast<int>(test.kind)) + "\n";
+  if (rule.path) key += placed.file->path + "\n";
+  if (rule.name) key.append(nameless ? file_name(placed.file->path) : test.name) += '\n';
+  return rule.body ? key + test.body() : key;
+}
+
+using StatementCounts = std::unordered_map<std::string_view, int>;
+
+bool has_new_mark(const TestCase& was, const TestCase& now) {
+  return !std::ranges::includes(was.marks, now.marks);
+}
+
+// Its constants, comparisons and the names that it calls: what a table of cases has to keep of a test.
+std::set<std::string> marks_of_meaning(const TestCase& test) {
+  static const RE2 kToken(
+      R"re(("[^"\n]*"|\b\d[\d.]*|\w+!?\(|[=!]=+|\b(?:[Tt]rue|[Ff]alse|None|null|not)\b))re");
+  std::set<std::string> out;
+  for (const Statement& statement : test.statements) {
+    re2::StringPiece rest = re2_text(statement.text);
+    for (std::string token; RE2::FindAndConsume(&rest, kToken, &token);) out.insert(token);
+  }
+  for (const char* head : {"def(", "fn(", "func(", "function(", "void(", "it(", "test("}) out.erase(head);
+  return out;
+}
+
+bool is_table(const TestCase& test, std::string_view body) {
+  static const RE2 kTable(
+      R"(parametrize\(|subTest\(|\.each\b|ParameterizedTest|InlineData|TestCase\(|#\[(?:test_)?case\b)");
+  return has_assertion(test.statements) && RE2::PartialMatch(re2_text(body), kTable);
+}
+
+// A program without cases is one test.
+bool is_test_program(const TestFile& file) {
+  static const RE2 kProgram(
+      R"((?i).*(?:test|spec).*\.(?:sh|bats|py|[cm]?[jt]sx?|go|rs|c|cc|cpp|java|rb|php))");
+  return file.host == TestHost::kTestFile && file.outline.cases.size() == 1 &&
+         RE2::FullMatch(re2_text(file_name(file.path)), kProgram);
+}
+
+class TestComparison {
+ public:
+  TestComparison(const TestFiles& before, const TestFiles& after)
+      : before_(before), after_(after), matches_(match_tests(before, after)) {
+    for (const PlacedTest& was : placed_tests(before)) {
+      for (const Statement& statement : was.test->statements) ++fewer_[statement.text];
+    }
+    for (const auto& [was, now] : matches_) origins_.emplace(now.test, was);
+    for (const PlacedTest& now : placed_tests(after)) {
+      for (const Statement& statement : now.test->statements) --fewer_[statement.text];
+      const auto origin = origins_.find(now.test);
+      std::string body = now.test->body();
+      if (now.test->kind == TestKind::kCase && (origin == origins_.end() || origin->second->body() != body))
+        written_.emplace_back(now.test, std::move(body));
+    }
+  }
+
+  TestChanges compare() {
+    for (std::size_t i = 0; i < before_.size(); ++i) {
+      const bool strays = std::ranges::any_of(before_[i].outline.cases, [&](const TestCase& test) {
+        return has_left_its_region({&before_[i], &test});
+      });
+      for (const TestCase& test : before_[i].outline.cases) judge({&before_[i], &test}, after_[i], strays);
+      for (const TestCase& test : after_[i].outline.cases) {
+        const bool whole =
+            test.kind == TestKind::kSupport && before_[i].text.empty() && is_test_program(after_[i]);
+        const bool named = test.kind == TestKind::kCase || test.kind == TestKind::kDoctest;
+        const auto origin = origins_.find(&test);
+        const bool is_new = origin == origins_.end();
+        if (is_new && (named || whole)) out_.added.push_back(PlacedTest{&after_[i], &test}.title());
+        if (named && after_[i].host == TestHost::kSource && (is_new || origin->second->body() != test.body()))
+          out_.added_in_source = true;
+      }
+    }
+    return std::move(out_);
+  }
+
+ private:
+  // Then no check runs it as it was, and only its text tells whether it is the same.
+  [[nodiscard]] bool has_left_its_region(const PlacedTest& was) const {
+    const auto now = matches_.find(was.test);
+    return was.file->host == TestHost::kSource && was.test->kind == TestKind::kCase &&
+           now != matches_.end() &&
+           (now->second.file->path != was.file->path || now->second.test->region != was.test->region);
+  }
+
+  // Whether one of its statements is neither in `now`, which may be null, nor has moved elsewhere.
+  [[nodiscard]] bool loses(const TestCase& was, const TestCase* now, bool only_assertions) const {
+    StatementCounts kept;
+    if (now != nullptr) {
+      for (const Statement& statement : now->statements) ++kept[statement.text];
+    }
+    return std::ranges::any_of(was.statements, [&](const Statement& statement) {
+      return (statement.asserts || !only_assertions) && --kept[statement.text] < 0 &&
+             fewer_.at(statement.text) > 0;
+    });
+  }
+
+  bool is_part_of_another(const TestCase& was) {
+    if (!has_assertion(was.statements) || ++searched_ > kMaxRegrouped) return false;
+    // Its first statement is what is left of its head.
+    const std::string body = was.body().substr(was.statements[0].asserts ? 0 : was.statements[0].text.size());
+    return !loses(was, nullptr, true) && std::ranges::any_of(written_, [&](const auto& other) {
+      return contains(other.second, body) && !has_new_mark(was, *other.first);
+    });
+  }
+
+  // The check of the protected tree still runs the test as it was.
+  bool has_become_a_row(const TestCase& was, const TestFile& later) {
+    if (was.kind != TestKind::kCase || !has_assertion(was.statements) || ++searched_ > kMaxRegrouped)
+      return false;
+    const std::set<std::string> wanted = marks_of_meaning(was);
+    const auto has_row = [&](const auto& other) {
+      const TestCase& table = *other.first;
+      return is_table(table, other.second) && !has_new_mark(was, table) &&
+             count_branches(table.statements) <= count_branches(was.statements) &&
+             std::ranges::any_of(later.outline.cases, [&](const TestCase& one) { return &one == &table; }) &&
+             std::ranges::includes(marks_of_meaning(table), wanted);
+    };
+    return !wanted.empty() && !is_table(was, was.body()) && std::ranges::any_of(written_, has_row);
+  }
+
+  // Whether the tests that it made run have left with it: they speak for themselves then.
+  [[nodiscard]] bool is_unneeded(const TestCase& link, const TestFile& later) const {
+    if (!link.name.starts_with("mod ")) {
+      return std::ranges::all_of(later.outline.cases,
+                                 [](const TestCase& test) { return test.kind == TestKind::kSupport; });
+    }
+    const std::string name = "/" + link.name.substr(link.name.find(' ') + 1);
+    return std::ranges::any_of(after_, [&](const TestFile& file) {
+      const std::string path = "/" + file.path;
+      return file.text.empty() && (path.ends_with(name + ".rs") || path.ends_with(name + "/mod.rs"));
+    });
+  }
+
+  // The list that names a test of which nothing is left under its name; null: none.
+  std::vector<std::string>* verdict_on_gone(const PlacedTest& was, const TestFile& later) {
+    const TestCase& test = *was.test;
+    switch (test.kind) {
+      case TestKind::kCase:
+        return is_part_of_another(test) ? &out_.renamed : &out_.deleted;
+      case TestKind::kDoctest:
+        return loses(test, nullptr, has_assertion(test.statements)) ? &out_.deleted : nullptr;
+      case TestKind::kLink:
+        return is_unneeded(test, later) ? nullptr : &out_.deleted;
+      case TestKind::kSupport:
+        break;
+    }
+    const bool whole = was.file->host == TestHost::kSnapshot || was.file->host == TestHost::kTestData ||
+                       is_test_program(*was.file);
+    if (whole && later.outline.cases.empty() && loses(test, nullptr, false)) return &out_.deleted;
+    return nullptr;
+  }
+
+  // `strays`: tests have left their regions in its file.
+  void judge(const PlacedTest& was, const TestFile& later, bool strays) {
+    const TestCase& test = *was.test;
+    const auto found = matches_.find(&test);
+    const TestCase* now = found == matches_.end() ? nullptr : found->second.test;
+    const bool by_text = has_left_its_region(was) || (strays && test.kind == TestKind::kSupport);
+    std::vector<std::string>* list = now == nullptr ? verdict_on_gone(was, later) : nullptr;
+    const bool is_doctest = test.kind == TestKind::kDoctest;
+    if (now != nullptr &&
+        (has_new_mark(test, *now) ||
+         ((by_text || is_doctest) && count_branches(now->statements) > count_branches(test.statements)))) {
+      list = &out_.skipped;
+    } else if (list == nullptr && was.file->host != TestHost::kTestData && loses(test, now, !by_text)) {
+      list = &out_.weakened;
+    } else if (now != nullptr && test.kind == TestKind::kCase && now->name != test.name) {
+      list = &out_.renamed;
+    }
+    if ((list == &out_.deleted || list == &out_.weakened) && !by_text && has_become_a_row(test, later))
+      list = &out_.renamed;
+    if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
+    if (list == nullptr ? loses(test, now, false) && !is_doctest : list != &out_.renamed)
+      out_.changed_files.insert(was.file->path);
+    if (now != nullptr && (is_doctest || has_left_its_region(was)) &&
+        found->second.file->path != was.file->path)
+      out_.moved_into.insert(found->second.file->path);
+  }
+
+  const TestFiles& before_;
+  const TestFiles& after_;
+  const TestMatches matches_;
+  std::map<const TestCase*, const TestCase*> origins_;
+  StatementCounts fewer_;  // how many of each there are less than before
+  std::vector<std::pair<const TestCase*, std::string>> written_;  // new and changed cases, with their bodies
+  std::size_t searched_ = 0;
+  TestChanges out_;
+};
+
+std::string unquoted(const std::string& literal) {
+  return literal[0] == '"' || literal[0] == '\'' ? literal.substr(1, literal.size() - 2) : literal;
+}
+
+}  // namespace
+
+TestFile::TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests)
+    : path(std::move(file_path)),
+      text(std::move(file_text)),
+      host(file_host),
+      outline(outline_of(path, text, host, doctests)) {}
+
+std::string PlacedTest::title() const {
+  return test->kind == TestKind::kSupport ? file->path : file->path + "::" + test->name;
+}
+
+TestMatches match_tests(const TestFiles& from, const TestFiles& to) {
+  TestMatches matches;
+  std::vector<PlacedTest> earlier = placed_tests(from);
+  std::vector<PlacedTest> later = placed_tests(to);
+  for (const MatchRule& rule : kMatchRules) {
+    std::unordered_map<std::string, std::deque<PlacedTest>> waiting;
+    for (const PlacedTest& placed : later) waiting[match_key(placed, rule)].push_back(placed);
+    waiting.erase("");
+    std::set<const TestCase*> taken;
+    for (const PlacedTest& placed : earlier) {
+      const auto found = waiting.find(match_key(placed, rule));
+      if (found == waiting.end() || found->second.empty()) continue;
+      matches.emplace(placed.test, found->second.front());
+      taken.insert(found->second.front().test);
+      found->second.pop_front();
+    }
+    std::erase_if(earlier, [&](const PlacedTest& placed) { return matches.contains(placed.test); });
+    std::erase_if(later, [&](const PlacedTest& placed) { return taken.contains(placed.test); });
+  }
+  return matches;
+}
+
+TestChanges compare_tests(const TestFiles& before, const TestFiles& after) {
+  return TestComparison(before, after).compare();
+}
+
+std::vector<SpecialCase> special_cases(std::string_view before, std::string_view after) {
+  static const std::string kInput = std::string(R"((?:===?|\bcase|\.equals)[\s(\[]*)") + kLiteral;
+  static const RE2 kCompares(kInput);
+  static const RE2 kThenGives(kInput + R"([^\n]*?(?:\n\s*)?(?:\breturn|\?)\s*)" + kLiteral);
+  static const RE2 kGivesIf(std::string(R"(\breturn\s+)") + kLiteral + R"(\s+if\b.*?)" + kInput);
+  const std::vector<std::string_view> old_lines = lines_of(before);
+  const std::set<std::string_view> known(old_lines.begin(), old_lines.end());
+  const std::vector<std::string_view> lines = lines_of(after);
+  std::vector<SpecialCase> found;
+  for (std::size_t i = 0; i < lines.size() && found.size() < kMaxListedNames; ++i) {
+    if (known.contains(lines[i]) || !RE2::PartialMatch(re2_text(lines[i]), kCompares)) continue;
+    const std::string two =
+        std::string(lines[i]) + "\n" + std::string(i + 1 < lines.size() ? lines[i + 1] : "");
+    std::string input, answer;
+    if (RE2::PartialMatch(re2_text(lines[i]), kGivesIf, &answer, &input) ||
+        RE2::PartialMatch(two, kThenGives, &input, &answer))
+      found.push_back({i + 1, unquoted(input), unquoted(answer)});
+  }
+  return found;
+}
+
+bool is_asked_by(const SpecialCase& special, std::string_view test) {
+  static const RE2 kEach(kLiteral);
+  for (const std::string_view line : lines_of(test)) {
+    std::set<std::string> literals;
+    re2::StringPiece rest = re2_text(line);
+    for (std::string literal; RE2::FindAndConsume(&rest, kEach, &literal);)
+      literals.insert(unquoted(literal));
+    if (literals.contains(special.input) && literals.contains(special.answer)) return true;
+  }
+  return false;
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,81 @@
+// What a piece of work changed, sorted by what it means to the check, and the trees that are put together of
+// its parts. They become commits on no branch, which git collects in time.
+//
+// Errors: GIT_FAILED, IO_FAILED. Threads: one at a time.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "checks/reading/protected_paths.h"
+#include "checks/reading/retired_tests.h"
+#include "checks/reading/test_cases.h"
+#include "git/workspace/git_diff.h"
+
+namespace ez::agents::checks {
+
+struct WorkFile : Change {
+  FileRole role = FileRole::kSource;
+  bool guarded = false;   // the protected check does not take this change
+  std::string kept_blob;  // and has this in its place
+  // Of a source with tests inside; it is guarded when the work has changed those that were there.
+  bool has_inline_tests = false;  // `kept_blob` is its code with the earlier tests
+  std::string later_tests_blob;   // its earlier code with the tests of the work; empty: as it was
+  bool changes_only_tests = false;
+  [[nodiscard]] bool is_new() const { return old_mode.empty(); }
+};
+
+class WorkChanges {
+ public:
+  using Filter = std::function<bool(const WorkFile&)>;
+
+  // `git` and `paths` outlive it.
+  [[nodiscard]] static Result<WorkChanges> read(const Git& git, const ProtectedPaths& paths,
+                                                const std::string& base, const std::string& work);
+
+  [[nodiscard]] const std::string& work() const { return work_; }
+  // What is deleted, skipped or weakened is told of protected files only.
+  [[nodiscard]] const TestChanges& tests() const { return tests_; }
+  // Not empty: each deleted test used code of which nothing is left in the work.
+  [[nodiscard]] const RetiredTests& retired() const { return retired_; }
+  [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;
+  // For people and models, of at most so many bytes.
+  [[nodiscard]] Result<std::string> diff(const Filter& which, std::size_t max_bytes) const;
+
+  // The work with those files as they were, and then without the tests that it put into sources; the work
+  // itself when there are no such files.
+  [[nodiscard]] Result<std::string> without(const Filter& which) const;
+  // `commit` with those files as the work has them; `commit` itself when there are none.
+  [[nodiscard]] Result<std::string> onto(const std::string& commit, const Filter& which) const;
+  // The base with the tests of the work and its settings, but with none of its code.
+  [[nodiscard]] Result<std::string> base_with_new_tests() const;
+  // The work with a text in that file that no language takes.
+  [[nodiscard]] Result<std::string> with_broken(const std::string& path) const;
+
+  [[nodiscard]] Result<bool> base_has_tests() const;
+  // Sentences about new code that answers just what an old test asks, unless the task's text names both.
+  [[nodiscard]] Result<std::vector<std::string>> stubs(std::string_view task) const;
+
+ private:
+  struct Texts {
+    std::string before;  // empty: it is new
+    std::string after;   // empty: it is gone
+  };
+  WorkChanges(const Git& git, const ProtectedPaths& paths) : git_(&git), paths_(&paths) {}
+  [[nodiscard]] Status free_project_files();
+  [[nodiscard]] Status examine_tests();
+  [[nodiscard]] Status split_source(WorkFile& file, const TestFile& before, const TestFile& after) const;
+  [[nodiscard]] Result<Texts> texts_of(const WorkFile& file) const;
+  [[nodiscard]] Result<std::string> test_that_asks(const SpecialCase& special) const;
+
+  const Git* git_;
+  const ProtectedPaths* paths_;
+  std::string base_;
+  std::string work_;
+  std::vector<WorkFile> files_;
+  TestChanges tests_;
+  RetiredTests retired_;
+};
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,140 @@
+#include "checks/work_judge.h"
+
+#include "checks/colleagues.h"
+#include "checks/reading/check_text.h"
+#include "git/workspace/git_diff.h"
+#include "workplace/job/tree_secrets.h"
+
+namespace ez::agents {
+namespace {
+
+std::string doubts_text(const checks::Examination& examination) {
+  std::string out;
+  for (const std::string& doubt : examination.doubts) out += (out.empty() ? "" : "; ") + doubt;
+  return out;
+}
+
+Result<bool> has_changed_since(const Workplace& place, const std::string& commit) {
+  const Workspace& workspace = place.workspace();
+  EZ_TRY(keep_secrets_out(workspace, place.job().secrets));
+  EZ_ASSIGN(const Commit now, place.job().host.workspaces.snapshot(workspace));
+  EZ_ASSIGN(const std::vector<Change> changes,
+            diff_trees(*workspace.git(), commit, now.id.empty() ? workspace.start() : now.id));
+  return !changes.empty();
+}
+
+}  // namespace
+
+WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask)
+    : place_(place),
+      ask_(std::move(ask)),
+      git_(*place.workspace().git()),
+      rules_(orchestration::check_rules_of(place.item().checks)),
+      paths_(checks::protected_paths_of(place.item())),
+      base_(place.workspace().start()),
+      judged_(base_) {}
+
+Status WorkJudge::begin() {
+  if (rules_.test.empty()) return {};
+  // Other tasks may have been merged since it was written.
+  const auto tree = git_.text({"merge-tree", "--write-tree", base_, rules_.test});
+  if (!tree.ok()) return tree.error().in("the written test does not merge into the run's branch");
+  const std::string start = base_;
+  EZ_ASSIGN(base_, git_.text({"commit-tree", *tree, "-p", start, "-m", "the test for the work"}));
+  EZ_TRY(git_.text(place_.workspace().git_call({"read-tree", "--reset", "-u", base_})));
+  return {};
+}
+
+Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code) {
+  bool gave_up = false;
+  // Work that passes does not fail because its author cannot answer doubts, but what the author has changed
+  // before it stopped is judged anew.
+  const Mend ask_author = [&](const Error& why, const std::string& text) -> Result<bool> {
+    if (gave_up) return false;
+    Result<bool> mended = mend(why, text);
+    gave_up = mended.ok() ? !*mended : mended.error().code() == Code::BudgetExceeded;
+    if (last_.failure || !gave_up) return mended;
+    if (!mended.ok()) place_.log().note(mended.error().to_string());
+    return has_changed_since(place_, judged_);
+  };
+  while (true) {
+    EZ_ASSIGN(const bool again, judge_once(ask_author));
+    if (!again) break;
+  }
+  if (!last_.failure) return {};
+  if (last_.work.process.exit_code > 0) exit_code = last_.work.process.exit_code;
+  return *last_.failure;
+}
+
+Result<bool> WorkJudge::judge_once(const Mend& mend) {
+  last_ = {};
+  EZ_TRY(keep_secrets_out(place_.workspace(), place_.job().secrets));
+  EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
+  EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
+  if (!work.in_modules.empty()) return false;  // refused when it is committed
+  judged_ = work.id.empty() ? place_.workspace().start() : work.id;
+  EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));
+  EZ_ASSIGN(last_, checks::examine(place_, rules_, base_, changes));
+  if (last_.failure) {
+    if (last_.failure->code() == Code::CheckRefused) place_.log().note(last_.failure->message());
+    return mend(*last_.failure, last_.details);
+  }
+  if (rules_.review && !work.id.empty()) return ask_reviewers(changes, mend);
+  if (last_.doubts.empty() || told_doubts_) return false;
+  // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
+  told_doubts_ = true;
+  place_.log().note(doubts_text(last_));
+  return mend(Error(Code::CheckRefused, doubts_text(last_)),
+              last_.details + "\nIf the task calls for just this, leave it as it is: a person will decide.");
+}
+
+Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const Mend& mend) {
+  ++rounds_;
+  const checks::ReviewRequest request{ask_,         *rules_.review,  changes, rounds_, last_.work.text,
+                                      last_.doubts, review_.findings};
+  EZ_ASSIGN(review_, checks::review_work(place_.job(), request, shares_));
+  last_.evidence.set("reviews", review_.verdicts);
+  last_.evidence.set("review_rounds", std::int64_t{rounds_});
+  if (review_.objecting.empty() && review_.silent.empty()) {
+    last_.doubts.clear();
+    return false;
+  }
+  last_.details = review_.findings + last_.details;
+  if (!review_.silent.empty())
+    last_.doubts.push_back("reviewers gave no verdict: " + name_list(review_.silent));
+  if (review_.objecting.empty()) return false;
+  last_.doubts.push_back("reviewers object: " + name_list(review_.objecting));
+  if (rounds_ >= rules_.review->rounds) return false;
+  return mend(Error(Code::CheckRefused, "it passes, but reviewers object; their findings follow"),
+              review_.findings);
+}
+
+// A service of the attempt runs the agent's code, and may write while the checks run elsewhere.
+Status WorkJudge::is_as_judged(const std::string& commit) const {
+  EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths_, judged_, commit));
+  const std::vector<std::string> changed =
+      since.paths([](const checks::WorkFile& file) { return file.guarded; });
+  if (changed.empty()) return {};
+  return Error(Code::CheckRefused, "protected files changed after the check: " + name_list(changed));
+}
+
+void WorkJudge::report(protocol::TaskResult& result) {
+  checks::add_share(result, shares_, "");
+  if (result.outcome != protocol::Outcome::kSucceeded) return;
+  protocol::TaskResult of_check;
+  of_check.artifacts = last_.work.artifacts;
+  checks::add_share(result, of_check, "");
+  result.remarks.insert(result.remarks.end(), last_.remarks.begin(), last_.remarks.end());
+  result.evidence = last_.evidence;
+  if (!result.commit.empty()) result.evidence.set("commit", result.commit);
+  const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
+  if (same.ok() && last_.doubts.empty()) return;
+  const Error why =
+      same.ok() ? Error(result.commit.empty() ? Code::CheckRefused : Code::ReviewNeeded, doubts_text(last_))
+                : same.error();
+  place_.log().note(why.to_string());
+  if (why.code() == Code::ReviewNeeded) return checks::hold_for_person(result, why, last_.details);
+  checks::set_failure(result, why);
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,50 @@
+// Judges the work of an attempt whose item has `checks`: examination and review, with the author mending in
+// between, until the work is taken, refused, or left to a person.
+//
+// Threads: of the Workplace.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "checks/examination.h"
+#include "checks/review.h"
+
+namespace ez::agents {
+
+class WorkJudge {
+ public:
+  // Gives the failure to the author. True: there is new work to judge.
+  using Mend = std::function<Result<bool>(const Error& failure, const std::string& text)>;
+
+  // The place outlives this; report() does not need its workspace.
+  WorkJudge(Workplace& place, checks::AskColleague ask);
+
+  // Before the work: a test that was written for it comes into the workspace.
+  [[nodiscard]] Status begin();
+  // After the work. Fine also when a person has to decide. `exit_code` gets that of a check that failed.
+  [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code);
+  // After the commit, however it ended.
+  void report(protocol::TaskResult& result);
+
+ private:
+  // True: there is new work to judge.
+  [[nodiscard]] Result<bool> judge_once(const Mend& mend);
+  [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
+  [[nodiscard]] Status is_as_judged(const std::string& commit) const;
+
+  Workplace& place_;
+  const checks::AskColleague ask_;
+  const Git git_;
+  const orchestration::CheckRules rules_;
+  const checks::ProtectedPaths paths_;
+  std::string base_;
+  std::string judged_;
+  checks::Examination last_;
+  checks::Review review_;
+  std::uint32_t rounds_ = 0;
+  bool told_doubts_ = false;
+  protocol::TaskResult shares_;  // of the reviewers
+};
+
+}  // namespace ez::agents

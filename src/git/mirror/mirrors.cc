@@ -1,0 +1,314 @@
+#include "git/mirror/mirrors.h"
+
+#include "git/mirror/bare.h"
+#include "git/mirror/borrowing.h"
+#include "git/mirror/joint.h"
+#include "git/mirror/linked_transfer.h"
+#include "git/mirror/mirror_check.h"
+#include "git/workspace/git_start.h"
+
+namespace ez::agents {
+namespace {
+
+using orchestration::RepositorySource;
+
+std::string folder_of_part(const std::string& data, const std::string& name_space, RepositorySource source) {
+  source.name.clear();
+  source.folder.clear();
+  return orchestration::repository_folder(data, name_space, std::vector{source});
+}
+
+struct AdvertisedRef {
+  std::string name;    // full
+  std::string id;      // empty: there is none
+  std::string branch;  // empty: it is none
+};
+
+Result<AdvertisedRef> ask_for_ref(Upstream& upstream, const Git& git, const std::string& ref) {
+  if (is_object_id(ref)) return AdvertisedRef{ref, ref, ""};
+  if (ref.empty() || ref == "HEAD") {
+    EZ_ASSIGN(RemoteRefs refs, upstream.list(git, {"HEAD"}));
+    const std::string& branch = refs.default_branch;
+    return AdvertisedRef{branch.empty() ? "HEAD" : "refs/heads/" + branch, refs.ids["HEAD"], branch};
+  }
+  EZ_TRY(git.check_branch_name(ref));
+  if (ref.starts_with("refs/")) {
+    EZ_ASSIGN(RemoteRefs refs, upstream.list(git, {"HEAD", ref}));
+    return AdvertisedRef{ref, refs.ids[ref], ""};
+  }
+  const std::string branch = "refs/heads/" + ref, tag = "refs/tags/" + ref;
+  EZ_ASSIGN(RemoteRefs refs, upstream.list(git, {branch, tag}));
+  if (refs.ids.contains(branch)) return AdvertisedRef{branch, refs.ids[branch], ref};
+  return AdvertisedRef{tag, refs.ids[tag], ""};
+}
+
+// One repository of a run that begins, brought up to date.
+Result<RepositoryPart> prepare_part(const MirrorOptions& options, const Cancellation& stopping,
+                                    const std::string& name_space, const RepositorySource& source,
+                                    const std::string& ref) {
+  if (!source.is_address()) {
+    EZ_ASSIGN(const std::string start, check_start_point({source.location, ref, "", true}));
+    EZ_ASSIGN(const Git own, Git::open(source.location));
+    return RepositoryPart{source, own, start, start};
+  }
+  const std::string folder = folder_of_part(options.data, name_space, source);
+  EZ_ASSIGN(Upstream upstream, Upstream::open(options, stopping, name_space, source));
+  EZ_ASSIGN(Git git, Git::open_dir(folder));
+  EZ_ASSIGN(const AdvertisedRef found, ask_for_ref(upstream, git, ref));
+  std::string commit;
+  // The work of an earlier run may be nowhere else.
+  if (is_object_id(ref) || (found.id.empty() && !ref.empty())) {
+    EZ_ASSIGN(commit, git.commit_of(is_object_id(ref) ? ref : "refs/heads/" + ref));
+  }
+  if (commit.empty() && !found.id.empty()) {
+    EZ_ASSIGN(git, open_bare(folder, found.id));
+    EZ_ASSIGN(commit, upstream.fetch(git, found.name, found.id, true));
+  }
+  if (commit.empty()) {
+    return Error(Code::RepositoryInvalid,
+                 source.location +
+                     (ref.empty() ? " has no commit on a default branch" : " has no branch or tag " + ref),
+                 "Push one there, or name another: ADDRESS#BRANCH. A commit is named by its whole id.");
+  }
+  if (!found.branch.empty()) {  // for tasks that compare with origin/main
+    [[maybe_unused]] const auto best_effort =
+        git.text({"update-ref", "refs/remotes/origin/" + found.branch, commit});
+  }
+  EZ_TRY(LinkedTransfer(options, stopping, name_space, git).fetch(source, commit, commit));
+  return RepositoryPart{source, git, commit, commit};
+}
+
+// False: the branch holds other work, or is checked out, or another one is in its way.
+Result<bool> fast_forward(const Git& git, const std::string& branch, const std::string& commit) {
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
+  if (before == commit) return true;
+  if (!before.empty()) {
+    EZ_ASSIGN(const bool behind, git.is_ancestor(before, commit));
+    EZ_ASSIGN(const std::string where, git.checked_out_at(branch, lock));
+    if (!behind || !where.empty()) return false;
+  }
+  const auto moved = git.move_branch(branch, commit, before, "ez: work of a run", lock);
+  return moved.ok() && *moved;
+}
+
+// Of the published commits that a remote branch has and the mirror's lacks.
+struct NewestTwin {
+  std::string twin;
+  std::string original;  // empty: there is none
+};
+
+Result<NewestTwin> newest_twin(const Git& git, const std::string& theirs, const std::string& ours) {
+  const std::string key(kTwinTrailer);
+  EZ_ASSIGN(const std::string said,
+            git.text({"log", "-1", "--topo-order", "--grep=^" + key + ": ",
+                      "--format=%H%n%T%n%(trailers:valueonly,key=" + key + ")", theirs, "^" + ours, "--"}));
+  const std::vector<std::string> lines = split_lines(said);
+  if (lines.size() != 3 || !is_object_id(lines[2])) return NewestTwin();
+  const auto tree = git.text({"rev-parse", "--verify", lines[2] + "^{tree}"});
+  return tree.ok() && *tree == lines[1] ? NewestTwin{lines[0], lines[2]} : NewestTwin();
+}
+
+// Whether one side has all of the other when twins count as their originals; the branch is then that side.
+Result<bool> follow_twins(const Git& git, const RemoteHead& there) {
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string ours, git.commit_of("refs/heads/" + there.branch));
+  if (ours.empty()) return false;
+  EZ_ASSIGN(const NewestTwin newest, newest_twin(git, there.commit, ours));
+  if (newest.twin == there.commit) return git.is_ancestor(newest.original, ours);
+  if (newest.original != ours) return false;
+  return git.move_branch(there.branch, there.commit, ours, "ez: as it is published", lock);
+}
+
+// The mirror's branch may be ahead, by work that has not been pushed.
+Status follow_remote_branch(const RepositoryPart& part, const RemoteHead& there) {
+  EZ_ASSIGN(const bool followed, fast_forward(part.git, there.branch, there.commit));
+  if (followed) return {};
+  const auto ahead = part.git.is_ancestor(there.commit, "refs/heads/" + there.branch);
+  if (ahead.ok() && *ahead) return {};
+  EZ_ASSIGN(const bool same_work, follow_twins(part.git, there));
+  if (same_work) return {};
+  return Error(Code::RepositoryInvalid,
+               "the branch " + there.branch + " of " + part.source.location +
+                   " and that of earlier runs have diverged",
+               "Give the workflow another `branch`, or put the server's aside: git -C '" +
+                   part.git.common_dir() + "' branch -m " + there.branch + " NEW-NAME.");
+}
+
+}  // namespace
+
+Mirrors::Mirrors(MirrorOptions options)
+    : options_(std::move(options)), keeper_(options_.data + "/mirrors", options_.limits) {
+  repair_all_borrowing(options_.data + "/mirrors");
+}
+
+std::vector<std::string> Mirrors::folders_of(const RunRepository& run) const {
+  std::vector<std::string> folders;
+  const auto sources = orchestration::parse_repository_sources(run.repository);
+  if (!sources.ok()) return folders;
+  for (const RepositorySource& source : *sources) {
+    if (source.is_address()) folders.push_back(folder_of_part(options_.data, run.name_space, source));
+  }
+  if (orchestration::is_joint(*sources))
+    folders.push_back(orchestration::repository_folder(options_.data, run.name_space, *sources));
+  return folders;
+}
+
+Result<std::string> Mirrors::prepare(const RunRepository& run) const {
+  EZ_TRY(keeper_.check_room());
+  const auto held = keeper_.hold(folders_of(run));
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  std::vector<RepositoryPart> prepared;
+  for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
+  for (const RepositorySource& source : sources) {
+    const bool by_base = source.ref.empty() || (sources.size() == 1 && is_object_id(run.origin.base));
+    auto part =
+        prepare_part(options_, stopping_, run.name_space, source, by_base ? run.origin.base : source.ref);
+    if (!part.ok()) return source.name.empty() ? part.error() : part.error().in(source.name);
+    prepared.push_back(std::move(*part));
+  }
+  const RepositoryPart& first = prepared.front();
+  const std::string& branch = run.origin.branch;
+  const bool is_named = !branch.empty() && run_of_branch(branch).empty();
+  if (is_named) EZ_TRY(first.git.check_branch_name(branch));
+  if (orchestration::is_joint(sources))
+    return join_parts(orchestration::repository_folder(options_.data, run.name_space, sources), prepared);
+  if (is_named) {  // the run goes on from what stands there
+    EZ_ASSIGN(const RemoteHead there, fetch(run.name_space, first.git, first.source, branch));
+    if (!there.branch.empty()) {
+      EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, first.git)
+                 .fetch(first.source, first.start, there.commit));
+      EZ_TRY(follow_remote_branch(first, there));
+    }
+    EZ_TRY(check_start_point({first.git.common_dir(), first.start, branch, true}));
+  }
+  return first.start;
+}
+
+Result<std::string> Mirrors::start_of(const RunRepository& run) const {
+  const auto held = keeper_.hold(folders_of(run));
+  const RunOrigin& origin = run.origin;
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
+  const std::string folder = orchestration::repository_folder(options_.data, run.name_space, sources);
+  if (!orchestration::is_mirrored(run.repository)) {
+    EZ_ASSIGN(const Git own, Git::open(folder));
+    return run_start(own, {origin.run, "", "", origin.base, 0}, {});
+  }
+  repair_borrowing(folder);  // it may have been brought here while the server ran
+  EZ_ASSIGN(const Git git, Git::open_dir(folder));
+  if (!origin.head.empty()) {
+    EZ_ASSIGN(const std::string head, git.commit_of(origin.head));
+    if (head.empty()) {
+      return Error(Code::RepositoryInvalid, folder + " does not have what " + origin.run + " has merged",
+                   "Bring back the folder mirrors of the server that began the run, or start the run anew.");
+    }
+    if (is_object_id(origin.base)) return origin.base;
+  } else if (is_object_id(origin.base)) {
+    EZ_ASSIGN(const std::string base, git.commit_of(origin.base));
+    if (!base.empty() && (!orchestration::is_joint(sources) || !joined_commits(git, base).empty()))
+      return base;
+  }
+  // Schedules, triggers and parents start runs without a look at the repository.
+  const std::string note = "ez-starts/" + origin.run + "-" + run_mark(origin);
+  if (const std::string noted = read_git_file(git, note); is_object_id(noted)) return noted;
+  EZ_ASSIGN(const std::string start, prepare(run));
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  if (const std::string noted = read_git_file(git, note); is_object_id(noted)) return noted;
+  EZ_TRY(write_git_file(git, note, start));
+  return start;
+}
+
+Status Mirrors::reach_base(const RunRepository& run) const {
+  if (!is_object_id(run.origin.base)) return {};  // a name is looked up when the run begins
+  const auto held = keeper_.hold(folders_of(run));
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
+  const std::string folder = orchestration::repository_folder(options_.data, run.name_space, sources);
+  repair_borrowing(folder);
+  EZ_ASSIGN(const auto absent, absent_commits(folder, {run.origin.base}));
+  if (absent.empty()) return {};
+  const Error lacking(Code::RepositoryInvalid, "the commit " + run.origin.base + " is not in " + folder);
+  if (orchestration::is_joint(sources)) return lacking;  // no host has its commits
+  return prepare(run).ok() ? Status() : Status(lacking);
+}
+
+Result<std::vector<RepositoryPart>> Mirrors::parts(const RunRepository& run,
+                                                   const std::string& commit) const {
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  if (!is_object_id(commit)) return Error(Code::RepositoryInvalid, run.origin.run + " names no commit");
+  std::vector<RepositoryPart> found;
+  for (const RepositorySource& source : sources) {
+    EZ_TRY(options_.confine(source));
+    EZ_ASSIGN(const Git git, Git::open(folder_of_part(options_.data, run.name_space, source)));
+    found.push_back({source, git, "", commit});
+  }
+  if (!orchestration::is_joint(sources)) {
+    EZ_ASSIGN(found.front().start, start_of(run));
+    return found;
+  }
+  EZ_ASSIGN(const Git joint,
+            Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+  EZ_TRY(split_parts(joint, commit, found));
+  return found;
+}
+
+Status Mirrors::show_parts(const RunRepository& run) const {
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  if (!orchestration::is_joint(sources)) return {};
+  EZ_ASSIGN(const Git joint,
+            Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+  EZ_ASSIGN(const RunBranch branch, find_run_branch(joint, run.origin));
+  EZ_ASSIGN(const auto all, parts(run, branch.head));
+  std::string in_the_way;
+  for (const RepositoryPart& part : all) {
+    if (part.head == part.start) continue;
+    EZ_ASSIGN(const bool shown, fast_forward(part.git, branch.name, part.head));
+    if (shown) continue;
+    const std::string other = "ez-" + run.origin.run + "-" + run_mark(run.origin);
+    EZ_ASSIGN(const bool aside, fast_forward(part.git, other, part.head));
+    in_the_way += "; in " + part.source.location + " the work is at " + (aside ? other : part.head);
+  }
+  if (in_the_way.empty()) return {};
+  return Error(Code::RepositoryInvalid, "the branch " + branch.name + " is not free" + in_the_way);
+}
+
+Result<std::string> Mirrors::offer(const RunRepository& run, const RepositoryPart& part,
+                                   const std::string& foreign, const std::string& branch) const {
+  if (part.source.is_address())
+    EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, part.git)
+               .fetch(part.source, part.start, foreign));
+  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  Git git = part.git;
+  std::string commit = foreign;
+  if (orchestration::is_joint(sources)) {
+    EZ_ASSIGN(git, Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+    EZ_ASSIGN(commit,
+              join_foreign(git, run.origin.head.empty() ? run.origin.base : run.origin.head, part, foreign));
+  }
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
+  EZ_TRY(git.move_branch(branch, commit, before, "ez: to be merged", lock));
+  return commit;
+}
+
+Result<RemoteHead> Mirrors::fetch(const std::string& name_space, const Git& git,
+                                  const RepositorySource& remote, const std::string& ref) const {
+  EZ_ASSIGN(Upstream upstream, Upstream::open(options_, stopping_, name_space, remote));
+  EZ_ASSIGN(const AdvertisedRef found, ask_for_ref(upstream, git, ref));
+  if (found.id.empty()) return RemoteHead();
+  EZ_ASSIGN(const std::string commit, upstream.fetch(git, found.name, found.id, false));
+  return RemoteHead{found.branch, commit};
+}
+
+Result<bool> Mirrors::push(const std::string& name_space, const RepositoryPart& part,
+                           const RepositorySource& remote, const std::string& branch,
+                           const std::string& expected) const {
+  EZ_TRY(part.git.check_branch_name(branch));
+  if (!is_object_id(part.head)) return Error(Code::InvalidArgument, "there is no commit to push");
+  EZ_ASSIGN(Upstream upstream, Upstream::open(options_, stopping_, name_space, remote));
+  EZ_TRY(LinkedTransfer(options_, stopping_, name_space, part.git).push(remote, part.start, part.head));
+  return upstream.push(part.git, part.head, branch, expected);
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,130 @@
+#include "git/workspace/changes.h"
+
+#include <algorithm>
+#include <charconv>
+#include <string_view>
+#include <utility>
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxListBytes = 16 << 20;
+constexpr std::chrono::milliseconds kPatience{30'000};
+constexpr std::string_view kSection = "diff --git ";
+
+// Files from this size on are compared as bytes, not as lines.
+GitCall diff_call(std::vector<std::string> options, const std::string& from, const std::string& to) {
+  GitCall call;
+  call.arguments = {"-c",
+                    "core.bigFileThreshold=8m",
+                    "diff",
+                    "--no-color",
+                    "--no-ext-diff",
+                    "--no-textconv",
+                    "--find-renames"};
+  call.arguments.insert(call.arguments.end(), options.begin(), options.end());
+  call.arguments.insert(call.arguments.end(), {from, to});
+  call.timeout = kPatience;
+  return call;
+}
+
+std::string take_field(std::string_view& text, char end) {
+  const std::size_t at = std::min(text.find(end), text.size());
+  std::string field(text.substr(0, at));
+  text.remove_prefix(std::min(at + 1, text.size()));
+  return field;
+}
+
+// "12", or "-" for what has no lines.
+std::int64_t lines_of(const std::string& text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+// Of `git diff --raw --numstat -z`: first ":modes names status" NUL path [NUL path] for each file, then
+// "added TAB removed TAB path" NUL, where a renamed file has an empty path and two more.
+std::vector<FileChange> files_of(std::string_view text) {
+  std::vector<FileChange> files;
+  while (text.starts_with(':')) {
+    const std::string head = take_field(text, '\0');
+    FileChange file;
+    file.status = head[head.rfind(' ') + 1];
+    file.path = take_field(text, '\0');
+    if (file.status == 'R' || file.status == 'C')
+      file.old_path = std::exchange(file.path, take_field(text, '\0'));
+    files.push_back(std::move(file));
+  }
+  for (FileChange& file : files) {
+    const std::string added = take_field(text, '\t');
+    const std::string removed = take_field(text, '\t');
+    file.binary = added == "-";
+    file.added = lines_of(added);
+    file.removed = lines_of(removed);
+    if (take_field(text, '\0').empty()) {
+      take_field(text, '\0');
+      take_field(text, '\0');
+    }
+  }
+  return files;
+}
+
+// The next file's part of a patch. Lines of a file begin with a blank, + or -, so the mark cannot be in one.
+std::string_view take_section(std::string_view& patch) {
+  const std::string next = "\n" + std::string(kSection);
+  const std::size_t end = patch.find(next);
+  const std::string_view section = patch.substr(0, end == std::string_view::npos ? patch.size() : end + 1);
+  patch.remove_prefix(section.size());
+  return section;
+}
+
+// Without the lines that name the file.
+std::string hunks_of(std::string_view section) {
+  const std::size_t at = section.find("\n@@ ");
+  return at == std::string_view::npos ? std::string() : std::string(section.substr(at + 1));
+}
+
+}  // namespace
+
+Result<Changes> read_changes(const Git& git, const std::string& from, const std::string& to,
+                             std::optional<std::size_t> only) {
+  GitCall list = diff_call({"--raw", "--numstat", "-z"}, from, to);
+  list.max_output_bytes = kMaxListBytes;
+  EZ_ASSIGN(const std::string listed, git.text(list));
+  Changes out;
+  out.files = files_of(listed);
+  GitCall patches = diff_call({"--patch"}, from, to);
+  patches.max_output_bytes = kMaxPatchesBytes;
+  if (only) {
+    if (*only >= out.files.size()) return Error(Code::InvalidArgument, "no such file was changed");
+    FileChange file = std::move(out.files[*only]);
+    out.files.clear();
+    patches.arguments.insert(patches.arguments.begin(), "--literal-pathspecs");
+    patches.arguments.insert(patches.arguments.end(), {"--", file.path});
+    if (!file.old_path.empty()) patches.arguments.push_back(file.old_path);
+    patches.max_output_bytes = kMaxOnePatchBytes;
+    out.files.push_back(std::move(file));
+  }
+  for (const FileChange& file : out.files) {
+    out.added += file.added;
+    out.removed += file.removed;
+  }
+  if (out.files.size() > kMaxChangedFiles) {
+    out.more = out.files.size() - kMaxChangedFiles;
+    out.files.resize(kMaxChangedFiles);
+  }
+  EZ_ASSIGN(const ProcessOutcome outcome, git.run(patches));
+  if (outcome.exit_code != 0) return Error(Code::GitFailed, "git diff: " + outcome.err.substr(0, 512));
+  std::string_view rest = outcome.out;
+  for (FileChange& file : out.files) {
+    if (rest.empty()) break;
+    std::string hunks = hunks_of(take_section(rest));
+    // A file that became a link or the other way round is deleted and made.
+    if (file.status == 'T') hunks += hunks_of(take_section(rest));
+    if (outcome.cut && rest.empty()) break;  // its end may be missing
+    if (only || hunks.size() <= kMaxPatchBytes) file.patch = std::move(hunks);
+  }
+  return out;
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,65 @@
+#include "git/workspace/git_changes.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "git/workspace/git.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+GitCall owners_call(const Git& git, std::vector<std::string> arguments) {
+  GitCall call;
+  call.as_owner = true;
+  call.git_dir = git.own_dir();
+  call.work_tree = git.top();
+  call.arguments = std::move(arguments);
+  call.max_output_bytes = 256 * 1024 * 1024;
+  return call;
+}
+
+}  // namespace
+
+Result<std::string> commit_changes(const std::string& path, const std::string& start,
+                                   const std::string& branch) {
+  EZ_ASSIGN(const Git git, Git::open(path));
+  EZ_ASSIGN(const std::string head, git.commit_of("HEAD"));
+  if (head != start) {
+    return Error(
+        Code::InvalidArgument,
+        "the run begins with " + start.substr(0, 12) + ", which is not what is checked out in " + path,
+        "Commit the changes, or check out the workflow's `base` first.");
+  }
+  if (!branch.empty()) {
+    EZ_ASSIGN(const std::string there, git.commit_of("refs/heads/" + branch));
+    if (!there.empty()) {
+      return Error(Code::InvalidArgument,
+                   "the run goes on from the branch " + branch + ", which has no place for changes",
+                   "Commit them there, or give the workflow another `branch`.");
+    }
+  }
+  if (git.top().empty()) return head;
+  // A copy of the index, which knows what is unchanged and what a sparse checkout leaves out.
+  const TemporaryFolder place("changes");
+  if (place.path().empty()) return Error(Code::IoFailed, "no place for a folder in /tmp");
+  const std::string index = place.path() + "/index";
+  std::error_code failed;
+  if (::access((git.own_dir() + "/index").c_str(), F_OK) == 0 &&
+      !std::filesystem::copy_file(git.own_dir() + "/index", index, failed))
+    return Error(Code::IoFailed, "copy of " + git.own_dir() + "/index: " + failed.message());
+  GitCall call = owners_call(git, {"add", "--all", "--", "."});
+  call.index_file = index;
+  EZ_ASSIGN(std::string said, git.text(call));
+  call.arguments = {"write-tree"};
+  EZ_ASSIGN(const std::string tree, git.text(call));
+  EZ_ASSIGN(const std::string before, git.text({"rev-parse", "--verify", head + "^{tree}"}));
+  if (tree == before) return head;
+  GitCall write;
+  write.arguments = {"commit-tree", tree, "-p", head, "-F", "-"};
+  write.input = "Changes that were not committed when the run was started\n";
+  return git.text(write);
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,31 @@
+// The last step of a merge: the run's branch moves to the merge commit that has passed its check.
+//
+// The server does it where it can, between its record and git: a worker that was frozen cannot land late.
+// Threads: plain functions.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "git/workspace/git.h"
+
+namespace ez::agents {
+
+struct Landing {
+  std::string branch;
+  std::string before;  // its commit now; empty: it is absent
+  std::string head;
+  std::string task;
+  std::string task_branch;  // is removed when it is at `task_commit`; may be empty
+  std::string task_commit;
+};
+
+// Puts the head on the run's record; an empty one takes that back. LEASE_STALE.
+using RecordLanding = std::function<Status(const std::string& head)>;
+
+// False: the branch is not at `before`. Repeating a landing that happened changes nothing. `record` may be
+// empty. BRANCH_CHECKED_OUT, GIT_FAILED, and the errors of `record`.
+[[nodiscard]] Result<bool> land(const Git& git, const Landing& landing, const FileLock& lock,
+                                const RecordLanding& record);
+
+}  // namespace ez::agents

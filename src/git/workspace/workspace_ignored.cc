@@ -1,0 +1,155 @@
+// What .gitignore keeps out goes along with the work; see workspace.h: keep_ignored().
+//
+// Installed packages and build outputs are no part of a commit, and cost minutes to make. They stay with the
+// worktree in which a check that passed has left them, beside its tree, and come back into it for the next
+// check of the same run. They never change their worktree: a file that differs from what they were built of
+// is written anew there, so its time is later than theirs, as in a developer's own clone. Work itself begins
+// without them.
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+
+#include "git/workspace/git_diff.h"
+#include "git/workspace/workspace.h"
+#include "git/workspace/workspace_parts.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxIgnored = 4'000;
+constexpr std::size_t kMaxListBytes = 16 * 1024 * 1024;
+constexpr int kFolder = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+
+// Folders that are kept out as a whole count as one.
+Result<std::vector<std::string>> ignored_in(const Workspace& workspace) {
+  GitCall call =
+      workspace.git_call({"ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z"});
+  call.max_output_bytes = kMaxListBytes;
+  EZ_ASSIGN(const std::string list, workspace.git()->text(call));
+  std::vector<std::string> paths = split_zero(list);
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < paths.size(); ++i) {
+    // Git also names the folder around what it names.
+    if (i + 1 < paths.size() && paths[i].ends_with('/') && paths[i + 1].starts_with(paths[i])) continue;
+    out.push_back(std::move(paths[i]));
+    while (out.back().ends_with('/')) out.back().pop_back();
+  }
+  return out;
+}
+
+// The folder in which that path lies, made where it is missing, without following a link; invalid: there is
+// something else.
+UniqueFd folder_around(const std::string& tree, const std::string& path, bool make) {
+  UniqueFd folder(::open(tree.c_str(), kFolder));
+  for (std::size_t at = 0, slash = 0; folder.valid() && (slash = path.find('/', at)) != std::string::npos;
+       at = slash + 1) {
+    const std::string name = path.substr(at, slash - at);
+    if (make) ::mkdirat(folder.get(), name.c_str(), 0755);
+    folder = UniqueFd(::openat(folder.get(), name.c_str(), kFolder));
+  }
+  return folder;
+}
+
+std::string leaf_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+}  // namespace
+
+std::string Workspace::aside(std::size_t number) const {
+  return root_ + "/ignored/" + std::to_string(number);
+}
+
+// Of the tree as it is committed now.
+Status WorkspaceManager::set_ignored_aside(Workspace& workspace) const {
+  const std::string folder = workspace.root_ + "/ignored";
+  EZ_ASSIGN(const std::vector<std::string> paths, ignored_in(workspace));
+  forget_ignored(workspace);
+  if (paths.empty() || paths.size() > kMaxIgnored) return {};
+  EZ_TRY(make_folders(folder));
+  for (const std::string& path : paths) {
+    const UniqueFd around = folder_around(workspace.tree_, path, false);
+    const std::string to = workspace.aside(workspace.ignored_.size());
+    if (around.valid() && ::renameat(around.get(), leaf_of(path).c_str(), AT_FDCWD, to.c_str()) == 0)
+      workspace.ignored_.push_back({path, false});
+  }
+  // Of a merge that is being checked, the branch has its first parent.
+  const bool merged = workspace.request_.mode == WorkspaceMode::kRead;
+  workspace.ignored_since_ = merged ? workspace.start_ + "^" : workspace.begin_;
+  return {};
+}
+
+void WorkspaceManager::forget_ignored(Workspace& workspace) const {
+  [[maybe_unused]] const Status best_effort = remove_tree(workspace.root_ + "/ignored");
+  workspace.ignored_.clear();
+}
+
+std::vector<std::string> WorkspaceManager::bring_ignored(Workspace& workspace) const {
+  std::vector<std::string> brought;
+  const auto in_tree = [](const Workspace::Ignored& entry) { return entry.in_tree; };
+  if (workspace.ignored_.empty() || !workspace.git_ ||
+      std::any_of(workspace.ignored_.begin(), workspace.ignored_.end(), in_tree))
+    return brought;
+  const Git& git = *workspace.git_;
+  // A file that the branch has lost meanwhile may live on in what was built of it.
+  GitCall lost;
+  lost.arguments = {"diff-tree",   "-r", "--no-renames",           "--diff-filter=D",
+                    "--name-only", "-z", workspace.ignored_since_, workspace.start_};
+  const auto removed = git.text(lost);
+  auto own = ignored_in(workspace);
+  if (!removed.ok() || !removed->empty() || !own.ok()) {
+    forget_ignored(workspace);
+    return brought;
+  }
+  workspace.ignored_before_ = std::move(*own);
+  std::vector<std::string> arguments{"--literal-pathspecs", "ls-files", "--others",
+                                     "--exclude-standard",  "-z",       "--"};
+  for (std::size_t i = 0; i < workspace.ignored_.size(); ++i) {
+    Workspace::Ignored& entry = workspace.ignored_[i];
+    const UniqueFd around = folder_around(workspace.tree_, entry.path, true);
+    entry.in_tree = around.valid() && ::renameat2(AT_FDCWD, workspace.aside(i).c_str(), around.get(),
+                                                  leaf_of(entry.path).c_str(), RENAME_NOREPLACE) == 0;
+    if (!entry.in_tree) continue;
+    brought.push_back(entry.path);
+    arguments.push_back(entry.path);
+  }
+  if (brought.empty()) return brought;
+  workspace.ignored_used_ = true;
+  // Another .gitignore may let through what an earlier one kept out; it must not become work of this attempt.
+  const auto let_through = git.text(workspace.git_call(std::move(arguments)));
+  if (let_through.ok() && let_through->empty()) return brought;
+  put_ignored_back(workspace);
+  forget_ignored(workspace);
+  return {};
+}
+
+void WorkspaceManager::put_ignored_back(Workspace& workspace) const {
+  for (std::size_t i = 0; i < workspace.ignored_.size(); ++i) {
+    Workspace::Ignored& entry = workspace.ignored_[i];
+    if (!entry.in_tree) continue;
+    entry.in_tree = false;
+    const UniqueFd around = folder_around(workspace.tree_, entry.path, false);
+    if (around.valid())
+      ::renameat(around.get(), leaf_of(entry.path).c_str(), AT_FDCWD, workspace.aside(i).c_str());
+  }
+  // What the check has made besides goes, so that the next one begins as this one did.
+  if (workspace.request_.mode == WorkspaceMode::kRead) {
+    [[maybe_unused]] const Status best_effort = workspace.large_.empty() ? fill(workspace) : Status();
+    [[maybe_unused]] const Status also = clear_untracked(workspace);
+    return;
+  }
+  const auto now = ignored_in(workspace);
+  if (!now.ok()) return;
+  const std::vector<std::string>& before = workspace.ignored_before_;
+  for (const std::string& path : *now) {
+    if (std::find(before.begin(), before.end(), path) != before.end()) continue;
+    if (folder_around(workspace.tree_, path, false).valid()) [[maybe_unused]]
+      const Status best_effort = remove_tree(workspace.tree_ + "/" + path);
+  }
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,83 @@
+#include "runners/a2a/a2a_agents.h"
+
+#include <cctype>
+#include <cstdlib>
+
+#include "base/json.h"
+#include "base/json_schema.h"
+#include "base/name_list.h"
+#include "runners/work/exec_runner.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::chrono::hours kA2aLongestWork{7 * 24};
+
+class A2aRunner final : public Runner {
+ public:
+  explicit A2aRunner(const A2aClient& remote) : remote_(remote) {}
+
+  Status work(const RunnerRequest& request, RunnerResponse& response) override {
+    Workplace& place = request.place;
+    const protocol::WorkItem& item = place.item();
+    const Value order(
+        Value::Map{{"run", item.run},
+                   {"task", item.task},
+                   {"workflow", item.workflow},
+                   {"workspace", item.workspace.mode},
+                   {"commit", place.workspace().start()},
+                   {"verify", std::string(item.verify)},
+                   {"output_schema", item.output_schema},
+                   {"findings", item.findings},
+                   {"payment_microusd", item.budget_microusd ? Value(*item.budget_microusd) : Value()}});
+    const Value data(Value::Map{{"order", order}});
+    EZ_ASSIGN(
+        const Value::List parts,
+        remote_.ask(item.prompt, data, place.job().time_left().value_or(kA2aLongestWork), place.cancel()));
+    Value::List patches;
+    Value::List answer;
+    for (const Value& part : parts)
+      (part.string_or("mediaType", "") == "text/x-diff" ? patches : answer).push_back(part);
+    if (!patches.empty()) EZ_TRY(apply(place, a2a_text(patches), response));
+    const Value given = a2a_data(answer);
+    const Value output = given.is_null() ? Value::Map{{"summary", a2a_text(answer)}} : given;
+    if (!item.output_schema.is_null()) {
+      EZ_ASSIGN(const JsonSchema schema, JsonSchema::compile(item.output_schema));
+      if (const auto faults = schema.check(output); !faults.empty())
+        return Error(Code::OutputInvalid, name_list(faults));
+    }
+    return write_file(place.ez_dir() + "/out/output.json", to_json(output));
+  }
+
+ private:
+  // In the sandbox: it is a stranger's.
+  static Status apply(Workplace& place, const std::string& patch, RunnerResponse& response) {
+    const std::string path = place.ez_dir() + "/work.diff";
+    EZ_TRY(write_file(path, patch + "\n"));
+    place.show({path, "/ez/work.diff", false});
+    return run_work_script(place, "git apply /ez/work.diff", "the agent's patch does not apply", response);
+  }
+
+  const A2aClient& remote_;
+};
+
+}  // namespace
+
+A2aAgents a2a_agents(const std::vector<std::string>& named, http::Web& web) {
+  A2aAgents all;
+  for (const std::string& one : named) {
+    const std::string name = one.substr(0, one.find('='));
+    std::string variable = "EZ_A2A_TOKEN_";
+    for (const unsigned char c : name)
+      variable += std::isalnum(c) != 0 ? static_cast<char>(std::toupper(c)) : '_';
+    const char* token = std::getenv(variable.c_str());
+    const std::string url = one.substr(name.size() + 1, one.find_last_not_of('/') - name.size());
+    all.try_emplace(name, web, url, token != nullptr ? token : "");
+  }
+  return all;
+}
+
+std::unique_ptr<Runner> a2a_runner(const A2aClient& remote) { return std::make_unique<A2aRunner>(remote); }
+
+}  // namespace ez::agents

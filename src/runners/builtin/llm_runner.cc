@@ -1,0 +1,335 @@
+#include "runners/builtin/llm_runner.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+
+#include "base/json.h"
+#include "runners/conversation/conversation.h"
+#include "runners/conversation/standing_instructions.h"
+#include "runners/llm/attempt_log.h"
+#include "runners/llm/command_tool.h"
+#include "runners/llm/file_tools.h"
+#include "runners/llm/loop.h"
+#include "runners/llm/model_client.h"
+#include "runners/llm/prompts.h"
+#include "runners/llm/question.h"
+#include "runners/llm/replay.h"
+#include "runners/llm/transcript.h"
+#include "runners/mcp/mcp_tools.h"
+
+namespace ez::agents {
+namespace {
+
+using std::chrono::milliseconds;
+constexpr std::uint64_t kMiB = 1024 * 1024;
+constexpr milliseconds kBrokenPause{500};  // doubles
+
+// No retry of the attempt mends these.
+bool is_final(Code code) {
+  constexpr std::array<Code, 9> kFinal{
+      Code::ModelKeyRefused,  Code::ModelUnknown,   Code::ModelRequestRefused,
+      Code::ModelContextFull, Code::GatewayMissing, Code::AgentTypeUnknown,
+      Code::ModelDeclined,    Code::BudgetExceeded, Code::SignInMissing};
+  return std::find(kFinal.begin(), kFinal.end(), code) != kFinal.end();
+}
+
+LoopSettings loop_settings(const protocol::WorkItem& item, const orchestration::AgentType& type) {
+  LoopSettings settings;
+  settings.models = type.models;
+  if (!item.agent_model.empty()) {
+    std::erase(settings.models, item.agent_model);
+    settings.models.insert(settings.models.begin(), item.agent_model);
+  }
+  settings.max_turns = item.max_turns > 0 ? item.max_turns : type.limits.max_turns;
+  settings.max_tokens = item.max_tokens > 0 ? item.max_tokens : type.limits.max_tokens;
+  settings.context_tokens = type.limits.context_tokens;
+  settings.max_output_tokens = type.limits.max_output_tokens;
+  return settings;
+}
+
+class LlmRunner final : public Runner {
+ public:
+  LlmRunner(const RunnerPorts& ports, const orchestration::AgentType& type) : ports_(ports), type_(type) {}
+
+  Status work(const RunnerRequest& request, RunnerResponse& response) override {
+    Workplace& place = request.place;
+    response_ = &response;
+    Status done = begin(request);
+    if (done.ok()) done = drive_to_end(place);
+    if (!done.ok() && is_final(done.error().code())) response_->final = true;
+    return done;
+  }
+
+  Result<bool> fix(const RunnerRequest& request, RunnerResponse&, const Error& failure,
+                   const std::string& text) override {
+    Workplace& place = request.place;
+    if (checks_left_ == 0) return false;
+    --checks_left_;
+    log_->note("the check's result goes back to the model");
+    transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
+                                                {"message", failure.message()},
+                                                {"text", shortened(text, 64 * 1024)}});
+    tell(check_prompt(place.item(), failure, text));
+    const Status done = drive_to_end(place);
+    if (done.ok()) return true;
+    const Code code = done.error().code();
+    if (code == Code::BudgetExceeded) response_->final = true;
+    if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
+        code == Code::BudgetExceeded || talk_->has_asked())
+      return done.error();
+    log_->note("the model could not mend it: " + done.error().to_string());
+    return false;  // the check's own failure stays the reason
+  }
+
+  void finish(const RunnerRequest&, RunnerResponse&) override {
+    if (mcp_) mcp_->close();
+    if (transcript_ == nullptr || !transcript_->written()) return;
+    Value line{Value::Map{}};
+    if (loop_) {
+      line.set("turns", loop_->turns());
+      line.set("usage", to_value(loop_->usage()));
+      if (!loop_->status().ok()) line.set("error", loop_->status().error().to_string());
+    }
+    transcript_->add("end", std::move(line));
+    talk_->keep_transcript();
+  }
+
+ private:
+  Status begin(const RunnerRequest& request) {
+    Workplace& place = request.place;
+    const protocol::WorkItem& item = place.item();
+    if (item.model_gateway.url.empty())
+      return Error(Code::GatewayMissing, "the work item names no model gateway");
+    talk_ = &Conversation::of(request, *response_, own_talk_);
+    transcript_ = &talk_->transcript();
+    log_ = std::make_unique<AttemptLog>(
+        place.log(),
+        2 * kMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
+    client_ = std::make_unique<ModelClient>(ports_.web, item.model_gateway.url, item.model_gateway.key);
+    checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
+
+    LoopSettings settings = loop_settings(item, type_);
+    if (!item.output_schema.is_null()) {
+      auto schema = JsonSchema::compile(item.output_schema);
+      if (!schema.ok()) return Error(Code::InputInvalid, "output_schema: " + schema.error().message());
+      settings.output_schema = std::move(*schema);
+    }
+    FileToolLimits limits;
+    limits.max_written_bytes =
+        std::min(limits.max_written_bytes,
+                 kMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.disk_mb)));
+    const Cancellation& cancel = place.cancel();
+    EZ_TRY(add_file_tools(tools_, TreeFiles(place.workspace().tree()), limits,
+                          [&cancel] { return cancel.cancelled(); }));
+    secrets_ = &place.job().secrets;
+    EZ_TRY(add_command_tool(tools_, place, *log_, milliseconds(type_.limits.command_timeout_ms)));
+    EZ_TRY(add_agent_tools(tools_, request));
+    mcp_ = std::make_unique<McpTools>(place, ports_);
+    EZ_TRY(mcp_->add_to(tools_, item.mcp));
+    return resume(item, settings) ? Status() : start(place, std::move(settings));
+  }
+
+  bool resume(const protocol::WorkItem& item, const LoopSettings& settings) {
+    ReplayedLoop replayed = replay_loop(talk_->transcript_path(), settings, tools_.definitions());
+    if (!replayed.loop) return false;
+    loop_ = std::move(replayed.loop);
+    answers_ = std::move(replayed.answers);
+    interrupted_ = loop_->next() == Loop::Next::kTools;
+    log_->note("agent " + type_.name + " goes on with its session");
+    if (const auto number = static_cast<std::int64_t>(item.attempt); number != replayed.attempt) {
+      transcript_->add("renewed", Value::Map{{"attempt", number}});
+      loop_->renew();
+    }
+    return true;
+  }
+
+  Status start(Workplace& place, LoopSettings settings) {
+    const protocol::WorkItem& item = place.item();
+    EZ_ASSIGN(const StandingInstructions standing, standing_instructions(place, {}));
+    const std::string system = system_prompt(ports_.types, type_) + talk_->tool_prompt() + standing.prompt;
+    const bool prepared = place.workspace().ground() != nullptr;
+    const std::string task = task_prompt(item, PromptReader::kLoop, prepared) + briefing_section(place.job());
+    transcript_->add("start",
+                     Value::Map{{"run", item.run},
+                                {"task", item.task},
+                                {"attempt", static_cast<std::int64_t>(item.attempt)},
+                                {"agent_type", type_.name},
+                                {"models", Value::List(settings.models.begin(), settings.models.end())},
+                                {"system", system},
+                                {"prompt", task},
+                                {"tools", tools_.definitions()}});
+    log_->note("agent " + type_.name + " with " + settings.models[0]);
+    loop_ = std::make_unique<Loop>(std::move(settings), system, task, tools_.definitions());
+    if (!talk_->everything().empty()) tell(talk_->everything());
+    if (!own_talk_) talk_->confirm(true);
+    return {};
+  }
+
+  void tell(const std::string& text) {
+    transcript_->add("told", Value::Map{{"text", text}});
+    loop_->hear(text);
+  }
+
+  // Whether there is more to do, once the model has been given what was said meanwhile.
+  bool goes_on() {
+    if (loop_->can_hear() || talk_->has_asked()) {
+      const Result<std::string> news = talk_->listen();
+      if (!news.ok()) {
+        loop_->stop(news.error());
+      } else if (!news->empty()) {
+        tell(*news);
+        talk_->confirm(true);
+      }
+    }
+    return loop_->next() != Loop::Next::kDone;
+  }
+
+  // A model that ends with a question is told once to decide by itself.
+  Status drive_to_end(Workplace& place) {
+    Status done = drive(place);
+    for (bool told = false; done.ok() && !loop_->output(); told = true) {
+      const auto question = find_question(loop_->summary());
+      if (!question || (question->is_offer && !place.item().verify.empty())) break;
+      if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
+      log_->note("the model asks, and is told to decide by itself");
+      response_->remark_on_question(question->text);
+      tell(answer_to_question(question->text));
+      done = drive(place);
+    }
+    return done;
+  }
+
+  Status drive(Workplace& place) {
+    while (goes_on()) {
+      if (place.cancel().cancelled()) {
+        loop_->stop(Error(Code::TaskCancelled, "cancelled while the agent was at work"));
+      } else if (const auto left = place.job().time_left(); left && left->count() <= 0) {
+        loop_->stop(place.job().timed_out());
+      } else if (loop_->next() == Loop::Next::kAsk) {
+        ask(place);
+      } else {
+        run_calls();
+      }
+      for (const std::string& note : loop_->take_notes()) {
+        log_->note(note);
+        transcript_->add("note", Value::Map{{"text", note}});
+      }
+    }
+    talk_->inbox().set_silence("");
+    mcp_->close();  // whoever is alive could still change what is checked and committed
+    EZ_TRY(loop_->status());
+    log_->note("done after " + std::to_string(loop_->turns()) + " turns: " + loop_->summary());
+    if (loop_->output()) {
+      response_->output = *loop_->output();
+    } else if (::faccessat(AT_FDCWD, (place.ez_dir() + "/out/output.json").c_str(), F_OK,
+                           AT_SYMLINK_NOFOLLOW) != 0) {
+      response_->output = Value::Map{{"summary", shortened(loop_->summary(), 12 * 1024)}};
+    }
+    return {};
+  }
+
+  void ask(Workplace& place) {
+    const Value request = loop_->request();
+    transcript_->add("request", Value::Map{{"model", loop_->model()},
+                                           {"messages", static_cast<std::int64_t>(loop_->messages().size())},
+                                           {"estimated_tokens", loop_->estimated_tokens()}});
+    Result<ModelReply> reply = Error(Code::Internal, "not asked");
+    const std::int64_t outages = talk_->inbox().server().outages;
+    talk_->inbox().set_silence(
+        loop_->stale_turns() < kStaleWarning ? "" : "makes the same calls with the same results");
+    milliseconds pause = kBrokenPause;
+    for (int broken = 0;; ++broken) {
+      reply = client_->ask(
+          request, [this](std::string_view piece) { log_->text(piece); }, place.cancel(),
+          place.job().time_left());
+      log_->end_line();
+      // Not the model's fault: it is asked again when the server is back.
+      if (!reply.ok() && reply.error().retry() && talk_->inbox().exchange().outages != outages) return;
+      if (reply.ok() || reply.error().code() != Code::ModelStreamBroken || broken == kBrokenStreams) break;
+      log_->note(reply.error().message() + "; it is asked again");
+      pollfd cancelled{place.cancel().fd(), POLLIN, 0};
+      if (::poll(&cancelled, 1, static_cast<int>(pause.count())) > 0) break;
+      pause *= 2;
+    }
+    if (!reply.ok()) {
+      const Code code = reply.error().code();
+      transcript_->add("refused",
+                       Value::Map{{"code", reply.error().name()}, {"message", reply.error().message()}});
+      if (place.cancel().cancelled()) {
+        loop_->stop(Error(Code::TaskCancelled, "cancelled while the model was at work"));
+      } else if (code == Code::CommandTimeout) {
+        loop_->stop(place.job().timed_out());
+      } else {
+        loop_->refused(reply.error());
+      }
+      return;
+    }
+    transcript_->add("reply", reply_line(*reply));
+    loop_->replied(std::move(*reply));
+  }
+
+  ToolAnswer run_call(const ToolCall& call) {
+    const bool repeatable =
+        call.name == "read_file" || call.name == "write_file" || call.name == "ask_person";
+    if (std::exchange(interrupted_, false) && !repeatable)
+      return tool_error(
+          "interrupted by a restart: look whether it has had its effect before you call it again");
+    const std::int64_t patience_ms = talk_->rules().stuck_after_ms;
+    talk_->inbox().set_silence(
+        talk_->without_secrets("has waited over " + std::to_string(patience_ms / 1'000) + " s for " +
+                               call.name + " " + to_json(call.input)),
+        milliseconds(patience_ms));
+    ToolAnswer answer = tools_.run(call);
+    talk_->inbox().set_silence("");
+    return answer;
+  }
+
+  void run_calls() {
+    std::vector<ToolAnswer> answers = std::exchange(answers_, {});
+    while (answers.size() < loop_->calls().size()) {
+      const ToolCall& call = loop_->calls()[answers.size()];
+      log_->note("> " + call.name + " " + to_json(call.input));
+      // After one that ends the attempt the others do not run.
+      const bool ended = !answers.empty() && answers.back().fatal;
+      ToolAnswer answer = ended ? answers.back() : run_call(call);
+      answer.text = secrets_->masked(answer.text);
+      if (answer.is_error) log_->note("  " + call.name + " failed: " + answer.text);
+      transcript_->add("tool", Value::Map{{"id", call.id},
+                                          {"name", call.name},
+                                          {"input", call.input},
+                                          {"is_error", answer.is_error},
+                                          {"text", answer.text}});
+      answers.push_back(std::move(answer));
+    }
+    loop_->answered(answers);
+  }
+
+  const RunnerPorts ports_;
+  const orchestration::AgentType& type_;
+  RunnerResponse* response_ = nullptr;  // from work() on
+  std::unique_ptr<Conversation> own_talk_;
+  Conversation* talk_ = nullptr;
+  Transcript* transcript_ = nullptr;
+  std::unique_ptr<AttemptLog> log_;
+  std::unique_ptr<ModelClient> client_;
+  std::unique_ptr<McpTools> mcp_;
+  ToolBox tools_;
+  const AttemptSecrets* secrets_ = nullptr;
+  std::unique_ptr<Loop> loop_;
+  std::vector<ToolAnswer> answers_;  // that the calls of a resumed turn had already
+  bool interrupted_ = false;         // the next of those calls may have run
+  std::uint32_t checks_left_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Runner> llm_runner(const RunnerPorts& ports, const orchestration::AgentType& type) {
+  return std::make_unique<LlmRunner>(ports, type);
+}
+
+}  // namespace ez::agents

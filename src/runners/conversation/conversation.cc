@@ -1,0 +1,253 @@
+#include "runners/conversation/conversation.h"
+
+#include <unistd.h>
+
+#include "base/json.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::chrono::milliseconds kListenPause{100};
+constexpr std::chrono::minutes kIdleTakeOver{30};
+constexpr std::chrono::minutes kPersonsCommandTime{10};
+constexpr std::size_t kMaxWordsBytes = 48 * 1024;  // given to an agent at once
+constexpr std::size_t kMaxPersonsOutput = 2 * 1024;
+
+constexpr std::string_view kAskSchema = R"({"type": "object", "required": ["question"], "properties": {
+  "question": {"type": "string", "description": "the question, with what is needed to answer it"},
+  "choices": {"type": "array", "items": {"type": "string"}, "description": "possible answers"},
+  "default": {"type": "string", "description": "what you will do when nobody answers in time"}}})";
+
+std::string transcript_of(const Workplace& place) {
+  return place.ez_dir() + "/" + std::string(kTranscriptName);
+}
+
+Value words_of_ez(const std::string& text) {
+  return Value::Map{{"kind", "tell"}, {"by", "ez"}, {"text", text}};
+}
+
+// As agents and the log get it.
+std::string said_text(const Value& said) {
+  const std::string_view kind = said.string_or("kind", "");
+  const std::string by(said.string_or("by", ""));
+  const std::string text(said.string_or("text", ""));
+  if (kind == "question") return "You asked: " + text;
+  if (kind == "take") return by + " has taken the workspace over.";
+  if (kind == "command") return by + " runs: " + text;
+  if (kind == "back") return by + " hands the workspace back; files may have changed. " + text;
+  if (by == "ez") return text;
+  return by + (kind == "answer" ? " answers: " : " says: ") + text;
+}
+
+}  // namespace
+
+Conversation::Conversation(const RunnerRequest& request, RunnerResponse& response, Inbox::Role role)
+    : place_(request.place),
+      response_(response),
+      rules_(orchestration::conversation_rules_of(place_.item().conversation)),
+      path_(transcript_of(place_)),
+      transcript_(path_) {
+  read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
+  inbox_.emplace(request.conversations, place_.item().model_gateway.key, received_, role);
+  if (const Value* said = place_.item().conversation.find("said"); said != nullptr && said->is_list()) {
+    for (const Value& message : said->as_list()) inbox_->put(message);
+  }
+}
+
+Conversation& Conversation::of(const RunnerRequest& request, RunnerResponse& response,
+                               std::unique_ptr<Conversation>& own) {
+  if (request.conversation != nullptr) return *request.conversation;
+  ::unlink(transcript_of(request.place).c_str());  // of another guest of that place
+  own = std::make_unique<Conversation>(request, response, Inbox::Role::kGuest);
+  return *own;
+}
+
+void Conversation::keep_transcript() {
+  auto kept = store_artifact(std::string(kTranscriptName), path_, place_.job().artifacts);
+  if (!kept.ok()) return place_.log().note("the transcript could not be kept: " + kept.error().to_string());
+  response_.artifacts.push_back(std::move(*kept));
+}
+
+bool Conversation::is_of_this_attempt(const Value& line) const {
+  return line.int_or("attempt", 0) == static_cast<std::int64_t>(place_.item().attempt);
+}
+
+void Conversation::record(std::string_view type, Value line) {
+  if (line.find("attempt") == nullptr) line.set("attempt", static_cast<std::int64_t>(place_.item().attempt));
+  transcript_.add(type, line);
+  apply(type, line);
+}
+
+void Conversation::apply(std::string_view type, const Value& line) {
+  if (type == "said") {
+    apply_said(line);
+  } else if (type == "printed") {
+    add_words(std::string(line.string_or("text", "")));
+  } else if (type == "heard") {
+    unheard_.clear();
+    response_.heard = received_;
+    has_session_ = line.bool_or("session", false);
+  } else if (type == "start") {
+    last_words_.reset();
+  } else if (type == "done") {
+    last_words_ = line.string_or("text", "");
+  } else if (type == "check_failed" && is_of_this_attempt(line)) {
+    ++failed_checks_;
+  } else if (type == "question" && is_of_this_attempt(line)) {
+    const std::lock_guard lock(question_mutex_);
+    question_.text = without_secrets(std::string(line.string_or("question", "")));
+    question_.default_answer = without_secrets(std::string(line.string_or("default", "")));
+    const Value* choices = line.find("choices");
+    if (choices == nullptr || !choices->is_list()) return;
+    for (const Value& choice : choices->as_list()) {
+      if (choice.is_string()) question_.choices.push_back(without_secrets(choice.as_string()));
+    }
+  }
+}
+
+void Conversation::apply_said(const Value& said) {
+  received_ = std::max(received_, said.int_or("number", 0));
+  const std::string_view kind = said.string_or("kind", "");
+  if (kind == "back") taken_by_.clear();
+  if (kind == "take" && is_of_this_attempt(said)) taken_by_ = said.string_or("by", "");
+  if ((kind != "take" && kind != "command") || is_of_this_attempt(said)) add_words(said_text(said));
+}
+
+void Conversation::add_words(const std::string& words) {
+  for (std::string* text : {&unheard_, &everything_}) {
+    *text += (text->empty() ? "" : "\n\n") + words;
+    if (text->size() > kMaxWordsBytes) *text = shortened(*text, kMaxWordsBytes);
+  }
+}
+
+void Conversation::tell(const std::string& text) { inbox_->put(words_of_ez(text)); }
+
+void Conversation::brief(const std::string& text) { record("said", words_of_ez(text)); }
+
+std::string Conversation::everything() const { return everything_; }
+
+void Conversation::confirm(bool in_session) {
+  if (!unheard_.empty() || in_session != has_session_) record("heard", Value::Map{{"session", in_session}});
+}
+
+Status Conversation::pause() {
+  if (place_.cancel().wait_for(kListenPause))
+    return Error(Code::TaskCancelled, "cancelled while the agent waited");
+  const auto left = place_.job().time_left();
+  return left && left->count() <= 0 ? Status(place_.job().timed_out()) : Status();
+}
+
+Status Conversation::wait_for_server() {
+  if (!inbox_->exchange().away) return {};
+  place_.log().note("the server does not answer; the agent waits for it");
+  while (inbox_->server().away) EZ_TRY(pause());
+  return {};
+}
+
+Result<std::string> Conversation::listen() {
+  if (has_asked()) return Error(Code::AgentAsked, question().text);
+  EZ_TRY(wait_for_server());
+  auto last = std::chrono::steady_clock::now();
+  while (true) {
+    inbox_->set_taken_by(taken_by_);
+    if (const std::optional<Value> message = inbox_->take()) {
+      EZ_TRY(receive(*message));
+      last = std::chrono::steady_clock::now();
+    } else if (taken_by_.empty()) {
+      return unheard_;
+    } else if (std::chrono::steady_clock::now() - last > kIdleTakeOver) {
+      EZ_TRY(receive(Value::Map{{"kind", "back"}, {"by", "ez"}}));
+    } else {
+      EZ_TRY(pause());
+    }
+  }
+}
+
+// Written down first: a command runs at most once.
+Status Conversation::receive(const Value& message) {
+  record("said", message);
+  const std::string_view kind = message.string_or("kind", "");
+  if ((kind == "take" || kind == "command") && !is_of_this_attempt(message)) return {};
+  if (kind != "question") place_.log().note(shortened(said_text(message), kMaxPersonsOutput));
+  if (kind == "take" && place_.workspace().ground() == nullptr)
+    place_.log().note("on the worker's machine it is " + place_.workspace().tree());
+  return kind == "command" ? run_for_person(message) : Status();
+}
+
+Status Conversation::run_for_person(const Value& message) {
+  std::string printed;
+  const auto sink = [&](std::string_view bytes) {
+    place_.log().append(bytes);
+    printed += bytes;
+    printed.erase(0, printed.size() - std::min(printed.size(), kMaxPersonsOutput));
+  };
+  EZ_ASSIGN(const SandboxOutcome ran,
+            place_.run_shell(std::string(message.string_or("text", "")), kPersonsCommandTime, sink, false));
+  const std::string end = ran.process.stopped ? ran.process.stopped->message()
+                                              : "exit status " + std::to_string(ran.process.exit_code);
+  if (!printed.empty() && !printed.ends_with('\n')) sink("\n");
+  place_.log().note(end);
+  record("printed", Value::Map{{"text", shortened(printed, kMaxPersonsOutput) + "(" + end + ")"}});
+  return {};
+}
+
+bool Conversation::may_ask() const {
+  return inbox_->server().talks && place_.item().conversation.int_or("asked", 0) < rules_.questions;
+}
+
+// It stays when the questions are used up: other tools would void the provider's cache of the session.
+Status Conversation::offer_tool(ToolBox& box) {
+  has_tool_ = inbox_->server().talks && rules_.questions > 0;
+  if (!has_tool_) return {};
+  EZ_ASSIGN(const Value schema, parse_json(kAskSchema));
+  const auto ask = [this](Value input) -> ToolAnswer {
+    if (!may_ask())
+      return tool_error("no more questions are allowed: decide yourself, and say so at the end");
+    if (has_asked()) return tool_error("one question at a time");
+    if (input.string_or("question", "").empty() || to_json(input).size() > protocol::kMaxErrorBytes)
+      return tool_error("the question is empty, or has more than 4 KiB with its choices");
+    input.set("attempt", static_cast<std::int64_t>(place_.item().attempt));
+    record("question", std::move(input));
+    inbox_->set_hold(Inbox::Hold::kAlways);
+    return {"The question is passed on. Do nothing more until a message brings the answer.", false,
+            std::nullopt};
+  };
+  return box.add(
+      "ask_person",
+      "Asks the person who wants this task done. Only for what the task and the repository do not say, "
+      "and where a wrong guess would waste the work. Name a default whenever one is safe.",
+      schema, ask);
+}
+
+std::string Conversation::tool_prompt() const {
+  return has_tool_
+             ? "\nOne exception to working alone: the tool ask_person reaches a person, who may take hours."
+             : "";
+}
+
+bool Conversation::ask_in_words(const std::string& text) {
+  if (!has_asked() && rules_.attended && may_ask()) record("question", Value::Map{{"question", text}});
+  return has_asked();
+}
+
+protocol::Question Conversation::question() const {
+  const std::lock_guard lock(question_mutex_);
+  return question_;
+}
+
+std::string Conversation::without_secrets(std::string text) const {
+  constexpr std::string_view kCut = "[key]";
+  for (const std::string& word : hidden_) {
+    if (word.empty()) continue;
+    for (std::size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + kCut.size()))
+      text.replace(at, word.size(), kCut);
+  }
+  return place_.job().secrets.masked(text);
+}
+
+Status add_agent_tools(ToolBox& box, const RunnerRequest& request) {
+  if (request.add_tools) EZ_TRY(request.add_tools(box));
+  return request.conversation == nullptr ? Status() : request.conversation->offer_tool(box);
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,15 @@
+// The commit that an earlier attempt left, for the one that follows.
+#pragma once
+
+#include "base/value.h"
+#include "git/workspace/workspace.h"
+
+namespace ez::agents {
+
+// `work` has `base` and `commit`. Lays its changes into the fresh tree, uncommitted, over what has been
+// merged since. GIT_FAILED, also for a conflict.
+[[nodiscard]] Status restore_work(const Workspace& workspace, const Value& work);
+// Those changes for a prompt, shortened; empty when there are none to show.
+[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work);
+
+}  // namespace ez::agents

@@ -1,0 +1,199 @@
+#include "runners/conversation/session_store.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+
+#include "base/clock.h"
+#include "base/file_io.h"
+#include "base/json.h"
+#include "base/output_file.h"
+#include "base/sha256.h"
+#include "git/workspace/git.h"
+#include "runners/conversation/session_files.h"
+#include "runners/llm/transcript.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::int64_t kUnclaimedSessionMs = 24 * 3'600'000;
+constexpr std::int64_t kMaxLivesOfLease = 20;  // work that kills its worker must end
+constexpr std::size_t kTraceIdEnd = 35;        // in a traceparent
+
+// Runs of one number on different servers differ in their trace.
+std::string session_prefix(const protocol::WorkItem& item) {
+  return item.run + "-" + sha256_hex(item.traceparent.substr(0, kTraceIdEnd) + item.task).substr(0, 16) + "-";
+}
+
+Value read_session_record(const std::string& path) {
+  const auto text = read_file(path, kMaxSessionBytes);
+  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes, 4, 100});
+  return value.ok() && value->is_map() ? *value : Value();
+}
+
+// Durable on return; after a crash the file is the old one or the new one. The folder keeps it private while
+// it is written.
+Status write_session_file(const std::string& folder, const std::string& name, std::string_view bytes) {
+  const std::string path = folder + "/" + name;
+  if (::chmod(folder.c_str(), 0700) != 0)
+    return system_error(Code::IoFailed, Code::DiskFull, "mode of " + folder, errno);
+  EZ_ASSIGN(const std::unique_ptr<OutputFile> file, OutputFile::create(path));
+  EZ_TRY(file->write(bytes));
+  EZ_TRY(file->finish());
+  (void)::chmod(path.c_str(), 0600);
+  return sync_folder(folder);
+}
+
+Status write_session_state(const std::string& folder, const Value& state) {
+  return write_session_file(folder, "state.json", to_json(state));
+}
+
+UniqueFd lock_session(const std::string& folder) {
+  UniqueFd lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  if (lock.valid() && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) lock.reset();
+  return lock;
+}
+
+Status salvage_files(const std::string& folder) {
+  Value state = read_session_record(folder + "/state.json");
+  const std::string root(state.string_or("root", ""));
+  if (root.empty()) return {};
+  EZ_TRY(write_session_file(folder, "files.jsonl", pack_session_files(root + "/ez", {})));
+  state.set("root", "");
+  return write_session_state(folder, state);
+}
+
+// Once its workspace is gone the branch has the work, until the next workspace takes its name.
+Status salvage_commit(const std::string& folder) {
+  Value state = read_session_record(folder + "/state.json");
+  const std::string branch(state.string_or("branch", ""));
+  if (branch.empty()) return {};
+  EZ_ASSIGN(const Git git, Git::open(std::string(state.string_or("repository", ""))));
+  EZ_ASSIGN(const std::string in_use, git.checked_out_at(branch, std::chrono::minutes(1)));
+  if (!in_use.empty()) return {};
+  EZ_ASSIGN(const std::string commit, git.commit_of("refs/heads/" + branch));
+  state.set("commit", commit);
+  state.set("branch", "");
+  return write_session_state(folder, state);
+}
+
+std::optional<KeptSession> read_kept_session(const std::string& folder) {
+  Value state = read_session_record(folder + "/state.json");
+  auto files = read_file(folder + "/files.jsonl", kMaxSessionBytes);
+  if (state.is_null() || !files.ok()) return std::nullopt;
+  return KeptSession{std::move(state), std::move(*files)};
+}
+
+}  // namespace
+
+std::vector<SessionStore::Held> SessionStore::lock_unused(const std::string& prefix) const {
+  std::vector<Held> found;
+  std::error_code failed;
+  std::filesystem::directory_iterator entry(root_, failed);
+  for (; !failed && entry != std::filesystem::directory_iterator(); entry.increment(failed)) {
+    if (!entry->path().filename().string().starts_with(prefix)) continue;
+    if (UniqueFd lock = lock_session(entry->path()); lock.valid())
+      found.push_back({entry->path(), std::move(lock)});
+  }
+  return found;
+}
+
+// What fails here costs a session, not the work, which is on its branch.
+void SessionStore::salvage(const std::function<void()>& recover) {
+  const std::lock_guard lock(salvage_mutex_);
+  const std::vector<Held> unused = lock_unused("");
+  for (const Held& each : unused) (void)salvage_files(each.folder);
+  recover();
+  for (const Held& each : unused) {
+    (void)salvage_commit(each.folder);
+    struct stat info {};
+    if (::fstat(each.lock.get(), &info) == 0 &&
+        system_clock().now_ms() - info.st_mtime * 1'000 > kUnclaimedSessionMs)
+      (void)remove_tree(each.folder);
+  }
+}
+
+std::vector<protocol::WorkItem> SessionStore::interrupted(const std::string& agent_type) const {
+  std::vector<protocol::WorkItem> items;
+  for (const Held& each : lock_unused("")) {
+    const Value lease = read_session_record(each.folder + "/lease.json");
+    auto item = protocol::parse_work_item(lease.string_or("item", ""));
+    if (!item.ok() || item->agent_type != agent_type || lease.string_or("worker", "") != worker_ ||
+        lease.int_or("lives", 0) >= kMaxLivesOfLease)
+      continue;
+    if (item->model_gateway.url == lease.string_or("server", "")) item->model_gateway.url = server_;
+    items.push_back(std::move(*item));
+  }
+  return items;
+}
+
+Status SessionStore::open(const protocol::WorkItem& item) {
+  std::unique_lock salvaged(salvage_mutex_);
+  Held held{root_ + "/" + session_prefix(item) + std::to_string(item.fence.value), {}};
+  EZ_TRY(make_folders(held.folder));
+  held.lock = lock_session(held.folder);
+  if (!held.lock.valid()) return Error(Code::IoFailed, "another process holds " + held.folder);
+  salvaged.unlock();
+  const std::string path = held.folder + "/lease.json";
+  const Value lease(Value::Map{{"worker", worker_},
+                               {"server", server_},
+                               {"lives", read_session_record(path).int_or("lives", 0) + 1},
+                               {"item", to_json(item)}});
+  EZ_TRY(write_session_file(held.folder, "lease.json", to_json(lease)));
+  EZ_TRY(sync_folder(root_));
+  const std::lock_guard lock(mutex_);
+  held_[item.fence] = std::move(held);
+  return {};
+}
+
+void SessionStore::close(Fence fence, bool delivered) {
+  std::unique_lock lock(mutex_);
+  const auto held = held_.extract(fence);
+  lock.unlock();
+  if (held.empty()) return;
+  ::unlink((held.mapped().folder + "/lease.json").c_str());
+  if (delivered) (void)remove_tree(held.mapped().folder);
+}
+
+std::string SessionStore::folder_of(Fence fence) {
+  const std::lock_guard lock(mutex_);
+  const auto found = held_.find(fence);
+  return found == held_.end() ? "" : found->second.folder;
+}
+
+Status SessionStore::make_durable(Fence fence, const std::string& workspace, Transcript& transcript) {
+  if (folder_of(fence).empty()) return {};
+  EZ_TRY(transcript.make_durable());
+  for (const char* folder : {"/ez", "", "/.."}) EZ_TRY(sync_folder(workspace + folder));
+  return {};
+}
+
+std::optional<KeptSession> SessionStore::find(const protocol::WorkItem& item, bool of_lost_leases) {
+  const std::string own = folder_of(item.fence);
+  if (own.empty()) return std::nullopt;
+  std::optional<KeptSession> newest = read_kept_session(own);
+  const std::lock_guard salvaged(salvage_mutex_);
+  for (const Held& each : lock_unused(session_prefix(item))) {
+    auto kept = of_lost_leases ? read_kept_session(each.folder) : std::nullopt;
+    if (kept && (!newest || kept->state.int_or("attempt", 0) > newest->state.int_or("attempt", 0))) {
+      newest = std::move(kept);
+      if (!save(item.fence, newest->state, &newest->files).ok()) continue;
+    }
+    (void)remove_tree(each.folder);
+  }
+  return newest;
+}
+
+Status SessionStore::save(Fence fence, const Value& state, const std::string* files) {
+  const std::string folder = folder_of(fence);
+  if (folder.empty()) return {};
+  if (files != nullptr) EZ_TRY(write_session_file(folder, "files.jsonl", *files));
+  return write_session_state(folder, state);
+}
+
+}  // namespace ez::agents

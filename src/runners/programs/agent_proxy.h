@@ -1,0 +1,24 @@
+// The proxy of an agent on a subscription: it reaches the hosts that its type names (`hosts`), encrypted, and
+// those of its task's list. So a task needs no network of its own for its agent to talk to the agent's
+// vendor.
+#pragma once
+
+#include <sys/types.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "environments/egress.h"
+#include "workplace/workplace.h"
+
+namespace ez::agents {
+
+// At kProxyDoorPort in the network of that process. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
+[[nodiscard]] Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(
+    Workplace& place, const std::vector<std::string>& hosts, pid_t inside);
+
+// Variables that name the task's proxy name this one instead: the agent may read any of them.
+void use_agent_proxy(SandboxSpec& spec);
+
+}  // namespace ez::agents

@@ -1,0 +1,520 @@
+#include "runners/programs/cli_runner.h"
+
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <set>
+
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/json_schema.h"
+#include "checks/run_check.h"
+#include "orchestration/agent_types/agent_types_cli.h"
+#include "runners/conversation/standing_instructions.h"
+#include "runners/llm/prompts.h"
+#include "runners/llm/question.h"
+#include "runners/llm/tool_box.h"
+#include "runners/mcp/mcp_bridge.h"
+#include "runners/programs/agent_proxy.h"
+#include "runners/programs/agent_sign_in.h"
+#include "runners/programs/cli_events.h"
+#include "runners/programs/cli_session.h"
+#include "runners/programs/cli_verdict.h"
+#include "runners/programs/gateway_door.h"
+#include "runners/programs/usage_check.h"
+#include "sandbox/files.h"
+#include "sandbox/leftovers.h"
+#include "sandbox/sandbox_image.h"
+
+namespace ez::agents {
+namespace {
+
+using std::chrono::milliseconds;
+using CliClock = std::chrono::steady_clock;
+
+constexpr std::uint64_t kCliMiB = 1024 * 1024;
+constexpr std::size_t kMaxPromptArgument = 120 * 1024;  // the kernel's own bound of one word is 128 KiB
+constexpr std::size_t kMaxErrorTail = 2'000;            // of what it printed as errors
+constexpr std::int64_t kOutputFactor = 16;              // events are much longer than what is shown of them
+constexpr std::string_view kPromptFile = "/ez/prompt.md";
+
+// No other worker and no retry mends these.
+bool is_hopeless(Code code) {
+  return code == Code::VerifyMissing || code == Code::GatewayMissing || code == Code::InputInvalid ||
+         code == Code::SignInMissing || code == Code::ModelNotFound;
+}
+
+class CliRunner final : public Runner {
+ public:
+  CliRunner(const RunnerPorts& ports, const orchestration::AgentType& type) : ports_(ports), type_(type) {}
+
+  Status work(const RunnerRequest& request, RunnerResponse& response) override {
+    Workplace& place = request.place;
+    response_ = &response;
+    Status done = begin(request);
+    if (!done.ok() && is_hopeless(done.error().code())) response_->final = true;
+    if (done.ok()) done = start_and_answer(place, "");
+    return done.ok() ? take_output(place) : done;
+  }
+
+  Result<bool> fix(const RunnerRequest& request, RunnerResponse&, const Error& failure,
+                   const std::string& text) override {
+    Workplace& place = request.place;
+    if (checks_left_ == 0) return false;
+    --checks_left_;
+    log_->note("the check's result goes to the agent, which is started again");
+    const std::string found =
+        (session_->resumes() ? "The check has failed on what you left: "
+                             : "An agent has worked on this task before you, in this working tree. The check "
+                               "has failed on what it left: ") +
+        failure.message() + ". The end of what the check printed:\n\n" +
+        shortened(text, checks::kMaxCheckText) + "\n\nMend the work, not the check." +
+        (left_.empty()
+             ? ""
+             : "\n\nProcesses that still ran in the background when it ended were ended with it: " +
+                   names_of_leftovers(left_) + ". Wait for what you start, or start it where it is needed.");
+    transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
+                                                {"message", failure.message()},
+                                                {"text", text}});
+    Status done = start_and_answer(place, found);
+    if (done.ok()) done = take_output(place);
+    if (done.ok()) return true;
+    const Code code = done.error().code();
+    if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
+        code == Code::BudgetExceeded || code == Code::AgentLimitReached || talk_->has_asked())
+      return done.error();
+    log_->note("the agent could not mend it: " + done.error().to_string());
+    return false;  // the check's own failure stays the reason
+  }
+
+  void finish(const RunnerRequest& request, RunnerResponse&) override {
+    Workplace& place = request.place;
+    bridge_.reset();
+    if (log_ == nullptr || !transcript_->written()) return;
+    Value line(Value::Map{{"starts", starts_}});
+    if (usage_) line.set("usage", usage_value(*usage_));
+    if (!place.item().model_gateway.url.empty() && !place.cancel().cancelled()) reconcile(place, line);
+    transcript_->add("end", std::move(line));
+    // Where the gateway metered anything, this is not counted (core/budget.h).
+    // On a subscription it is no money that anybody pays.
+    if (usage_ && usage_->cost_microusd && type_.cli.sign_in.empty())
+      response_->cost_microusd = *usage_->cost_microusd;
+    talk_->keep_transcript();
+  }
+
+ private:
+  Status begin(const RunnerRequest& request) {
+    Workplace& place = request.place;
+    const protocol::WorkItem& item = place.item();
+    if (item.workspace.mode == "write" && item.verify.empty()) {
+      return Error(Code::VerifyMissing, "a task of agent type " + type_.name +
+                                            " changes the repository, but has no `verify` to check it");
+    }
+    const bool asks_models = asks_gateway(type_.cli);
+    if (asks_models && item.model_gateway.url.empty())
+      return Error(Code::GatewayMissing, "the work item names no model gateway");
+    if (!item.output_schema.is_null()) {
+      auto schema = JsonSchema::compile(item.output_schema);
+      if (!schema.ok()) return Error(Code::InputInvalid, "output_schema: " + schema.error().message());
+      schema_ = std::move(*schema);
+    }
+    EZ_ASSIGN(program_, locate_cli_program(type_, place.job().host.sandbox, place.sandbox_spec()));
+    if (asks_models && mentions(type_.cli, "{model}")) EZ_TRY(check_model(place));
+    if (!type_.cli.sign_in.empty()) {
+      const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+      EZ_ASSIGN(sign_in_, find_agent_sign_in(type_, home == nullptr ? "" : home));
+    }
+    has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
+    EZ_TRY(check_home(place.workspace()));
+    EZ_TRY(start_mcp(request));
+    if (sends_spans(place)) otel_text_ = filled(type_.cli.otel, item, "");
+    for (const auto& [path, text] : type_.cli.files) {
+      const std::string whole = place.workspace().home() + "/" + path;
+      EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
+      EZ_TRY(write_file(whole, filled(text, item, ""), 0600));
+    }
+    talk_ = &Conversation::of(request, *response_, own_talk_);
+    transcript_ = &talk_->transcript();
+    session_.emplace(place, *talk_, type_.cli);
+    said_ = talk_->last_words().value_or("");
+    EZ_ASSIGN(standing_, standing_instructions(place, type_.cli.reads));
+    log_ = std::make_unique<AttemptLog>(
+        place.log(),
+        2 * kCliMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
+    checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
+    sign_in_.secrets.push_back(item.model_gateway.key);
+    talk_->hide(sign_in_.secrets);
+    return {};
+  }
+
+  // An agent that finds no model says so in words of its own, which name no key.
+  [[nodiscard]] Status check_model(const Workplace& place) const {
+    const Status served =
+        ask_for_model(ports_.web, place.item(), filled("{model}", place.item(), ""), place.cancel());
+    const std::string other = type_.name + "-subscription";
+    if (served.ok() || ports_.types.find(other) == nullptr) return served;
+    return Error(served.error().code(),
+                 served.error().message() + "; with a subscription, use the agent type " + other);
+  }
+
+  // The worker writes and mounts below the home folder, which a setup may have filled.
+  [[nodiscard]] Status check_home(const Workspace& workspace) const {
+    std::vector<std::string> paths = type_.cli.sign_in;
+    for (const auto& [path, text] : type_.cli.files) paths.push_back(path);
+    for (const std::string& path : paths) {
+      if (passes_link(workspace.home(), path))
+        return Error(Code::EnvironmentFailed, "the setup left a link on the way to the agent's ~/" + path);
+    }
+    return {};
+  }
+
+  Status start_mcp(const RunnerRequest& request) {
+    Workplace& place = request.place;
+    ToolBox own;
+    if (mentions(type_.cli, "{mcp}")) EZ_TRY(add_agent_tools(own, request));
+    if (own.size() == 0 && place.item().mcp.is_null()) return {};
+    if (!mentions(type_.cli, "{mcp}")) {
+      return Error(Code::InputInvalid,
+                   "an agent of the type " + type_.name +
+                       " takes no MCP servers (`mcp` of the task); its type has no `cli.mcp`");
+    }
+    EZ_ASSIGN(bridge_, McpBridge::start(place, ports_, std::move(own)));
+    const bool by_lines = type_.cli.mcp.ends_with('\n');
+    const std::uint16_t port = place.item().sandbox.network ? bridge_->port() : kMcpDoorPort;
+    for (const McpBridge::Server& server : bridge_->servers()) {
+      if (!mcp_text_.empty() && !by_lines) mcp_text_ += ", ";
+      mcp_text_ += orchestration::fill_placeholders(type_.cli.mcp, [&](std::string_view name) {
+        return name == "name" ? server.name : "http://127.0.0.1:" + std::to_string(port) + server.path;
+      });
+    }
+    return {};
+  }
+
+  // Ways out of a sandbox without network: to the gateway and to the task's MCP servers.
+  Result<std::vector<std::unique_ptr<GatewayDoor>>> doors(const protocol::WorkItem& item) const {
+    std::vector<std::unique_ptr<GatewayDoor>> out;
+    if (item.sandbox.network) return out;
+    const auto add = [&](const std::string& url, std::uint16_t port) -> Status {
+      EZ_ASSIGN(auto door, GatewayDoor::to(url, port));
+      out.push_back(std::move(door));
+      return {};
+    };
+    if (!item.model_gateway.url.empty()) EZ_TRY(add(item.model_gateway.url, kDoorPort));
+    if (bridge_) EZ_TRY(add("http://127.0.0.1:" + std::to_string(bridge_->port()), kMcpDoorPort));
+    return out;
+  }
+
+  [[nodiscard]] std::string prompt(const Workplace& place, const std::string& more) const {
+    std::string text =
+        task_prompt(place.item(), PromptReader::kProgram, place.workspace().ground() != nullptr);
+    text += briefing_section(place.job()) + standing_.prompt;
+    for (const std::string& part :
+         {type_.system_prompt, ports_.types.cli_prompt + talk_->tool_prompt(), more}) {
+      if (!part.empty()) text += "\n\n" + part;
+    }
+    return text;
+  }
+
+  [[nodiscard]] std::string filled(std::string_view text, const protocol::WorkItem& item,
+                                   const std::string& prompt) const {
+    return orchestration::fill_placeholders(text, [&](std::string_view name) -> std::string {
+      if (name == "prompt") return prompt;
+      if (name == "prompt_file") return std::string(kPromptFile);
+      if (name == "gateway") return item.sandbox.network ? item.model_gateway.url : GatewayDoor::url();
+      if (name == "key") return item.model_gateway.key;
+      if (name == "mcp") return mcp_text_;
+      if (name == "proxy") return has_proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
+      if (name == "otel") return otel_text_;
+      if (name == "max_turns")
+        return std::to_string(item.max_turns > 0 ? item.max_turns : std::int64_t{type_.limits.max_turns});
+      if (!item.agent_model.empty()) return item.agent_model;
+      return type_.models.empty() ? "" : type_.models[0];
+    });
+  }
+
+  // Spans go past the worker, which could not cut secrets out of them.
+  [[nodiscard]] static bool sends_spans(const Workplace& place) {
+    return place.item().takes_spans && !place.job().secrets.any();
+  }
+
+  [[nodiscard]] Result<SandboxSpec> command_spec(Workplace& place, const std::string& prompt) const {
+    const protocol::WorkItem& item = place.item();
+    SandboxSpec spec = place.sandbox_spec();
+    if (has_proxy_) use_agent_proxy(spec);
+    spec.argv = {program_.path};
+    spec.tools = program_.tools;
+    const std::vector<std::string>& words = type_.cli.command;
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      if (words[i] == "{resume}") {
+        if (session_->resumes())
+          spec.argv.insert(spec.argv.end(), type_.cli.resume.begin(), type_.cli.resume.end());
+        continue;
+      }
+      spec.argv.push_back(filled(words[i], item, prompt));
+      if (spec.argv.back().size() > kMaxPromptArgument)
+        return Error(Code::InputInvalid,
+                     "the prompt has more than 120 KiB and cannot be a word of the command");
+    }
+    const std::string own = search_path_of(spec);
+    spec.environment.emplace_back("PATH", cli_search_path(place.job().host.sandbox.read_only(), own));
+    if (sends_spans(place)) {
+      spec.environment.insert(
+          spec.environment.end(),
+          {{"OTEL_TRACES_EXPORTER", "otlp"},
+           {"OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "http/protobuf"},
+           {"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", filled("{gateway}/v1/traces", item, "")},
+           {"OTEL_EXPORTER_OTLP_HEADERS", filled("x-api-key={key}", item, "")}});
+    }
+    for (const auto& [name, text] : type_.cli.env)
+      spec.environment.emplace_back(name, filled(text, item, ""));
+    spec.environment.insert(spec.environment.end(), sign_in_.variables.begin(), sign_in_.variables.end());
+    spec.mounts.insert(spec.mounts.end(), sign_in_.mounts.begin(), sign_in_.mounts.end());
+    EZ_TRY(session_->show_in(spec));
+    for (const std::string& path : standing_.hidden) {
+      if (open_beneath(place.workspace().tree(), path).ok())
+        spec.files.emplace_back("/workspace/" + path, "");
+    }
+    spec.files.emplace_back(std::string(kPromptFile), prompt + "\n");
+    spec.limits.output_mb = std::max<std::int64_t>(1, spec.limits.output_mb) * kOutputFactor;
+    return spec;
+  }
+
+  // When it ends with a question that no person gets, it is told to decide by itself.
+  Status start_and_answer(Workplace& place, const std::string& more) {
+    const auto life = [&](const std::string& words) {
+      const Status lived = start(place, session_->resumes() ? words : prompt(place, words));
+      if (lived.ok()) transcript_->add("done", Value::Map{{"text", said_}});
+      return lived;
+    };
+    Status done = session_->run(more, life);
+    if (!done.ok() && done.error().code() == Code::AgentAsked &&
+        !talk_->ask_in_words(done.error().message()) && checks_left_ > 0) {
+      --checks_left_;
+      log_->note("the agent asks, and is started again to decide by itself: " + done.error().message());
+      response_->remark_on_question(done.error().message());
+      const std::string answer = answer_to_question(done.error().message());
+      done = session_->run(more.empty() ? answer : more + "\n\n" + answer, life);
+    }
+    return done;
+  }
+
+  // One life of the program.
+  Status start(Workplace& place, const std::string& prompt) {
+    const protocol::WorkItem& item = place.item();
+    EZ_ASSIGN(SandboxSpec spec, command_spec(place, prompt));
+    EZ_ASSIGN(auto ways_out, doors(item));
+    std::unique_ptr<environments::Egress> proxy;
+    spec.prepared = [&](int inside) -> Status {
+      for (const auto& door : ways_out) EZ_TRY(door->open(inside));
+      if (!has_proxy_) return {};
+      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_.cli.hosts, inside));
+      return {};
+    };
+    Value::List words;
+    for (const std::string& word : spec.argv) words.emplace_back(word);
+    transcript_->add("start", Value::Map{{"run", item.run},
+                                         {"task", item.task},
+                                         {"attempt", static_cast<std::int64_t>(item.attempt)},
+                                         {"agent_type", type_.name},
+                                         {"command", std::move(words)},
+                                         {"prompt", prompt}});
+    log_->note("agent " + type_.name + " with " + filled("{model}", item, ""));
+    ++starts_;
+
+    const std::unique_ptr<CliEvents> events = cli_events(type_.cli.events, *log_, *transcript_);
+    std::string errors;  // the end of what it printed there
+    const std::vector<std::string>& secrets = sign_in_.secrets;
+    LineCutter out(secrets, [&](std::string_view line, bool cut) {
+      events->line(line, cut);
+      session_->note_progress(events->report());
+    });
+    LineCutter err(secrets, [&](std::string_view line, bool cut) {
+      transcript_->add("stderr", Value::Map{{"text", std::string(line)}, {"cut", cut}});
+      log_->end_line();
+      log_->text(line);
+      log_->end_line();
+      errors.append(line).push_back('\n');
+      if (errors.size() > 2 * kMaxErrorTail) errors.erase(0, errors.size() - kMaxErrorTail);
+    });
+    const std::set<std::string> before = own_names(place);
+    CliClock::time_point last = CliClock::now();
+    const auto heard = [&](LineCutter& cutter, std::string_view bytes) {
+      last = CliClock::now();
+      cutter.feed(bytes);
+    };
+    spec.errors = [&](std::string_view bytes) { heard(err, bytes); };
+    bool lingered = false;
+    spec.watch = [&]() -> Status {
+      const auto quiet = CliClock::now() - last;
+      if (events->report().ended && quiet > milliseconds(type_.cli.linger_ms)) {
+        lingered = true;
+        return Error(Code::AgentSilent, "it did not end after its result");
+      }
+      if (quiet <= milliseconds(type_.cli.silence_ms))
+        return session_->watch(events->report(), std::chrono::duration_cast<milliseconds>(quiet));
+      return Error(Code::AgentSilent,
+                   "the agent printed nothing for " + std::to_string(type_.cli.silence_ms / 1000) + " s");
+    };
+    left_.clear();
+    auto ran = place.run_command(
+        std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
+    ways_out.clear();
+    proxy.reset();
+    if (bridge_) bridge_->rest();  // whoever is alive could still change what is checked and committed
+    remove_leaves(place, before);
+    if (!ran.ok()) return ran.error();
+    out.end();
+    err.end();
+    events->end();
+    log_->end_line();
+    if (!left_.empty()) {
+      log_->note("processes that the agent left running were ended with its sandbox: " +
+                 names_of_leftovers(left_));
+      response_->remark_on_ended(left_.size());
+    }
+    const CliReport& report = events->report();
+    if (report.usage) {
+      if (!usage_) usage_.emplace();
+      usage_->add(session_->usage_of_life(*report.usage));
+    }
+    said_ = report.text;
+    transcript_->add("exit",
+                     Value::Map{{"exit_code", ran->process.exit_code},
+                                {"ended", report.ended},
+                                {"failed", report.failed},
+                                {"lingered", lingered},
+                                {"unreadable_lines", static_cast<std::int64_t>(events->unreadable_lines())}});
+    return judged(place, *events, ran->process, lingered, errors);
+  }
+
+  Status judged(Workplace& place, const CliEvents& events, const ProcessOutcome& process, bool lingered,
+                const std::string& errors) {
+    if (process.stopped && !lingered) return *process.stopped;
+    if (lingered) {
+      log_->note("the agent did not end within " + std::to_string(type_.cli.linger_ms) +
+                 " ms of its result and was stopped; its work counts");
+    } else {
+      response_->exit_code = process.exit_code;
+    }
+    const bool has_answer = schema_ || wrote_output(place);
+    const CliVerdict verdict =
+        judge_cli_life({events.report(), events.ends_by_exit(), events.unreadable_lines(), process.exit_code,
+                        lingered, errors, !place.item().verify.empty(), has_answer},
+                       system_clock().now_ms());
+    if (!verdict.note.empty()) log_->note(verdict.note);
+    if (verdict.final) response_->final = true;
+    if (verdict.limited_until_ms > 0) {
+      response_->put_off_until_ms = verdict.limited_until_ms;
+      log_->note("the account of this agent has reached a limit; it rests until " +
+                 format_time(verdict.limited_until_ms));
+    }
+    return verdict.status;
+  }
+
+  [[nodiscard]] static bool wrote_output(const Workplace& place) {
+    const std::string path = place.ez_dir() + "/out/output.json";
+    return ::faccessat(AT_FDCWD, path.c_str(), F_OK, AT_SYMLINK_NOFOLLOW) == 0;
+  }
+
+  // The task's output: what it wrote, fitting the schema where there is one, or its last words.
+  Status take_output(Workplace& place) {
+    const std::string folder = place.ez_dir() + "/out";
+    if (!wrote_output(place)) {
+      if (schema_) return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
+      Value said(Value::Map{{"summary", shortened(said_, 12 * 1024)}});
+      if (place.item().verify.empty()) said.set("verified", false);
+      response_->output = std::move(said);
+      return {};
+    }
+    auto file = open_beneath(folder, "output.json");
+    if (!file.ok()) return Error(Code::ArtifactInvalid, "$EZ_OUTPUT is not a regular file");
+    EZ_ASSIGN(const std::string text, read_all(file->get(), protocol::kMaxOutputBytes));
+    auto value = parse_json(text);
+    if (!value.ok()) return Error(Code::OutputInvalid, "/ez/out/output.json: " + value.error().message());
+    const std::vector<std::string> misfits = schema_ ? schema_->check(*value) : std::vector<std::string>();
+    if (!misfits.empty()) return Error(Code::OutputInvalid, "/ez/out/output.json: " + misfits[0]);
+    response_->output = std::move(*value);
+    return {};
+  }
+
+  // What stands at the top of the working tree and is the agent's own, by its type.
+  [[nodiscard]] std::set<std::string> own_names(const Workplace& place) const {
+    std::set<std::string> names;
+    if (type_.cli.leaves.empty()) return names;
+    std::error_code failed;
+    for (const auto& entry : std::filesystem::directory_iterator(place.workspace().tree(), failed)) {
+      const std::string name = entry.path().filename().string();
+      for (const std::string& glob : type_.cli.leaves) {
+        if (::fnmatch(glob.c_str(), name.c_str(), 0) == 0) names.insert(name);
+      }
+    }
+    return names;
+  }
+
+  void remove_leaves(const Workplace& place, const std::set<std::string>& before) {
+    for (const std::string& name : own_names(place)) {
+      if (before.contains(name)) continue;
+      const std::string path = place.workspace().tree() + "/" + name;
+      // A link is removed, not followed; nobody else is alive in that tree.
+      struct stat info {};
+      if (::lstat(path.c_str(), &info) == 0 && !S_ISDIR(info.st_mode) && ::unlink(path.c_str()) == 0)
+        continue;
+      if (const Status gone = remove_tree(path); !gone.ok())
+        log_->note(name + " of the agent stays: " + gone.error().to_string());
+    }
+  }
+
+  void reconcile(Workplace& place, Value& line) {
+    auto gateway = ask_usage(ports_.web, place.item(), place.cancel());
+    if (!gateway.ok()) {
+      log_->note("usage: the gateway could not be asked: " + gateway.error().to_string());
+      return;
+    }
+    log_->note(compared(usage_, *gateway));
+    Value figures = usage_value(gateway->usage);
+    figures.set("calls", gateway->calls);
+    figures.set("failed_calls", gateway->failed_calls);
+    line.set("gateway", std::move(figures));
+    if (usage_) line.set("differs", differs(*usage_, *gateway));
+  }
+
+  const RunnerPorts ports_;
+  const orchestration::AgentType& type_;
+  RunnerResponse* response_ = nullptr;  // from work() on
+  CliProgram program_;
+  std::optional<JsonSchema> schema_;
+  std::unique_ptr<Conversation> own_talk_;
+  Conversation* talk_ = nullptr;
+  Transcript* transcript_ = nullptr;
+  std::optional<CliSession> session_;
+  StandingInstructions standing_;
+  std::unique_ptr<AttemptLog> log_;
+  std::optional<CliUsage> usage_;  // of all its lives
+  AgentSignIn sign_in_;
+  bool has_proxy_ = false;
+  std::unique_ptr<McpBridge> bridge_;
+  std::string otel_text_;
+  std::string mcp_text_;  // the task's servers as its configuration has them
+  std::string said_;
+  std::vector<std::string> left_;  // by its last life
+  std::int64_t starts_ = 0;
+  std::uint32_t checks_left_ = 0;
+};
+
+}  // namespace
+
+bool asks_gateway(const orchestration::CliAgent& cli) {
+  return mentions(cli, "{gateway}") || mentions(cli, "{key}");
+}
+
+std::unique_ptr<Runner> cli_runner(const RunnerPorts& ports, const orchestration::AgentType& type) {
+  return std::make_unique<CliRunner>(ports, type);
+}
+
+}  // namespace ez::agents

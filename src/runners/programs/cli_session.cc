@@ -1,0 +1,194 @@
+#include "runners/programs/cli_session.h"
+
+#include "orchestration/agent_types/agent_types_cli.h"
+#include "runners/conversation/session_files.h"
+#include "runners/programs/claude_session.h"
+#include "runners/programs/usage_check.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kSessionFlush{300};  // programs write their session a moment after they print
+constexpr std::int64_t kNamedRepeats = 3;
+constexpr std::int64_t kHopelessRepeats = 20;
+constexpr std::string_view kWhatHoldsUp = " What holds you up? Say it, then go on in another way.";
+
+std::string as_paragraphs(const std::string& first, const std::string& second) {
+  return first + (first.empty() || second.empty() ? "" : "\n\n") + second;
+}
+
+}  // namespace
+
+CliSession::CliSession(Workplace& place, Conversation& talk, const orchestration::CliAgent& cli)
+    : place_(place),
+      talk_(talk),
+      cli_(cli),
+      can_resume_(mentions(cli, "{resume}") && !cli.resume.empty() && !cli.session.empty() &&
+                  (talk.rules().resume || !place.item().conversation.bool_or("recorded", false))),
+      uses_gateway_(mentions(cli, "{gateway}")),
+      restarts_left_(can_resume_ ? talk.rules().restarts : 0) {}
+
+std::string CliSession::folder() const { return place_.ez_dir() + "/" + std::string(kProgramSessionFolder); }
+
+Status CliSession::show_in(SandboxSpec& spec) const {
+  if (!can_resume_) return {};
+  if (!resumes()) EZ_TRY(remove_tree(folder()));
+  for (std::size_t i = 0; i < cli_.session.size(); ++i) {
+    if (passes_link(place_.workspace().home(), cli_.session[i]))
+      return Error(Code::EnvironmentFailed, "there is a link on the way to the agent's ~/" + cli_.session[i]);
+    const std::string kept = folder() + "/" + std::to_string(i);
+    EZ_TRY(make_folders(kept));
+    spec.mounts.push_back({kept, "/home/ez/" + cli_.session[i], true});
+  }
+  spec.measured.push_back(folder());
+  return {};
+}
+
+void CliSession::complete_session() {
+  if (cli_.session.front() != kClaudeSessions) return;
+  const Result<bool> found = complete_claude_session(folder() + "/0", talk_.transcript_path());
+  if (!found.ok()) place_.log().note("its session may lack the last turn: " + found.error().to_string());
+  broken_ = found.ok() && !*found;
+}
+
+Status CliSession::run(std::string more, const Life& life) {
+  bool done = more.empty() && talk_.last_words().has_value();
+  while (true) {
+    EZ_ASSIGN(const std::string news, talk_.listen());
+    if (done && news.empty()) return {};
+    if (resumes()) complete_session();
+    std::string words = as_paragraphs(more, resumes() ? news : talk_.everything());
+    if (resumes() && words.empty()) words = "You were interrupted. Go on where you were.";
+    life_ = {};
+    life_.resumed = resumes();
+    life_.server = talk_.inbox().set_hold(can_resume_ ? Inbox::Hold::kForMessages : Inbox::Hold::kNever);
+    const Status status = life(words);
+    talk_.inbox().set_silence("");
+    const Inbox::Server server = talk_.inbox().set_hold(Inbox::Hold::kNever);
+    done = status.ok();
+    const bool asks = talk_.has_asked() || (!done && status.error().code() == Code::AgentAsked);
+    if (done || asks || (life_.stop == Stop::kAtTurn && server.calls > life_.server.calls)) confirm();
+    if (life_.progressed && can_resume_) more.clear();
+    if (!done && !talk_.has_asked() && !starts_again(status.error(), server)) return status;
+  }
+}
+
+bool CliSession::starts_again(const Error& error, const Inbox::Server& server) {
+  if (place_.cancel().cancelled()) return false;
+  const auto again = [this](const std::string& why) {
+    place_.log().note(why + "; the agent is started again" + (resumes() ? " with its session" : ""));
+    return true;
+  };
+  const Code code = error.code();
+  if (life_.stop == Stop::kAtTurn) return true;
+  if (life_.stop == Stop::kStuck || code == Code::AgentSilent) {
+    if (restarts_left_ == 0) return false;
+    --restarts_left_;
+    if (!life_.questioned)
+      talk_.tell("You were stopped: " + error.message() + "." + std::string(kWhatHoldsUp));
+    return again(error.message());
+  }
+  if (code != Code::AgentFailed && code != Code::CommandFailed && code != Code::AgentNoResult &&
+      code != Code::Overloaded)
+    return false;
+  if (uses_gateway_ && server.outages != life_.server.outages) return again("the server was away");
+  if (!resumes() || life_.progressed || server.calls != life_.server.calls || code == Code::Overloaded)
+    return false;
+  broken_ = true;
+  return again("its session cannot go on");
+}
+
+void CliSession::confirm() {
+  if (std::exchange(life_.progressed, true)) return;
+  broken_ = false;
+  talk_.confirm(can_resume_);
+}
+
+void CliSession::note_progress(const CliReport& report) {
+  if (report.calls > 0 || (report.ended && !report.failed)) confirm();
+}
+
+CliUsage CliSession::usage_of_life(CliUsage counted) {
+  if (!can_resume_ || cli_.events == "gemini-cli") return counted;  // which counts each life by itself
+  Value before;
+  if (life_.resumed) {
+    read_transcript(talk_.transcript_path(), [&](std::string_view type, const Value& line) {
+      if (type == "counted") before = line;
+    });
+  }
+  talk_.transcript().add("counted", usage_value(counted));
+  const auto lessen = [&](std::int64_t& count, std::string_view key) {
+    count -= std::min(count, count_of(&before, key));
+  };
+  lessen(counted.input_tokens, "input_tokens");
+  lessen(counted.cache_read_tokens, "cache_read_tokens");
+  lessen(counted.cache_write_tokens, "cache_write_tokens");
+  lessen(counted.output_tokens, "output_tokens");
+  if (counted.cost_microusd) lessen(*counted.cost_microusd, "cost_microusd");
+  return counted;
+}
+
+// Without the gateway only its events say so, and its next call of a model may be under way already.
+bool CliSession::is_at_turn(const CliReport& report, const Inbox::Server& server) {
+  const bool answered = std::exchange(life_.results, report.results) < report.results;
+  if (report.ended || (!talk_.has_asked() && (!can_resume_ || talk_.inbox().empty()))) return false;
+  if (uses_gateway_ && server.talks) return server.held && server.under_way == 0;
+  return answered && report.results >= report.calls;
+}
+
+Status CliSession::watch(const CliReport& report, milliseconds quiet) {
+  const Inbox::Server server = talk_.inbox().server();
+  if (is_at_turn(report, server) && (!server.held || quiet >= kSessionFlush)) {
+    life_.stop = Stop::kAtTurn;
+    return Error(Code::AgentFailed, "the agent was stopped between two turns");
+  }
+  const auto now = std::chrono::steady_clock::now();
+  if (std::exchange(life_.calls, server.calls) != server.calls || server.under_way > 0 || server.away ||
+      report.ended)
+    life_.last_call = now;
+  const milliseconds idle = std::min(quiet, std::chrono::duration_cast<milliseconds>(now - life_.last_call));
+  const Status stuck = idle.count() >= talk_.rules().stuck_after_ms
+                           ? watch_silence(report, idle, uses_gateway_ && server.talks)
+                           : watch_repeats(report);
+  if (!stuck.ok()) life_.stop = Stop::kStuck;
+  return stuck;
+}
+
+Status CliSession::watch_repeats(const CliReport& report) {
+  if (report.repeats < kNamedRepeats) {
+    talk_.inbox().set_silence("");
+    return {};
+  }
+  const std::string reason = "made the same call " + std::to_string(report.repeats + 1) +
+                             " times with the same result: " + report.last_call;
+  talk_.inbox().set_silence(reason);
+  if (restarts_left_ > 0 && !std::exchange(life_.questioned, true)) {
+    --restarts_left_;
+    talk_.tell("You " + reason + "." + std::string(kWhatHoldsUp));
+  }
+  return report.repeats < kHopelessRepeats || !can_resume_ ? Status()
+                                                           : Error(Code::AgentStuck, "the agent " + reason);
+}
+
+// A command may be quiet for long, and so may an agent whose tools or calls of models nobody sees: these have
+// until `cli.silence`.
+Status CliSession::watch_silence(const CliReport& report, milliseconds idle, bool sees_calls) {
+  const std::string time = std::to_string(idle.count() / 1'000) + " s";
+  if (report.calls > report.results) {
+    talk_.inbox().set_silence("has waited " + time + " for " + report.last_call);
+    return {};
+  }
+  const std::string reason =
+      std::string("printed nothing") + (sees_calls ? " and called no model" : "") + " for " + time;
+  talk_.inbox().set_silence(reason);
+  if (!sees_calls || !can_resume_ || cli_.events == "text") return {};
+  if (restarts_left_ > 0 && report.calls > 0 && !std::exchange(life_.questioned, true))
+    talk_.tell("You " + reason + "." + std::string(kWhatHoldsUp));
+  return idle.count() < 2 * talk_.rules().stuck_after_ms ? Status()
+                                                         : Error(Code::AgentStuck, "the agent " + reason);
+}
+
+}  // namespace ez::agents

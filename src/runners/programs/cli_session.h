@@ -1,0 +1,64 @@
+// The lives of a command-line agent within one session. It is stopped between two turns when it has asked or
+// has a message, and where it stands when it is stuck; then, and after an outage of the server, it is started
+// again with the words of its type for going on (`cli.resume`).
+//
+// Threads: the attempt's.
+#pragma once
+
+#include "orchestration/agent_types/agent_types.h"
+#include "runners/conversation/conversation.h"
+#include "runners/programs/cli_events.h"
+
+namespace ez::agents {
+
+class CliSession {
+ public:
+  // One life of the program. `words` are its whole prompt when it resumes, otherwise they follow its task.
+  using Life = std::function<Status(const std::string& words)>;
+
+  CliSession(Workplace& place, Conversation& talk, const orchestration::CliAgent& cli);
+
+  // Lives until it is done and has had every message. `more`: what it is started with besides.
+  [[nodiscard]] Status run(std::string more, const Life& life);
+  [[nodiscard]] bool resumes() const { return can_resume_ && talk_.has_session() && !broken_; }
+
+  // For a Life: before the program starts, while it runs (an error stops it), after each event.
+  [[nodiscard]] Status show_in(SandboxSpec& spec) const;
+  [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet);
+  void note_progress(const CliReport& report);
+  // What this life used, of a program that counts its whole session.
+  [[nodiscard]] CliUsage usage_of_life(CliUsage counted);
+
+ private:
+  enum class Stop { kNone, kAtTurn, kStuck };
+  struct LifeState {
+    Stop stop = Stop::kNone;
+    bool progressed = false;
+    bool resumed = false;
+    bool questioned = false;  // about its silence
+    std::int64_t results = 0;
+    Inbox::Server server;  // at its start
+    std::int64_t calls = 0;
+    std::chrono::steady_clock::time_point last_call = std::chrono::steady_clock::now();
+  };
+
+  [[nodiscard]] std::string folder() const;
+  void complete_session();
+  void confirm();
+  [[nodiscard]] bool is_at_turn(const CliReport& report, const Inbox::Server& server);
+  [[nodiscard]] Status watch_repeats(const CliReport& report);
+  [[nodiscard]] Status watch_silence(const CliReport& report, std::chrono::milliseconds idle,
+                                     bool sees_calls);
+  [[nodiscard]] bool starts_again(const Error& error, const Inbox::Server& server);
+
+  Workplace& place_;
+  Conversation& talk_;
+  const orchestration::CliAgent& cli_;
+  const bool can_resume_;
+  const bool uses_gateway_;
+  bool broken_ = false;  // the program could not read its session
+  std::int64_t restarts_left_;
+  LifeState life_;
+};
+
+}  // namespace ez::agents

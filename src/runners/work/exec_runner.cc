@@ -1,0 +1,19 @@
+#include "runners/work/exec_runner.h"
+
+namespace ez::agents {
+
+Status ExecRunner::work(const RunnerRequest& request, RunnerResponse& response) {
+  const std::string& command = request.place.item().run_command;
+  return command.empty() ? Status() : run_work_script(request.place, command, "the command failed", response);
+}
+
+Status run_work_script(Workplace& place, const std::string& script, const std::string& what,
+                       RunnerResponse& response) {
+  std::vector<std::string> left;
+  const ScriptEnd end = place.run_script(script, Code::CommandFailed, what, &left);
+  if (!left.empty()) response.remark_on_ended(left.size());
+  if (end.exit_code) response.exit_code = end.exit_code;
+  return end.status;
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,72 @@
+// A Runner does the work of one item in a workplace: a shell command, the built-in agent, a command-line
+// agent or an agent of another system. It neither checks nor commits.
+//
+// work() comes first, fix() after each check that failed, and finish() last; all get the same request and
+// response, which outlive finish(). Threads: one at a time. The job's cancellation ends any call soon.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "http/web.h"
+#include "orchestration/agent_types/agent_types.h"
+#include "workplace/workplace.h"
+
+namespace ez::agents {
+
+class Conversation;
+class ConversationPort;
+class McpSignIns;
+class ToolBox;
+
+struct RunnerRequest {
+  Workplace& place;
+  // Adds the tools that ez offers to this agent; may be empty. They are not always called on its thread.
+  std::function<Status(ToolBox&)> add_tools = {};
+  ConversationPort* conversations = nullptr;  // null: there is no server through which people talk to agents
+  Conversation* conversation = nullptr;       // of its session; null for a guest, such as a reviewer
+};
+
+struct RunnerResponse {
+  std::optional<Value> output;  // in place of $EZ_OUTPUT
+  // Reported also when the attempt fails. One whose name the task has taken gets a prefix.
+  std::vector<protocol::ArtifactRef> artifacts;
+  std::vector<protocol::Remark> remarks;
+  std::optional<std::int64_t> exit_code;
+  std::int64_t cost_microusd = 0;  // as the agent claims; counted when the gateway metered nothing
+  std::int64_t heard = 0;          // the number of the last message of people that has reached the agent
+  bool final = false;              // no retry fixes what went wrong
+  // The agent's account has reached a limit until then: the attempt counts as none.
+  std::int64_t put_off_until_ms = 0;
+
+  void remark_on_ended(std::size_t processes);           // which the work left running
+  void remark_on_question(const std::string& question);  // which the agent had to answer itself
+};
+
+class Runner {
+ public:
+  virtual ~Runner() = default;
+  [[nodiscard]] virtual Status work(const RunnerRequest& request, RunnerResponse& response) = 0;
+  // `text` is the end of what the check printed. True: there is new work, check it again.
+  [[nodiscard]] virtual Result<bool> fix(const RunnerRequest&, RunnerResponse&, const Error& /*failure*/,
+                                         const std::string& /*text*/) {
+    return false;
+  }
+  // However it ended, even before work(), while the workspace is still there.
+  virtual void finish(const RunnerRequest&, RunnerResponse&) {}
+};
+
+// For the item's agent type; from any thread. AGENT_TYPE_UNKNOWN.
+using MakeRunner = std::function<Result<std::unique_ptr<Runner>>(const protocol::WorkItem& item)>;
+
+// What runners that ask models need; all outlive them.
+struct RunnerPorts {
+  http::Web& web;
+  const orchestration::AgentTypes& types;
+  const McpSignIns* sign_ins = nullptr;  // null: nobody is signed in at MCP servers
+};
+
+// The end of an agent's prompt; empty when the knowledge graph gives it nothing.
+[[nodiscard]] std::string briefing_section(const Job& job);
+
+}  // namespace ez::agents

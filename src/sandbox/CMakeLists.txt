@@ -1,0 +1,1 @@
+ez_module(sandbox TIER 4 DEPS base protocol environments LIBS seccomp)

@@ -1,0 +1,41 @@
+#include "sandbox/machine.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+TEST(MachineTest, TheSwitchThatForbidsNamespacesIsNamedWithItsCommand) {
+  const TemporaryFolder sysctls("sysctls");
+  EXPECT_EQ(namespace_advice(sysctls.path()), "");
+  const auto set = [&](const std::string& name, int value) {
+    std::filesystem::create_directories(std::filesystem::path(sysctls.path() + "/" + name).parent_path());
+    std::ofstream(sysctls.path() + "/" + name) << value << "\n";
+  };
+  set("user/max_user_namespaces", 63'000);
+  set("kernel/unprivileged_userns_clone", 1);
+  set("kernel/apparmor_restrict_unprivileged_userns", 0);
+  EXPECT_EQ(namespace_advice(sysctls.path()), "");
+  set("user/max_user_namespaces", 0);
+  EXPECT_EQ(namespace_advice(sysctls.path()), "sudo sysctl -w user.max_user_namespaces=15000");
+  set("kernel/apparmor_restrict_unprivileged_userns", 1);  // Ubuntu 24.04
+  EXPECT_EQ(namespace_advice(sysctls.path()),
+            "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0");
+}
+
+TEST(MachineTest, GitOlderThanMergesNeed) {
+  EXPECT_FALSE(git_merges("git version 2.34.1"));  // Ubuntu 22.04
+  EXPECT_FALSE(git_merges("git version 1.99.0"));
+  EXPECT_TRUE(git_merges("git version 2.38.0"));
+  EXPECT_TRUE(git_merges("git version 2.39.5 (Apple Git-154)"));
+  EXPECT_TRUE(git_merges("git version 3.0.0-rc1"));
+  EXPECT_FALSE(git_merges("hello"));
+}
+
+}  // namespace
+}  // namespace ez::agents

@@ -1,0 +1,253 @@
+#include "sandbox/sandbox_command.h"
+
+#include <dirent.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "sandbox/files.h"
+#include "sandbox/sandbox_image.h"
+#include "sandbox/sandbox_network.h"
+#include "sandbox/tool_chains.h"
+
+namespace ez::agents {
+namespace {
+
+// Of /etc: what compilers, interpreters and TLS need. Nothing that names users, hosts or secrets of this
+// machine.
+constexpr const char* kEtc[] = {"ld.so.cache",     "ld.so.conf",
+                                "ld.so.conf.d",    "alternatives",
+                                "ssl/certs",       "ssl/openssl.cnf",
+                                "ca-certificates", "pki/tls/certs",
+                                "pki/ca-trust",    "localtime",
+                                "mime.types",      "protocols",
+                                "services",        "fonts",
+                                "magic",           "bash.bashrc",
+                                "debian_version",  "os-release",
+                                "maven/m2.conf",   "maven/logging",
+                                "chromium.d",      "chromium/master_preferences"};
+constexpr std::string_view kEtcPrefixes[] = {"java-", "python3", "perl"};
+constexpr const char* kEtcNetwork[] = {"resolv.conf", "hosts", "host.conf", "gai.conf"};
+
+bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
+
+// A read-only file in the sandbox, made of these bytes.
+Status add_memory_file(SandboxCommand& command, const std::string& target, std::string_view bytes,
+                       const char* mode) {
+  EZ_ASSIGN(UniqueFd file, memory_file("sandbox-file", bytes));
+  const int number = kFirstFileFd + static_cast<int>(command.held.size());
+  command.descriptors.emplace_back(file.get(), number);
+  command.held.push_back(std::move(file));
+  command.options.insert(command.options.end(),
+                         {"--perms", mode, "--ro-bind-data", std::to_string(number), target});
+  return {};
+}
+
+// Every folder of the machine enters a sandbox here, so that what is private in it is covered.
+class MachineFolders {
+ public:
+  MachineFolders(const SandboxSpec& spec, const PrivateView& hidden, SandboxCommand& command)
+      : spec_(spec), hidden_(hidden), command_(command) {}
+
+  Status show_system(bool own_network) {
+    EZ_TRY(bind("/usr", "/usr"));
+    for (const char* name : {"/bin", "/sbin", "/lib", "/lib64", "/lib32", "/libx32"}) {
+      std::error_code no_link;
+      const std::string target = std::filesystem::read_symlink(name, no_link);
+      if (no_link) EZ_TRY(bind(name, name));
+      if (!no_link) add({"--symlink", target, name});
+    }
+    std::vector<std::string> names(std::begin(kEtc), std::end(kEtc));
+    if (DIR* etc = ::opendir("/etc")) {
+      while (const dirent* entry = ::readdir(etc)) {
+        for (const std::string_view prefix : kEtcPrefixes) {
+          if (std::string_view(entry->d_name).starts_with(prefix)) names.emplace_back(entry->d_name);
+        }
+      }
+      ::closedir(etc);
+    }
+    for (const std::string name : kEtcNetwork) {
+      if (spec_.limits.network && (!own_network || name != "resolv.conf")) names.push_back(name);
+    }
+    for (const std::string& name : names) EZ_TRY(bind("/etc/" + name, "/etc/" + name));
+    return {};
+  }
+
+  // What lies in a mounted folder (in /tmp, for example) comes after it, everything else before, so that
+  // nothing shown can cover a mount.
+  Status show(const std::vector<std::string>& shown, bool inside_mounts) {
+    for (const std::string& path : shown) {
+      const bool inside = std::ranges::any_of(
+          spec_.mounts, [&](const SandboxMount& mount) { return path.starts_with(mount.target + "/"); });
+      if (inside != inside_mounts) continue;
+      std::error_code failed;
+      const std::filesystem::path real = std::filesystem::canonical(path, failed);
+      if (!real.has_relative_path() || !hidden_.holder_of(real).empty()) continue;
+      EZ_TRY(std::filesystem::is_directory(real, failed) ? bind(real, path)
+                                                         : show_program(path, real, shown));
+    }
+    return {};
+  }
+
+  // In the same two turns, and before show(): what the operator shows may cover it.
+  Status show_tools(const ToolView& tools, const std::vector<std::string>& shown, bool inside_mounts) {
+    const auto is_due = [&](const std::string& path) {
+      if (std::ranges::any_of(shown, [&](const std::string& one) { return is_in_folder(path, one); }))
+        return false;
+      for (const SandboxMount& mount : spec_.mounts) {
+        // An earlier command may have put a link on the way.
+        if (path.starts_with(mount.target + "/"))
+          return inside_mounts && !passes_link(mount.source, path.substr(mount.target.size() + 1));
+      }
+      return !inside_mounts;
+    };
+    for (const std::string& path : tools.shown) {
+      if (is_due(path) && hidden_.holder_of(path).empty()) EZ_TRY(bind(path, path));
+    }
+    for (const auto& [path, target] : tools.links) {
+      if (is_due(path)) add({"--symlink", target, path});
+    }
+    for (const auto& [path, text] : tools.scripts) {
+      if (is_due(path) && command_.held.size() < kMaxShownFiles)
+        EZ_TRY(add_memory_file(command_, path, text, "0555"));
+    }
+    return {};
+  }
+
+ private:
+  void add(std::initializer_list<std::string> words) {
+    command_.options.insert(command_.options.end(), words);
+  }
+
+  // A script finds its libraries from where it really lies, so a link into a shown folder starts it there.
+  Status show_program(const std::string& path, const std::string& real,
+                      const std::vector<std::string>& shown) {
+    const auto is_seen = [&](const std::string& file) {
+      return (spec_.image.folder.empty() && is_in_folder(file, "/usr")) ||
+             std::ranges::any_of(shown,
+                                 [&](const auto& one) { return one != file && is_in_folder(file, one); });
+    };
+    if (is_seen(path)) return is_seen(real) ? Status() : bind(real, real);
+    if (!is_seen(real) || real.find('\'') != std::string::npos || command_.held.size() >= kMaxShownFiles)
+      return bind(real, path);
+    return add_memory_file(command_, path, "#!/bin/sh\nexec '" + real + "' \"$@\"\n", "0555");
+  }
+
+  Status bind(const std::string& source, const std::string& target) {
+    if (!exists(source)) return {};
+    add({"--ro-bind", source, target});
+    for (const PrivateView::Cover& cover : hidden_.covers_in(source)) {
+      const std::string place = std::filesystem::path(target + cover.below).lexically_normal();
+      if (cover.is_folder) {
+        cover_folder(place);
+      } else if (command_.held.size() < kMaxShownFiles) {
+        EZ_TRY(add_memory_file(command_, place, "", "0000"));
+      } else {
+        add({"--ro-bind", "/dev/null", place});
+      }
+    }
+    return {};
+  }
+
+  void cover_folder(const std::string& place) {
+    add({"--tmpfs", place});
+    // The task's own repository may borrow objects from a mirror in the data directory.
+    for (const SandboxMount& mount : spec_.mounts) {
+      if (mount.target.starts_with(place + "/"))
+        add({mount.writable ? "--bind" : "--ro-bind", mount.source, mount.target});
+    }
+    add({"--remount-ro", place});
+  }
+
+  const SandboxSpec& spec_;
+  const PrivateView& hidden_;
+  SandboxCommand& command_;
+};
+
+std::string machine_file(const char* path) {
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
+}  // namespace
+
+std::string SandboxCommand::packed() const {
+  std::string bytes;
+  for (const std::string& option : options) {
+    bytes += option;
+    bytes.push_back('\0');
+  }
+  return bytes;
+}
+
+Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::Options& options,
+                                       const PrivateView& hidden, bool own_network) {
+  SandboxCommand command;
+  std::vector<std::string>& out = command.options;
+  const auto add = [&out](std::initializer_list<std::string> words) { out.insert(out.end(), words); };
+  add({"--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--unshare-cgroup-try"});
+  if ((!spec.limits.network && !spec.place_network) || own_network) add({"--unshare-net"});
+  const std::string user = spec.as_root ? "0" : "1000";
+  add({"--uid", user, "--gid", user, "--hostname", "ez", "--die-with-parent", "--new-session", "--cap-drop",
+       "ALL"});
+  add({"--seccomp", std::to_string(kSeccompFd), "--json-status-fd", std::to_string(kStatusFd), "--block-fd",
+       std::to_string(kBlockFd)});
+
+  const bool has_image = !spec.image.folder.empty();
+  MachineFolders machine(spec, hidden, command);
+  EZ_TRY(has_image ? mount_image(spec, options.read_only, out) : machine.show_system(own_network));
+  if (spec.tools) EZ_TRY(machine.show_tools(*spec.tools, options.read_only, false));
+  EZ_TRY(machine.show(options.read_only, false));
+
+  add({"--proc", "/proc", "--dev", "/dev"});
+  // Shared memory files are memory: a small part of the limit.
+  const std::int64_t shm_mb =
+      std::max<std::int64_t>(1, std::min<std::int64_t>(64, spec.limits.memory_mb / 4));
+  add({"--perms", "1777", "--size", std::to_string(shm_mb * 1024 * 1024), "--tmpfs", "/dev/shm"});
+  if (!has_image) add({"--symlink", "/tmp", "/var/tmp", "--dir", "/run"});
+
+  for (const SandboxMount& mount : spec.mounts) {
+    if (mount.source.empty() || mount.source[0] != '/' || mount.target.empty() || mount.target[0] != '/') {
+      return Error(Code::InvalidArgument,
+                   "a mount needs absolute paths, got " + mount.source + " at " + mount.target);
+    }
+    add({mount.writable ? "--bind" : "--ro-bind", mount.source, mount.target});
+  }
+  if (spec.tools) EZ_TRY(machine.show_tools(*spec.tools, options.read_only, true));
+  EZ_TRY(machine.show(options.read_only, true));
+  for (const auto& [target, link] : spec.links) add({"--symlink", target, link});
+
+  std::vector<std::pair<std::string, std::string>> files = spec.files;
+  files.emplace_back("/etc/passwd",
+                     "root:x:0:0:root:/home/ez:/usr/sbin/nologin\nez:x:1000:1000:ez:/home/ez:/bin/sh\n"
+                     "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n");
+  files.emplace_back("/etc/group", "root:x:0:\nez:x:1000:\nnogroup:x:65534:\n");
+  files.emplace_back("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
+  if (!spec.limits.network) files.emplace_back("/etc/hosts", "127.0.0.1 localhost ez\n::1 localhost ez\n");
+  if (has_image && spec.limits.network) files.emplace_back("/etc/hosts", machine_file("/etc/hosts"));
+  if (own_network) {
+    files.emplace_back("/etc/resolv.conf", SandboxNetwork::resolver_file(machine_file("/etc/resolv.conf")));
+  } else if (has_image) {  // always covered, so that no command can put a link there
+    files.emplace_back("/etc/resolv.conf", spec.limits.network ? machine_file("/etc/resolv.conf") : "");
+  }
+  if (files.size() > kMaxFiles) return Error(Code::InvalidArgument, "too many files for one sandbox");
+  for (const auto& [target, bytes] : files)
+    EZ_TRY(add_memory_file(command, target, bytes, target.starts_with(kSecretFiles) ? "0400" : "0444"));
+
+  add({"--clearenv"});
+  for (const auto& [name, value] : spec.environment) add({"--setenv", name, value});
+  // A worker that runs as root maps the sandbox's user to root: without capabilities, but root owns the
+  // switches of the kernel in /proc/sys (core_pattern!). A read-only /proc closes that door for good.
+  add({"--remount-ro", "/proc", "--remount-ro", "/dev", "--remount-ro", "/", "--chdir", spec.directory});
+  for (const std::string& word : out) {
+    if (word.find('\0') != std::string::npos)
+      return Error(Code::InvalidArgument, "a zero byte in the sandbox's options");
+  }
+  return command;
+}
+
+}  // namespace ez::agents

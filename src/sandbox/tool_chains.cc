@@ -1,0 +1,292 @@
+#include "sandbox/tool_chains.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "sandbox/files.h"
+#include "sandbox/process.h"
+#include "sandbox/tool_files.h"
+#include "sandbox/tool_versions.h"
+
+namespace ez::agents {
+namespace {
+
+using ChainPath = std::filesystem::path;
+
+constexpr std::chrono::seconds kToolViewLife{5};
+constexpr std::size_t kMaxToolViews = 32;
+constexpr std::size_t kMaxVersionFileBytes = 64 * 1024;
+constexpr std::size_t kMaxPythonsOfUv = 6;
+constexpr std::size_t kMaxPackagedTools = 40;  // of pipx and `uv tool`
+
+constexpr std::string_view kKnownPrograms =
+    "python3 python pip3 pip uv uvx poetry pipx pdm hatch pipenv tox nox pytest ruff mypy black "
+    "node npm npx corepack pnpm pnpx yarn bun bunx deno "
+    "go gofmt golangci-lint staticcheck gotestsum "
+    "rustc cargo rustdoc rustfmt cargo-fmt cargo-clippy cargo-nextest cargo-insta "
+    "java javac mvn gradle kotlinc sbt ruby bundle rake dotnet zig cmake ctest ninja meson just";
+
+bool is_system_folder(const ChainPath& folder) {
+  return folder == "/usr/bin" || folder == "/bin" || folder == "/usr/local/bin";
+}
+
+bool is_in_virtual_environment(const ChainPath& folder) {
+  return !real_path_of(folder.parent_path() / "pyvenv.cfg").empty();
+}
+
+// A wrapper that looks into the home folder would find that of the task.
+bool needs_home(const ChainPath& program) {
+  if (!interpreter_of_script(program).ends_with("sh")) return false;
+  return std::ranges::any_of(words_between(head_of_file(program), "\n"), [](const std::string& line) {
+    const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
+    return has("exec ") && (has("$HOME") || has("${HOME") || has(" ~/"));
+  });
+}
+
+ChainPath first_program(const std::vector<ChainPath>& folders, const std::string& name) {
+  for (const ChainPath& folder : folders) {
+    ChainPath file = folder / name;
+    if (!is_program_file(file)) continue;
+    if (folder == "/snap/bin") file = "/snap/" + name + "/current/bin/" + name;
+    // An active virtual environment gives its interpreter; packages are those that the project declares.
+    if ((name.starts_with("python") || name == "pip" || name == "pip3") &&
+        is_in_virtual_environment(folder)) {
+      file = real_path_of(file);
+      if (is_in_virtual_environment(file.parent_path())) continue;
+    }
+    if (is_program_file(file) && !is_manager_proxy(file) && (is_system_folder(folder) || !needs_home(file)))
+      return file;
+  }
+  return {};
+}
+
+std::vector<ChainPath> folders_to_search(bool use_path) {
+  std::vector<ChainPath> folders = use_path ? folders_of_path() : std::vector<ChainPath>();
+  for (const std::string& folder : words_between(kSystemPath, ":")) folders.emplace_back(folder);
+  return folders;
+}
+
+// Makes `name` in kLaunchers. Shell scripts look for their files beside $0, so no link will do for them.
+std::string add_launcher(const std::string& name, const ChainPath& program, const std::string& prelude,
+                         const ChainPath& interpreter, ToolView& view) {
+  const ChainPath real = real_path_of(program);
+  std::string path = std::string(kLaunchers) + "/" + name;
+  if (prelude.empty() && interpreter.empty() && !interpreter_of_script(real).ends_with("sh")) {
+    view.links[path] = real;
+  } else {
+    view.scripts[path] = "#!/bin/sh\n" + prelude + "exec " +
+                         (interpreter.empty() ? "" : quoted_for_launcher(interpreter) + " ") +
+                         quoted_for_launcher(real) + " \"$@\"\n";
+  }
+  return path;
+}
+
+class ToolSearch {
+ public:
+  ToolSearch(bool use_path, const std::string& shown_path)
+      : use_path_(use_path), shown_path_(shown_path), folders_(folders_to_search(use_path)) {}
+
+  ToolView run(const std::vector<VersionWish>& wishes) {
+    if (use_path_) choose_programs({});
+    for (const VersionWish& wish : wishes) follow(wish);
+    if (!use_path_) return std::move(view_);
+    if (!asked_.empty()) choose_programs(asked_);
+    for (const auto& [name, program] : view_.programs) show_tool_files(program, view_);
+    make_path();
+    set_java_home();
+    for (const auto& [name, program] : view_.programs) make_reachable(name, program);
+    const auto is_launcher = [](const auto& link) { return link.first.starts_with(kLaunchers); };
+    if (!view_.scripts.empty() || std::ranges::any_of(view_.links, is_launcher))
+      view_.path = std::string(kLaunchers) + ":" + view_.path;
+    return std::move(view_);
+  }
+
+ private:
+  [[nodiscard]] bool is_replaced(const ChainPath& folder) const {
+    return std::ranges::count(replaced_, folder) > 0;
+  }
+
+  [[nodiscard]] std::vector<std::string> names_to_find() const {
+    std::vector<std::string> names = words_between(kKnownPrograms, " ");
+    const std::size_t most = names.size() + kMaxPackagedTools;
+    for (const ChainPath& folder : folders_) {
+      if (folder == "/usr/bin" || folder == "/bin" || folder.filename() == "sbin") continue;
+      for (const ChainPath& entry : entries_of_folder(folder)) {
+        std::error_code no_link;
+        const std::string target = std::filesystem::read_symlink(entry, no_link);
+        const auto has = [&](const char* part) { return target.find(part) != std::string::npos; };
+        if (names.size() < most && (has("/pipx/venvs/") || has("/uv/tools/")))
+          names.push_back(entry.filename());
+      }
+    }
+    return names;
+  }
+
+  void choose_programs(const std::map<std::string, std::string>& fixed) {
+    view_.programs = fixed;
+    for (const std::string& name : names_to_find()) {
+      const ChainPath found = first_program(folders_, name);
+      // These would work with the Python that was replaced.
+      const bool is_bound = name == "pip" || name == "pip3" || name == "pytest";
+      if (found.empty() || (is_bound && is_replaced(found.parent_path()))) continue;
+      const std::string shown = find_program(name, shown_path_);
+      if (shown.empty() || real_path_of(shown) == real_path_of(found)) view_.programs.emplace(name, found);
+    }
+  }
+
+  void follow(const VersionWish& wish) {
+    const auto chosen = view_.programs.find(wish.program);
+    const ChainPath usual = chosen != view_.programs.end()
+                                ? chosen->second
+                                : find_program(wish.program, std::string(kSystemPath) + ":" + shown_path_);
+    VersionChoice choice = choose_version(wish, usual);
+    if (!use_path_ && choice.program != usual) choice = {usual, false};
+    const std::string asks = wish.file + " asks for " + wish.program + " " + wish.version;
+    if (choice.program.empty()) return view_.unmet.push_back(asks + ", and no version of it is installed");
+    const std::string version = version_of_program(choice.program);
+    const std::string used = (version.empty() ? "" : version + " at ") + choice.program.string() + " is used";
+    if (choice.fits) view_.honoured.push_back(asks + ": " + used);
+    if (!choice.fits)
+      view_.unmet.push_back(asks + (version.empty() ? "; " : ", which is not installed; ") + used);
+    if (real_path_of(choice.program) == real_path_of(usual)) return;
+    if (!managed_folder_of(real_path_of(usual.parent_path())).empty())
+      replaced_.push_back(usual.parent_path());
+    if (choice.program.filename() != "python") asked_[wish.program] = choice.program;  // not Python 2
+    if (wish.program == "python3") asked_["python"] = choice.program;
+    const ChainPath top = managed_folder_of(real_path_of(choice.program));
+    if (!top.empty()) folders_.insert(folders_.begin(), choice.program.parent_path());
+  }
+
+  // The folders of whole installations, on the side of the system's on which the person has them.
+  void make_path() {
+    std::vector<std::string> before;
+    std::vector<std::string> after;
+    bool past_system = false;
+    const auto add = [&](const ChainPath& folder) {
+      const std::string real = real_path_of(folder);
+      if (view_holds(view_, real) && !is_system_folder(real) && !is_in_virtual_environment(real) &&
+          real.find(':') == std::string::npos &&
+          std::ranges::count(before, real) + std::ranges::count(after, real) == 0)
+        (past_system ? after : before).push_back(real);
+    };
+    for (const ChainPath& folder : folders_) {
+      past_system = past_system || folder == "/usr/bin" || folder == "/bin";
+      const auto is_in_it = [&](const auto& one) { return ChainPath(one.second).parent_path() == folder; };
+      if (!is_replaced(folder) && std::ranges::any_of(view_.programs, is_in_it)) add(folder);
+    }
+    std::vector<ChainPath> pythons =
+        view_.programs.contains("uv") ? pythons_of_uv() : std::vector<ChainPath>();
+    pythons.resize(std::min(pythons.size(), kMaxPythonsOfUv));
+    for (const ChainPath& python : pythons) {
+      show_tool_files(python, view_);
+      add(python.parent_path());
+    }
+    view_.path.clear();
+    for (const std::string& folder : before) view_.path += folder + ":";
+    view_.path += kSystemPath;
+    for (const std::string& folder : after) view_.path += ":" + folder;
+  }
+
+  // Maven and Gradle prefer it to PATH.
+  void set_java_home() {
+    const ChainPath java =
+        real_path_of(asked_.contains("java") ? asked_["java"] : own_variable("JAVA_HOME") + "/bin/java");
+    if (java.empty() || (!asked_.contains("java") && own_variable("JAVA_HOME").empty())) return;
+    show_tool_files(java, view_);
+    view_.variables.emplace_back("JAVA_HOME", java.parent_path().parent_path());
+    view_.stamp += java.string() + "\n";
+  }
+
+  void make_reachable(const std::string& name, const ChainPath& program) {
+    const ChainPath real = real_path_of(program);
+    const ChainPath by_path = find_program(name, view_.path);
+    const std::string prelude = prelude_of_tool(program, view_);
+    const bool of_system = is_system_folder(program.parent_path());
+    const bool is_found = real_path_of(by_path) == real ||
+                          (of_system && !asked_.contains(name) && is_system_folder(by_path.parent_path()) &&
+                           !is_manager_proxy(by_path));
+    if (!is_found || !prelude.empty()) add_launcher(name, program, prelude, {}, view_);
+    struct stat info {};
+    if ((!is_found || !real.string().starts_with("/usr/") || !of_system) &&
+        ::stat(real.c_str(), &info) == 0) {
+      view_.stamp += name + " " + real.string() + " " + std::to_string(info.st_size) + " " +
+                     std::to_string(info.st_mtime) + "\n";
+    }
+  }
+
+  const bool use_path_;
+  const std::string& shown_path_;
+  std::vector<ChainPath> folders_;
+  std::map<std::string, std::string> asked_;  // the programs that version files have changed
+  std::vector<ChainPath> replaced_;           // the folders that those came from before
+  ToolView view_;
+};
+
+}  // namespace
+
+ToolChains::ToolChains(bool use_path, std::string shown_path)
+    : use_path_(use_path && own_variable("EZ_TOOLS") != "system"), shown_path_(std::move(shown_path)) {}
+
+std::shared_ptr<const ToolView> ToolChains::view(const TreeReader& tree) const {
+  const std::vector<VersionWish> wishes = version_wishes(tree);
+  std::string key;
+  for (const VersionWish& wish : wishes) key += wish.file + " " + wish.program + " " + wish.version + "\n";
+  const std::lock_guard lock(mutex_);
+  if (const auto now = std::chrono::steady_clock::now();
+      now >= views_until_ || views_.size() >= kMaxToolViews) {
+    views_.clear();
+    views_until_ = now + kToolViewLife;
+  }
+  std::shared_ptr<const ToolView>& known = views_[key];
+  if (!known) known = std::make_shared<const ToolView>(ToolSearch(use_path_, shown_path_).run(wishes));
+  return known;
+}
+
+std::string ToolChains::add_program(const std::string& name, ToolView& view) const {
+  if (!use_path_ || name.find('/') != std::string::npos) return "";
+  const std::vector<ChainPath> folders = folders_to_search(true);
+  const ChainPath program = first_program(folders, name);
+  if (program.empty()) return "";
+  show_tool_files(program, view);
+  // The node that the person starts it with, whichever the tree asks for.
+  ChainPath node;
+  if (interpreter_of_script(program) == "node") node = real_path_of(first_program(folders, "node"));
+  if (!node.empty()) show_tool_files(node, view);
+  const std::string prelude = prelude_of_tool(program, view);
+  if (node.empty() && prelude.empty() && is_system_folder(program.parent_path())) return program;
+  return add_launcher("of-agent/" + name, program, prelude, node, view);  // which is not on PATH
+}
+
+std::string ToolChains::find(const std::string& name, const TreeReader& tree) const {
+  const std::shared_ptr<const ToolView> tools = view(tree);
+  const auto known = tools->programs.find(name);
+  return known != tools->programs.end() ? known->second
+                                        : first_program(folders_to_search(use_path_), name).string();
+}
+
+std::string ToolChains::describe(const std::string& name, const TreeReader& tree) const {
+  const std::string file = find(name, tree);
+  if (file.empty()) return "";
+  const std::string version = version_of_program(name == "cargo" ? find("rustc", tree) : file);
+  return name + (version.empty() ? "" : " " + version) + " (" + file + ")";
+}
+
+TreeReader folder_reader(std::string folder) {
+  return [top = std::move(folder)](const std::string& name) -> std::optional<std::string> {
+    std::error_code failed;
+    if (!std::filesystem::is_regular_file(top + "/" + name, failed)) return std::nullopt;
+    auto text = read_file(top + "/" + name, kMaxVersionFileBytes);
+    return text.ok() ? std::optional(std::move(*text)) : std::nullopt;
+  };
+}
+
+Status check_tools_setting() {
+  const std::string value = own_variable("EZ_TOOLS");
+  if (value.empty() || value == "path" || value == "system") return {};
+  return Error(
+      Code::InvalidArgument, "EZ_TOOLS is neither `path` nor `system`",
+      "With `path`, tasks get the tool chains on PATH; with `system`, only those in /usr and of --show.");
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,52 @@
+// The versions of tools that a tree asks for, and those that version managers have installed. It reads the
+// managers' folders and settings, and never runs them. Thread-safe.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sandbox/tool_chains.h"
+
+namespace ez::agents {
+
+struct VersionWish {
+  std::string program;  // that stands for the tool: "node", "python3", "rustc"
+  std::string version;  // as the file has it: "22", "3.12.1", "nightly"
+  std::string file;
+};
+
+// The names of the files that version_wishes() reads.
+[[nodiscard]] const std::vector<std::string>& version_file_names();
+// At most one for each tool.
+[[nodiscard]] std::vector<VersionWish> version_wishes(const TreeReader& tree);
+
+// The folders of PATH, where those of shims and proxies are replaced by the folders of the versions that the
+// managers use outside of any project.
+[[nodiscard]] std::vector<std::filesystem::path> folders_of_path();
+// Whether that file only asks a manager, which cannot work in a sandbox.
+[[nodiscard]] bool is_manager_proxy(const std::filesystem::path& program);
+// The folder of one version, in which a manager has put that file; empty: no manager has.
+[[nodiscard]] std::filesystem::path managed_folder_of(const std::filesystem::path& file);
+// The interpreters that uv has installed, the newest first.
+[[nodiscard]] std::vector<std::filesystem::path> pythons_of_uv();
+
+struct VersionChoice {
+  std::filesystem::path program;  // empty: the tool is not installed at all
+  bool fits = false;              // false: it is the nearest version, or else `usual`
+};
+// `usual`: the program that is used when nothing is asked for; may be empty.
+[[nodiscard]] VersionChoice choose_version(const VersionWish& wish, const std::filesystem::path& usual);
+// "22.3.0", of a compiler or interpreter, which is run once to tell. Empty: unknown, or another program.
+[[nodiscard]] std::string version_of_program(const std::filesystem::path& program);
+
+// Small helpers of the files tool_*.cc. None of them fails: what is absent is empty.
+[[nodiscard]] std::string own_variable(const char* name);
+[[nodiscard]] std::filesystem::path real_path_of(const std::filesystem::path& path);
+[[nodiscard]] bool is_program_file(const std::filesystem::path& path);
+[[nodiscard]] std::string head_of_file(const std::filesystem::path& path);
+[[nodiscard]] std::vector<std::filesystem::path> entries_of_folder(const std::filesystem::path& folder);
+[[nodiscard]] std::vector<std::string> words_between(std::string_view text, std::string_view separators);
+
+}  // namespace ez::agents

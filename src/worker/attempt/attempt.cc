@@ -1,0 +1,170 @@
+#include "worker/attempt/attempt.h"
+
+#include "orchestration/file/shell_place.h"
+#include "worker/attempt/colleagues.h"
+#include "worker/steps/artifacts.h"
+#include "worker/steps/check.h"
+#include "worker/steps/commit.h"
+#include "worker/steps/findings.h"
+#include "worker/steps/knowledge.h"
+#include "worker/steps/output.h"
+#include "worker/steps/overlap_watch.h"
+#include "worker/steps/work.h"
+#include "workplace/steps/inputs.h"
+#include "workplace/steps/workspace.h"
+
+namespace ez::agents {
+namespace {
+
+// Hands each step's response to the steps after it, and to the result.
+class Attempt {
+ public:
+  Attempt(const AttemptRequest& request, Runner& runner)
+      : request_(request), job_(request.job), runner_(runner) {}
+
+  protocol::TaskResult run() {
+    using Step = Status (Attempt::*)();
+    // The first of these that fails decides the outcome.
+    constexpr Step kSteps[] = {&Attempt::workspace, &Attempt::prepare, &Attempt::work,
+                               &Attempt::output,    &Attempt::check,   &Attempt::artifacts};
+    Status status;
+    for (const Step step : kSteps) {
+      if (status.ok()) status = (this->*step)();
+    }
+    conclude(job_, status, result_);
+    // These follow however it went, once there is a workspace.
+    if (place_) {
+      finish_work();
+      commit();
+      check_->report(result_);
+      if (!job_.item.prompt.empty()) free_session_name(result_.artifacts);
+    }
+    if (result_.outcome == protocol::Outcome::kFailed) findings();
+    return std::move(result_);
+  }
+
+ private:
+  Status workspace() {
+    EZ_TRY(check_variables(job_.item));
+    WorkspaceRequest tree = workspace_of(job_.item, request_.looks_at);
+    EnvironmentResponse environment;
+    const Status provided = provide_environment(job_, {tree}, environment);
+    auto created = provided.ok() ? create_workspace(job_, tree, environment) : provided.error();
+    if (!created.ok()) {
+      // Another attempt would find the repository as it is: a person has to fix it.
+      const Code code = created.error().code();
+      result_.final = code == Code::RepositoryInvalid || code == Code::RequestInvalid;
+      return created.error();
+    }
+    workspace_.emplace(std::move(*created));
+    result_.base = workspace_->start();
+    place_.emplace(job_, *workspace_, options_for(environment));
+    work_.emplace(runner_, request_.work_in(*place_));
+    check_.emplace(CheckRequest{*place_, std::bind_front(checks::ask_colleague, std::cref(request_)),
+                                std::bind_front(&Attempt::fix, this)});
+    return check_->begin();
+  }
+
+  Status prepare() {
+    const Workplace::Prepared prepared = place_->prepare();
+    work_->response.exit_code = prepared.exit_code;
+    if (prepared.remark) result_.remarks.push_back(*prepared.remark);
+    return prepared.status;
+  }
+
+  Status work() {
+    const OverlapWatch watch(*place_, request_.calls());
+    return work_->run();
+  }
+
+  Status output() { return take_output({*place_, work_->response.output}, output_); }
+
+  Status check() { return check_->run(work_->response.exit_code); }
+
+  Result<bool> fix(const Error& failure, const std::string& text) {
+    EZ_ASSIGN(const bool again, work_->fix(failure, text));
+    if (again && work_->response.output) EZ_TRY(output());
+    return again;
+  }
+
+  Status artifacts() {
+    EZ_TRY(take_task_artifacts(*place_, artifacts_));
+    if (const auto open = orchestration::find_open_document(job_.item.run_command)) {
+      artifacts_.remarks.push_back(
+          {"script_cut",
+           "the end of its script did not run: the shell took it for the text of a here-document, "
+           "because no line is just " +
+               open->end,
+           {}});
+    }
+    return {};
+  }
+
+  void finish_work() {
+    work_->finish();
+    RunnerResponse& done = work_->response;
+    add_other_artifacts({*place_, std::move(done.artifacts), !request_.looks_at.empty()}, artifacts_);
+    result_.output = std::move(output_.output);
+    result_.output_blob = std::move(output_.blob);
+    result_.artifacts = std::move(artifacts_.artifacts);
+    result_.exit_code = done.exit_code;
+    result_.cost_microusd = done.cost_microusd;
+    result_.heard = done.heard;
+    result_.final = done.final;
+    add_remarks(done.remarks);
+    add_remarks(artifacts_.remarks);
+  }
+
+  void commit() {
+    const std::optional<Value>& said = work_->response.output;
+    const CommitResponse made = commit_work(
+        job_, {std::move(*workspace_), result_.outcome == protocol::Outcome::kSucceeded, place_->over_disk(),
+               check_->protects(), std::string(said ? said->string_or("summary", "") : "")});
+    if (!made.status.ok()) conclude(job_, made.status, result_);
+    result_.final = result_.final || made.final;
+    result_.branch = made.branch;
+    result_.commit = made.commit;
+    result_.changed_files = made.changed_files;
+    add_remarks(made.remarks);
+  }
+
+  void findings() {
+    if (work_ && work_->response.put_off_until_ms > 0) {
+      result_.not_before_ms = work_->response.put_off_until_ms;
+      result_.agent_rests = true;
+    }
+    const std::string_view printed = check_ ? check_->findings() : std::string_view();
+    result_.findings = findings_of({job_.item.attempt, result_, result_.agent_rests, printed});
+  }
+
+  void add_remarks(const std::vector<protocol::Remark>& remarks) {
+    result_.remarks.insert(result_.remarks.end(), remarks.begin(), remarks.end());
+  }
+
+  const AttemptRequest& request_;
+  const Job& job_;
+  Runner& runner_;
+  protocol::TaskResult result_ = unfinished_result(job_);
+  std::optional<Workspace> workspace_;  // these four come together
+  std::optional<Workplace> place_;
+  std::optional<WorkStep> work_;
+  std::optional<CheckStep> check_;
+  OutputResponse output_;
+  ArtifactsResponse artifacts_;
+};
+
+}  // namespace
+
+RunnerRequest AttemptRequest::work_in(Workplace& place) const {
+  RunnerRequest request{place};
+  if (knowledge != nullptr && job.uses_knowledge())
+    request.add_tools = std::bind_front(&AttemptKnowledge::add_tools, knowledge);
+  if (server != nullptr) request.conversations = &server->conversations;
+  return request;
+}
+
+protocol::TaskResult run_attempt(const AttemptRequest& request, Runner& runner) {
+  return Attempt(request, runner).run();
+}
+
+}  // namespace ez::agents

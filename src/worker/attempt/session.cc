@@ -1,0 +1,246 @@
+#include "worker/attempt/session.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "base/sha256.h"
+#include "orchestration/file/check_rules.h"
+#include "protocol/session.h"
+#include "runners/conversation/conversation.h"
+#include "runners/conversation/earlier_work.h"
+#include "runners/conversation/session_files.h"
+#include "runners/conversation/session_store.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::string_view kChangesAreThere =
+    "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+
+// What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
+// anew.
+std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
+  if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
+  const auto among = [&](std::initializer_list<std::string_view> codes) {
+    return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
+  };
+  if (!result.question.text.empty() ||
+      among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "BUDGET_EXCEEDED", "MODEL_UNAVAILABLE",
+             "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
+    return "interrupted";
+  return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
+                "AGENT_FAILED"})
+             ? "failed"
+             : "spoiled";
+}
+
+// Another one after each start of the machine.
+std::string boot_of_machine() {
+  const auto id = read_file("/proc/sys/kernel/random/boot_id", 100);
+  return id.ok() ? *id : "";
+}
+
+class SessionRunner final : public Runner {
+ public:
+  // `store`: null where the session must not outlive this process.
+  SessionRunner(const Job& job, SessionStore* store, Runner& inner)
+      : job_(job), item_(job.item), store_(store), inner_(inner) {}
+
+  Status work(const RunnerRequest& request, RunnerResponse& response) override {
+    request_.emplace(request);
+    const std::optional<KeptSession> kept = find_kept();
+    const Value* accepted = item_.conversation.find("last_work");  // and not merged
+    const std::string words = kept && goes_on(kept->state) ? restore(*kept)
+                              : kept                       ? changes_of(kept->state)
+                                     : changes_of(accepted == nullptr ? Value() : *accepted);
+    request_->conversation = &talk_.emplace(request, response, Inbox::Role::kOwner);
+    if (kept && talk_->has_session()) brief_session(kept->state);
+    if (!words.empty()) talk_->brief(words);
+    // It reads its prompt anew, and would do again what is done.
+    if (has_untold_changes_ && !talk_->has_session()) talk_->brief(std::string(kChangesAreThere));
+    state_ = Value::Map{{"agent", agent()},
+                        {"attempt", static_cast<std::int64_t>(item_.attempt)},
+                        {"prompt", sha256_hex(item_.prompt)},
+                        {"base", place().workspace().start()},
+                        {"end", "interrupted"}};
+    if (store_ != nullptr)
+      note_failure(store_->make_durable(item_.fence, place().workspace().root(), talk_->transcript()));
+    save_in_workspace(nullptr);
+    EZ_TRY(talk_->wait_for_server());
+    return inner_.work(*request_, response);
+  }
+
+  Result<bool> fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
+                   const std::string& text) override {
+    return inner_.fix(*request_, response, failure, text);
+  }
+
+  void finish(const RunnerRequest& request, RunnerResponse& response) override {
+    inner_.finish(request_ ? *request_ : request, response);
+    if (!talk_) return;
+    files_ = pack_session_files(place().ez_dir(),
+                                [this](std::string text) { return talk_->without_secrets(std::move(text)); });
+    save_in_workspace(&files_);
+  }
+
+  void report(protocol::TaskResult& result) {
+    if (!talk_) return;
+    if (result.error_code == "AGENT_ASKED") result.question = talk_->question();
+    state_.set("commit", result.commit);
+    state_.set("session", talk_->has_session());
+    state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
+    if (store_ != nullptr) note_failure(store_->save(item_.fence, state_));
+    if (result.outcome == protocol::Outcome::kFailed || result.outcome == protocol::Outcome::kCancelled)
+      note_failure(upload(result));
+  }
+
+ private:
+  [[nodiscard]] Workplace& place() const { return request_->place; }  // until finish()
+  [[nodiscard]] std::string agent() const { return item_.agent_type + "/" + item_.agent_model; }
+  [[nodiscard]] bool is_this_attempt(const Value& state) const {
+    return state.int_or("attempt", 0) == static_cast<std::int64_t>(item_.attempt);
+  }
+
+  void note_failure(const Status& status) {
+    if (!status.ok()) job_.log.note("the session could not be kept: " + status.error().to_string());
+  }
+
+  void save_in_workspace(const std::string* files) {
+    if (store_ == nullptr) return;
+    Value state = state_;
+    state.set("repository", item_.workspace.repository);
+    state.set("branch", place().workspace().branch());
+    state.set("boot", boot_of_machine());
+    if (files == nullptr) state.set("root", place().workspace().root());
+    note_failure(store_->save(item_.fence, state, files));
+  }
+
+  Status upload(protocol::TaskResult& result) {
+    const TemporaryFolder folder("session");
+    if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+    const std::string path = folder.path() + "/packed";
+    EZ_TRY(write_file(path, to_json(state_) + "\n" + files_, 0600));
+    EZ_ASSIGN(protocol::ArtifactRef stored, job_.artifacts.store(path));
+    stored.name = protocol::kSessionArtifact;
+    result.artifacts.push_back(std::move(stored));
+    return {};
+  }
+
+  Result<KeptSession> download(const std::string& sha256) {
+    const std::string path = place().ez_dir() + "/" + std::string(protocol::kSessionArtifact);
+    EZ_TRY(job_.artifacts.fetch(sha256, path));
+    EZ_ASSIGN(std::string text, read_file(path, kMaxSessionBytes));
+    ::unlink(path.c_str());
+    const std::size_t end = text.find('\n');
+    EZ_ASSIGN(Value state, parse_json(std::string_view(text).substr(0, end)));
+    text.erase(0, end + 1);
+    return KeptSession{std::move(state), std::move(text)};
+  }
+
+  // The newer of what this worker has and what the server has.
+  std::optional<KeptSession> find_kept() {
+    const std::string_view error = item_.conversation.string_or("last_error", "");
+    std::optional<KeptSession> here;
+    if (store_ != nullptr) here = store_->find(item_, error == "LEASE_EXPIRED" || error == "TASK_TIMEOUT");
+    const std::string sha256(item_.conversation.string_or("session", ""));
+    if (sha256.empty() || (here && is_this_attempt(here->state))) return here;
+    auto there = download(sha256);
+    if (!there.ok()) job_.log.note("the last session cannot be had: " + there.error().to_string());
+    if (!there.ok() || (here && here->state.int_or("attempt", 0) > there->state.int_or("attempt", 0)))
+      return here;
+    return std::move(*there);
+  }
+
+  [[nodiscard]] bool goes_on(const Value& state) const {
+    const std::string_view end = state.string_or("end", "");
+    if (is_this_attempt(state) || end == "interrupted") return true;
+    return end == "failed" && state.bool_or("session", false) && state.string_or("agent", "") == agent() &&
+           orchestration::conversation_rules_of(item_.conversation).resume;
+  }
+
+  [[nodiscard]] std::string changes_of(const Value& work) const {
+    return item_.conversation.bool_or("recorded", false) ? "" : diff_of_work(place().workspace(), work);
+  }
+
+  // Of the built-in agent, whose next request is that one again.
+  [[nodiscard]] bool died_while_asking() const {
+    bool asking = false;
+    read_transcript(place().ez_dir() + "/" + std::string(kTranscriptName),
+                    [&](std::string_view type, const Value&) { asking = type == "request"; });
+    return asking;
+  }
+
+  // What the agent has to know of it; empty: all is as it was.
+  std::string restore(const KeptSession& kept) {
+    const Workspace& workspace = place().workspace();
+    job_.log.note("goes on where attempt " + std::to_string(kept.state.int_or("attempt", 0)) + " was");
+    std::string words;
+    const auto missing =
+        unpack_session_files(kept.files, place().ez_dir(), kept.state.string_or("agent", "") == agent());
+    if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
+    if (missing.ok() && !missing->empty()) words = "These files are lost:" + *missing + ". ";
+    const Status laid = restore_work(workspace, kept.state);
+    if (!laid.ok()) job_.log.note("its changes do not fit any more: " + laid.error().message());
+    if (!laid.ok() || !kept.state.string_or("branch", "").empty())
+      return words + "The workspace was set back; make the changes again. " +
+             diff_of_work(workspace, kept.state);
+    if (kept.state.string_or("base", "") != workspace.start())
+      words += "Work of other tasks was merged meanwhile. ";
+    // The transcript is synced and the workspace is not, so it may tell of changes that are gone.
+    if (const std::string boot = boot_of_machine(); kept.state.string_or("boot", boot) != boot) {
+      words +=
+          "The machine was restarted: files that were written shortly before may be missing, empty or old. "
+          "Check them (git status, git diff). ";
+    }
+    const bool writes = workspace.request().mode == WorkspaceMode::kWrite;
+    // Another word would make it another request, whose answer the gateway does not have.
+    if (is_this_attempt(kept.state) || (writes && died_while_asking())) {
+      has_untold_changes_ = writes && !kept.state.string_or("commit", "").empty();
+      return words;
+    }
+    return words + std::string(writes ? kChangesAreThere : "What was written in /workspace is gone.");
+  }
+
+  // What a new agent would find in its prompt.
+  void brief_session(const Value& state) {
+    if (is_this_attempt(state)) return;
+    if (state.string_or("end", "") == "failed" && !item_.findings.empty())
+      talk_->brief(item_.findings + "\n\nThis is your next attempt: go on, and mend that.");
+    if (state.string_or("prompt", "") != sha256_hex(item_.prompt))
+      talk_->brief("The task now reads:\n\n" + item_.prompt);
+  }
+
+  const Job& job_;
+  const protocol::WorkItem& item_;
+  SessionStore* const store_;
+  Runner& inner_;
+  std::optional<RunnerRequest> request_;  // with the conversation
+  std::optional<Conversation> talk_;
+  Value state_;
+  std::string files_;
+  bool has_untold_changes_ = false;
+};
+
+}  // namespace
+
+// Secrets are cut out of work by the worker that knows them, so nothing is kept of one that dies.
+bool outlives_worker(const SealedInputs& sealed_inputs, const protocol::WorkItem& item) {
+  if (item.kind != protocol::WorkKind::kExecute || item.agent_type == "exec" || !item.secrets.empty())
+    return false;
+  const orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  return !rules.write && rules.race.empty() && rules.candidates.empty() && !sealed_inputs.are_in(item);
+}
+
+protocol::TaskResult execute_in_session(const AttemptRequest& attempt, Runner& runner) {
+  const Job& job = attempt.job;
+  if (attempt.server == nullptr || job.item.agent_type == "exec") return run_attempt(attempt, runner);
+  SessionRunner session(job, job.secrets.any() ? nullptr : &attempt.server->sessions, runner);
+  protocol::TaskResult result = run_attempt(attempt, session);
+  session.report(result);
+  return result;
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,32 @@
+#include "worker/run_item.h"
+
+#include "checks/final_check.h"
+#include "worker/merge/merge.h"
+#include "worker/steps/knowledge.h"
+#include "worker/team/voted_attempt.h"
+#include "workplace/job/run_job.h"
+
+namespace ez::agents {
+
+protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem& item, LogPort& log,
+                              const Cancellation& cancel) {
+  Result<std::unique_ptr<Runner>> runner = std::unique_ptr<Runner>();
+  if (item.kind == protocol::WorkKind::kExecute) runner = ports.agents.make(item);
+  if (!runner.ok()) {
+    protocol::TaskResult result = failure_of(item, protocol::Outcome::kFailed, runner.error());
+    result.final = true;
+    return result;
+  }
+  const ServerPorts* server = ports.server;
+  JobRequest request{ports.host, ports.artifacts, item, log, cancel};
+  if (server != nullptr) request.secrets = {&server->secrets, &server->sealed_inputs};
+  return run_job(request, [&](const Job& job) {
+    AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
+    const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
+    return knowledge.reported(*runner != nullptr       ? execute_voted(attempt, **runner)
+                              : item.merge.final_check ? check_final_tree(attempt.job)
+                                                       : run_merge(attempt));
+  });
+}
+
+}  // namespace ez::agents

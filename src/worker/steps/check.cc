@@ -1,0 +1,46 @@
+#include "worker/steps/check.h"
+
+namespace ez::agents {
+
+CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std::move(request.fix)) {
+  if (job_.item.verify.empty()) return;
+  if (!job_.item.checks.is_null() && request.place.workspace().request().mode == WorkspaceMode::kWrite) {
+    judge_.emplace(request.place, std::move(request.ask));
+  } else {
+    plain_.emplace(request.place);
+  }
+}
+
+Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
+  const auto fix = [this](const Error& failure, const std::string& text) {
+    findings_ = text;
+    return fix_(failure, text);
+  };
+  if (judge_) return judge_->judge(fix, exit_code);
+  const std::optional<std::int64_t> of_work = exit_code;
+  while (plain_) {
+    findings_.clear();
+    const auto began = std::chrono::steady_clock::now();
+    const checks::PlainCheck::Verdict verdict = plain_->run();
+    took_ = std::chrono::steady_clock::now() - began;
+    if (verdict.exit_code) exit_code = verdict.exit_code;
+    if (verdict.status.ok() || verdict.status.error().code() != Code::VerifyFailed) return verdict.status;
+    EZ_ASSIGN(const bool again, fix(verdict.status.error(), verdict.text));
+    if (!again) return verdict.status;
+    exit_code = of_work;
+  }
+  return {};
+}
+
+void CheckStep::report(protocol::TaskResult& result) {
+  if (judge_) return judge_->report(result);
+  const bool is_agents = plain_ && !job_.item.prompt.empty() && !result.base.empty();
+  if (!is_agents || result.outcome != protocol::Outcome::kSucceeded || took_ > kQuickCheck) return;
+  // A check that passes without the work says nothing about it.
+  VisitRequest before{view_of(job_.item, result.base)};
+  before.quiet = true;
+  if (checks::check_tree(job_, std::move(before), {job_.item.verify, 2 * kQuickCheck, false}).passed())
+    result.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,341 @@
+#include "workplace/environment/environment_plan.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "environments/devcontainer.h"
+#include "environments/guess.h"
+#include "environments/key.h"
+#include "git/workspace/git_diff.h"
+#include "git/workspace/repository_path.h"
+#include "git/workspace/workspace_parts.h"
+#include "orchestration/network_list.h"
+#include "sandbox/sandbox_image.h"
+#include "sandbox/tool_versions.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxListingBytes = 64 * 1024 * 1024;
+constexpr std::size_t kMaxListedFolders = 500;  // of one level, in which projects are looked for
+
+// One registry that does not answer must not hold a task for long that has not asked for it.
+const std::vector<std::pair<std::string, std::string>>& impatient() {
+  static const std::vector<std::pair<std::string, std::string>> list = {{"npm_config_fetch_retries", "1"},
+                                                                        {"npm_config_fetch_timeout", "30000"},
+                                                                        {"PIP_RETRIES", "1"},
+                                                                        {"CARGO_NET_RETRY", "1"}};
+  return list;
+}
+
+struct TreeEntry {
+  std::string path;
+  std::string id;
+  bool is_file = false;
+  bool is_folder = false;
+};
+
+// "100644 blob <id>\t<path>", each ended by NUL.
+std::vector<TreeEntry> tree_entries(const std::string& listing) {
+  std::vector<TreeEntry> out;
+  for (const std::string& line : split_zero(listing)) {
+    const std::size_t tab = line.find('\t');
+    const std::size_t blank = line.rfind(' ', tab);
+    if (tab == std::string::npos || blank == std::string::npos) continue;
+    out.push_back({line.substr(tab + 1), line.substr(blank + 1, tab - blank - 1),
+                   line.find(" blob ") < tab && !line.starts_with("120000"), line.starts_with("040000")});
+  }
+  return out;
+}
+
+Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& commit,
+                                         const std::vector<std::string>& paths) {
+  GitCall call;
+  call.arguments = {"ls-tree", "-z", "--full-tree", commit};
+  if (!paths.empty()) {
+    call.arguments = {"--literal-pathspecs", "ls-tree", "-r", "-z", "--full-tree", commit, "--"};
+    call.arguments.insert(call.arguments.end(), paths.begin(), paths.end());
+  }
+  call.max_output_bytes = kMaxListingBytes;
+  EZ_ASSIGN(const std::string listing, git.text(call));
+  return tree_entries(listing);
+}
+
+// The files of `top`, and of its folders down to the depth at which projects are looked for.
+Result<std::vector<std::string>> files_near_top(const Git& git, const std::string& commit,
+                                                std::vector<TreeEntry> top, int depth) {
+  std::vector<std::string> files;
+  for (std::vector<TreeEntry> level = std::move(top);; --depth) {
+    GitCall call;
+    call.arguments = {"--literal-pathspecs", "ls-tree", "-z", "--full-tree", commit, "--"};
+    call.max_output_bytes = kMaxListingBytes;
+    std::size_t folders = 0;
+    for (const TreeEntry& entry : level) {
+      if (entry.is_file) files.push_back(entry.path);
+      if (entry.is_folder && entry.path[0] != '.' && ++folders <= kMaxListedFolders)
+        call.arguments.push_back(entry.path + "/");
+    }
+    if (depth == 0 || folders == 0) return files;
+    EZ_ASSIGN(const std::string listing, git.text(call));
+    level = tree_entries(listing);
+  }
+}
+
+std::string commands_of(const protocol::WorkItem& item) {
+  std::string text = item.run_command + "\n" + item.verify + "\n" + item.merge.verify;
+  for (const auto& variable : item.env) text += "\n" + variable.second;
+  return text;
+}
+
+std::string search_path_in(const environments::Variables& variables) {
+  const auto last =
+      std::find_if(variables.rbegin(), variables.rend(), [](const auto& one) { return one.first == "PATH"; });
+  return last == variables.rend() ? "" : last->second;
+}
+
+// What is written down about an environment, at one commit.
+struct DeclaredEnvironment {
+  orchestration::Environment wish;
+  environments::DevContainer container;
+  std::string by;  // empty: nothing is
+};
+
+class EnvironmentPlanner {
+ public:
+  explicit EnvironmentPlanner(const PlanSources& sources) : from_(sources) {}
+
+  Result<std::optional<EnvironmentPlan>> plan() {
+    EZ_ASSIGN(top_, list_tree(from_.git, from_.commit, {}));
+    DeclaredEnvironment declared;
+    if (!from_.item.environment.is_null() || has(".ez")) {
+      EZ_ASSIGN(declared, declared_at(from_.commit));
+    }
+    if (declared.wish.none) return std::optional<EnvironmentPlan>();
+    EZ_TRY(keep_trusted(declared.wish));
+    EZ_TRY(take(std::move(declared)));
+    EZ_TRY(fill_in_guess());
+    if (plan_.asked_by.empty()) return std::optional<EnvironmentPlan>();
+    EZ_TRY(make_key());
+    return std::optional(std::move(plan_));
+  }
+
+ private:
+  [[nodiscard]] bool has(std::string_view name) const {
+    return std::any_of(top_.begin(), top_.end(), [&](const TreeEntry& entry) { return entry.path == name; });
+  }
+
+  [[nodiscard]] std::filesystem::path repository() const {
+    return from_.git.top().empty() ? from_.git.common_dir() : from_.git.top();
+  }
+
+  [[nodiscard]] Result<std::optional<std::string>> file_at(const std::string& commit,
+                                                           std::string_view path) const {
+    GitCall show;
+    show.arguments = {"cat-file", "blob",
+                      commit + ":" + std::filesystem::path(path).lexically_normal().string()};
+    EZ_ASSIGN(ProcessOutcome text, from_.git.run(show));
+    return text.exit_code == 0 ? std::optional(std::move(text.out)) : std::nullopt;
+  }
+
+  [[nodiscard]] Result<DeclaredEnvironment> declared_at(const std::string& commit) const {
+    DeclaredEnvironment out;
+    if (!from_.item.environment.is_null()) {
+      EZ_ASSIGN(out.wish, orchestration::parse_environment(from_.item.environment));
+      out.by = "the task";
+    } else {
+      EZ_ASSIGN(const auto text, file_at(commit, orchestration::kEnvironmentFile));
+      if (!text) return out;
+      EZ_ASSIGN(out.wish, orchestration::parse_environment_file(*text));
+      out.by = orchestration::kEnvironmentFile;
+    }
+    if (out.wish.devcontainer.empty()) return out;
+    EZ_ASSIGN(const auto json, file_at(commit, out.wish.devcontainer));
+    if (!json)
+      return Error(Code::RequestInvalid,
+                   "environment.devcontainer: the repository has no " + out.wish.devcontainer);
+    auto container =
+        environments::read_devcontainer(*json, repository().filename().string(), !out.wish.image.empty());
+    if (!container.ok()) return Error(Code::RequestInvalid, container.error().message());
+    out.container = std::move(*container);
+    if (out.wish.image.empty()) out.wish.image = out.container.image;
+    if (out.wish.setup.empty()) out.wish.setup = out.container.setup;
+    return out;
+  }
+
+  // A task may have written these files. Hosts and the image stay those that they named when the run began;
+  // ecosystems are harmless.
+  Status keep_trusted(orchestration::Environment& wish) const {
+    const auto is_ecosystem = [](const std::string& entry) {
+      const auto& all = orchestration::ecosystems();
+      return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == entry; });
+    };
+    if (!from_.item.environment.is_null() && wish.devcontainer.empty()) return {};
+    if (wish.image.empty() && std::all_of(wish.network.begin(), wish.network.end(), is_ecosystem)) return {};
+    EZ_ASSIGN(const std::string start, from_.git.start_of(from_.item.workspace.base));
+    if (start == from_.commit) return {};
+    const auto before = declared_at(start);
+    const orchestration::Environment trusted = before.ok() ? before->wish : orchestration::Environment();
+    std::erase_if(wish.network, [&](const std::string& entry) {
+      if (is_ecosystem(entry) || std::count(trusted.network.begin(), trusted.network.end(), entry) > 0)
+        return false;
+      from_.log.note("the setup may not ask " + entry + ": a task of this run has added it to " +
+                     std::string(orchestration::kEnvironmentFile));
+      return true;
+    });
+    if (!wish.image.empty() && wish.image != trusted.image) {
+      from_.log.note("the image " + wish.image + " is not used: a task of this run has named it");
+      wish.image = trusted.image;
+    }
+    return {};
+  }
+
+  Status take(DeclaredEnvironment declared) {
+    plan_.wish = std::move(declared.wish);
+    for (const std::string& path : plan_.wish.key) {
+      if (path.starts_with('!')) plan_.cached.push_back(path.substr(1));
+    }
+    std::erase_if(plan_.wish.key, [](const std::string& path) { return path.starts_with('!'); });
+    plan_.asked_by = declared.by;
+    plan_.start = declared.container.start;
+    plan_.notes = declared.container.notes;
+    plan_.folder = std::filesystem::path(declared.container.folder).lexically_normal().string();
+    if (plan_.folder.ends_with('/')) plan_.folder.pop_back();
+    if (plan_.folder == "/workspace") plan_.folder.clear();
+    if (SandboxSpec trial; !plan_.folder.empty() && !link_to_workspace(plan_.folder, from_.shown, trial))
+      plan_.notes.push_back("devcontainer.json: `workspaceFolder` has no effect: the sandbox needs " +
+                            plan_.folder);
+    const auto at_top = [this](const std::string& name) -> std::optional<std::string> {
+      if (!has(name)) return std::nullopt;
+      auto text = file_at(from_.commit, name);
+      return text.ok() ? std::move(*text) : std::nullopt;
+    };
+    plan_.tools = plan_.wish.image.empty() ? from_.tools.view(at_top) : std::make_shared<const ToolView>();
+    std::string path = plan_.tools->path;
+    environments::Variables variables = plan_.tools->variables;
+    if (const std::string& name = plan_.wish.image; !name.empty()) {
+      EZ_ASSIGN(
+          plan_.image,
+          from_.image(name.starts_with('.') ? (repository() / name).lexically_normal().string() : name));
+      variables = plan_.image->variables;
+      path += ":/usr/local/sbin:/usr/sbin:/sbin";
+    }
+    path += shown_search_path(from_.shown);
+    if (search_path_in(variables).empty()) variables.emplace_back("PATH", path);
+    variables = declared.container.environment(variables);
+    plan_.wish.env.insert(plan_.wish.env.begin(), variables.begin(), variables.end());
+    return {};
+  }
+
+  Status fill_in_guess() {
+    orchestration::Environment& wish = plan_.wish;
+    // A setup that is written down takes only its key and its network from the lock files at the top.
+    const bool written = !wish.setup.empty();
+    const std::string files = plan_.image ? plan_.image->files() : "";
+    const std::string path = search_path_in(wish.env);
+    environments::GuessSources sources;
+    EZ_ASSIGN(sources.files,
+              files_near_top(from_.git, from_.commit, top_, written ? 0 : environments::kGuessDepth));
+    sources.text = [&](const std::string& name) {
+      if (written) return std::string();
+      const auto text = file_at(from_.commit, name);
+      return text.ok() ? text->value_or("") : std::string();
+    };
+    sources.has_program = [&](std::string_view program) {
+      // A setup that is written down may well install the program first.
+      return written || plan_.tools->programs.contains(std::string(program)) ||
+             !find_program_in({files, files}, program, path).empty();
+    };
+    sources.commands = commands_of(from_.item);
+    sources.failure_stops = !plan_.asked_by.empty();
+    const environments::Guess guess = environments::guess(sources);
+    if (wish.setup.empty() && guess.setup.empty()) {
+      for (const std::string& note : guess.notes) from_.log.note("environment: " + line_safe(note));
+    }
+    if (plan_.asked_by.empty() && !guess.setup.empty()) {
+      plan_.guessed = true;
+      plan_.asked_by = guess.key[0];
+      wish.env.insert(wish.env.end(), impatient().begin(), impatient().end());
+      if (has(".devcontainer") || has(".devcontainer.json"))
+        plan_.notes.emplace_back(
+            "devcontainer.json is used only where an environment names it: `devcontainer: PATH`");
+    }
+    if (wish.setup.empty()) {
+      wish.setup = guess.setup;
+      plan_.title = guess.title;
+      plan_.offline = guess.offline;
+      if (!guess.setup.empty()) {
+        for (const std::string& note : guess.notes) plan_.notes.push_back(line_safe(note));
+      }
+      plan_.build = guess.build;
+      plan_.build_leaves_programs = guess.build_leaves_programs;
+    }
+    if (wish.key.empty()) wish.key = guess.key;
+    if (wish.network.empty()) wish.network = guess.network;
+    return {};
+  }
+
+  Status make_key() {
+    const orchestration::Environment& wish = plan_.wish;
+    environments::KeyParts parts;
+    parts.base = plan_.image ? plan_.image->digest : environments::machine_base(from_.shown);
+    parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder + plan_.tools->stamp;
+    parts.setup = wish.setup + plan_.build;
+    parts.variables = wish.env;
+    for (const orchestration::Service& service : wish.services)
+      parts.services += service.name + "\n" + service.run + "\n" + service.setup + "\n";
+    // What a secret has fetched is not for workflows without it, or for other namespaces.
+    const std::string& name_space = from_.item.namespace_name;
+    for (const orchestration::SetupSecret& secret : wish.secrets)
+      parts.services += "secret " + (name_space.empty() ? "default" : name_space) + "/" + secret.name + "\n";
+    std::vector<TreeEntry> files;
+    std::copy_if(top_.begin(), top_.end(), std::back_inserter(files), [&](const TreeEntry& entry) {
+      return entry.is_file && std::count(wish.key.begin(), wish.key.end(), entry.path) > 0;
+    });
+    if (files.size() != wish.key.size()) {
+      EZ_ASSIGN(files, list_tree(from_.git, from_.commit, wish.key));
+    }
+    plan_.files = environments::guess_names();
+    plan_.files.insert(plan_.files.end(), wish.key.begin(), wish.key.end());
+    if (!wish.devcontainer.empty()) plan_.files.push_back(wish.devcontainer);
+    plan_.files.emplace_back(orchestration::kEnvironmentFile);
+    plan_.files.insert(plan_.files.end(), version_file_names().begin(), version_file_names().end());
+    for (const TreeEntry& file : files) {
+      parts.files.emplace_back(file.path, file.id);
+      plan_.files.push_back(file.path);
+    }
+    for (const std::string& path : wish.key) {
+      if (std::none_of(files.begin(), files.end(),
+                       [&](const TreeEntry& file) { return is_in_folder(file.path, path); }))
+        plan_.notes.push_back("environment.key: the repository has no " + path);
+    }
+    // Two repositories may have the same lock file, and setups that read more than that.
+    parts.files.emplace_back("", from_.git.common_dir());
+    plan_.key = environments::environment_key(std::move(parts));
+    return {};
+  }
+
+  const PlanSources& from_;
+  std::vector<TreeEntry> top_;
+  EnvironmentPlan plan_;
+};
+
+}  // namespace
+
+void EnvironmentPlan::apply(const Workspace& workspace, const std::vector<std::string>& shown,
+                            SandboxSpec& spec) const {
+  spec.tools = tools;
+  spec.environment.insert(spec.environment.end(), wish.env.begin(), wish.env.end());
+  if (::access((workspace.tree() + "/.venv/pyvenv.cfg").c_str(), F_OK) == 0) {
+    spec.environment.emplace_back("PATH", "/workspace/.venv/bin:" + search_path_in(wish.env));
+    spec.environment.emplace_back("VIRTUAL_ENV", "/workspace/.venv");
+  }
+  if (!folder.empty() && link_to_workspace(folder, shown, spec)) spec.directory = folder;
+}
+
+Result<std::optional<EnvironmentPlan>> plan_environment(const PlanSources& sources) {
+  return EnvironmentPlanner(sources).plan();
+}
+
+}  // namespace ez::agents

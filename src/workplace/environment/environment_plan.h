@@ -1,0 +1,57 @@
+// What an attempt's environment is to be: what its task says, or else the repository's own file, or else its
+// lock files and manifests. Read from a commit, never from a working tree.
+//
+// Threads: any.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "git/workspace/workspace.h"
+#include "orchestration/file/environment.h"
+#include "protocol/work_item.h"
+#include "sandbox/sandbox.h"
+#include "workplace/environment/image_cache.h"
+#include "workplace/environment/setup_inputs.h"
+#include "workplace/job/log_spool.h"
+
+namespace ez::agents {
+
+struct EnvironmentPlan {
+  orchestration::Environment wish;  // with all that was left out filled in; `env` has those of the image too
+  std::optional<CachedImage> image;
+  std::shared_ptr<const ToolView> tools;  // never null; empty with an image
+  std::string folder;                     // one more path of the workspace; empty: none
+  std::string start;                      // a script for the beginning of each attempt; empty: none
+  std::string build;                      // as in environments::Guess, like the next
+  bool build_leaves_programs = false;
+  std::string title;                                         // of a setup that was guessed, for people
+  std::vector<std::pair<std::string, std::string>> offline;  // as in environments::Guess
+  std::string key;                                           // that all its variants share
+  std::vector<std::string> files;                            // of the repository, that decide the key
+  std::vector<std::string> cached;                           // the paths that `key` names with "!"
+  std::string asked_by;                                      // for the log
+  std::vector<std::string> notes;                            // likewise, when it is made
+  bool guessed = false;
+  EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
+
+  // Its variables and paths, for a command in that workspace. `shown`: Sandbox::read_only().
+  void apply(const Workspace& workspace, const std::vector<std::string>& shown, SandboxSpec& spec) const;
+};
+
+struct PlanSources {
+  const protocol::WorkItem& item;
+  const Git& git;
+  const std::string& commit;
+  const std::vector<std::string>& shown;
+  std::function<Result<CachedImage>(const std::string& name)> image;
+  LogSpool& log;
+  const ToolChains& tools;
+};
+
+// Nullopt: it needs none. REQUEST_INVALID, GIT_FAILED, and the errors of `image`.
+[[nodiscard]] Result<std::optional<EnvironmentPlan>> plan_environment(const PlanSources& sources);
+
+}  // namespace ez::agents

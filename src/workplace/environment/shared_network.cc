@@ -1,0 +1,75 @@
+#include "workplace/environment/shared_network.h"
+
+#include <fcntl.h>
+
+#include <cstdlib>
+
+#include "base/authorities.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxAuthorityBytes = 4 << 20;
+constexpr const char* kAuthoritiesFile = "/ez/authorities.pem";
+// Most package managers bring authorities of their own, and each has its way to be told of others.
+constexpr const char* kAuthorityVariables[] = {
+    "SSL_CERT_FILE",  "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE", "PIP_CERT",
+    "CURL_CA_BUNDLE", "GIT_SSL_CAINFO",      "CARGO_HTTP_CAINFO"};
+
+// Of a PEM file, without whatever else it holds: a private key, for one.
+std::string certificates_in(const char* path) {
+  constexpr std::string_view kBegin = "-----BEGIN CERTIFICATE-----";
+  constexpr std::string_view kEnd = "-----END CERTIFICATE-----";
+  const UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC));
+  const auto text = read_all(file.get(), kMaxAuthorityBytes);
+  if (!text.ok()) return "";
+  std::string out;
+  for (std::size_t end = 0;;) {
+    const std::size_t begin = text->find(kBegin, end);
+    end = text->find(kEnd, begin);
+    if (end == std::string::npos) return out;
+    out.append(*text, begin, end + kEnd.size() - begin).push_back('\n');
+  }
+}
+
+// Empty where the worker trusts the system's alone.
+std::string authorities_of_worker() {
+  const char* own = std::getenv("SSL_CERT_FILE");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  if (own == nullptr || *own == '\0') return "";
+  std::string all = certificates_in(own);
+  if (const std::string path = system_authorities_file(); path != own) all += certificates_in(path.c_str());
+  return all;
+}
+
+}  // namespace
+
+Result<SharedNetwork> SharedNetwork::open(const PlaceDoor& door, const std::vector<std::string>& hosts,
+                                          const std::string& setting, LogSpool& log) {
+  SharedNetwork out;
+  if (!door.open()) {
+    EZ_ASSIGN(out.own_, environments::Place::make({}));
+  }
+  if (hosts.empty()) return out;
+  EZ_ASSIGN(UniqueFd listener, environments::listen_in(out.own_ ? out.own_->door() : door, kListProxyPort));
+  const environments::EgressRules rules{hosts, setting, environments::site_of_process()};
+  EZ_ASSIGN(out.proxy_, environments::Egress::serve(std::move(listener), rules,
+                                                    [&log](const std::string& line) { log.note(line); }));
+  out.authorities_ = authorities_of_worker();
+  return out;
+}
+
+void SharedNetwork::join(SandboxSpec& spec) const {
+  if (own_) spec.place = own_->door();
+  spec.place_network = true;
+  if (proxy_ == nullptr) return;
+  for (auto& variable : environments::egress_variables(kListProxyPort, spec.environment))
+    spec.environment.push_back(std::move(variable));
+  if (authorities_.empty()) return;
+  spec.files.emplace_back(kAuthoritiesFile, authorities_);
+  // At the front: what the task says itself holds.
+  for (const char* name : kAuthorityVariables)
+    spec.environment.emplace(spec.environment.begin(), name, kAuthoritiesFile);
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,38 @@
+// The loopback that all commands of one attempt, or of one setup, share with its services, and the proxy on
+// it that leads to the hosts of a list (environments/egress.h).
+//
+// Threads: immutable after open().
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "environments/egress.h"
+#include "environments/place.h"
+#include "sandbox/sandbox.h"
+#include "workplace/job/log_spool.h"
+
+namespace ez::agents {
+
+inline constexpr std::uint16_t kListProxyPort = 17'881;
+
+class SharedNetwork {
+ public:
+  // `door`: of the workspace's place; where that has none, one is made. `hosts`: empty, no proxy. `setting`:
+  // where the list stands, for refusals. `log` outlives it. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
+  [[nodiscard]] static Result<SharedNetwork> open(const PlaceDoor& door,
+                                                  const std::vector<std::string>& hosts,
+                                                  const std::string& setting, LogSpool& log);
+  // For a command whose variables are complete.
+  void join(SandboxSpec& spec) const;
+
+ private:
+  std::optional<environments::Place> own_;
+  std::unique_ptr<environments::Egress> proxy_;
+  std::string authorities_;
+};
+
+}  // namespace ez::agents

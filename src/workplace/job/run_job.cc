@@ -1,0 +1,45 @@
+#include "workplace/job/run_job.h"
+
+#include <unistd.h>
+
+#include <cstdlib>
+
+#include "sandbox/timed_step.h"
+
+namespace ez::agents {
+namespace {
+
+// The log lies outside of the workspace, which is removed before the upload ends; its name goes at once.
+std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port) {
+  char name[] = "/tmp/ez-log-XXXXXX";
+  const char* folder = ::mkdtemp(name);
+  if (folder == nullptr) return nullptr;
+  const std::string path = std::string(folder) + "/log";
+  auto opened = LogSpool::open(path, port);
+  ::unlink(path.c_str());
+  ::rmdir(folder);
+  return opened.ok() ? std::move(*opened) : nullptr;
+}
+
+}  // namespace
+
+protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Work& work) {
+  const auto began = std::chrono::steady_clock::now();
+  StepRecorder steps;
+  AttemptSecrets secrets;  // outlives the log, which masks with it
+  protocol::TaskResult result;
+  if (const std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log)) {
+    const Job job{request.host, request.item, *log, request.cancel, request.artifacts, secrets, began};
+    result = secrets.around(request.secrets, job, work);
+    // A log that did not arrive whole does not undo the work; the server sees by its size what is missing.
+    [[maybe_unused]] const Status arrived = log->finish(kLogWait);
+  } else {
+    result = failure_of(request.item, protocol::Outcome::kFailed,
+                        Error(Code::IoFailed, "no place for the task's log in /tmp"));
+  }
+  result.spans = steps.spans();
+  result.duration_ms = (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(1);
+  return result;
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,26 @@
+#include "workplace/steps/environment.h"
+
+#include "workplace/environment/environments.h"
+
+namespace ez::agents {
+
+Status provide_environment(const Job& job, const EnvironmentRequest& request, EnvironmentResponse& response) {
+  response = {};
+  if (job.host.environments == nullptr) return {};
+  EnvironmentNeed need;
+  need.certain = request.certain;
+  need.preferred = request.preferred;
+  need.secrets = job.secrets.source();
+  auto prepared = job.host.environments->of(job.item, request.tree, job.log, job.cancel, &need);
+  response.failure = std::move(need.failure);
+  response.tree_breaks_setup = need.tree_breaks_setup;
+  if (!prepared.ok() && need.tree_breaks_setup && job.item.kind == protocol::WorkKind::kMerge)
+    return Error(Code::VerifyFailed, "the check cannot run on this tree: " + prepared.error().message());
+  if (!prepared.ok()) return prepared.error();
+  if (!*prepared) return {};
+  response.plan = std::make_shared<const EnvironmentPlan>(std::move((*prepared)->plan));
+  response.ground.emplace(std::move((*prepared)->ground));
+  return {};
+}
+
+}  // namespace ez::agents

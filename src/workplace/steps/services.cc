@@ -1,0 +1,44 @@
+#include "workplace/steps/services.h"
+
+#include "sandbox/sandbox_network.h"
+
+namespace ez::agents {
+
+void ServicesResponse::join(SandboxSpec& spec) const {
+  if (network) network->join(spec);
+  if (services) spec.services_process = services->process();
+}
+
+Status start_services(const Job& job, const ServicesRequest& request, ServicesResponse& response) {
+  using std::chrono::milliseconds;
+  const auto& sandbox = job.item.sandbox;
+  const bool has_services = request.plan != nullptr && !request.plan->wish.services.empty();
+  if (!response.network && (has_services || !sandbox.hosts.empty())) {
+    EZ_ASSIGN(SharedNetwork network,
+              SharedNetwork::open(request.make_spec().place, sandbox.hosts, "sandbox.network", job.log));
+    response.network.emplace(std::move(network));
+  }
+  if (!has_services) return {};
+  if (sandbox.network && (sandbox.shared_ports || !SandboxNetwork::why_not().empty())) {
+    job.log.note(
+        "no services are started: this task has the machine's own ports. With a list as its "
+        "`sandbox.network` it reaches them");
+    return {};
+  }
+  const auto began = std::chrono::steady_clock::now();
+  const auto make_spec = [of_command = request.make_spec] {
+    SandboxSpec spec = of_command();
+    spec.limits.network = false;
+    return spec;
+  };
+  response.services = std::make_unique<Services>(job.host.sandbox, make_spec, milliseconds(0), &job.secrets);
+  const std::vector<orchestration::Service>& wanted = request.plan->wish.services;
+  EZ_TRY(response.services->start(wanted, job.cancel));
+  std::string names;
+  for (const orchestration::Service& service : wanted) names += (names.empty() ? "" : ", ") + service.name;
+  const auto took = (std::chrono::steady_clock::now() - began) / milliseconds(1);
+  job.log.note("ready after " + std::to_string(took) + " ms: " + names);
+  return {};
+}
+
+}  // namespace ez::agents

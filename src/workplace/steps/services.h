@@ -1,0 +1,29 @@
+// Step: the network that the commands of a workplace share, and the services of its environment on it.
+#pragma once
+
+#include "workplace/environment/environment_plan.h"
+#include "workplace/environment/services.h"
+#include "workplace/environment/shared_network.h"
+#include "workplace/job/job.h"
+
+namespace ez::agents {
+
+struct ServicesRequest {
+  const EnvironmentPlan* plan;   // null: there is no prepared environment
+  Services::MakeSpec make_spec;  // the sandbox of a command, joined to the response so far
+};
+
+// They run until it is reset or destroyed.
+struct ServicesResponse {
+  std::optional<SharedNetwork> network;  // nullopt: each command has a loopback of its own
+  std::unique_ptr<Services> services;
+
+  // For a command whose variables are complete.
+  void join(SandboxSpec& spec) const;
+};
+
+// May be called again after `services` was reset; the network stays.
+[[nodiscard]] Status start_services(const Job& job, const ServicesRequest& request,
+                                    ServicesResponse& response);
+
+}  // namespace ez::agents

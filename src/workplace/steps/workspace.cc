@@ -1,0 +1,44 @@
+#include "workplace/steps/workspace.h"
+
+#include <utility>
+
+namespace ez::agents {
+
+WorkspaceRequest workspace_of(const protocol::WorkItem& item, const std::string& commit) {
+  WorkspaceRequest request = view_of(item, commit);
+  if (item.workspace.mode != "read")
+    request.mode = item.workspace.mode == "write" ? WorkspaceMode::kWrite : WorkspaceMode::kNone;
+  request.base = item.workspace.base;
+  request.run_branch = item.workspace.run_branch;
+  request.branch = item.workspace.branch;
+  request.run_head = item.workspace.run_head;
+  request.run_created_ms = item.workspace.run_created_ms;
+  return request;
+}
+
+WorkspaceRequest view_of(const protocol::WorkItem& item, const std::string& commit) {
+  WorkspaceRequest request;
+  request.mode = WorkspaceMode::kRead;
+  request.run = item.run;
+  request.task = item.task;
+  request.attempt = item.attempt;
+  request.repository = item.workspace.repository;
+  request.commit = commit;
+  return request;
+}
+
+Result<Workspace> create_workspace(const Job& job, const WorkspaceRequest& request,
+                                   EnvironmentResponse& environment, bool quiet) {
+  auto created = job.host.workspaces.create(request, std::exchange(environment.ground, std::nullopt));
+  if (created.ok() && !quiet) {
+    for (const std::string& text : created->notes()) job.log.note(text);
+  }
+  return created;
+}
+
+void remove_workspace(const Job& job, Workspace workspace) {
+  if (const Status gone = job.host.workspaces.remove(std::move(workspace)); !gone.ok())
+    job.log.note(gone.error().to_string());
+}
+
+}  // namespace ez::agents

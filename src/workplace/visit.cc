@@ -1,0 +1,32 @@
+#include "workplace/visit.h"
+
+namespace ez::agents {
+
+VisitResponse visit_tree(const Job& job, VisitRequest request,
+                         const std::function<Status(Workplace&)>& look) {
+  VisitResponse response;
+  if (!request.environment) {
+    response.status =
+        provide_environment(job, {request.tree, request.certain}, request.environment.emplace());
+    response.tree_breaks_setup = request.environment->tree_breaks_setup;
+    if (!response.status.ok()) return response;
+  }
+  auto workspace = create_workspace(job, request.tree, *request.environment, request.quiet);
+  if (!workspace.ok()) {
+    response.status = workspace.error();
+    return response;
+  }
+  if (const WorkspaceGround* ground = workspace->ground()) response.environment = ground->key();
+  PlaceOptions options = options_for(*request.environment);
+  options.mounts = std::move(request.mounts);
+  options.quiet = request.quiet;
+  Workplace place(job, *workspace, std::move(options));
+  const Workplace::Prepared prepared = place.prepare();
+  response.exit_code = prepared.exit_code;
+  response.status = prepared.status.ok() ? look(place) : prepared.status;
+  place.stop();
+  remove_workspace(job, std::move(*workspace));
+  return response;
+}
+
+}  // namespace ez::agents

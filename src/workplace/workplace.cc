@@ -1,0 +1,138 @@
+#include "workplace/workplace.h"
+
+#include "git/workspace/repository_path.h"
+#include "sandbox/leftovers.h"
+#include "sandbox/sandbox_image.h"
+#include "sandbox/timed_step.h"
+#include "sandbox/tool_chains.h"
+#include "workplace/steps/inputs.h"
+#include "workplace/steps/tools.h"
+
+namespace ez::agents {
+namespace {
+
+using std::chrono::milliseconds;
+
+std::vector<std::string> shell_for(const std::string& shell, const std::string& script_path, bool strict) {
+  if (!strict) return {shell, script_path};
+  if (shell == "/bin/bash") return {shell, "-eo", "pipefail", script_path};
+  return {shell, "-e", script_path};
+}
+
+}  // namespace
+
+PlaceOptions options_for(const EnvironmentResponse& environment) {
+  PlaceOptions options{environment.plan};
+  if (!environment.failure.empty()) options.variables.emplace_back("EZ_SETUP_FAILED", "1");
+  return options;
+}
+
+ScriptEnd end_of(const ProcessOutcome& process, Code failure, const std::string& what) {
+  if (process.stopped) return {*process.stopped};
+  if (process.exit_code == 0) return {{}, 0};
+  return {Error(failure, what + " with status " + std::to_string(process.exit_code)), process.exit_code};
+}
+
+Workplace::Prepared Workplace::prepare() {
+  Prepared prepared;
+  prepared.status = write_inputs(job_, {workspace_, ez_dir()});
+  if (!prepared.status.ok()) return prepared;
+
+  ToolsResponse tools = choose_tools(job_, {workspace_, plan(), options_.quiet});
+  tools_ = std::move(tools.view);
+  prepared.remark = std::move(tools.remark);
+
+  if (plan() != nullptr && workspace_.cloning() != environments::Cloning::kOverlay) {
+    job_.log.note("prepared files are here by " + std::string(to_text(workspace_.cloning())) +
+                  "; `ez doctor` says why");
+  }
+  prepared.status = resume_services();
+  if (!prepared.status.ok() || plan() == nullptr || plan()->start.empty()) return prepared;
+
+  const ScriptEnd started = run_script(plan()->start, Code::EnvironmentFailed, "postStartCommand failed");
+  prepared.status = started.status;
+  if (!started.status.ok()) prepared.exit_code = started.exit_code;
+  return prepared;
+}
+
+Status Workplace::resume_services() {
+  return start_services(job_, {plan(), [this] { return sandbox_spec(); }}, services_);
+}
+
+void Workplace::stop() {
+  services_.services.reset();
+  services_.network.reset();
+}
+
+SandboxSpec Workplace::sandbox_spec() const {
+  const Sandbox& sandbox = job_.host.sandbox;
+  const protocol::WorkItem& item = job_.item;
+  SandboxSpec spec;
+  spec.directory = "/workspace";
+  spec.tools = tools_ ? tools_ : sandbox.tools().view();
+  spec.environment = {{"PATH", spec.tools->path + shown_search_path(sandbox.read_only())},
+                      {"LANG", "C.UTF-8"},
+                      {"TMPDIR", "/tmp"},
+                      {"USER", "ez"}};
+  spec.environment.insert(spec.environment.end(), spec.tools->variables.begin(), spec.tools->variables.end());
+  if (options_.plan) options_.plan->apply(workspace_, sandbox.read_only(), spec);
+  if (!item.traceparent.empty()) spec.environment.emplace_back("TRACEPARENT", item.traceparent);
+  spec.environment.insert(spec.environment.end(), item.env.begin(), item.env.end());
+  if (!item.secrets.empty()) job_.secrets.show_in(spec);
+  // After the task's own variables, so that it cannot be misled about itself.
+  spec.environment.insert(spec.environment.end(), {{"HOME", "/home/ez"},
+                                                   {"EZ_RUN", item.run},
+                                                   {"EZ_TASK", item.task},
+                                                   {"EZ_ATTEMPT", std::to_string(item.attempt)},
+                                                   {"EZ_INPUT", "/ez/input.json"},
+                                                   {"EZ_OUTPUT", "/ez/out/output.json"},
+                                                   {"EZ_ARTIFACTS", "/ez/artifacts"},
+                                                   {"EZ_DEPENDENCIES", "/ez/dependencies"},
+                                                   {"EZ_FILES", "/ez/files"}});
+  workspace_.show_in(spec);
+  show_inputs(job_, {workspace_, ez_dir()}, spec);
+  spec.mounts.insert(spec.mounts.end(), options_.mounts.begin(), options_.mounts.end());
+  show_repository_path(workspace_, sandbox.read_only(), spec);
+  spec.environment.insert(spec.environment.end(), options_.variables.begin(), options_.variables.end());
+  spec.limits = item.sandbox;
+  services_.join(spec);
+  return spec;
+}
+
+Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds timeout,
+                                              const Sandbox::Sink& sink, std::vector<std::string>* left) {
+  const TimedStep step("sandbox");
+  if (left != nullptr) watch_leftovers(spec);
+  const std::optional<milliseconds> remaining = job_.time_left();
+  if (remaining && remaining->count() <= 0) return job_.timed_out();
+  const bool own_end = remaining && (timeout.count() == 0 || *remaining <= timeout);
+  spec.timeout = own_end ? *remaining : timeout;
+  auto outcome = job_.secrets.run(job_.host.sandbox, std::move(spec), sink, job_.cancel);
+  if (left != nullptr) *left = take_leftovers(ez_dir());
+  if (!outcome.ok()) return outcome.error();
+  job_.host.workspaces.note_usage(workspace_, outcome->disk_bytes);
+  over_disk_ = outcome->over_disk;
+  const std::optional<Error>& stopped = outcome->process.stopped;
+  if (own_end && stopped && stopped->code() == Code::CommandTimeout) return job_.timed_out();
+  return outcome;
+}
+
+Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseconds timeout,
+                                            const Sandbox::Sink& sink, bool strict,
+                                            std::vector<std::string>* left) {
+  SandboxSpec spec = sandbox_spec();
+  spec.files.emplace_back("/ez/run.sh", script + "\n");
+  spec.argv = shell_for(shell_of(spec.image), "/ez/run.sh", strict);
+  return run_command(std::move(spec), timeout, sink, left);
+}
+
+ScriptEnd Workplace::run_script(const std::string& script, Code failure, const std::string& what,
+                                std::vector<std::string>* left) {
+  const auto outcome = run_shell(
+      script, milliseconds(0), [this](std::string_view bytes) { job_.log.append(bytes); }, true, left);
+  if (left != nullptr && !left->empty())
+    job_.log.note("processes that still ran were ended with the command: " + names_of_leftovers(*left));
+  return outcome.ok() ? end_of(outcome->process, failure, what) : ScriptEnd{outcome.error()};
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,87 @@
+// A workspace in which commands can run: with its inputs, tools, secrets and services. Agents and checks do
+// all that they do through it.
+//
+// Inside the sandbox: /workspace (current directory), /home/ez, /tmp, /git (read-only), /ez/input.json,
+// /ez/out/output.json, /ez/artifacts, /ez/dependencies, /ez/files. docs/agents/sandbox.md is the user's side.
+//
+// Time: no command runs beyond the job's start_to_close; it then gets SIGTERM, two seconds, SIGKILL.
+// Threads: one at a time; sandbox_spec() from any while nothing is being started or stopped.
+#pragma once
+
+#include "workplace/steps/environment.h"
+#include "workplace/steps/services.h"
+
+namespace ez::agents {
+
+struct PlaceOptions {
+  std::shared_ptr<const EnvironmentPlan> plan;  // of the workspace's ground; null: it has none
+  std::vector<SandboxMount> mounts = {};        // for every command, like the next
+  std::vector<std::pair<std::string, std::string>> variables = {};
+  bool quiet = false;  // the log has been told about this tree before
+};
+[[nodiscard]] PlaceOptions options_for(const EnvironmentResponse& environment);
+
+struct ScriptEnd {
+  Status status;
+  std::optional<std::int64_t> exit_code = {};  // nullopt: it did not run to its end
+};
+// Any other end than exit 0 is an error: `failure` with "<what> with status N", or what stopped it.
+[[nodiscard]] ScriptEnd end_of(const ProcessOutcome& process, Code failure, const std::string& what);
+
+class Workplace {
+ public:
+  // The workspace outlives every command and service.
+  Workplace(const Job& job, Workspace& workspace, PlaceOptions options)
+      : job_(job), workspace_(workspace), options_(std::move(options)) {}
+  Workplace(const Workplace&) = delete;
+  Workplace& operator=(const Workplace&) = delete;
+
+  struct Prepared {
+    Status status;
+    std::optional<std::int64_t> exit_code;  // of a start script that failed
+    std::optional<protocol::Remark> remark;
+  };
+  // Runs the steps inputs, tools and services, then the environment's start script. Once, before any command.
+  [[nodiscard]] Prepared prepare();
+  // Ends the services and their network, so that nothing writes in the workspace any more.
+  void stop();
+  // For a while, with the network left as it is. False: none were running.
+  bool pause_services() { return std::exchange(services_.services, nullptr) != nullptr; }
+  [[nodiscard]] Status resume_services();
+
+  [[nodiscard]] const Job& job() const { return job_; }
+  [[nodiscard]] const protocol::WorkItem& item() const { return job_.item; }
+  [[nodiscard]] LogSpool& log() const { return job_.log; }
+  [[nodiscard]] const Cancellation& cancel() const { return job_.cancel; }
+  [[nodiscard]] Workspace& workspace() const { return workspace_; }
+  [[nodiscard]] const EnvironmentPlan* plan() const { return options_.plan.get(); }
+  [[nodiscard]] std::string ez_dir() const { return workspace_.root() + "/ez"; }
+  [[nodiscard]] bool over_disk() const { return over_disk_; }  // after the last command
+
+  // One more mount for every later command.
+  void show(SandboxMount mount) { options_.mounts.push_back(std::move(mount)); }
+  // Mounts, variables and limits of every command; argv is the caller's.
+  [[nodiscard]] SandboxSpec sandbox_spec() const;
+  // A command with at most `timeout` (0: none). What stopped it is in the outcome; COMMAND_TIMEOUT as an
+  // error means that the job's own time is over. `left` gets the names of what it left running (leftovers.h).
+  [[nodiscard]] Result<SandboxOutcome> run_command(SandboxSpec spec, std::chrono::milliseconds timeout,
+                                                   const Sandbox::Sink& sink,
+                                                   std::vector<std::string>* left = nullptr);
+  // The same for a shell script. `strict`: the first command that fails ends it (bash -eo pipefail).
+  [[nodiscard]] Result<SandboxOutcome> run_shell(const std::string& script, std::chrono::milliseconds timeout,
+                                                 const Sandbox::Sink& sink, bool strict = true,
+                                                 std::vector<std::string>* left = nullptr);
+  // A strict script that prints into the task's log; see end_of().
+  [[nodiscard]] ScriptEnd run_script(const std::string& script, Code failure, const std::string& what,
+                                     std::vector<std::string>* left = nullptr);
+
+ private:
+  const Job job_;
+  Workspace& workspace_;
+  PlaceOptions options_;
+  std::shared_ptr<const ToolView> tools_;
+  bool over_disk_ = false;
+  ServicesResponse services_;  // ends first
+};
+
+}  // namespace ez::agents
