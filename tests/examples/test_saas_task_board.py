@@ -145,7 +145,7 @@ class Cassette(unittest.TestCase):
     def test_the_cassette_says_who_wrote_it_and_holds_no_key(self):
         text = CASSETTE.read_text()
         header = json.loads(text.splitlines()[0])
-        self.assertRegex(header["note"], "not by a model")
+        self.assertRegex(header["note"], "model-written script, not a recording of the vendors' models")
         self.assertIsNone(re.search(r"\bsk-|ezl_|/tmp/ez-|Bearer", text))
 
 

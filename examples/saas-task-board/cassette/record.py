@@ -29,8 +29,8 @@ from script import HERE
 
 EXAMPLE = HERE.parent
 CASSETTE = HERE / "cassette.jsonl"
-NOTE = ("Written by the maintainers, not by a model: turns.py has what is said and done, record.py played it to the gateway "
-        "of ez, which recorded it. See README.md.")
+NOTE = ("A model-written script, not a recording of the vendors' models: record.py played the turns in turns.py "
+        "to the gateway of ez, which stored them. See README.md.")
 # What counts for nothing when a request is looked up: how ez describes itself and its tools to a model, where the
 # repository is, and the commit that keeps what an earlier attempt had changed.
 MATCH = {"ignore": ["system", "tools", "max_tokens"],

@@ -1,5 +1,5 @@
-"""What the models do in the recording, task by task: a list of attempts, each a list of turns. Written by the maintainers; no model
-said any of it. record.py plays it to the real gateway, which records it."""
+"""The agents' replies, task by task: a list of attempts, each a list of turns. This is a model-written script, not a recording of
+the vendors' models. record.py plays it to the real gateway, which stores it in the cassette."""
 from script import edit, files, finish, patch, product, read, run, search, tests, turn, write
 
 NO_STORE = "    'cache-control': 'no-store',\n"
