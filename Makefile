@@ -32,9 +32,10 @@ test: setup    ## Build and run every test
 	@scripts/setup scripts/packages.test
 	@scripts/setup scripts/packages.lint
 	@scripts/test
-screenshots: build ## Every page of the console as PNG, in build/screenshots
+screenshots: build ## Every page of the console as PNG, in build/screenshots; refreshes the README's picture
 	@scripts/setup scripts/packages.test
 	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots
+	@cp build/screenshots/review-light.png docs/console.png
 reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
 lint: setup    ## The rules of the house, and linters over what changed
