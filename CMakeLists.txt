@@ -98,9 +98,9 @@ if(EZ_TESTS)
 endif()
 
 include(cmake/EzSbom.cmake)
-foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
-               identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
-               kube healing forge teamwork api cli app)
+foreach(module base config expression protocol orchestration core fleet telemetry security log storage http queue
+               environments identity secrets models agents engine loadgen planning cluster messaging observability
+               knowledge rehearsal kube healing forge teamwork datadir api cli server app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

@@ -38,12 +38,13 @@ set_target_properties(ez PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}
 install(TARGETS ez)
 
 ez_client_part(base *.cc BUT own_program.cc thread_turns.cc)
+ez_client_part(config *.cc)
 ez_client_part(expression *.cc)
 ez_client_part(protocol *.cc)
 ez_client_part(orchestration *.cc)
 ez_client_part(security *.cc BUT audit_log.cc)
 ez_client_part(storage zstd_stream.cc)
-ez_client_part(http chunked.cc client.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
+ez_client_part(http chunked.cc client.cc endpoint.cc message.cc parser.cc problem.cc sse_client.cc tls.cc url.cc wire.cc)
 ez_client_part(environments guess.cc installers.cc python_packages.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc language.cc path_glob.cc process.cc
@@ -52,7 +53,7 @@ ez_client_part(agents check_text.cc file_lock.cc files.cc git.cc git_locks.cc la
 ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment.cc mcp.cc new.cc operator.cc prices.cc
                queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
-ez_client_part(app api_over_http.cc main_portable.cc)
+ez_client_part(app main_portable.cc)
 target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")
 include(src/orchestration/embedded.cmake)
 include(src/cli/embedded.cmake)

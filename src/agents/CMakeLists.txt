@@ -1,1 +1,2 @@
-ez_module(agents TIER 5 DEPS base expression protocol orchestration http environments LIBS CURL::libcurl seccomp re2)
+ez_module(agents TIER 5 DEPS base config expression protocol orchestration telemetry security http environments
+          LIBS CURL::libcurl seccomp re2)

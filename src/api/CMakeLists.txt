@@ -1,6 +1,6 @@
-ez_module(api TIER 7 DEPS base expression fleet healing forge teamwork
-              protocol orchestration core telemetry security log storage http models queue
-              planning identity secrets agents engine cluster messaging observability knowledge)
+ez_module(api TIER 7 DEPS base config expression protocol orchestration core fleet telemetry security log storage http
+          queue identity secrets models agents engine planning cluster messaging observability knowledge healing forge
+          teamwork)
 
 ez_embed(api openapi_files openapi)
 # The console as it was built: web/dist belongs to the sources, so that a build of ez needs no npm.

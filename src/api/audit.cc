@@ -5,8 +5,8 @@
 #include <fstream>
 
 #include "base/rfc3339.h"
+#include "config/text.h"
 #include "core/snapshot.pb.h"
-#include "orchestration/file/text.h"
 #include "security/audit/audit_log.h"
 #include "security/audit/report.h"
 #include "security/audit/search.h"
@@ -194,8 +194,7 @@ Result<std::int64_t> moment_of(Context& context, const Request& request, const s
                                std::int64_t fallback) {
   const std::string* text = request.query.find(name);
   if (text == nullptr) return fallback;
-  if (const auto ago_ms = orchestration::parse_duration_ms(*text))
-    return context.services.clock.now_ms() - *ago_ms;
+  if (const auto ago_ms = config::parse_duration_ms(*text)) return context.services.clock.now_ms() - *ago_ms;
   const auto at_ms = parse_rfc3339(text->find(':') == std::string::npos ? *text + "T00:00:00Z" : *text);
   if (at_ms && *at_ms >= 0) return *at_ms;
   return Error(Code::RequestInvalid, name + ": '" + text->substr(0, 64) + "' is no time",

@@ -7,8 +7,8 @@
 #include "api/signals.h"
 #include "base/clock.h"
 #include "base/fields.h"
+#include "config/text.h"
 #include "core/view.h"
-#include "orchestration/file/text.h"
 
 namespace ez::api {
 namespace {
@@ -190,7 +190,7 @@ void read_signal(const Request& request, Fields& fields, Batch& batch) {
   batch.signal.set_name(fields.line("signal", 63));
   read_signal_fields(request, fields, batch.signal);
   const bool sends = batch.action == "signal";
-  if (sends && !orchestration::is_name(batch.signal.name())) fields.fail("signal", "must name a signal");
+  if (sends && !config::is_name(batch.signal.name())) fields.fail("signal", "must name a signal");
   const bool given =
       !batch.signal.name().empty() || !batch.signal.payload().empty() || !batch.signal.id().empty();
   if (!sends && given) fields.fail("signal", "goes together with the action signal, as payload and id do");

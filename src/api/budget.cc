@@ -1,8 +1,8 @@
 // The budget of a live run: raised, never lowered.
 #include "api/context.h"
 #include "base/fields.h"
+#include "config/text.h"
 #include "core/view.h"
-#include "orchestration/file/text.h"
 
 namespace ez::api {
 namespace {
@@ -15,8 +15,8 @@ Status adjust_budget(Context& context, Request& request, const DeferredPtr& answ
   Fields fields(body);
   core::pb::AdjustBudget adjust;
   adjust.set_run(run.value);
-  adjust.set_add_microusd(fields.number("add_microusd", 0, 0, orchestration::kMaxMoneyMicrousd));
-  adjust.set_extend_ms(fields.number("extend_ms", 0, 0, orchestration::kMaxDurationMs));
+  adjust.set_add_microusd(fields.number("add_microusd", 0, 0, config::kMaxMoneyMicrousd));
+  adjust.set_extend_ms(fields.number("extend_ms", 0, 0, config::kMaxDurationMs));
   adjust.set_comment(fields.text("comment", kMaxCommentBytes));
   EZ_TRY(fields.done());
   adjust.set_principal(answer->principal());

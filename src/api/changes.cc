@@ -8,7 +8,7 @@
 #include "agents/workspace/run_merges.h"
 #include "api/context.h"
 #include "api/task_control.h"
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::api {
 namespace {
@@ -101,7 +101,7 @@ Result<Value> changes_view(const std::string& data, const core::Run& run, std::o
   agents::Changes changes;
   if (!run.repository.empty()) {
     EZ_ASSIGN(const std::string folder,
-              orchestration::repository_folder(data, run.workflow->namespace_name, run.repository));
+              config::repository_folder(data, run.workflow->namespace_name, run.repository));
     EZ_ASSIGN(const Git git, folder == run.repository ? Git::open(folder) : Git::open_dir(folder));
     if (task) {
       const core::Task& one = run.tasks[*task];

@@ -120,7 +120,7 @@ void propose_import(Context& context, const DeferredPtr& answer, const ImportPtr
     RepositoryServices* const repositories = context.services.repositories;
     const engine::ImportedRun& about = import->about;
     if (!about.live || about.merged.empty() || repositories == nullptr ||
-        !orchestration::is_mirrored(about.repository))
+        !config::is_mirrored(about.repository))
       return take();
     // Without what it has merged it would fail, or go on as if it had that.
     const bool posted = repositories->fetches.post([repositories, answer, import, take] {

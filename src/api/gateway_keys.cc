@@ -2,8 +2,8 @@
 #include "api/revocations.h"
 #include "api/secrets.h"
 #include "base/fields.h"
+#include "config/text.h"
 #include "models/gateway/gateway.h"
-#include "orchestration/file/text.h"
 
 namespace ez::api {
 namespace {
@@ -50,10 +50,9 @@ Status generate_gateway_key(Context& context, Request& request, const DeferredPt
   key.name_space = request.name_space();
   key.created_by = answer->principal();
   key.sources = sources_of_caller(context, *answer);
-  key.provider = fields.need_line("provider", orchestration::kMaxNameLength);
+  key.provider = fields.need_line("provider", config::kMaxNameLength);
   key.models = fields.lines("models", kMaxKeyModels, kMaxKeyModelBytes);
-  key.budget_microusd =
-      fields.number("budget_microusd", kGatewayKeyBudget, 1, orchestration::kMaxMoneyMicrousd);
+  key.budget_microusd = fields.number("budget_microusd", kGatewayKeyBudget, 1, config::kMaxMoneyMicrousd);
   key.expires_ms = context.services.clock.now_ms() +
                    1000 * fields.number("ttl_s", kGatewayKeyTtlS, 1, kLongestGatewayKeyTtlS);
   EZ_TRY(fields.done());

@@ -4,10 +4,10 @@
 #include "api/context.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "config/repository_source.h"
 #include "knowledge/run_facts.h"
 #include "knowledge/service.h"
 #include "knowledge/text.h"
-#include "orchestration/repository_source.h"
 #include "security/lease_keys.h"
 
 namespace ez::api {
@@ -48,7 +48,7 @@ Status with_graph(Context& context, const Request& request, const DeferredPtr& a
 
 // Empty stands for tasks without a repository.
 Result<std::string> named_repository(const std::string& given) {
-  if (!given.empty()) EZ_TRY(orchestration::parse_repository_sources(given));
+  if (!given.empty()) EZ_TRY(config::parse_repository_sources(given));
   return knowledge::repository_name(given);
 }
 

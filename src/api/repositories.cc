@@ -99,7 +99,7 @@ Status with_repository_lease(Context& context, const Request& request, const Def
       answer->problem(lease.error());
       return;
     }
-    const bool may_fetch = !lease->began && orchestration::is_mirrored(lease->run.repository);
+    const bool may_fetch = !lease->began && config::is_mirrored(lease->run.repository);
     post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
                          [step, lease] { return step(*lease); });
   });
@@ -109,9 +109,8 @@ Status with_repository_lease(Context& context, const Request& request, const Def
 Result<protocol::RepositoryState> locate_leased(Context& context, const RepositoryLease& lease) {
   const agents::RunRepository& run = lease.run;
   protocol::RepositoryState state;
-  EZ_ASSIGN(state.path,
-            orchestration::repository_folder(context.services.data_dir, run.name_space, run.repository));
-  if (orchestration::is_mirrored(run.repository)) {
+  EZ_ASSIGN(state.path, config::repository_folder(context.services.data_dir, run.name_space, run.repository));
+  if (config::is_mirrored(run.repository)) {
     EZ_ASSIGN(state.base, context.services.repositories->mirrors.start_of(run));
   } else {
     EZ_TRY(agents::refuse_own_folders(context.services.data_dir, state.path));
@@ -122,7 +121,7 @@ Result<protocol::RepositoryState> locate_leased(Context& context, const Reposito
 
 Result<agents::ServedRepository> open_leased(Context& context, RepositoryLease lease) {
   EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
-  const bool mirrored = orchestration::is_mirrored(lease.run.repository);
+  const bool mirrored = config::is_mirrored(lease.run.repository);
   if (mirrored) lease.work.origin.base = there.base;
   if (!mirrored) EZ_TRY(security::confine_repository(there.path, context.services.repository_roots));
   EZ_ASSIGN(agents::Git git, mirrored ? agents::Git::open_dir(there.path) : agents::Git::open(there.path));
@@ -324,7 +323,7 @@ Result<std::vector<agents::RunRepository>> mirrored_live_runs(engine::Engine& en
     engine.read([done](const core::State& state) {
       std::vector<agents::RunRepository> live;
       state.each_run([&live](const Cow<core::Run>& run) {
-        if (!core::is_terminal(run->state) && orchestration::is_mirrored(run->repository))
+        if (!core::is_terminal(run->state) && config::is_mirrored(run->repository))
           live.push_back(repository_of_run(*run));
         return true;
       });

@@ -12,7 +12,7 @@ namespace ez::api {
 namespace {
 
 Status check_path(const std::string& path, const std::vector<std::string>& roots) {
-  EZ_TRY(orchestration::parse_repository_sources(path));
+  EZ_TRY(config::parse_repository_sources(path));
   return security::confine_repository(path, roots);
 }
 
@@ -33,7 +33,7 @@ Status check_mirrored(const orchestration::Workflow& definition, const std::stri
     return Error(Code::InvalidArgument, "with_changes needs one repository, named by its path",
                  "Commit the changes, and push them where the run names an address.");
   }
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(repository));
   const std::size_t named = sources.front().name.empty() ? 0 : sources.size();
   if (named == definition.repositories.size()) return {};
   return Error(Code::RepositoryInvalid, "an input lists several repositories",
@@ -61,7 +61,7 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
     if (input.type != orchestration::InputType::kGit || value == nullptr || !value->is_string()) continue;
     Status usable = check_path(value->as_string(), roots);
     if (usable.ok() && value->as_string() != repository &&
-        !orchestration::is_repository_address(value->as_string())) {
+        !config::is_repository_address(value->as_string())) {
       const auto opened = agents::Git::open(value->as_string());
       if (!opened.ok()) usable = opened.error();
     }
@@ -74,7 +74,7 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   agents::StartQuestion question{repository, "", "", writes(draft.definition())};
   EZ_ASSIGN(question.base, rendered(draft, draft.definition().base));
   EZ_ASSIGN(question.branch, rendered(draft, draft.definition().branch));
-  if (orchestration::is_mirrored(repository)) {
+  if (config::is_mirrored(repository)) {
     EZ_TRY(check_mirrored(draft.definition(), repository, with_changes));
     point.to_fetch = {workflow->namespace_name, repository, {"", question.branch, "", question.base, 0}};
     return point;

@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "config/text.h"
 #include "core/schedule_view.h"
-#include "orchestration/file/text.h"
 #include "orchestration/time/cadence.h"
 
 namespace ez::api {
@@ -106,9 +106,9 @@ Status show_schedule(Context& context, Request& request, const DeferredPtr& answ
 std::string read_cadence(Fields& fields) {
   const std::string cron = fields.line("cron", orchestration::kMaxCronBytes);
   const std::int64_t every_ms =
-      fields.number("every_ms", 0, orchestration::kMinEveryMs, orchestration::kMaxDurationMs);
+      fields.number("every_ms", 0, orchestration::kMinEveryMs, config::kMaxDurationMs);
   if (cron.empty() == (every_ms == 0)) fields.fail("cron", "give one of cron and every_ms");
-  return every_ms == 0 ? cron : "@every " + orchestration::format_duration_ms(every_ms);
+  return every_ms == 0 ? cron : "@every " + config::format_duration_ms(every_ms);
 }
 
 Status read_settings(Request& request, const DeferredPtr& answer, core::pb::SetSchedule& out, bool& preview) {
@@ -134,7 +134,7 @@ Status read_settings(Request& request, const DeferredPtr& answer, core::pb::SetS
   if (overlap == "allow") out.set_overlap(static_cast<std::uint32_t>(core::Overlap::kAllow));
   if (!overlap.empty() && overlap != "skip" && overlap != "queue" && overlap != "allow")
     fields.fail("overlap", "must be skip, queue or allow");
-  out.set_catch_up_ms(fields.number("catch_up_ms", kYearMs, 0, orchestration::kMaxDurationMs));
+  out.set_catch_up_ms(fields.number("catch_up_ms", kYearMs, 0, config::kMaxDurationMs));
   out.set_comment(fields.text("comment", kMaxCommentBytes));
   preview = fields.flag("preview", false);
   out.set_principal(answer->principal());

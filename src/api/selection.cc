@@ -1,11 +1,11 @@
 #include "api/selection.h"
 
+#include "config/text.h"
 #include "core/auction.h"
 #include "engine/selection/reports.h"
 #include "engine/selection/scorebook.h"
 #include "models/gateway/gateway.h"
 #include "models/ratings.h"
-#include "orchestration/file/text.h"
 #include "telemetry/log.h"
 
 namespace ez::api {
@@ -81,12 +81,12 @@ void read_run_terms(Fields& fields, core::pb::StartRun& start) {
     const double usd = given.is_int()      ? static_cast<double>(given.as_int())
                        : given.is_double() ? given.as_double()
                                            : 0;
-    if (engine::to_microusd(usd) <= 0 || usd > engine::to_usd(orchestration::kMaxMoneyMicrousd))
+    if (engine::to_microusd(usd) <= 0 || usd > engine::to_usd(config::kMaxMoneyMicrousd))
       fields.fail("cost_budget", "must be a number of dollars above zero, a billion at most");
     start.mutable_terms()->set_budget_microusd(engine::to_microusd(usd));
   }
   if (const std::string given = fields.line("deadline", 63); !given.empty()) {
-    start.mutable_terms()->set_deadline_ms(orchestration::parse_duration_ms(given).value_or(0));
+    start.mutable_terms()->set_deadline_ms(config::parse_duration_ms(given).value_or(0));
     if (start.terms().deadline_ms() <= 0) fields.fail("deadline", "must be a time such as 90m or 24h");
   }
 }
@@ -102,6 +102,7 @@ void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent
   read_bidding(fields, !names.empty(), agent);
   const models::Gateway* gateway = context.services.gateway;
   if (names.empty() || (!own_account && gateway == nullptr)) return;
+  constexpr auto kUnknownPercent = static_cast<std::int64_t>(100 * engine::selection::kUnknownSolves);
   const auto ratings = models::Ratings::load(context.services.data_dir);
   if (!ratings.ok())
     EZ_LOG(kError, "api", "only the built-in ratings count", {"error", ratings.error().to_string()});
@@ -110,7 +111,7 @@ void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent
         own_account ? ServedModel{{"account", name}} : served_model(gateway->config(), agent.type(), name);
     if (name.empty() || !served.ok()) continue;
     const models::Rating rating =
-        (ratings.ok() ? *ratings : models::Ratings::builtin()).of(served->target.model);
+        (ratings.ok() ? *ratings : models::Ratings::builtin()).of(served->target.model, kUnknownPercent);
     const double by_price = engine::selection::kCostByListPrice * engine::to_usd(served->input_price);
     core::pb::ModelOffer& offer = *agent.add_offers();
     offer.set_model(name);

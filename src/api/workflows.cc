@@ -4,11 +4,11 @@
 #include "api/context.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "config/text.h"
 #include "core/view.h"
 #include "http/message.h"
 #include "http/problem.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/file/text.h"
 
 namespace ez::api {
 namespace {
@@ -101,7 +101,7 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
         return {};
       }
       if (!wanted.empty() && wanted != parsed.workflow->namespace_name) {
-        if (!orchestration::is_name(wanted)) {
+        if (!config::is_name(wanted)) {
           return Error(Code::RequestInvalid, "namespace: it cannot be '" + wanted + "'",
                        "Small letters, digits, - and _, for example team-a.");
         }

@@ -1,6 +1,6 @@
-ez_module(app TIER 8 DEPS base expression fleet kube healing forge teamwork
-              protocol orchestration core telemetry security log storage http queue models
-              environments identity secrets agents engine planning cluster messaging observability knowledge rehearsal api cli)
+ez_module(app TIER 9 DEPS base config expression protocol orchestration core fleet telemetry security log storage http
+          queue environments identity secrets models agents engine planning cluster messaging observability rehearsal
+          kube healing forge teamwork datadir api cli server)
 
 add_executable(ez main.cc)
 ez_use_modules(ez app base expression protocol orchestration environments agents models planning http cli)

@@ -4,12 +4,12 @@
 
 #include "agents/mirror/borrowing.h"
 #include "api/api.h"
-#include "app/api_over_http.h"
-#include "app/data_formats.h"
-#include "app/encrypted_log.h"
-#include "app/stores.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "cli/api_over_http.h"
+#include "datadir/data_formats.h"
+#include "datadir/encrypted_log.h"
+#include "datadir/stores.h"
 #include "engine/engine.h"
 #include "http/server.h"
 #include "log/disk_posix.h"
@@ -41,15 +41,15 @@ class DataReader final : public cli::Api {
     {
       // What opening the stores tidies up must not meet a server that begins to write.
       EZ_ASSIGN(const auto lock, log::posix_disk().lock_existing(data + "/log/LOCK"));
-      EZ_TRY(check_data_readable(data, version));
+      EZ_TRY(datadir::check_data_readable(data, version));
       EZ_ASSIGN(history_, storage::History::open(data));
       EZ_ASSIGN(blobs_, storage::BlobStore::open(data, {}, system_clock()));
       EZ_ASSIGN(logs_, storage::AttemptLogs::open(data, {}));
       agents::repair_all_borrowing(data + "/mirrors");
     }
     EZ_ASSIGN(auto log, log::open_read_only_log(log::posix_disk(), data + "/log"));
-    EZ_ASSIGN(keys_, existing_data_keys(data));
-    log = encrypted_log(std::move(log), keys_.get(), "log");
+    EZ_ASSIGN(keys_, datadir::existing_data_keys(data));
+    log = datadir::encrypted_log(std::move(log), keys_.get(), "log");
     if (keys_) {
       history_->encrypt_with(*keys_);
       blobs_->encrypt_with(*keys_);
@@ -74,10 +74,10 @@ class DataReader final : public cli::Api {
                            std::move(settings), std::move(router),
                            http::Gate(std::make_shared<security::TokenAuthenticator>(secret, reader), {})));
     api_->observe(server_.get());
-    cli::Endpoint endpoint;
+    config::Endpoint endpoint;
     endpoint.url = "http://127.0.0.1:" + std::to_string(server_->port());
     endpoint.token = secret;
-    EZ_ASSIGN(client_, api_over_http(endpoint));
+    EZ_ASSIGN(client_, cli::api_over_http(endpoint));
     return {};
   }
 
@@ -109,7 +109,7 @@ class DataReader final : public cli::Api {
     if (holds_log(data_ + "/queue")) {
       EZ_ASSIGN(auto messages, log::open_read_only_log(log::posix_disk(), data_ + "/queue"));
       EZ_ASSIGN(const auto bus,
-                queue::EmbeddedBus::open(encrypted_log(std::move(messages), keys_.get(), "queue")));
+                queue::EmbeddedBus::open(datadir::encrypted_log(std::move(messages), keys_.get(), "queue")));
       EZ_ASSIGN(const auto triggers, messaging::stored_triggers(*bus));
       for (const messaging::TriggerSpec& trigger : triggers) {
         if (trigger.name_space == name_space) items.push_back(messaging::trigger_settings(trigger));

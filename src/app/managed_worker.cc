@@ -48,7 +48,7 @@ Result<std::unique_ptr<http::Server>> start_probes(const std::string& listen, co
   });
 }
 
-void drain_workers(const Workers& workers, std::int64_t patience_ms, cli::StopSignals& signals) {
+void drain_workers(const Workers& workers, std::int64_t patience_ms, StopSignals& signals) {
   for (const auto& worker : workers) worker->drain();
   EZ_LOG(kInfo, "agent", "draining", {"patience_ms", patience_ms});
   const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);

@@ -7,7 +7,7 @@
 
 #include "agents/attempt/worker.h"
 #include "agents/collaboration/server_calls.h"
-#include "cli/signals.h"
+#include "base/stop_signals.h"
 #include "http/server.h"
 
 namespace ez::app {
@@ -23,6 +23,6 @@ using Workers = std::vector<std::unique_ptr<agents::Worker>>;
                                                                  const Workers& workers);
 // Takes no more work and waits until the server has every result, the time is over, or a signal other than
 // SIGTERM comes.
-void drain_workers(const Workers& workers, std::int64_t patience_ms, cli::StopSignals& signals);
+void drain_workers(const Workers& workers, std::int64_t patience_ms, StopSignals& signals);
 
 }  // namespace ez::app

@@ -15,28 +15,16 @@
 #include "api/knowledge.h"
 #include "api/repositories.h"
 #include "api/secrets.h"
-#include "app/abuse_limits.h"
-#include "app/access_control.h"
-#include "app/child_agent.h"
-#include "app/cluster/leadership.h"
-#include "app/cluster/node.h"
-#include "app/data_formats.h"
-#include "app/forge_services.h"
-#include "app/healing.h"
-#include "app/mirror_options.h"
-#include "app/model_gateway.h"
-#include "app/private_files.h"
-#include "app/queues.h"
-#include "app/retention_rules.h"
 #include "app/served_types.h"
-#include "app/server_tls.h"
-#include "app/service_manager.h"
-#include "app/stores.h"
 #include "base/json.h"
 #include "base/random.h"
+#include "base/stop_signals.h"
 #include "cli/server_file.h"
-#include "cli/signals.h"
+#include "datadir/data_formats.h"
+#include "datadir/retention_rules.h"
+#include "datadir/stores.h"
 #include "engine/engine.h"
+#include "healing/child_agent.h"
 #include "http/problem.h"
 #include "http/server.h"
 #include "identity/authenticator.h"
@@ -46,6 +34,18 @@
 #include "observability/observer.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
+#include "server/abuse_limits.h"
+#include "server/access_control.h"
+#include "server/cluster/leadership.h"
+#include "server/cluster/node.h"
+#include "server/forge_services.h"
+#include "server/healing.h"
+#include "server/mirror_options.h"
+#include "server/model_gateway.h"
+#include "server/private_files.h"
+#include "server/queues.h"
+#include "server/server_tls.h"
+#include "server/service_manager.h"
 #include "telemetry/log.h"
 #include "telemetry/metrics.h"
 
@@ -89,7 +89,7 @@ std::string url_of(const std::string& address, std::uint16_t port, bool tls) {
   return (tls ? "https://" : "http://") + host + ":" + std::to_string(port);
 }
 
-telemetry::LogOptions log_options(const cli::ServeOptions& options) {
+telemetry::LogOptions log_options(const config::ServeOptions& options) {
   telemetry::LogOptions log;
   log.file = options.log_file;
   const bool terminal = log.file.empty() && ::isatty(STDERR_FILENO) == 1;
@@ -105,7 +105,7 @@ void report(int fd, const std::string& line) {
   ::close(fd);
 }
 
-std::vector<std::string> agent_command(const cli::ServeOptions& options, const std::string& url) {
+std::vector<std::string> agent_command(const config::ServeOptions& options, const std::string& url) {
   const std::int64_t cores = std::max<std::int64_t>(1, std::thread::hardware_concurrency());
   const std::string name = options.node_name.empty() ? "local" : "local-" + options.node_name;
   std::vector<std::string> argv{options.program,
@@ -141,21 +141,21 @@ std::vector<std::string> agent_command(const cli::ServeOptions& options, const s
 }
 
 // Everything that runs, in the order in which it has to end.
-class Running final : public Role {
+class Running final : public server::Role {
  public:
-  explicit Running(Leadership* leadership = nullptr) : leadership_(leadership) {}
+  explicit Running(server::Leadership* leadership = nullptr) : leadership_(leadership) {}
 
-  Status start(const cli::ServeOptions& options, cli::StopSignals& signals) {
+  Status start(const config::ServeOptions& options, StopSignals& signals) {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
-    EZ_ASSIGN(const security::SecurityFile security_file, load_security_file(options));
-    EZ_ASSIGN(const AbuseLimits limits, read_abuse_limits(security_file, options.tls));
-    if (!leadership_) EZ_TRY(prepare_data_directory(options.data, options.version));
+    EZ_ASSIGN(const security::SecurityFile security_file, server::load_security_file(options));
+    EZ_ASSIGN(const server::AbuseLimits limits, server::read_abuse_limits(security_file, options.tls));
+    if (!leadership_) EZ_TRY(datadir::prepare_data_directory(options.data, options.version));
     EZ_ASSIGN(stores_, leadership_ ? leadership_->open_stores(options.data, security_file)
-                                   : open_stores(options.data, security_file, system_clock()));
-    if (!leadership_) EZ_TRY(agents::mark_data_directory(options.data, private_files_of(options)));
-    EZ_ASSIGN(tls_, ServerTls::start(options, security_file, listen.address));
+                                   : datadir::open_stores(options.data, security_file, system_clock()));
+    if (!leadership_) EZ_TRY(agents::mark_data_directory(options.data, server::private_files_of(options)));
+    EZ_ASSIGN(tls_, server::ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
-    EZ_ASSIGN(access_, start_access_control(security_file, options));
+    EZ_ASSIGN(access_, server::start_access_control(security_file, options));
     authorizer_ = access_.authorizer;
     EZ_TRY(open_identity(security_file, options.data));
     metrics_ = std::make_unique<telemetry::Registry>();
@@ -168,20 +168,20 @@ class Running final : public Role {
     EZ_ASSIGN(auto secret_store,
               secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
-    EZ_ASSIGN(auto mirror_options,
-              read_mirror_options(security_file, options.data, options.tls, limits, *secrets_->store));
+    EZ_ASSIGN(auto mirror_options, server::read_mirror_options(security_file, options.data, options.tls,
+                                                               limits, *secrets_->store));
     EZ_TRY(forges_.load(options, limits.outbound));
     forges_.give_logins(mirror_options);
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
-    EZ_ASSIGN(models_, ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
+    EZ_ASSIGN(models_, server::ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
     EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
                                                        models_->gateway()));
-    EZ_ASSIGN(queue::ManagerConfig queues, load_queues(options));
+    EZ_ASSIGN(queue::ManagerConfig queues, server::load_queues(options));
     if (leadership_) cluster::unset_store_credentials();  // only now: Bedrock may use the bucket's key
     queues.folder = options.data;
-    EZ_ASSIGN(queue_manager_, start_queue_manager(queues, *stores_.queue));
-    events_ = start_events(queues, *queue_manager_);
+    EZ_ASSIGN(queue_manager_, server::start_queue_manager(queues, *stores_.queue));
+    events_ = server::start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
     EZ_TRY(forges_.open(*engine_, *stores_.logs, repositories_->mirrors, *authorizer_, *queue_manager_));
     EZ_TRY(make_observer(options));
@@ -202,7 +202,7 @@ class Running final : public Role {
     services.authorizer = authorizer_;
     services.identity = identity_.get();
     services.audit_log = access_.audit_log.get();
-    services.security_file = security_file_path(options);
+    services.security_file = server::security_file_path(options);
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
@@ -220,9 +220,9 @@ class Running final : public Role {
     services.teamwork = &forges_.team();
     std::function<Value::List()> members;
     if (leadership_) members = [member = &leadership_->member()] { return member->seen_members(); };
-    EZ_ASSIGN(healer_, make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_, system_clock(),
-                                    options.data, std::move(members)},
-                                   events_.get()));
+    EZ_ASSIGN(healer_, server::make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_,
+                                            system_clock(), options.data, std::move(members)},
+                                           events_.get()));
     services.healer = healer_.get();
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
@@ -268,8 +268,8 @@ class Running final : public Role {
     }
     if (options.agents != 0) EZ_TRY(start_agent(options));
     start_healer(options);
-    housekeeping_ = std::make_unique<Housekeeping>(data_, *stores_.history, *stores_.blobs, *stores_.logs,
-                                                   system_clock());
+    housekeeping_ = std::make_unique<datadir::Housekeeping>(data_, *stores_.history, *stores_.blobs,
+                                                            *stores_.logs, system_clock());
     learn_rules();
     return {};
   }
@@ -327,7 +327,7 @@ class Running final : public Role {
     return {};
   }
 
-  Status make_observer(const cli::ServeOptions& options) {
+  Status make_observer(const config::ServeOptions& options) {
     std::error_code failed;
     const std::string usual = options.data + "/telemetry.yaml";
     const bool take_usual = options.telemetry_file.empty() && std::filesystem::exists(usual, failed);
@@ -343,29 +343,29 @@ class Running final : public Role {
     return {};
   }
 
-  Status start_agent(cli::ServeOptions options) {
+  Status start_agent(config::ServeOptions options) {
     EZ_ASSIGN(options.agent_types, served_types(options, models_->gateway().config()));
-    agent_ = std::make_unique<ChildAgent>(agent_command(options, url_));
+    agent_ = std::make_unique<healing::ChildAgent>(agent_command(options, url_));
     return {};
   }
 
   // Workers of pools start like the embedded one; each pool adds its own name, type and capacity.
-  void start_healer(cli::ServeOptions options) {
+  void start_healer(config::ServeOptions options) {
     options.agent_types.clear();
     options.capabilities.clear();
     if (agent_) healer_->watch_own_worker([agent = agent_.get()] { return agent->state(); });
     healer_->start(agent_command(options, url_));
   }
 
-  void learn_rules() { learn_retention_rules(*engine_, *housekeeping_, retain_days_, retain_runs_); }
+  void learn_rules() { datadir::learn_retention_rules(*engine_, *housekeeping_, retain_days_, retain_runs_); }
 
-  Leadership* const leadership_;  // null: a single server
+  server::Leadership* const leadership_;  // null: a single server
   std::int64_t retain_days_ = 0;
   std::int64_t retain_runs_ = 0;
   std::string data_, url_;
-  std::unique_ptr<ServerTls> tls_;
-  Stores stores_;
-  AccessControl access_;
+  std::unique_ptr<server::ServerTls> tls_;
+  datadir::Stores stores_;
+  server::AccessControl access_;
   std::shared_ptr<security::Authorizer> authorizer_;
   std::unique_ptr<identity::Identity> identity_;
   // Each command takes some for its jitter: that needs no call of the system, and need not be a secret.
@@ -376,9 +376,9 @@ class Running final : public Role {
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<healing::Healer> healer_;
   std::unique_ptr<api::SecretServices> secrets_;
-  ForgeServices forges_;
+  server::ForgeServices forges_;
   std::unique_ptr<api::RepositoryServices> repositories_;
-  std::unique_ptr<ModelGateway> models_;
+  std::unique_ptr<server::ModelGateway> models_;
   std::unique_ptr<api::KnowledgeServices> knowledge_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;
@@ -386,13 +386,13 @@ class Running final : public Role {
   std::unique_ptr<messaging::Dispatch> dispatch_;
   std::unique_ptr<api::Api> api_;
   std::unique_ptr<http::Server> server_;
-  std::unique_ptr<ChildAgent> agent_;
-  std::unique_ptr<Housekeeping> housekeeping_;
+  std::unique_ptr<healing::ChildAgent> agent_;
+  std::unique_ptr<datadir::Housekeeping> housekeeping_;
 };
 
-void say_ready(const cli::ServeOptions& options, const std::string& url) {
+void say_ready(const config::ServeOptions& options, const std::string& url) {
   EZ_LOG(kInfo, "up", "ready", {"url", url}, {"data", options.data}, {"version", options.version});
-  tell_service_manager_ready();
+  server::tell_service_manager_ready();
   if (options.report_fd >= 0) {
     report(options.report_fd, "ready " + url);
   } else {
@@ -401,28 +401,36 @@ void say_ready(const cli::ServeOptions& options, const std::string& url) {
   }
 }
 
-Status serve_in_cluster(const cli::ServeOptions& options, cli::StopSignals& signals) {
+Status serve_in_cluster(const config::ServeOptions& options, StopSignals& signals) {
   EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
   const auto own_url = [&](std::uint16_t port) { return url_of(listen.address, port, options.tls); };
-  const auto lead = [&signals](cli::ServeOptions of_term,
-                               Leadership& leadership) -> Result<std::unique_ptr<Role>> {
+  const auto lead = [&signals](config::ServeOptions of_term,
+                               server::Leadership& leadership) -> Result<std::unique_ptr<server::Role>> {
     of_term.agents = 0;  // the member's worker outlives the term
     auto running = std::make_unique<Running>(&leadership);
     EZ_TRY(running->start(of_term, signals));
-    return std::unique_ptr<Role>(std::move(running));
+    return std::unique_ptr<server::Role>(std::move(running));
+  };
+  const auto announce = [](const config::ServeOptions& member, const std::string& url) {
+    return cli::write_server_file(member.data,
+                                  {url, ::getpid(), cli::process_start(::getpid()), member.version, false});
+  };
+  const auto withdraw = [](const config::ServeOptions& member) {
+    cli::remove_server_file(member.data, ::getpid());
   };
   bool was_ready = false;
   const auto ready = [&](const std::string& url) {
     was_ready = true;
     say_ready(options, url);
   };
-  Status ended =
-      serve_as_member(options, {listen.address, listen.port, own_url, lead, agent_command, ready}, signals);
+  const server::NodeParts parts{listen.address, listen.port, own_url,  lead, agent_command,
+                                served_types,   announce,    withdraw, ready};
+  Status ended = server::serve_as_member(options, parts, signals);
   if (!ended.ok() && !was_ready) report(options.report_fd, "failed " + http::problem_json(ended.error(), ""));
   return ended;
 }
 
-Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& signals) {
+Status serve_until_stopped(const config::ServeOptions& options, StopSignals& signals) {
   if (Status fit = check_own_worker(options); !fit.ok()) {
     report(options.report_fd, "failed " + http::problem_json(fit.error(), ""));
     return fit;
@@ -434,7 +442,7 @@ Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& s
     return started;
   }
   say_ready(options, running.url());
-  auto next = std::chrono::steady_clock::now() + kFirstHousekeeping;
+  auto next = std::chrono::steady_clock::now() + server::kFirstHousekeeping;
   while (true) {
     const auto left = std::chrono::duration_cast<milliseconds>(next - std::chrono::steady_clock::now());
     const int signal = signals.wait_for(std::max(left, milliseconds(0)));
@@ -445,7 +453,7 @@ Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& s
     }
     if (std::chrono::steady_clock::now() < next) continue;
     const bool more = running.keep_house();
-    next = std::chrono::steady_clock::now() + (more ? kFirstHousekeeping : kHousekeeping);
+    next = std::chrono::steady_clock::now() + (more ? server::kFirstHousekeeping : server::kHousekeeping);
   }
   running.stop();
   if (auto failure = running.failure()) return *failure;
@@ -454,8 +462,8 @@ Status serve_until_stopped(const cli::ServeOptions& options, cli::StopSignals& s
 
 }  // namespace
 
-Status serve(const cli::ServeOptions& options) {
-  cli::StopSignals signals;
+Status serve(const config::ServeOptions& options) {
+  StopSignals signals;
   auto opened = telemetry::Logger::open(log_options(options), system_clock());
   if (!opened.ok()) {
     report(options.report_fd, "failed " + http::problem_json(opened.error(), ""));

@@ -9,12 +9,12 @@
 // a parent knows without polling.
 #pragma once
 
-#include "cli/ports.h"
+#include "config/options.h"
 
 namespace ez::app {
 
 // Serves until SIGTERM or SIGINT. Errors: DATA_DIR_LOCKED, DATA_DIR_UNUSABLE, ADDRESS_IN_USE, everything that
 // opening the stores may say, and what stopped the engine (LOG_WRITE_FAILED …).
-[[nodiscard]] Status serve(const cli::ServeOptions& options);
+[[nodiscard]] Status serve(const config::ServeOptions& options);
 
 }  // namespace ez::app

@@ -7,9 +7,9 @@
 #include "agents/programs/agent_sign_in.h"
 #include "agents/programs/cli_runner.h"
 #include "agents/sandbox/sandbox.h"
-#include "app/private_files.h"
 #include "base/fields.h"
 #include "cli/agent_types_file.h"
+#include "server/private_files.h"
 
 namespace ez::app {
 
@@ -19,12 +19,12 @@ Result<orchestration::AgentTypes> server_agent_types(const std::string& data) {
   return cli::load_agent_types(std::filesystem::exists(file, failed) ? file : "");
 }
 
-Status check_own_worker(const cli::ServeOptions& options) {
-  EZ_TRY(agents::Sandbox({"", options.shown, options.data, private_files_of(options)}).check_shown());
+Status check_own_worker(const config::ServeOptions& options) {
+  EZ_TRY(agents::Sandbox({"", options.shown, options.data, server::private_files_of(options)}).check_shown());
   if (options.agents == 0) return {};
   EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
   for (const std::string& type : options.agent_types) {
-    if (type != "exec" && type != cli::kTypesThatWork && types.find(type) == nullptr) {
+    if (type != "exec" && type != config::kTypesThatWork && types.find(type) == nullptr) {
       return Error(Code::AgentTypeUnknown, "--agent-types: no agent type is named " + type,
                    "`ez agent --list-types` shows the types that there are; agents.yaml adds others.");
     }
@@ -38,14 +38,14 @@ Status check_own_worker(const cli::ServeOptions& options) {
   return fit.ok() ? fit : Error(Code::InvalidArgument, fit.error().message());
 }
 
-Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
+Result<std::vector<std::string>> served_types(const config::ServeOptions& options,
                                               const models::ModelsConfig& models) {
   std::vector<std::string> out;
   const auto add = [&out](const std::string& type) {
     if (std::find(out.begin(), out.end(), type) == out.end()) out.push_back(type);
   };
   const auto automatic =
-      std::find(options.agent_types.begin(), options.agent_types.end(), cli::kTypesThatWork);
+      std::find(options.agent_types.begin(), options.agent_types.end(), config::kTypesThatWork);
   if (automatic == options.agent_types.end()) {
     std::ranges::for_each(options.agent_types, add);
     return out;
@@ -66,7 +66,7 @@ Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
     if (works) add(type.name);
   }
   for (const std::string& type : options.agent_types) {
-    if (type != cli::kTypesThatWork) add(type);
+    if (type != config::kTypesThatWork) add(type);
   }
   return out;
 }

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cli/ports.h"
+#include "config/options.h"
 #include "models/config/config.h"
 #include "orchestration/agent_types/agent_types.h"
 
@@ -16,11 +16,11 @@ namespace ez::app {
 
 // Those of the options, with kTypesThatWork replaced by exec and each known type whose program (and sign-in,
 // when it works with one) is there or one of whose models has a key. AGENT_TYPES_INVALID.
-[[nodiscard]] Result<std::vector<std::string>> served_types(const cli::ServeOptions& options,
+[[nodiscard]] Result<std::vector<std::string>> served_types(const config::ServeOptions& options,
                                                             const models::ModelsConfig& models);
 
 // What would end the server's own worker at each of its starts, as far as the options tell it.
 // INVALID_ARGUMENT, AGENT_TYPE_UNKNOWN, AGENT_TYPES_INVALID.
-[[nodiscard]] Status check_own_worker(const cli::ServeOptions& options);
+[[nodiscard]] Status check_own_worker(const config::ServeOptions& options);
 
 }  // namespace ez::app

@@ -17,6 +17,13 @@
 #include "agents/collaboration/server_calls.h"
 #include "agents/conversation/session.h"
 #include "agents/conversation/session_store.h"
+#include "agents/link/control_plane_over_http.h"
+#include "agents/link/conversations_over_http.h"
+#include "agents/link/knowledge_over_http.h"
+#include "agents/link/sealed_inputs.h"
+#include "agents/link/secrets_over_http.h"
+#include "agents/link/server_link.h"
+#include "agents/link/worker_log.h"
 #include "agents/llm/llm_runner.h"
 #include "agents/mcp/mcp_sign_in.h"
 #include "agents/programs/cli_runner.h"
@@ -25,21 +32,14 @@
 #include "agents/sandbox/process_cgroup.h"
 #include "agents/sandbox/sandbox.h"
 #include "agents/workspace/workspace.h"
-#include "app/abuse_limits.h"
-#include "app/child_agent.h"
-#include "app/control_plane_over_http.h"
-#include "app/conversations_over_http.h"
-#include "app/knowledge_over_http.h"
 #include "app/managed_worker.h"
-#include "app/sealed_inputs.h"
-#include "app/secrets_over_http.h"
-#include "app/server_link.h"
-#include "app/worker_log.h"
+#include "base/stop_signals.h"
 #include "cli/agent_types_file.h"
-#include "cli/signals.h"
+#include "healing/child_agent.h"
 #include "http/web.h"
 #include "security/confinement.h"
 #include "security/crypto/private_file.h"
+#include "server/abuse_limits.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -47,10 +47,10 @@ namespace {
 
 constexpr std::chrono::seconds kLook{10};
 
-telemetry::LogOptions log_options(const cli::AgentOptions& options) {
+telemetry::LogOptions log_options(const config::AgentOptions& options) {
   telemetry::LogOptions log;
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread runs yet
-  const bool terminal = ::isatty(STDERR_FILENO) == 1 || std::getenv(kRelayedToTerminal) != nullptr;
+  const bool terminal = ::isatty(STDERR_FILENO) == 1 || std::getenv(healing::kRelayedToTerminal) != nullptr;
   log.format = terminal ? telemetry::LogFormat::kColor : telemetry::LogFormat::kJson;
   (void)telemetry::parse_level(options.log_level, log.level);
   return log;
@@ -69,7 +69,7 @@ void clear_left_behind(agents::WorkspaceManager& workspaces) {
 }
 
 // A worker of a command-line agent without its program is of little use, but the others of it are.
-void warn_of_programs(const cli::AgentOptions& options, const orchestration::AgentTypes& types,
+void warn_of_programs(const config::AgentOptions& options, const orchestration::AgentTypes& types,
                       const agents::Sandbox& sandbox) {
   for (const std::string& name : options.types) {
     const orchestration::AgentType* type = types.find(name);
@@ -88,13 +88,13 @@ void stop_all(const std::vector<std::unique_ptr<agents::Worker>>& workers) {
   for (std::thread& thread : threads) thread.join();
 }
 
-bool is_remote_type(const cli::AgentOptions& options, const std::string& type) {
+bool is_remote_type(const config::AgentOptions& options, const std::string& type) {
   return std::any_of(options.a2a.begin(), options.a2a.end(),
                      [&](const std::string& one) { return one.starts_with(type + "="); });
 }
 
 // A worker of one agent type among several in this process; the first keeps the process's name.
-agents::Worker::Options settings_of(const cli::AgentOptions& options, const std::string& type,
+agents::Worker::Options settings_of(const config::AgentOptions& options, const std::string& type,
                                     const orchestration::AgentTypes& types) {
   agents::Worker::Options settings;
   settings.registration.name = type == options.types[0] ? options.name : options.name + "-" + type;
@@ -138,24 +138,24 @@ protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, const 
   return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
 }
 
-Result<AbuseLimits> limits_of_worker(const cli::AgentOptions& options) {
+Result<server::AbuseLimits> limits_of_worker(const config::AgentOptions& options) {
   const std::string& named = options.security_file;
   if (!named.empty() && security::is_absent(named))
     return Error(Code::SecurityConfigInvalid, named + ": there is no such file");
   EZ_ASSIGN(const auto file,
             security::SecurityFile::load(named.empty() ? options.endpoint.data + "/security.yaml" : named));
-  return read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
+  return server::read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
 }
 
-agents::Sandbox::Options sandbox_of_worker(const cli::AgentOptions& options) {
+agents::Sandbox::Options sandbox_of_worker(const config::AgentOptions& options) {
   std::vector<std::string> hidden = options.payload_keys;
   hidden.insert(hidden.end(), {options.endpoint.token_file, options.security_file, options.workspaces});
   return {"", options.shown, options.endpoint.data, std::move(hidden), true};
 }
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
-agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const AbuseLimits& limits,
-                                     const ServerLink& link, agents::Repositories& repositories) {
+agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const server::AbuseLimits& limits,
+                                     const agents::ServerLink& link, agents::Repositories& repositories) {
   return [&limits, &link, &repositories, run = std::move(inner)](
              protocol::WorkItem item, agents::LogPort& log, const Cancellation& cancel) {
     const std::string& repository = item.workspace.repository;
@@ -194,9 +194,9 @@ std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings
 
 }  // namespace
 
-Status work(const cli::AgentOptions& given) {
-  cli::AgentOptions options = given;
-  cli::StopSignals signals;
+Status work(const config::AgentOptions& given) {
+  config::AgentOptions options = given;
+  StopSignals signals;
   EZ_ASSIGN(const auto logger, telemetry::Logger::open(log_options(options), system_clock()));
   telemetry::set_process_logger(logger.get());
   struct Reset {
@@ -211,26 +211,27 @@ Status work(const cli::AgentOptions& given) {
     if (type != "exec" && !remote && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
-  EZ_ASSIGN(const AbuseLimits limits, limits_of_worker(options));
+  EZ_ASSIGN(const server::AbuseLimits limits, limits_of_worker(options));
   const agents::Sandbox sandbox(sandbox_of_worker(options));
   EZ_TRY(sandbox.check_shown());
-  EZ_ASSIGN(const auto link, ServerLink::open(options));
+  EZ_ASSIGN(const auto link, agents::ServerLink::open(options));
   options.name = link->name();
   http::ClientOptions client = link->client();
   client.user_agent = "ez-agent/" + options.version;
   EZ_ASSIGN(auto log_client, http::Client::create(client));
-  WorkerLog own_log(std::move(log_client), options.name);
-  EZ_ASSIGN(const auto secret_source, secrets_over_http(client));
+  agents::WorkerLog own_log(std::move(log_client), options.name);
+  EZ_ASSIGN(const auto secret_source, agents::secrets_over_http(client));
+  EZ_ASSIGN(const auto conversations,
+            agents::conversations_over_http(
+                client, static_cast<std::size_t>(options.capacity) * options.types.size()));
+  EZ_ASSIGN(const auto knowledge_source, agents::knowledge_over_http(client));
   EZ_ASSIGN(
-      const auto conversations,
-      conversations_over_http(client, static_cast<std::size_t>(options.capacity) * options.types.size()));
-  EZ_ASSIGN(const auto knowledge_source, knowledge_over_http(client));
-  EZ_ASSIGN(const InputOpener sealed_inputs,
-            InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
+      const agents::InputOpener sealed_inputs,
+      agents::InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
       planes;  // one each: a worker that stops interrupts its own
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    EZ_ASSIGN(auto plane, control_plane_over_http(client, options.capacity));
+    EZ_ASSIGN(auto plane, agents::control_plane_over_http(client, options.capacity));
     planes.push_back(std::move(plane));
   }
 

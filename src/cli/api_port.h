@@ -1,5 +1,5 @@
-// The server as the commands see it: calls with JSON, files, text and event streams. app/ implements it over
-// HTTP, tests implement it in memory.
+// The server as the commands see it: calls with JSON, files, text and event streams. api_over_http.h
+// implements it over HTTP, tests implement it in memory.
 //
 // Targets are paths with their query, already encoded ("/v1/runs?limit=10"). Errors are those that the
 // server's problem document names, and those of the way there: SERVER_UNREACHABLE, OUTCOME_UNKNOWN,

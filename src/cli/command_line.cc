@@ -10,7 +10,7 @@
 #include "cli/commands/commands.h"
 #include "cli/help.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -165,7 +165,7 @@ std::string meant_option(const CLI::App& command, const std::vector<std::string>
   for (const std::string& word : given) {
     const std::string name = word.substr(0, word.find('='));
     if (!name.starts_with("--") || std::find(names.begin(), names.end(), name) != names.end()) continue;
-    const std::string_view near = orchestration::nearest(name, known);
+    const std::string_view near = config::nearest(name, known);
     return near.empty() ? "" : "Did you mean `" + std::string(near) + "`? ";
   }
   return {};

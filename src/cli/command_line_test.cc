@@ -64,15 +64,15 @@ class CommandLine : public testing::Test {
     folder_ = ::mkdtemp(name);
     for (const char* variable : {"EZ_SERVER", "EZ_TOKEN", "EZ_DATA"}) ::unsetenv(variable);
     ports_.version = "1.2.3";
-    ports_.connect = [this](const Endpoint& endpoint) -> Result<std::unique_ptr<Api>> {
+    ports_.connect = [this](const config::Endpoint& endpoint) -> Result<std::unique_ptr<Api>> {
       endpoint_ = endpoint;
       return std::unique_ptr<Api>(std::make_unique<DeskApi>(desk_));
     };
-    ports_.serve = [this](const ServeOptions& options) -> Status {
+    ports_.serve = [this](const config::ServeOptions& options) -> Status {
       served_ = options;
       return {};
     };
-    ports_.work = [this](const AgentOptions& options) -> Status {
+    ports_.work = [this](const config::AgentOptions& options) -> Status {
       worked_ = options;
       return {};
     };
@@ -96,9 +96,9 @@ class CommandLine : public testing::Test {
   std::string folder_;
   Ports ports_;
   Desk desk_;
-  Endpoint endpoint_;
-  ServeOptions served_;
-  AgentOptions worked_;
+  config::Endpoint endpoint_;
+  config::ServeOptions served_;
+  config::AgentOptions worked_;
   std::ostringstream out_, err_;
 };
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 
@@ -23,7 +23,7 @@ Result<std::string_view> example_source(std::string_view name) {
   }
   std::string names;
   for (const std::string_view one : example_names()) names += (names.empty() ? "" : ", ") + std::string(one);
-  const std::string_view near = orchestration::nearest(name, example_names());
+  const std::string_view near = config::nearest(name, example_names());
   return Error(Code::InvalidArgument, "there is no example " + std::string(name),
                near.empty() ? "There are " + names + "." : "Did you mean " + std::string(near) + "?");
 }

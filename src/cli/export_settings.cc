@@ -1,7 +1,7 @@
 #include "cli/export_settings.h"
 
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -27,7 +27,7 @@ Value setting_body(std::string_view kind, const Value& from) {
                                      "jitter_ms", "overlap", "catch_up_ms", "comment"});
   constexpr std::string_view kEvery = "@every ";
   if (const std::string_view cadence = from.string_or("cadence", ""); cadence.starts_with(kEvery)) {
-    body.set("every_ms", orchestration::parse_duration_ms(cadence.substr(kEvery.size())).value_or(0));
+    body.set("every_ms", config::parse_duration_ms(cadence.substr(kEvery.size())).value_or(0));
   } else if (!cadence.empty()) {
     body.set("cron", cadence);
   }

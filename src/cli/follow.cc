@@ -14,12 +14,12 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/stop_signals.h"
 #include "cli/agent_advice.h"
 #include "cli/frame.h"
 #include "cli/install_progress.h"
 #include "cli/run_picture.h"
 #include "cli/run_trouble.h"
-#include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "orchestration/publishing.h"

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/utf8.h"
 #include "cli/text.h"
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::cli {
 namespace {
@@ -322,8 +322,8 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
     out += "  branch " + printable(run.branch) + (run.head.empty() ? "" : " at " + run.head.substr(0, 12)) +
            (run.repository.empty() ? "" : " of " + printable(run.repository)) + "\n";
     const std::string branch = printable(run.branch);
-    if (!run.head.empty() && orchestration::is_mirrored(run.repository)) {
-      const bool one = orchestration::is_repository_address(run.repository);
+    if (!run.head.empty() && config::is_mirrored(run.repository)) {
+      const bool one = config::is_repository_address(run.repository);
       out += "  ez fetch " + run.id + (one ? "" : " NAME") + "   brings it into your clone\n";
     }
     if (!run.head.empty() && branch.starts_with("ez/"))

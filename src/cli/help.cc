@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -123,7 +123,7 @@ std::string_view meant_command(std::string_view word, const std::vector<std::str
   for (const auto& [theirs, ours] : kElsewhere) {
     if (theirs == word && is_known(ours)) return ours;
   }
-  return orchestration::nearest(word, known);
+  return config::nearest(word, known);
 }
 
 }  // namespace ez::cli

@@ -85,14 +85,14 @@ Status forget_login(const std::string& data) {
 
 bool names_server(const Arguments& arguments) { return arguments.has("server") || has_variable("EZ_SERVER"); }
 
-Result<Endpoint> personal_endpoint(const Arguments& arguments) {
+Result<config::Endpoint> personal_endpoint(const Arguments& arguments) {
   if (arguments.has("token-file") || has_variable("EZ_TOKEN")) return machine_endpoint(arguments);
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   EZ_ASSIGN(const auto login, read_login(data));
   if (!login) return machine_endpoint(arguments);
   Arguments completed = arguments;
   if (!names_server(arguments) && !login->local) completed.add("server", login->url);
-  EZ_ASSIGN(Endpoint endpoint, machine_endpoint(completed));
+  EZ_ASSIGN(config::Endpoint endpoint, machine_endpoint(completed));
   if (names_server(arguments) && without_last_slashes(endpoint.url) != without_last_slashes(login->url))
     return endpoint;
   endpoint.token = login->token;
@@ -102,7 +102,7 @@ Result<Endpoint> personal_endpoint(const Arguments& arguments) {
   return endpoint;
 }
 
-Result<Endpoint> refreshed(Endpoint endpoint, const Ports& ports) {
+Result<config::Endpoint> refreshed(config::Endpoint endpoint, const Ports& ports) {
   if (!endpoint.token.starts_with("ezs_") || ::access(login_path(endpoint.data).c_str(), W_OK) != 0)
     return endpoint;
   EZ_ASSIGN(const UniqueFd lock, lock_login(endpoint.data));

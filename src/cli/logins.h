@@ -30,11 +30,11 @@ struct Login {
 [[nodiscard]] Status forget_login(const std::string& data);
 
 // By options, variables and the server's own files alone: for what must not act as the person who started it.
-[[nodiscard]] Result<Endpoint> machine_endpoint(const Arguments& arguments);
+[[nodiscard]] Result<config::Endpoint> machine_endpoint(const Arguments& arguments);
 // The same, or with the login where that applies.
-[[nodiscard]] Result<Endpoint> personal_endpoint(const Arguments& arguments);
+[[nodiscard]] Result<config::Endpoint> personal_endpoint(const Arguments& arguments);
 // With a new token when the login's is past half its life.
-[[nodiscard]] Result<Endpoint> refreshed(Endpoint endpoint, const Ports& ports);
+[[nodiscard]] Result<config::Endpoint> refreshed(config::Endpoint endpoint, const Ports& ports);
 [[nodiscard]] bool names_server(const Arguments& arguments);
 
 }  // namespace ez::cli

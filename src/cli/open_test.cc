@@ -43,7 +43,7 @@ class OpenTest : public testing::Test {
     std::ofstream(folder_ + "/token") << "s3cr3t\n";
     for (const char* variable : {"EZ_SERVER", "EZ_TOKEN", "EZ_DATA", "BROWSER", "DISPLAY", "WAYLAND_DISPLAY"})
       ::unsetenv(variable);
-    ports_.connect = [](const Endpoint&) -> Result<std::unique_ptr<Api>> {
+    ports_.connect = [](const config::Endpoint&) -> Result<std::unique_ptr<Api>> {
       return std::unique_ptr<Api>(std::make_unique<OneRunApi>());
     };
   }

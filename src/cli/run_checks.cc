@@ -12,12 +12,12 @@
 #include "agents/attempt/final_check.h"
 #include "agents/workspace/run_merges.h"
 #include "base/json.h"
+#include "base/stop_signals.h"
 #include "cli/api_artifacts.h"
 #include "cli/frame.h"
 #include "cli/log_filter.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
-#include "cli/signals.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 
@@ -125,7 +125,7 @@ Result<Place> place_of(const Arguments& arguments, const Value& view, const std:
   Place place;
   place.branch = view.string_or("branch", "");
   place.repository = checks.front().work.workspace.repository;
-  if (orchestration::is_mirrored(place.repository)) {
+  if (config::is_mirrored(place.repository)) {
     EZ_ASSIGN(place.repository, mirror_folder(arguments, view));
   }
   if (arguments.has("repository")) {

@@ -3,13 +3,13 @@
 #include <thread>
 
 #include "cli/session.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 
 Result<double> dollars_option(const Arguments& arguments, const std::string& name, double fallback) {
   if (!arguments.has(name)) return fallback;
-  const std::int64_t microusd = orchestration::parse_microusd(arguments.text(name)).value_or(0);
+  const std::int64_t microusd = config::parse_microusd(arguments.text(name)).value_or(0);
   if (microusd <= 0)
     return Error(Code::InvalidArgument, "--" + name + " takes dollars above zero, such as 2.50");
   return static_cast<double>(microusd) / 1e6;

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "base/clock.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 #include "security/sealed_input.h"
 
 namespace ez::cli {
@@ -17,7 +17,7 @@ Status seal_inputs(const Arguments& arguments, const orchestration::Workflow& wo
   const std::vector<std::string> names = arguments.list("seal");
   if (names.empty() || !arguments.has("seal-for") || !arguments.has("sign-with"))
     return Error(Code::InvalidArgument, "--seal, --seal-for and --sign-with go together");
-  const std::int64_t life_ms = orchestration::parse_duration_ms(arguments.text("seal-ttl", "7d")).value_or(0);
+  const std::int64_t life_ms = config::parse_duration_ms(arguments.text("seal-ttl", "7d")).value_or(0);
   if (life_ms <= 0 || life_ms > security::kMaxSealedLifeMs)
     return Error(Code::InvalidArgument, "--seal-ttl is a time of at most 30d");
   EZ_ASSIGN(const security::Jwk worker, security::read_key_file(arguments.text("seal-for")));

@@ -82,11 +82,13 @@ std::string Session::name_space(const Arguments& arguments, std::string_view of_
   return environment("EZ_NAMESPACE");
 }
 
-Result<Endpoint> Session::endpoint(const Arguments& arguments) { return personal_endpoint(arguments); }
+Result<config::Endpoint> Session::endpoint(const Arguments& arguments) {
+  return personal_endpoint(arguments);
+}
 
-Result<Endpoint> machine_endpoint(const Arguments& arguments) {
+Result<config::Endpoint> machine_endpoint(const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  Endpoint endpoint;
+  config::Endpoint endpoint;
   endpoint.data = data;
   endpoint.ca_file = arguments.text("ca-file", environment("EZ_CA_FILE"));
   endpoint.url = arguments.text("server", environment("EZ_SERVER"));
@@ -134,8 +136,8 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
   return in_namespace(std::move(reader).value(), name_space(arguments));
 }
 
-Result<std::unique_ptr<Api>> Session::connect(const Endpoint& endpoint) const {
-  EZ_ASSIGN(const Endpoint current, refreshed(endpoint, ports));
+Result<std::unique_ptr<Api>> Session::connect(const config::Endpoint& endpoint) const {
+  EZ_ASSIGN(const config::Endpoint current, refreshed(endpoint, ports));
   auto api = ports.connect(current);
   if (api.ok()) return in_namespace(std::move(api).value(), endpoint.name_space);
   std::error_code failed;

@@ -41,10 +41,10 @@ class Session {
   // --namespace, else what a workflow file says, else EZ_NAMESPACE, else empty.
   [[nodiscard]] static std::string name_space(const Arguments& arguments, std::string_view of_file = "");
   // SERVER_UNREACHABLE when no server is named and none runs on the data directory.
-  [[nodiscard]] static Result<Endpoint> endpoint(const Arguments& arguments);
+  [[nodiscard]] static Result<config::Endpoint> endpoint(const Arguments& arguments);
   [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Arguments& arguments);
   // All requests are in the endpoint's namespace.
-  [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Endpoint& endpoint) const;
+  [[nodiscard]] Result<std::unique_ptr<Api>> connect(const config::Endpoint& endpoint) const;
 
   // No server runs: connect() reads the data directory, and nothing in it moves.
   [[nodiscard]] bool reads_data() const { return reads_data_; }

@@ -37,43 +37,11 @@ std::string money_text(std::int64_t microusd) {
   return formatted("$%.2f", static_cast<double>(microusd) / 1e6);
 }
 
-std::string size_text(std::uint64_t bytes) {
-  if (bytes < 1024) return formatted("%llu B", static_cast<unsigned long long>(bytes));
-  constexpr const char* kUnits[] = {"KiB", "MiB", "GiB", "TiB", "PiB"};
-  auto amount = static_cast<double>(bytes) / 1024;
-  std::size_t unit = 0;
-  while (amount >= 1024 && unit + 1 < std::size(kUnits)) {
-    amount /= 1024;
-    ++unit;
-  }
-  return formatted("%.1f %s", amount, kUnits[unit]);
-}
-
 std::int64_t parse_time(std::string_view text) { return parse_rfc3339(text).value_or(0); }
 
 std::string clock_text(std::int64_t unix_ms) {
   const long long seconds = unix_ms / 1000 % 86400;
   return formatted("%02lld:%02lld:%02lld", seconds / 3600, seconds / 60 % 60, seconds % 60);
-}
-
-std::string printable(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    const std::uint32_t point = take_code_point(text);
-    const bool control = point < 0x20 || (point >= 0x7f && point < 0xa0);
-    // Marks that turn the direction of writing could show another text than the one that is there.
-    const bool turns = (point >= 0x202a && point <= 0x202e) || (point >= 0x2066 && point <= 0x2069);
-    append_utf8(out, point == '\n' || point == '\t' ? ' ' : control || turns ? '?' : point);
-  }
-  return out;
-}
-
-std::string clipped(std::string_view text, std::size_t width) {
-  if (count_code_points(text) <= width) return std::string(text);
-  std::string out;
-  for (std::size_t i = 0; i + 1 < width; ++i) append_utf8(out, take_code_point(text));
-  if (width > 0) out += "…";
-  return out;
 }
 
 std::string padded(std::string_view text, std::size_t width) {

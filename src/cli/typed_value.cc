@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "cli/text.h"
-#include "orchestration/file/number_text.h"
+#include "config/number_text.h"
 
 namespace ez::cli {
 namespace {
@@ -56,17 +56,17 @@ std::string json_without_comments(const TypedLines& lines) {
 }
 
 Result<Value> parse_keeping_ids(std::string_view json, const std::string& name, std::ostream& warnings) {
-  const auto numbers = orchestration::changed_numbers(json, JsonLimits{}.max_values);
+  const auto numbers = config::changed_numbers(json, JsonLimits{}.max_values);
   std::string kept;
   std::size_t from = 0;
-  for (const orchestration::ChangedNumber& number : numbers) {
+  for (const config::ChangedNumber& number : numbers) {
     if (!number.looks_like_id()) continue;
     kept.append(json.substr(from, number.offset - from)).append('"' + number.written + '"');
     from = number.offset + number.written.size();
   }
   EZ_ASSIGN(Value value, parse_json(kept.append(json.substr(from))));
   std::size_t told = 0;
-  for (const orchestration::ChangedNumber& number : numbers) {
+  for (const config::ChangedNumber& number : numbers) {
     if (number.looks_like_id() || ++told > kMaxNumberWarnings) continue;
     warnings << name << ": warning: " << number.written << " is the number " << number.read
              << " in JSON\n  Write \"" << number.written << "\" in quotes to keep the text.\n";

@@ -10,8 +10,8 @@
 #include "cli/saved_text.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
+#include "config/repository_source.h"
 #include "orchestration/file/advice.h"
-#include "orchestration/repository_source.h"
 
 namespace ez::cli {
 namespace {
@@ -75,7 +75,7 @@ Result<Value> upload_folder(Api& api, const fs::path& folder) {
 Result<Value> input_value(const orchestration::Input& input, const std::string& text,
                           std::ostream& warnings) {
   if (input.type == InputType::kGit) {
-    if (orchestration::is_repository_address(text)) return Value(text);
+    if (config::is_repository_address(text)) return Value(text);
     std::error_code failed;
     const char* home = std::getenv("HOME");
     // Shells leave a ~ in the middle of a word alone.

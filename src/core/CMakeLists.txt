@@ -1,1 +1,2 @@
-ez_module(core TIER 3 DEPS base expression orchestration LIBS protobuf::libprotobuf-lite PROTO command.proto selection.proto snapshot.proto)
+ez_module(core TIER 3 DEPS base config expression orchestration
+          LIBS protobuf::libprotobuf-lite PROTO command.proto selection.proto snapshot.proto)

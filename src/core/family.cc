@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/start.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -230,8 +230,8 @@ void fire_child(Context& context, Run& run, std::uint32_t index) {
                       context.now_ms >= run.tasks[index].scheduled_ms + timeout.schedule_to_close_ms;
   attempt_failed(context, run, index,
                  {"TASK_TIMEOUT", std::string(closed ? "schedule_to_close" : "start_to_close") + " of " +
-                                      orchestration::format_duration_ms(closed ? timeout.schedule_to_close_ms
-                                                                               : timeout.start_to_close_ms) +
+                                      config::format_duration_ms(closed ? timeout.schedule_to_close_ms
+                                                                        : timeout.start_to_close_ms) +
                                       " passed"},
                  0, closed, false);
 }

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "base/rfc3339.h"
+#include "config/text.h"
 #include "core/variables.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -31,7 +31,7 @@ std::optional<std::int64_t> end_of(Context& context, Run& run, std::uint32_t ind
                                         "`, which is no time like 2026-12-24T08:00:00+01:00"});
     return std::nullopt;
   }
-  if (*end > context.now_ms + orchestration::kMaxDurationMs) {
+  if (*end > context.now_ms + config::kMaxDurationMs) {
     fail_task(context, run, index,
               {"EXPRESSION_FAILED", "wait.until gives " + *text + ", which is more than ten years away"});
     return std::nullopt;
@@ -100,8 +100,8 @@ void fire_wait(Context& context, Run& run, std::uint32_t index) {
     return context.state.set_timer(run.id, index, run.tasks.write(index).due_ms, *end);
   }
   attempt_failed(context, run, index,
-                 {"TASK_TIMEOUT", "no signal " + wait.signal + " came within " +
-                                      orchestration::format_duration_ms(wait.timeout_ms)},
+                 {"TASK_TIMEOUT",
+                  "no signal " + wait.signal + " came within " + config::format_duration_ms(wait.timeout_ms)},
                  0, true, false);
 }
 

@@ -1,1 +1,1 @@
-ez_module(engine TIER 5 DEPS base expression protocol orchestration core telemetry log storage)
+ez_module(engine TIER 5 DEPS base config expression protocol orchestration core log storage)

@@ -17,14 +17,14 @@
 #include <thread>
 
 #include "base/wake.h"
+#include "config/network_list.h"
 #include "environments/proxy_request.h"
 #include "environments/relay.h"
-#include "orchestration/network_list.h"
 
 namespace ez::environments {
 namespace {
 
-using orchestration::NetworkList;
+using config::NetworkList;
 using std::chrono::milliseconds;
 
 // Whether `fd` can be read before `end`, and before `stop` can.
@@ -172,7 +172,7 @@ class Egress::Impl {
       if (refusal_) return refuse(client, *request, refusal_(request->authority()));
       return refuse(client, *request,
                     request->host + " is not in " + setting_ + ": add " +
-                        orchestration::network_entry_for(request->host, request->port));
+                        config::network_entry_for(request->host, request->port));
     }
     const bool may_be_inside = internal_.allows(request->host, request->port);
     const bool by_proxy = proxy_ && !may_be_inside;
@@ -185,7 +185,7 @@ class Egress::Impl {
                     request->host +
                         " has an address inside this network; who runs the worker can allow it: "
                         "EZ_INTERNAL_HOSTS=" +
-                        orchestration::network_entry_for(request->host, request->port));
+                        config::network_entry_for(request->host, request->port));
     }
     const UniqueFd server = connect_first(addresses, limits_.connect, stop_.descriptor());
     if (!server.valid()) return unreachable(client, *request, host + " does not answer");

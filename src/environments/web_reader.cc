@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "base/authorities.h"
+#include "config/network_list.h"
 #include "environments/proxy_request.h"
-#include "orchestration/network_list.h"
 
 namespace ez::environments {
 namespace {
@@ -56,7 +56,7 @@ class WebReader::Impl {
       : proxy_(site.proxy), cancelled_(std::move(cancelled)) {
     static std::once_flag once;
     std::call_once(once, [] { ::curl_global_init(CURL_GLOBAL_DEFAULT); });
-    if (auto list = orchestration::NetworkList::parse(site.internal); list.ok()) internal_ = std::move(*list);
+    if (auto list = config::NetworkList::parse(site.internal); list.ok()) internal_ = std::move(*list);
   }
 
   Result<WebAnswer> get(std::string url, std::vector<std::string> headers, std::uint64_t limit,
@@ -127,7 +127,7 @@ class WebReader::Impl {
     if (refused_) {
       return Error(Code::PermissionDenied, host->name + " has an address inside this network",
                    "Who runs the worker can allow it: EZ_INTERNAL_HOSTS=" +
-                       orchestration::network_entry_for(host->name, host->port) + ".");
+                       config::network_entry_for(host->name, host->port) + ".");
     }
     if (ended == CURLE_ABORTED_BY_CALLBACK)
       return Error(Code::TaskCancelled, "cancelled while " + url + " was read");
@@ -192,7 +192,7 @@ class WebReader::Impl {
 
   const std::string proxy_;
   const std::function<bool()> cancelled_;
-  orchestration::NetworkList internal_;
+  config::NetworkList internal_;
   // Of the call that is going on:
   CURL* call_ = nullptr;
   const Sink* sink_ = nullptr;

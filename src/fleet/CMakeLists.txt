@@ -1,1 +1,1 @@
-ez_module(fleet TIER 3 DEPS base expression orchestration)
+ez_module(fleet TIER 3 DEPS base)

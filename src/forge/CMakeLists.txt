@@ -1,1 +1,1 @@
-ez_module(forge TIER 5 DEPS base expression orchestration telemetry security http)
+ez_module(forge TIER 5 DEPS base config telemetry security http)

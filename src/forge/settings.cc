@@ -7,9 +7,8 @@
 
 #include "base/ascii.h"
 #include "base/input_file.h"
+#include "config/text.h"
 #include "http/url.h"
-#include "orchestration/file/text.h"
-#include "orchestration/publishing.h"
 #include "telemetry/log.h"
 
 namespace ez::forge {
@@ -43,7 +42,7 @@ void read_github_app(Section app, ForgeSettings& forge) {
 
 CommitSettings read_commit_settings(Section section) {
   CommitSettings out;
-  if (const auto author = section.text("author"); author && orchestration::is_git_person(*author)) {
+  if (const auto author = section.text("author"); author && config::is_git_person(*author)) {
     out.name = strip(std::string_view(*author).substr(0, author->find('<')));
     out.email = strip(std::string_view(*author).substr(author->find('<')), "<>");
   } else if (author) {
@@ -53,7 +52,7 @@ CommitSettings read_commit_settings(Section section) {
   if (!out.signing_key.empty() && !small_file_text(out.signing_key).ok())
     section.fail("signing_key", "the file cannot be read");
   out.co_authors = section.texts("co_authors");
-  if (!std::ranges::all_of(out.co_authors, orchestration::is_git_person))
+  if (!std::ranges::all_of(out.co_authors, config::is_git_person))
     section.fail("co_authors", "must be like Ada <ada@example.org>");
   return out;
 }
@@ -161,7 +160,7 @@ Result<std::vector<ForgeSettings>> load_forges(const std::string& path, bool wit
   EZ_ASSIGN(Section root, open_settings(path));
   std::vector<ForgeSettings> forges;
   for (auto& [name, section] : root.named("forges")) {
-    if (!section.present() || !orchestration::is_name(name))
+    if (!section.present() || !config::is_name(name))
       root.fail("forges", "each needs a name of small letters, a type and a url");
     forges.push_back(read_forge_settings(name, section));
   }

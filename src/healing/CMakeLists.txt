@@ -1,2 +1,2 @@
-ez_module(healing TIER 6 DEPS base expression protocol orchestration core fleet telemetry security log storage http
-              queue models engine)
+ez_module(healing TIER 6 DEPS base config expression orchestration core fleet telemetry security log storage http queue
+          models engine)

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 #include "security/crypto/private_file.h"
 #include "security/security_file.h"
 
@@ -12,7 +12,7 @@ namespace {
 using security::Section;
 
 void check_short_name(Section& section, const std::string& name) {
-  if (!orchestration::is_name(name) || name.size() > 40)
+  if (!config::is_name(name) || name.size() > 40)
     section.fail("", "needs a name of at most 40 small letters, digits, - and _");
 }
 
@@ -64,7 +64,7 @@ PoolConfig read_pool_config(const std::string& name, Section& section,
     section.fail("type", "no agent type is named " + pool.type);
   pool.capabilities = section.texts("capabilities");
   if (pool.capabilities.size() > fleet::kMaxPoolCapabilities ||
-      !std::all_of(pool.capabilities.begin(), pool.capabilities.end(), orchestration::is_name))
+      !std::all_of(pool.capabilities.begin(), pool.capabilities.end(), config::is_name))
     section.fail("capabilities", "must be at most 31 names of small letters, digits, - and _");
   fleet::ScalePolicy& policy = pool.policy;
   policy.max_workers = section.number("max", 0, fleet::kMaxPoolWorkers).value_or(policy.max_workers);

@@ -4,7 +4,7 @@
 
 #include "base/random.h"
 #include "base/sha256.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 #include "telemetry/log.h"
 
 namespace ez::healing {
@@ -37,7 +37,7 @@ void MachinePool::start(std::size_t site) {
   command.insert(command.end(), machine.arguments.begin(), machine.arguments.end());
   command.insert(command.end(), {"--name", name, "--type", config_.type, "--capacity",
                                  std::to_string(config_.policy.capacity), "--drain",
-                                 orchestration::format_duration_ms(config_.drain_ms)});
+                                 config::format_duration_ms(config_.drain_ms)});
   for (const std::string& capability : fleet::capabilities_at(config_.capabilities, {config_.sites[site]}))
     command.insert(command.end(), {"--capabilities", capability});
   Worker& worker = workers_[name];

@@ -1,1 +1,1 @@
-ez_module(http TIER 4 DEPS base security LIBS CURL::libcurl OpenSSL::SSL)
+ez_module(http TIER 4 DEPS base config security LIBS CURL::libcurl OpenSSL::SSL)

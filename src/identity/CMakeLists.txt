@@ -1,1 +1,1 @@
-ez_module(identity TIER 5 DEPS base expression orchestration telemetry security storage http LIBS argon2 oath fido2)
+ez_module(identity TIER 5 DEPS base telemetry security storage http LIBS argon2 oath fido2)

@@ -1,2 +1,2 @@
-ez_module(knowledge TIER 6 DEPS base expression protocol orchestration core telemetry security log storage http models
-          secrets engine LIBS re2)
+ez_module(knowledge TIER 6 DEPS base config expression orchestration core telemetry security log storage http secrets
+          models engine LIBS re2)

@@ -1,8 +1,8 @@
 #include "knowledge/facts.h"
 
 #include "base/clock.h"
+#include "config/repository_source.h"
 #include "knowledge/text.h"
-#include "orchestration/repository_source.h"
 
 namespace ez::knowledge {
 namespace {
@@ -24,11 +24,11 @@ std::string outline_of(const std::vector<FileFacts>& files) {
 
 std::string repository_name(std::string_view repository) {
   constexpr std::size_t kMaxNameBytes = 2'000;
-  const auto sources = orchestration::parse_repository_sources(repository);
+  const auto sources = config::parse_repository_sources(repository);
   if (!sources.ok()) return clean_text(without_secrets(repository), kMaxNameBytes);
   std::string name;
-  for (const orchestration::RepositorySource& source : *sources) {
-    if (!name.empty()) name += orchestration::kRepositorySeparator;
+  for (const config::RepositorySource& source : *sources) {
+    if (!name.empty()) name += config::kRepositorySeparator;
     if (!source.name.empty()) name += source.name + "=";
     name += source.is_address() ? source.identity() : source.location;
     while (name.size() > 1 && name.ends_with('/')) name.pop_back();

@@ -6,7 +6,7 @@
 #include <set>
 #include <sstream>
 
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::knowledge {
 namespace {
@@ -50,13 +50,13 @@ std::string origin_address(const std::filesystem::path& git_folder) {
 
 // Two repositories are the same when they share one of these.
 std::set<std::string> marks_of_repository(const std::string& name) {
-  const auto sources = orchestration::parse_repository_sources(name);
+  const auto sources = config::parse_repository_sources(name);
   if (!sources.ok() || sources->size() != 1) return {};
-  const auto mark = [&](const orchestration::RepositorySource& source) {
+  const auto mark = [&](const config::RepositorySource& source) {
     return (source.host.empty() ? common_git_folder(source.path).string() : source.host + ":" + source.path) +
            "#" + sources->front().folder;
   };
-  const orchestration::RepositorySource& source = sources->front();
+  const config::RepositorySource& source = sources->front();
   std::set<std::string> marks = {mark(source)};
   if (source.is_address()) return marks;
   std::string address = origin_address(common_git_folder(source.path));
@@ -65,7 +65,7 @@ std::set<std::string> marks_of_repository(const std::string& name) {
     const std::size_t at = address.rfind('@', address.find('/', scheme + 3));
     if (at != std::string::npos && at > scheme) address.erase(scheme + 3, at - scheme - 2);
   }
-  if (const auto origin = orchestration::parse_repository_source(address); !address.empty() && origin.ok())
+  if (const auto origin = config::parse_repository_source(address); !address.empty() && origin.ok())
     marks.insert(mark(*origin));
   return marks;
 }

@@ -5,9 +5,9 @@
 
 #include "base/base64.h"
 #include "base/clock.h"
+#include "config/source_tree.h"
 #include "http/tls.h"
 #include "kube/object.h"
-#include "orchestration/file/source_tree.h"
 #include "security/crypto/private_file.h"
 
 namespace ez::kube {
@@ -63,8 +63,8 @@ Result<Value> kubeconfig_entry(const Value& file, const std::string& what, const
 
 Result<Connection> read_kubeconfig(const std::string& path) {
   EZ_ASSIGN(const std::string text, security::read_private_file(path));
-  orchestration::SourceError error;
-  const auto tree = orchestration::SourceTree::parse(text, error);
+  config::SourceError error;
+  const auto tree = config::SourceTree::parse(text, error);
   if (!tree)
     return Error(Code::InvalidArgument, "line " + std::to_string(error.at.line) + ": " + error.message);
   const Value file = tree->to_value(tree->root());

@@ -4,8 +4,8 @@
 
 #include "base/fields.h"
 #include "base/json.h"
+#include "config/text.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/file/text.h"
 
 namespace ez::kube {
 namespace {
@@ -124,10 +124,10 @@ Result<AgentSpec> read_agent(const Value& agent) {
   Fields fields(at(agent, "spec"), "spec");
   AgentSpec spec;
   spec.type = fields.need_line("type", 63);
-  if (!orchestration::is_name(spec.type)) fields.fail("type", kNotAName);
+  if (!config::is_name(spec.type)) fields.fail("type", kNotAName);
   if (spec.type == "merge") fields.fail("type", "the word merge is reserved");
   spec.capabilities = fields.lines("capabilities", fleet::kMaxPoolCapabilities, 63);
-  if (!std::all_of(spec.capabilities.begin(), spec.capabilities.end(), orchestration::is_name))
+  if (!std::all_of(spec.capabilities.begin(), spec.capabilities.end(), config::is_name))
     fields.fail("capabilities", kNotAName);
   spec.replicas = fields.number("replicas", spec.replicas, 0, fleet::kMaxPoolWorkers);
   spec.policy.capacity = fields.number("capacity", 1, 1, fleet::kMaxWorkerCapacity);
@@ -168,7 +168,7 @@ Status check_workflow(const Value& workflow) {
 
 Result<Value> read_run(const Value& run) {
   Fields fields(at(run, "spec"), "spec");
-  if (!orchestration::is_name(fields.need_line("workflow", 63))) fields.fail("workflow", kNotAName);
+  if (!config::is_name(fields.need_line("workflow", 63))) fields.fail("workflow", kNotAName);
   (void)fields.number("version", 0, 1, UINT32_MAX);
   (void)fields.map("inputs");
   if (const std::string priority = fields.line("priority", 16);

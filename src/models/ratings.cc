@@ -3,7 +3,7 @@
 #include "base/fields.h"
 #include "base/input_file.h"
 #include "base/json.h"
-#include "orchestration/selection/policy.h"
+#include "config/text.h"
 
 namespace ez::models {
 
@@ -53,16 +53,15 @@ Status Ratings::put_first(std::string_view json) {
   return head.done();
 }
 
-Rating Ratings::of(std::string_view model) const {
-  namespace selection = orchestration::selection;
+Rating Ratings::of(std::string_view model, std::int64_t unknown_percent) const {
   for (const Rating& entry : entries_) {
     if (entry.model == model) return entry;
   }
-  const std::string family = selection::model_family(model);
+  const std::string family = config::model_family(model);
   for (const Rating& entry : entries_) {
-    if (selection::model_family(entry.model) == family) return {entry.model, entry.solves_percent};
+    if (config::model_family(entry.model) == family) return {entry.model, entry.solves_percent};
   }
-  return {"", static_cast<std::int64_t>(100 * selection::kUnknownSolves)};
+  return {"", unknown_percent};
 }
 
 }  // namespace ez::models

@@ -24,8 +24,8 @@ class Ratings {
   // With ratings.json of that folder, if there is one. Errors: MODELS_CONFIG_INVALID.
   [[nodiscard]] static Result<Ratings> load(const std::filesystem::path& folder);
 
-  // Its own entry, else the first of another version of it, else that of an unknown model.
-  [[nodiscard]] Rating of(std::string_view model) const;
+  // Its own entry, else the first of another version of it, else one that solves `unknown_percent`.
+  [[nodiscard]] Rating of(std::string_view model, std::int64_t unknown_percent) const;
 
  private:
   [[nodiscard]] Status put_first(std::string_view json);

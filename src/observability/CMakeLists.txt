@@ -1,4 +1,4 @@
-ez_module(observability TIER 6 DEPS base expression protocol orchestration core telemetry security log storage http engine
-          LIBS CURL::libcurl)
+ez_module(observability TIER 6 DEPS base config expression protocol orchestration core telemetry security log storage
+          http engine LIBS CURL::libcurl)
 
 ez_embed(observability shipped_rules_text ${CMAKE_SOURCE_DIR}/deploy/observability/rules.yaml)

@@ -257,13 +257,6 @@ bool covers_check(const Task& task, const Task& other) {
          same_surroundings(task, other);
 }
 
-bool is_git_person(std::string_view text) {
-  const auto open = text.find(" <");
-  return open != text.npos && open > 0 && text.size() <= 200 && text.find('>') == text.size() - 1 &&
-         std::ranges::count(text, '<') == 1 && text.find('@', open) != text.npos &&
-         std::ranges::none_of(text, [](unsigned char c) { return c < ' '; });
-}
-
 void add_publishing_tasks(Workflow& workflow, const FollowUp& follow_up) {
   PublishingTasks(workflow, follow_up).add();
   workflow.by_id.resize(workflow.tasks.size());

@@ -28,8 +28,6 @@ inline constexpr std::uint32_t kMaxFollowUps = 20;
 [[nodiscard]] bool is_same_agent(const AgentNeed& one, const AgentNeed& other);
 // Whether a pass of `task`'s check is one of the check of `other`, too.
 [[nodiscard]] bool covers_check(const Task& task, const Task& other);
-// "Ada <ada@example.org>".
-[[nodiscard]] bool is_git_person(std::string_view text);
 
 struct FollowUp {
   std::uint32_t tries = 3;

@@ -1,7 +1,7 @@
 #include "orchestration/resolver.h"
 
 #include "base/json.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -58,7 +58,7 @@ std::shared_ptr<const Resolver> parse_resolver(const Value& value) {
   const auto tokens = take_number(value, "max_tokens", UINT32_MAX);
   const auto tries = take_number(value, "tries", kMaxResolverTries);
   const auto timeout = take_number(value, "timeout_ms", kMaxResolverTimeoutMs);
-  const auto budget = take_number(value, "budget_microusd", kMaxMoneyMicrousd);
+  const auto budget = take_number(value, "budget_microusd", config::kMaxMoneyMicrousd);
   if (!turns || !tokens || !tries || *tries < 1 || !timeout || *timeout < 1 || !budget) return nullptr;
   if (*turns > 0) out->agent.max_turns = static_cast<std::uint32_t>(*turns);
   if (*tokens > 0) out->agent.max_tokens = static_cast<std::uint32_t>(*tokens);

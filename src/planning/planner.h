@@ -27,7 +27,7 @@ inline constexpr std::size_t kMaxPlannedTasks = 200;
 inline constexpr std::uint32_t kMaxPlanTries = 10;
 inline constexpr std::int64_t kPlanOutputTokens = 16'000;  // of one answer
 
-// A model that plans: the gateway of this process (app/planner_model.h), or a script in tests.
+// A model that plans: the gateway of this process (api/planner_model.h), or a script in tests.
 class PlannerModel {
  public:
   virtual ~PlannerModel() = default;

@@ -1,1 +1,1 @@
-ez_module(rehearsal TIER 6 DEPS base expression orchestration core log engine LIBS protobuf::libprotobuf-lite)
+ez_module(rehearsal TIER 6 DEPS base config expression orchestration core log engine LIBS protobuf::libprotobuf-lite)

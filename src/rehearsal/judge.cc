@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/variables.h"
-#include "orchestration/file/text.h"
 
 namespace ez::rehearsal {
 namespace {
@@ -20,7 +20,7 @@ std::string shown(const Value& value) {
 
 std::string shown(const std::string& code) { return code.empty() ? "none" : code; }
 
-std::string time_text(std::int64_t ms) { return orchestration::format_duration_ms(ms); }
+std::string time_text(std::int64_t ms) { return config::format_duration_ms(ms); }
 
 std::string range_text(const Range& range) {
   if (range.at_least == range.at_most) return time_text(range.at_least);

@@ -1,16 +1,16 @@
 #include <algorithm>
 #include <array>
 
+#include "config/text.h"
 #include "core/effects.h"
 #include "core/transitions.h"
-#include "orchestration/file/text.h"
 #include "rehearsal/script_reader.h"
 
 namespace ez::rehearsal {
 
+using config::NodeId;
+using config::SourceTree;
 using orchestration::in_quotes;
-using orchestration::NodeId;
-using orchestration::SourceTree;
 
 namespace {
 

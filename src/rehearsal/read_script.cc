@@ -4,18 +4,18 @@
 #include <set>
 
 #include "base/json.h"
+#include "config/text.h"
 #include "core/run.h"
 #include "orchestration/file/decoder.h"
-#include "orchestration/file/text.h"
 #include "rehearsal/script.h"
 #include "rehearsal/script_reader.h"
 
 namespace ez::rehearsal {
 
+using config::NodeId;
+using config::SourceTree;
 using orchestration::Decoder;
 using orchestration::in_quotes;
-using orchestration::NodeId;
-using orchestration::SourceTree;
 
 namespace {
 
@@ -39,7 +39,7 @@ constexpr std::size_t kMaxCode = 64;
 }  // namespace
 
 Place Reader::place(NodeId node) const {
-  const orchestration::Position at = tree_.position(node);
+  const config::Position at = tree_.position(node);
   return {at.line, at.column};
 }
 
@@ -52,7 +52,7 @@ bool Reader::is_map(NodeId node, std::string_view what, std::string_view example
 std::optional<std::int64_t> Reader::read_money(const orchestration::Fields& fields, std::string_view key) {
   const auto node = fields.get(key);
   if (!node) return std::nullopt;
-  const auto money = tree_.is_scalar(*node) ? orchestration::parse_microusd(tree_.text(*node)) : std::nullopt;
+  const auto money = tree_.is_scalar(*node) ? config::parse_microusd(tree_.text(*node)) : std::nullopt;
   if (!money) {
     decoder_.error(*node, in_quotes(key) + " must be dollars with at most 6 decimals",
                    "Write for example `" + std::string(key) + ": 0.25`.");
@@ -254,8 +254,8 @@ class TestReader : public Reader {
 
 Script read_script(std::string_view source, const orchestration::Workflow& workflow) {
   Script script;
-  orchestration::SourceError failure;
-  orchestration::SourceLimits limits;
+  config::SourceError failure;
+  config::SourceLimits limits;
   limits.max_bytes = kMaxScriptBytes;
   const auto tree = SourceTree::parse(source, failure, limits);
   if (tree == nullptr) {

@@ -4,8 +4,8 @@
 
 #include "base/json.h"
 #include "base/sha256.h"
+#include "config/text.h"
 #include "core/variables.h"
-#include "orchestration/file/text.h"
 
 namespace ez::rehearsal {
 
@@ -35,7 +35,7 @@ Stage::Stage(const orchestration::Workflow& workflow, const Test& test)
     // The other workflow has tests of its own: here the script says what it gives, as for any task.
     task.workflow.reset();
     task.run = *Template::parse("true");
-    task.timeout.start_to_close_ms = orchestration::kMaxDurationMs;
+    task.timeout.start_to_close_ms = config::kMaxDurationMs;
   }
 }
 
@@ -117,7 +117,7 @@ void Stage::say(std::int64_t at_ms, const std::string& line) {
   ++moves_;
   if (outcome_.timeline.size() == kMaxTimeline) outcome_.timeline.emplace_back("and so on");
   if (outcome_.timeline.size() > kMaxTimeline) return;
-  outcome_.timeline.push_back("+" + orchestration::format_duration_ms(at_ms - kStartMs) + "  " + line);
+  outcome_.timeline.push_back("+" + config::format_duration_ms(at_ms - kStartMs) + "  " + line);
 }
 
 std::string Stage::key_of(RunId id, std::uint32_t task) const {

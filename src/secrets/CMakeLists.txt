@@ -1,1 +1,1 @@
-ez_module(secrets TIER 5 DEPS base expression orchestration telemetry security storage http LIBS argon2)
+ez_module(secrets TIER 5 DEPS base config telemetry security storage http LIBS argon2)

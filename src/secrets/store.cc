@@ -1,12 +1,12 @@
 #include "secrets/store.h"
 
 #include "base/json.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::secrets {
 
 Status check_id(const SecretId& id) {
-  if (orchestration::is_name(id.name_space) && orchestration::is_name(id.name)) return {};
+  if (config::is_name(id.name_space) && config::is_name(id.name)) return {};
   // The name is not repeated: it may be a value in the wrong place.
   return Error(Code::RequestInvalid,
                "names of secrets and namespaces have 1 to 63 small letters, digits, - and _",

@@ -1,1 +1,1 @@
-ez_module(security TIER 3 DEPS base expression orchestration LIBS OpenSSL::Crypto)
+ez_module(security TIER 3 DEPS base config expression LIBS OpenSSL::Crypto)

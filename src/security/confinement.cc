@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::security {
 namespace {
 
-Status confine_address(const orchestration::RepositorySource& source, const std::vector<std::string>& roots) {
+Status confine_address(const config::RepositorySource& source, const std::vector<std::string>& roots) {
   for (const std::string& each : roots) {
-    const auto root = orchestration::parse_repository_source(each);
+    const auto root = config::parse_repository_source(each);
     if (root.ok() && source.is_within(*root)) return {};
   }
   return Error(Code::RepositoryInvalid, source.location + " is not among the addresses that runs may use",
@@ -35,9 +35,9 @@ Status confine_folder(const std::string& path, const std::vector<std::string>& r
 
 Status confine_repository(const std::string& path, const std::vector<std::string>& roots) {
   if (roots.empty()) return {};
-  if (!orchestration::is_mirrored(path)) return confine_folder(path, roots);
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(path));
-  for (const orchestration::RepositorySource& source : sources)
+  if (!config::is_mirrored(path)) return confine_folder(path, roots);
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(path));
+  for (const config::RepositorySource& source : sources)
     EZ_TRY(source.host.empty() ? confine_folder(source.path, roots) : confine_address(source, roots));
   return {};
 }

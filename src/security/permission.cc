@@ -3,7 +3,7 @@
 #include <iterator>
 
 #include "base/check.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::security {
 namespace {
@@ -55,8 +55,7 @@ std::optional<Grant> parse_grant(std::string_view text) {
   const std::size_t at = text.find('@');
   const std::string_view role = text.substr(0, at);
   const std::string_view name_space = at == std::string_view::npos ? "*" : text.substr(at + 1);
-  if (!orchestration::is_name(role) || (name_space != "*" && !orchestration::is_name(name_space)))
-    return std::nullopt;
+  if (!config::is_name(role) || (name_space != "*" && !config::is_name(name_space))) return std::nullopt;
   return Grant{std::string(role), std::string(name_space)};
 }
 

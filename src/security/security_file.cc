@@ -7,21 +7,21 @@
 
 #include "base/check.h"
 #include "base/input_file.h"
-#include "orchestration/file/source_tree.h"
-#include "orchestration/file/text.h"
+#include "config/source_tree.h"
+#include "config/text.h"
 
 namespace ez::security {
 namespace {
 
-using orchestration::NodeId;
-using orchestration::SourceTree;
+using config::NodeId;
+using config::SourceTree;
 
 constexpr std::size_t kMaxSecurityFileBytes = 1024 * 1024;
 constexpr std::string_view kSectionNames[] = {"policy", "audit",      "signin",     "secrets",
                                               "vault",  "master_key", "encryption", "tls",
                                               "limits", "outbound",   "git"};
 
-Error mistake_at(const std::string& path, orchestration::Position at, const std::string& what) {
+Error mistake_at(const std::string& path, config::Position at, const std::string& what) {
   const std::string place =
       at.line == 0 ? "" : ":" + std::to_string(at.line) + ":" + std::to_string(at.column);
   return Error(Code::SecurityConfigInvalid, path + place + ": " + what);
@@ -49,7 +49,7 @@ struct Section::Source {
       const NodeId key = tree->child(map, i);
       if (std::find(known.begin(), known.end(), tree->text(key)) != known.end()) continue;
       std::string what = prefix + std::string(tree->text(key).substr(0, 64)) + ": is no field here";
-      if (const auto near = orchestration::nearest(tree->text(key), known); !near.empty())
+      if (const auto near = config::nearest(tree->text(key), known); !near.empty())
         what += "; did you mean " + std::string(near) + "?";
       return mistake_at(path, tree->position(key), what);
     }
@@ -99,7 +99,7 @@ std::optional<NodeId> Section::field(std::string_view key) {
 
 void Section::fail(std::string_view key, std::string_view why) {
   if (reading_->mistake) return;
-  orchestration::Position at;
+  config::Position at;
   if (node_) {
     const SourceTree& tree = reading_->tree();
     at = tree.position(key.empty() ? *node_ : tree.find(*node_, key).value_or(*node_));
@@ -151,8 +151,7 @@ std::optional<std::int64_t> Section::number(std::string_view key, std::int64_t m
 std::optional<std::int64_t> Section::duration_ms(std::string_view key) {
   const Value given = value(key);
   if (given.is_null()) return std::nullopt;
-  const std::int64_t ms =
-      given.is_string() ? orchestration::parse_duration_ms(given.as_string()).value_or(0) : 0;
+  const std::int64_t ms = given.is_string() ? config::parse_duration_ms(given.as_string()).value_or(0) : 0;
   if (ms > 0) return ms;
   fail(key, "must be a duration, for example 30s, 10m, 12h or 90d");
   return std::nullopt;
@@ -239,7 +238,7 @@ Result<Section> Section::of_file(std::string_view text, std::string path) {
   if (says_nothing(text)) return Section(reading, std::nullopt, "");
   auto source = std::make_shared<Section::Source>();
   source->path = std::move(path);
-  orchestration::SourceError error;
+  config::SourceError error;
   source->tree = SourceTree::parse(text, error, {kMaxSecurityFileBytes, 16, 200'000});
   if (!source->tree) return mistake_at(source->path, error.at, error.message);
   const NodeId root = source->tree->root();

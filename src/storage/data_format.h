@@ -11,7 +11,7 @@
 namespace ez::storage {
 
 inline constexpr char kDataFormatFile[] = "format.json";
-inline constexpr char kInventoryFile[] = "inventory.json";  // app/integrity/inventory.h
+inline constexpr char kInventoryFile[] = "inventory.json";  // datadir/integrity/inventory.h
 
 // Both are empty for a directory without the file.
 struct DataFormat {

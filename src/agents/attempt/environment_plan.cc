@@ -10,10 +10,10 @@
 #include "agents/workspace/git_diff.h"
 #include "agents/workspace/repository_path.h"
 #include "agents/workspace/workspace_parts.h"
+#include "config/network_list.h"
 #include "environments/devcontainer.h"
 #include "environments/guess.h"
 #include "environments/key.h"
-#include "orchestration/network_list.h"
 
 namespace ez::agents {
 namespace {
@@ -168,7 +168,7 @@ class EnvironmentPlanner {
   // ecosystems are harmless.
   Status keep_trusted(orchestration::Environment& wish) const {
     const auto is_ecosystem = [](const std::string& entry) {
-      const auto& all = orchestration::ecosystems();
+      const auto& all = config::ecosystems();
       return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == entry; });
     };
     if (!from_.item.environment.is_null() && wish.devcontainer.empty()) return {};

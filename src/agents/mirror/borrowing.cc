@@ -10,7 +10,7 @@ namespace {
 
 constexpr char kAlternatesFile[] = "/objects/info/alternates";
 constexpr std::size_t kMaxBorrowingBytes = 4 << 20;
-constexpr std::size_t kMirrorHashDigits = 24;  // of orchestration::repository_folder()
+constexpr std::size_t kMirrorHashDigits = 24;  // of config::repository_folder()
 
 std::vector<std::string> written_borrowing_lines(const std::string& folder) {
   const auto text = read_file(folder + kAlternatesFile, kMaxBorrowingBytes);

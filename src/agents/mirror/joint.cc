@@ -272,7 +272,7 @@ Result<std::string> join_parts(const std::string& folder, const std::vector<Repo
 
 Result<std::string> join_foreign(const Git& joint, const std::string& head, const RepositoryPart& part,
                                  const std::string& foreign) {
-  const orchestration::RepositorySource& source = part.source;
+  const config::RepositorySource& source = part.source;
   EZ_ASSIGN(const std::string theirs, tree_at(part.git, foreign, source.folder));
   if (theirs.empty()) return Error(Code::PullRequestStuck, foreign + " has no folder " + source.folder);
   EZ_TRY(merge_around(joint, part, foreign));

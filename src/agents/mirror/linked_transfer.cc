@@ -22,8 +22,8 @@ std::map<std::string, std::string> committed_settings(const Git& git, const std:
 
 }  // namespace
 
-Result<orchestration::RepositorySource> linked_address(const orchestration::RepositorySource& parent,
-                                                       std::string_view url) {
+Result<config::RepositorySource> linked_address(const config::RepositorySource& parent,
+                                                std::string_view url) {
   std::string front = url.starts_with('/') ? "file://" : "";
   if (url.starts_with("./") || url.starts_with("../"))
     front = parent.location + (parent.location.ends_with('/') ? "" : "/");
@@ -31,7 +31,7 @@ Result<orchestration::RepositorySource> linked_address(const orchestration::Repo
     if (url.starts_with("../") && front.size() > 1)
       front.erase(front.find_last_of("/:", front.size() - 2) + 1);
   }
-  EZ_ASSIGN(auto source, orchestration::parse_repository_source(front + std::string(url)));
+  EZ_ASSIGN(auto source, config::parse_repository_source(front + std::string(url)));
   if (source.host.empty() && !parent.host.empty()) {
     return Error(Code::RepositoryInvalid, "it names a folder of the server's machine",
                  "Give it an address in the repository, or `update = none` in .gitmodules.");
@@ -39,7 +39,7 @@ Result<orchestration::RepositorySource> linked_address(const orchestration::Repo
   // Who reaches a host by a token has no key for it.
   if (source.scheme == "ssh" && source.host == parent.host && parent.scheme.starts_with("http")) {
     const std::string host = parent.location.substr(0, parent.location.find('/', parent.scheme.size() + 3));
-    return orchestration::parse_repository_source(host + "/" + source.path + ".git");
+    return config::parse_repository_source(host + "/" + source.path + ".git");
   }
   return source;
 }

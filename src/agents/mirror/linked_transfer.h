@@ -12,7 +12,7 @@ namespace ez::agents {
 
 class LinkedTransfer {
  public:
-  using Source = orchestration::RepositorySource;
+  using Source = config::RepositorySource;
 
   // All outlive it.
   LinkedTransfer(const MirrorOptions& options, const Cancellation& stopping, const std::string& name_space,
@@ -43,7 +43,7 @@ class LinkedTransfer {
 };
 
 // What an address in a file of `parent` means. REPOSITORY_INVALID.
-[[nodiscard]] Result<orchestration::RepositorySource> linked_address(
-    const orchestration::RepositorySource& parent, std::string_view url);
+[[nodiscard]] Result<config::RepositorySource> linked_address(const config::RepositorySource& parent,
+                                                              std::string_view url);
 
 }  // namespace ez::agents

@@ -6,7 +6,7 @@ namespace ez::agents {
 namespace {
 
 std::string submodule_address(const char* parent, const char* url) {
-  const auto source = linked_address(*orchestration::parse_repository_source(parent), url);
+  const auto source = linked_address(*config::parse_repository_source(parent), url);
   return source.ok() ? source->location : "refused";
 }
 

@@ -10,12 +10,12 @@
 namespace ez::agents {
 namespace {
 
-using orchestration::RepositorySource;
+using config::RepositorySource;
 
 std::string folder_of_part(const std::string& data, const std::string& name_space, RepositorySource source) {
   source.name.clear();
   source.folder.clear();
-  return orchestration::repository_folder(data, name_space, std::vector{source});
+  return config::repository_folder(data, name_space, std::vector{source});
 }
 
 struct AdvertisedRef {
@@ -144,20 +144,20 @@ Mirrors::Mirrors(MirrorOptions options)
 
 std::vector<std::string> Mirrors::folders_of(const RunRepository& run) const {
   std::vector<std::string> folders;
-  const auto sources = orchestration::parse_repository_sources(run.repository);
+  const auto sources = config::parse_repository_sources(run.repository);
   if (!sources.ok()) return folders;
   for (const RepositorySource& source : *sources) {
     if (source.is_address()) folders.push_back(folder_of_part(options_.data, run.name_space, source));
   }
-  if (orchestration::is_joint(*sources))
-    folders.push_back(orchestration::repository_folder(options_.data, run.name_space, *sources));
+  if (config::is_joint(*sources))
+    folders.push_back(config::repository_folder(options_.data, run.name_space, *sources));
   return folders;
 }
 
 Result<std::string> Mirrors::prepare(const RunRepository& run) const {
   EZ_TRY(keeper_.check_room());
   const auto held = keeper_.hold(folders_of(run));
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
   std::vector<RepositoryPart> prepared;
   for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
   for (const RepositorySource& source : sources) {
@@ -171,8 +171,8 @@ Result<std::string> Mirrors::prepare(const RunRepository& run) const {
   const std::string& branch = run.origin.branch;
   const bool is_named = !branch.empty() && run_of_branch(branch).empty();
   if (is_named) EZ_TRY(first.git.check_branch_name(branch));
-  if (orchestration::is_joint(sources))
-    return join_parts(orchestration::repository_folder(options_.data, run.name_space, sources), prepared);
+  if (config::is_joint(sources))
+    return join_parts(config::repository_folder(options_.data, run.name_space, sources), prepared);
   if (is_named) {  // the run goes on from what stands there
     EZ_ASSIGN(const RemoteHead there, fetch(run.name_space, first.git, first.source, branch));
     if (!there.branch.empty()) {
@@ -188,10 +188,10 @@ Result<std::string> Mirrors::prepare(const RunRepository& run) const {
 Result<std::string> Mirrors::start_of(const RunRepository& run) const {
   const auto held = keeper_.hold(folders_of(run));
   const RunOrigin& origin = run.origin;
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
   for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
-  const std::string folder = orchestration::repository_folder(options_.data, run.name_space, sources);
-  if (!orchestration::is_mirrored(run.repository)) {
+  const std::string folder = config::repository_folder(options_.data, run.name_space, sources);
+  if (!config::is_mirrored(run.repository)) {
     EZ_ASSIGN(const Git own, Git::open(folder));
     return run_start(own, {origin.run, "", "", origin.base, 0}, {});
   }
@@ -206,8 +206,7 @@ Result<std::string> Mirrors::start_of(const RunRepository& run) const {
     if (is_object_id(origin.base)) return origin.base;
   } else if (is_object_id(origin.base)) {
     EZ_ASSIGN(const std::string base, git.commit_of(origin.base));
-    if (!base.empty() && (!orchestration::is_joint(sources) || !joined_commits(git, base).empty()))
-      return base;
+    if (!base.empty() && (!config::is_joint(sources) || !joined_commits(git, base).empty())) return base;
   }
   // Schedules, triggers and parents start runs without a look at the repository.
   const std::string note = "ez-starts/" + origin.run + "-" + run_mark(origin);
@@ -222,20 +221,20 @@ Result<std::string> Mirrors::start_of(const RunRepository& run) const {
 Status Mirrors::reach_base(const RunRepository& run) const {
   if (!is_object_id(run.origin.base)) return {};  // a name is looked up when the run begins
   const auto held = keeper_.hold(folders_of(run));
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
   for (const RepositorySource& source : sources) EZ_TRY(options_.confine(source));
-  const std::string folder = orchestration::repository_folder(options_.data, run.name_space, sources);
+  const std::string folder = config::repository_folder(options_.data, run.name_space, sources);
   repair_borrowing(folder);
   EZ_ASSIGN(const auto absent, absent_commits(folder, {run.origin.base}));
   if (absent.empty()) return {};
   const Error lacking(Code::RepositoryInvalid, "the commit " + run.origin.base + " is not in " + folder);
-  if (orchestration::is_joint(sources)) return lacking;  // no host has its commits
+  if (config::is_joint(sources)) return lacking;  // no host has its commits
   return prepare(run).ok() ? Status() : Status(lacking);
 }
 
 Result<std::vector<RepositoryPart>> Mirrors::parts(const RunRepository& run,
                                                    const std::string& commit) const {
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
   if (!is_object_id(commit)) return Error(Code::RepositoryInvalid, run.origin.run + " names no commit");
   std::vector<RepositoryPart> found;
   for (const RepositorySource& source : sources) {
@@ -243,21 +242,21 @@ Result<std::vector<RepositoryPart>> Mirrors::parts(const RunRepository& run,
     EZ_ASSIGN(const Git git, Git::open(folder_of_part(options_.data, run.name_space, source)));
     found.push_back({source, git, "", commit});
   }
-  if (!orchestration::is_joint(sources)) {
+  if (!config::is_joint(sources)) {
     EZ_ASSIGN(found.front().start, start_of(run));
     return found;
   }
   EZ_ASSIGN(const Git joint,
-            Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+            Git::open_dir(config::repository_folder(options_.data, run.name_space, sources)));
   EZ_TRY(split_parts(joint, commit, found));
   return found;
 }
 
 Status Mirrors::show_parts(const RunRepository& run) const {
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
-  if (!orchestration::is_joint(sources)) return {};
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
+  if (!config::is_joint(sources)) return {};
   EZ_ASSIGN(const Git joint,
-            Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+            Git::open_dir(config::repository_folder(options_.data, run.name_space, sources)));
   EZ_ASSIGN(const RunBranch branch, find_run_branch(joint, run.origin));
   EZ_ASSIGN(const auto all, parts(run, branch.head));
   std::string in_the_way;
@@ -278,11 +277,11 @@ Result<std::string> Mirrors::offer(const RunRepository& run, const RepositoryPar
   if (part.source.is_address())
     EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, part.git)
                .fetch(part.source, part.start, foreign));
-  EZ_ASSIGN(const auto sources, orchestration::parse_repository_sources(run.repository));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
   Git git = part.git;
   std::string commit = foreign;
-  if (orchestration::is_joint(sources)) {
-    EZ_ASSIGN(git, Git::open_dir(orchestration::repository_folder(options_.data, run.name_space, sources)));
+  if (config::is_joint(sources)) {
+    EZ_ASSIGN(git, Git::open_dir(config::repository_folder(options_.data, run.name_space, sources)));
     EZ_ASSIGN(commit,
               join_foreign(git, run.origin.head.empty() ? run.origin.base : run.origin.head, part, foreign));
   }

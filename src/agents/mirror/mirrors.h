@@ -14,8 +14,8 @@
 
 #include "agents/mirror/mirror_keeper.h"
 #include "agents/workspace/git_run_branch.h"
+#include "config/repository_source.h"
 #include "http/address_guard.h"
-#include "orchestration/repository_source.h"
 
 namespace ez::agents {
 
@@ -41,12 +41,10 @@ struct MirrorOptions {
   bool own_credentials = true;  // those of the user who runs the server serve every run
   MirrorLimits limits;
   http::AddressGuard guard;
-  std::function<Status(const orchestration::RepositorySource&)> confine;  // whether runs may use it
-  std::function<Result<RemoteAccess>(const std::string& name_space, const orchestration::RepositorySource&)>
-      access;
+  std::function<Status(const config::RepositorySource&)> confine;  // whether runs may use it
+  std::function<Result<RemoteAccess>(const std::string& name_space, const config::RepositorySource&)> access;
   // Asked for an address of HTTP to which `access` gives no token; may be empty.
-  std::function<Result<GitLogin>(const std::string& name_space, const orchestration::RepositorySource&)>
-      login;
+  std::function<Result<GitLogin>(const std::string& name_space, const config::RepositorySource&)> login;
 };
 
 // What a run says of its repository.
@@ -58,7 +56,7 @@ struct RunRepository {
 
 // A run's work in one of its repositories.
 struct RepositoryPart {
-  orchestration::RepositorySource source;
+  config::RepositorySource source;
   Git git;            // the mirror, or the repository at the path; it has both commits
   std::string start;  // with which the run began
   std::string head;   // equal to `start`: nothing was changed here
@@ -97,13 +95,13 @@ class Mirrors {
 
   // Brings a branch, tag or commit (empty: the default branch) of `remote` into `git`.
   [[nodiscard]] Result<RemoteHead> fetch(const std::string& name_space, const Git& git,
-                                         const orchestration::RepositorySource& remote,
+                                         const config::RepositorySource& remote,
                                          const std::string& ref) const;
   // Sets `branch` of `remote` to part.head, with the large files since part.start, if it stands at `expected`
   // (empty: it is absent) or at part.head already. False: it stands elsewhere, and is as it was.
   // REMOTE_REFUSED: no right, or the branch is protected.
   [[nodiscard]] Result<bool> push(const std::string& name_space, const RepositoryPart& part,
-                                  const orchestration::RepositorySource& remote, const std::string& branch,
+                                  const config::RepositorySource& remote, const std::string& branch,
                                   const std::string& expected) const;
 
  private:

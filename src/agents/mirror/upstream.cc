@@ -56,8 +56,7 @@ std::string token_of_environment(const std::string& origin) {
 }  // namespace
 
 Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation& stopping,
-                                const std::string& name_space,
-                                const orchestration::RepositorySource& source) {
+                                const std::string& name_space, const config::RepositorySource& source) {
   Upstream upstream(source, stopping, options.guard);
   EZ_TRY(upstream.pass_guard(options));
   EZ_ASSIGN(RemoteAccess access, options.access(name_space, source));

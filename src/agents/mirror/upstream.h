@@ -28,7 +28,7 @@ class Upstream {
   // Options and cancellation outlive it. Asks name servers, and not yet the host.
   [[nodiscard]] static Result<Upstream> open(const MirrorOptions& options, const Cancellation& stopping,
                                              const std::string& name_space,
-                                             const orchestration::RepositorySource& source);
+                                             const config::RepositorySource& source);
 
   // Of those full names. `git` need not exist yet.
   [[nodiscard]] Result<RemoteRefs> list(const Git& git, const std::vector<std::string>& names);
@@ -47,8 +47,7 @@ class Upstream {
  private:
   static constexpr const char* kRemoteName = "ez-upstream";
 
-  Upstream(orchestration::RepositorySource source, const Cancellation& stopping,
-           const http::AddressGuard& guard)
+  Upstream(config::RepositorySource source, const Cancellation& stopping, const http::AddressGuard& guard)
       : source_(std::move(source)), stopping_(&stopping), guard_(&guard) {}
   void set(const std::string& name, const std::string& value);
   [[nodiscard]] Status pass_guard(const MirrorOptions& options);
@@ -69,7 +68,7 @@ class Upstream {
   [[nodiscard]] std::string basic_authorization(const Git& git, std::string url) const;
   [[nodiscard]] Error failure(const ProcessOutcome& outcome) const;
 
-  orchestration::RepositorySource source_;
+  config::RepositorySource source_;
   const Cancellation* stopping_;
   const http::AddressGuard* guard_;
   GitCall call_;  // with the settings as its first arguments

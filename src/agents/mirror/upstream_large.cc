@@ -39,7 +39,7 @@ LargeFiles listed_large_files(const std::string& listing) {
   return files;
 }
 
-std::vector<std::string> ssh_authenticate(const orchestration::RepositorySource& source, bool upload) {
+std::vector<std::string> ssh_authenticate(const config::RepositorySource& source, bool upload) {
   std::string_view rest = source.location;
   const bool has_scheme = rest.starts_with("ssh://");
   if (has_scheme) rest.remove_prefix(6);

@@ -6,7 +6,7 @@
 #include "agents/remote/served_repository.h"
 #include "agents/workspace/git_diff.h"
 #include "base/sha256.h"
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::agents {
 namespace {
@@ -130,10 +130,9 @@ void Repositories::note_shared(const std::string& key, bool shared) {
 Result<protocol::TaskResult> Repositories::run_anywhere(protocol::WorkItem item,
                                                         const RepositoryClient& server, const Work& work) {
   auto& workspace = item.workspace;
-  const bool mirrored = orchestration::is_mirrored(workspace.repository);
+  const bool mirrored = config::is_mirrored(workspace.repository);
   // The same for every branch of it.
-  EZ_ASSIGN(const std::string name,
-            orchestration::repository_folder("", item.namespace_name, workspace.repository));
+  EZ_ASSIGN(const std::string name, config::repository_folder("", item.namespace_name, workspace.repository));
   const std::string key = item.namespace_name + " " + name;
   std::optional<bool> shared = is_shared(key);
   if (!shared || (*shared && mirrored)) {
@@ -165,7 +164,7 @@ protocol::TaskResult Repositories::run(const protocol::WorkItem& item, const Can
   if (result->error_code == info(Code::CallCancelled).name) result->outcome = protocol::Outcome::kCancelled;
   const bool merged = item.kind == protocol::WorkKind::kMerge && !item.merge.final_check &&
                       result->outcome == protocol::Outcome::kSucceeded;
-  if (!merged || !orchestration::is_mirrored(item.workspace.repository)) return std::move(*result);
+  if (!merged || !config::is_mirrored(item.workspace.repository)) return std::move(*result);
   if (const Status shown = server.show_parts(); !shown.ok()) {
     // The next worker finds the merge done, and asks again.
     if (cancel.cancelled()) return failure_of(item, protocol::Outcome::kCancelled, shown.error());

@@ -18,7 +18,7 @@ std::string account_target(const Arguments& arguments) {
 
 Result<int> post_account(Session& session, const Arguments& arguments, const std::string& target,
                          const Value& body) {
-  EZ_ASSIGN(Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(config::Endpoint endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(endpoint));
   EZ_ASSIGN(Value view, api->post(target, body));
   std::string text = shown_member(view, "principal") + ": " + shown_member(view, "state") + ", roles " +

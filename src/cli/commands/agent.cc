@@ -11,8 +11,8 @@
 #include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
+#include "config/text.h"
 #include "orchestration/file/definition.h"
-#include "orchestration/file/text.h"
 
 namespace ez::cli {
 namespace {
@@ -45,12 +45,12 @@ Result<int> list_types(Session& session, const std::string& file) {
   return kExitOk;
 }
 
-Status add_a2a_types(const Arguments& arguments, AgentOptions& options) {
+Status add_a2a_types(const Arguments& arguments, config::AgentOptions& options) {
   options.a2a = arguments.all("a2a");
   if (!options.a2a.empty() && !arguments.has("type")) options.types.clear();
   for (const std::string& one : options.a2a) {
     const std::string name = one.substr(0, one.find('='));
-    if (!orchestration::is_name(name) || !orchestration::is_agent_choice(name) ||
+    if (!config::is_name(name) || !orchestration::is_agent_choice(name) ||
         !(one.starts_with(name + "=http://") || one.starts_with(name + "=https://")))
       return Error(Code::InvalidArgument, "--a2a takes NAME=URL, such as acme=https://agent.example.com");
     options.types.push_back(name);
@@ -59,7 +59,7 @@ Status add_a2a_types(const Arguments& arguments, AgentOptions& options) {
 }
 
 Result<int> run_agent(Session& session, const Arguments& arguments) {
-  AgentOptions options;
+  config::AgentOptions options;
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   options.agents_file = agents_file(arguments, data);
   if (arguments.has("list-types")) return list_types(session, options.agents_file);
@@ -96,7 +96,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   EZ_TRY(check_shown(options.shown));
   options.probes = arguments.text("probes");
   if (arguments.has("drain")) {
-    options.drain_ms = orchestration::parse_duration_ms(arguments.text("drain")).value_or(-1);
+    options.drain_ms = config::parse_duration_ms(arguments.text("drain")).value_or(-1);
     if (options.drain_ms < 0)
       return Error(Code::InvalidArgument, "--drain: must be a duration, for example 2h");
   }

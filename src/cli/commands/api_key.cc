@@ -1,7 +1,7 @@
 // ez key: API keys. A new key alone goes to standard output, so that a script can take it.
 #include "cli/commands/identity.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -14,7 +14,7 @@ std::string api_key_id(const Arguments& arguments) { return arguments.text("ID")
 
 Status set_seconds_option(Value& body, const Arguments& arguments, const std::string& option) {
   if (!arguments.has(option)) return {};
-  const auto ms = orchestration::parse_duration_ms(arguments.text(option));
+  const auto ms = config::parse_duration_ms(arguments.text(option));
   if (!ms)
     return Error(Code::InvalidArgument,
                  "--" + option + ": '" + arguments.text(option) + "' is no duration like 0s, 12h or 90d");

@@ -2,10 +2,10 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "base/stop_signals.h"
 #include "cli/commands/commands.h"
 #include "cli/question_text.h"
 #include "cli/saved_text.h"
-#include "cli/signals.h"
 #include "cli/text.h"
 
 namespace ez::cli {

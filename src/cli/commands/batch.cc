@@ -4,10 +4,10 @@
 #include <iostream>
 
 #include "base/json.h"
+#include "base/stop_signals.h"
 #include "cli/commands/commands.h"
 #include "cli/payload.h"
 #include "cli/run_filter.h"
-#include "cli/signals.h"
 #include "cli/text.h"
 
 namespace ez::cli {

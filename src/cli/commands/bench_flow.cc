@@ -4,7 +4,7 @@
 //   until an
 //               agent has it: so the commit of that result is inside
 //   end to end  from sending the start of a run until its last result is answered
-// The clients are app/flow_load.h.
+// The clients are loadgen/flow_load.h.
 #include <algorithm>
 #include <cstdlib>
 #include <thread>
@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "loadgen/flow_load.h"
 
 namespace ez::cli {
 namespace {
@@ -56,7 +57,7 @@ double percentile_ms(std::vector<std::int64_t>& us, std::size_t percent) {
 }
 
 Result<int> bench_flow(Session& session, const Arguments& arguments) {
-  BenchFlowOptions plan;
+  loadgen::BenchFlowOptions plan;
   EZ_ASSIGN(plan.workflows, arguments.number("workflows", 10'000, 1, 10'000'000));
   EZ_ASSIGN(plan.agents, arguments.number("agents", 100, 1, 20'000));
   EZ_ASSIGN(plan.window, arguments.number("window", 250, 1, 100'000));
@@ -70,7 +71,7 @@ Result<int> bench_flow(Session& session, const Arguments& arguments) {
   EZ_TRY(api->post("/v1/workflows",
                    Value(Value::Map{{"source", Value(flow_workflow(learns, plan.offers_models))}})));
   const double cpu_before = metric(*api, "process_cpu_seconds_total");
-  EZ_ASSIGN(BenchFlowFigures flow, session.ports.bench_flow(plan));
+  EZ_ASSIGN(loadgen::BenchFlowFigures flow, loadgen::bench_flow(plan));
   const double cpu = metric(*api, "process_cpu_seconds_total") - cpu_before;
   const double tasks = static_cast<double>(plan.workflows) * 4;
   const double rate = tasks * 1e6 / static_cast<double>(flow.duration_us);

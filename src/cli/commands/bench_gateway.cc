@@ -1,4 +1,5 @@
 // bench gateway: what the model gateway adds to a call.
+#include "loadgen/bench_gateway.h"
 #include "base/json.h"
 #include "base/own_program.h"
 #include "cli/commands/commands.h"
@@ -8,11 +9,11 @@ namespace ez::cli {
 namespace {
 
 Result<int> run_bench_gateway(Session& session, const Arguments& arguments) {
-  BenchGatewayOptions options;
+  loadgen::BenchGatewayOptions options;
   EZ_ASSIGN(options.program, own_program());
   EZ_ASSIGN(options.streams, arguments.number("streams", 200, 1, 1'000));
   EZ_ASSIGN(options.seconds, arguments.number("seconds", 10, 1, 600));
-  EZ_ASSIGN(const Value result, session.ports.bench_gateway(options));
+  EZ_ASSIGN(const Value result, loadgen::bench_gateway(options));
   session.out << (arguments.has("json") ? to_json(result) : to_pretty_json(result)) << "\n";
   return kExitOk;
 }

@@ -2,7 +2,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -10,7 +10,7 @@ namespace {
 Result<int> run_budget(Session& session, const Arguments& arguments) {
   Value body(Value::Map{});
   if (arguments.has("add")) {
-    const auto amount = orchestration::parse_microusd(arguments.text("add"));
+    const auto amount = config::parse_microusd(arguments.text("add"));
     if (!amount || *amount == 0) {
       return Error(Code::InvalidArgument, "--add cannot be " + arguments.text("add"),
                    "Dollars with at most 6 decimals, for example 12.50.");
@@ -18,7 +18,7 @@ Result<int> run_budget(Session& session, const Arguments& arguments) {
     body.set("add_microusd", Value(*amount));
   }
   if (arguments.has("extend")) {
-    const auto duration = orchestration::parse_duration_ms(arguments.text("extend"));
+    const auto duration = config::parse_duration_ms(arguments.text("extend"));
     if (!duration || *duration == 0) {
       return Error(Code::InvalidArgument, "--extend cannot be " + arguments.text("extend"),
                    "A duration, for example 30m or 2h.");

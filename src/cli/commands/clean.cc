@@ -35,7 +35,7 @@ Result<int> clean(Session& session, const Arguments& arguments) {
   agents::CleanRequest request;
   std::error_code failed;
   request.repository = fs::absolute(arguments.text("REPOSITORY", "."), failed).lexically_normal().string();
-  if (const std::string given = arguments.text("REPOSITORY"); orchestration::is_repository_address(given)) {
+  if (const std::string given = arguments.text("REPOSITORY"); config::is_repository_address(given)) {
     const std::string name_space = Session::name_space(arguments);
     const Value named =
         Value::Map{{"repository", given}, {"namespace", name_space.empty() ? "default" : name_space}};

@@ -23,7 +23,7 @@ Result<std::vector<std::string>> models_of_agents(const std::string& data) {
 Result<std::vector<models::ModelNote>> ask_server(const Session& session, const std::string& data,
                                                   const std::string& url,
                                                   const std::vector<std::string>& names) {
-  EZ_ASSIGN(const auto api, session.connect(Endpoint{url, "", data + "/token", "", "", data}));
+  EZ_ASSIGN(const auto api, session.connect(config::Endpoint{url, "", data + "/token", "", "", data}));
   Value::List given(names.begin(), names.end());
   const Result<Value> answer = api->post("/v1/providers/check", Value(Value::Map{{"models", Value(given)}}));
   std::vector<models::ModelNote> notes;

@@ -13,7 +13,7 @@
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/text.h"
-#include "orchestration/repository_source.h"
+#include "config/repository_source.h"
 
 namespace ez::cli {
 namespace {
@@ -63,7 +63,7 @@ Result<int> fetch_run(Session& session, const Arguments& arguments) {
   const std::string run = arguments.text("RUN"), name = arguments.text("NAME");
   if (!parse_run_id(run))
     return Error(Code::InvalidArgument, "'" + run + "' is no run", "A run is named like r12.");
-  if (!name.empty() && !orchestration::is_repository_name(name))
+  if (!name.empty() && !config::is_repository_name(name))
     return Error(Code::InvalidArgument, "'" + name + "' is no name of a repository");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(run, "?tasks=false")));

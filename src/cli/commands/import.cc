@@ -288,7 +288,7 @@ Result<int> run_import(Session& session, const Arguments& arguments) {
     }
     return kExitOk;
   }
-  EZ_ASSIGN(Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(config::Endpoint endpoint, Session::endpoint(arguments));
   endpoint.name_space.clear();  // each request names its own
   EZ_ASSIGN(const auto api, session.connect(endpoint));
   Importer importer(*api, arguments.text("namespace"));

@@ -16,7 +16,7 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "cli/workflow_file.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -214,8 +214,7 @@ Result<int> forget_knowledge(Session& session, const Arguments& arguments) {
 Result<Value> cypher_request(const Arguments& arguments) {
   EZ_ASSIGN(const GivenText query, read_given(arguments.text("CYPHER"), kMaxAgentsMdBytes));
   EZ_ASSIGN(const std::int64_t limit, arguments.number("limit", 1'000, 1, kMaxKnowledgeRows));
-  const std::int64_t timeout_ms =
-      orchestration::parse_duration_ms(arguments.text("timeout", "5s")).value_or(0);
+  const std::int64_t timeout_ms = config::parse_duration_ms(arguments.text("timeout", "5s")).value_or(0);
   if (timeout_ms < 1 || timeout_ms > 30'000)
     return Error(Code::InvalidArgument, "--timeout is from 1ms to 30s");
   Value parameters = Value::Map{};

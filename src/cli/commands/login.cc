@@ -98,7 +98,7 @@ Result<int> run_login(Session& session, const Arguments& given) {
     EZ_ASSIGN(const bool shown, show_code_in_session(session, arguments));
     if (shown) return kExitOk;
   }
-  EZ_ASSIGN(Endpoint endpoint, machine_endpoint(arguments));
+  EZ_ASSIGN(config::Endpoint endpoint, machine_endpoint(arguments));
   endpoint.token.clear();
   endpoint.token_file.clear();
   if (endpoint.ca_file.empty() && before && before->url == endpoint.url) endpoint.ca_file = before->ca_file;
@@ -122,7 +122,7 @@ Result<int> run_login(Session& session, const Arguments& given) {
 Status end_session_at_server(Session& session, const Arguments& arguments, const Login& login) {
   Arguments at_login = arguments.only({"data"});
   if (!login.local || names_server(at_login)) at_login.add("server", login.url);
-  EZ_ASSIGN(Endpoint endpoint, machine_endpoint(at_login));
+  EZ_ASSIGN(config::Endpoint endpoint, machine_endpoint(at_login));
   EZ_ASSIGN(endpoint.data, Session::data_dir(arguments));
   endpoint.token = login.token;
   endpoint.ca_file = login.ca_file;

@@ -67,7 +67,7 @@ Status check_new(const Arguments& arguments) {
 }
 
 Result<std::int64_t> limit_of(const Arguments& arguments) {
-  if (!arguments.has("max-cost")) return PlannerOptions{}.limit_microusd;
+  if (!arguments.has("max-cost")) return config::PlannerOptions{}.limit_microusd;
   char* end = nullptr;
   const std::string text = arguments.text("max-cost");
   const double usd = std::strtod(text.c_str(), &end);
@@ -77,7 +77,7 @@ Result<std::int64_t> limit_of(const Arguments& arguments) {
 }
 
 Result<std::unique_ptr<planning::PlannerModel>> open_planner(Session& session, const Arguments& arguments) {
-  PlannerOptions options;
+  config::PlannerOptions options;
   EZ_ASSIGN(options.data, Session::data_dir(arguments));
   EZ_ASSIGN(options.limit_microusd, limit_of(arguments));
   const auto absolute = [](const std::string& path) {

@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view kConsoleFile = "/console.html";
 
 // The port has checked the file when it connected.
-std::string token_of(const Endpoint& endpoint) {
+std::string token_of(const config::Endpoint& endpoint) {
   std::string token = endpoint.token;
   if (token.empty()) {
     std::ifstream file(endpoint.token_file);
@@ -29,7 +29,7 @@ std::string token_of(const Endpoint& endpoint) {
   return token;
 }
 
-std::string address_of(const Endpoint& endpoint, const std::string& run) {
+std::string address_of(const config::Endpoint& endpoint, const std::string& run) {
   std::string address = endpoint.url;
   while (address.ends_with('/')) address.pop_back();
   address += run.empty() ? "/" : "/runs/" + encode(run);
@@ -93,7 +93,7 @@ Status start(std::string program, std::string page) {
 
 Result<int> run_open(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));  // may renew the token
-  EZ_ASSIGN(const Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(const config::Endpoint endpoint, Session::endpoint(arguments));
   const std::string run = arguments.text("RUN");
   // Whether the server answers, lets the caller in and knows the run is said here, not in the browser.
   EZ_ASSIGN(const Value found, api->get(run.empty() ? "/v1/status" : run_target(run, "?tasks=false")));

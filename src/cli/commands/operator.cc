@@ -1,9 +1,9 @@
 // ez operator: keeps workers, workflows and runs as resources of Kubernetes say.
 #include "kube/operator.h"
 
+#include "base/stop_signals.h"
 #include "cli/commands/commands.h"
 #include "cli/logins.h"
-#include "cli/signals.h"
 #include "kube/manifests.h"
 #include "telemetry/log.h"
 
@@ -14,7 +14,7 @@ Status operate_until_stopped(Session& session, const Arguments& arguments, kube:
   EZ_ASSIGN(options.lease_seconds, arguments.number("lease-seconds", 15, 2, 600));
   options.kubeconfig = arguments.text("kubeconfig");
   options.listen = arguments.text("listen");
-  EZ_ASSIGN(const Endpoint endpoint, machine_endpoint(arguments));
+  EZ_ASSIGN(const config::Endpoint endpoint, machine_endpoint(arguments));
   options.workers.server = endpoint.url;
   EZ_ASSIGN(const auto api, session.ports.connect(endpoint));
   options.call_server = [&api](const std::string& target, const Value& body) {

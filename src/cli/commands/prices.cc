@@ -9,9 +9,9 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "config/text.h"
 #include "models/price_store.h"
 #include "models/upstream/fetch.h"
-#include "orchestration/file/text.h"
 
 namespace ez::cli {
 namespace {
@@ -125,7 +125,7 @@ Result<int> set(Session& session, const Arguments& arguments) {
           Code::InvalidArgument, "--" + std::string(option) + " is missing",
           "Dollars for a million tokens, as the vendor's price page has them; 0 when it costs nothing.");
     }
-    const auto amount = orchestration::parse_microusd(arguments.text(option));
+    const auto amount = config::parse_microusd(arguments.text(option));
     if (!amount) {
       return Error(Code::InvalidArgument, "--" + std::string(option) + " cannot be " + arguments.text(option),
                    "Dollars for a million tokens, for example 2.50.");

@@ -4,7 +4,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 
@@ -17,7 +17,7 @@ std::string queue_target(std::string_view topic, std::string_view rest) {
 Result<std::int64_t> duration_of(const Arguments& arguments, std::string_view name, std::int64_t fallback) {
   if (!arguments.has(name)) return fallback;
   const std::string text = arguments.text(name);
-  if (const auto ms = orchestration::parse_duration_ms(text)) return *ms;
+  if (const auto ms = config::parse_duration_ms(text)) return *ms;
   return Error(Code::InvalidArgument, "--" + std::string(name) + " is '" + printable(text) + "', no duration",
                "Write for example 500ms, 30s, 5m or 2h.");
 }

@@ -1,8 +1,8 @@
 // queue migrate.
 #include "base/json.h"
+#include "base/stop_signals.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/queue.h"
-#include "cli/signals.h"
 #include "cli/text.h"
 
 namespace ez::cli {

@@ -8,7 +8,7 @@
 #include "cli/period_report.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -92,8 +92,7 @@ Result<Value> read_report_filter(const Arguments& arguments) {
     if (arguments.has("since"))
       return Error(Code::InvalidArgument, "--since and --finished-from exclude each other");
   } else if (arguments.has("since") || arguments.has("html")) {
-    const std::int64_t since_ms =
-        orchestration::parse_duration_ms(arguments.text("since", "30d")).value_or(0);
+    const std::int64_t since_ms = config::parse_duration_ms(arguments.text("since", "30d")).value_or(0);
     if (since_ms <= 0)
       return Error(Code::InvalidArgument, "--since: must be a duration, for example 12h or 30d");
     filter.set("finished_from", format_time(std::max<std::int64_t>(0, system_clock().now_ms() - since_ms)));

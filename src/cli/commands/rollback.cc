@@ -27,8 +27,8 @@ Result<agents::UndoRequest> undo_request(Api& api, const Arguments& arguments) {
                  "Cancel it first (`ez cancel " + request.run + "`), or wait for its end.");
   }
   EZ_ASSIGN(request.repository, mirror_folder(arguments, view));
-  const auto sources = orchestration::parse_repository_sources(view.string_or("repository", ""));
-  if (sources.ok() && orchestration::is_joint(*sources)) {
+  const auto sources = config::parse_repository_sources(view.string_or("repository", ""));
+  if (sources.ok() && config::is_joint(*sources)) {
     return Error(Code::RollbackRefused,
                  request.run + " worked on several repositories, or on a folder of one",
                  "Use `git revert` in each: a task's work is one commit there.");

@@ -22,7 +22,7 @@ namespace ez::cli {
 namespace {
 
 struct Connection {
-  Endpoint endpoint;
+  config::Endpoint endpoint;
   StartedServer started;  // ours: this call started it
 };
 
@@ -113,7 +113,7 @@ Result<std::string> start_from(Session& session, Api& api, const Arguments& argu
 // from elsewhere.
 Result<std::vector<std::string>> agent_types_of(const Arguments& arguments,
                                                 const std::optional<WorkflowFile>& file) {
-  std::vector<std::string> out{std::string(kTypesThatWork)};
+  std::vector<std::string> out{std::string(config::kTypesThatWork)};
   if (!file) return out;
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   std::error_code failed;

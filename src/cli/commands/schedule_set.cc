@@ -4,7 +4,7 @@
 #include "cli/commands/schedule.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -14,7 +14,7 @@ Status put_duration(const Arguments& arguments, std::string_view option, std::st
                     Value& body) {
   if (!arguments.has(option)) return {};
   const std::string text = arguments.text(option);
-  const auto ms = orchestration::parse_duration_ms(text == "0" ? "0s" : text);
+  const auto ms = config::parse_duration_ms(text == "0" ? "0s" : text);
   if (!ms) {
     return Error(Code::InvalidArgument, "--" + std::string(option) + ": '" + text + "' is no duration",
                  "Write for example 30s, 15m, 6h or 1d.");

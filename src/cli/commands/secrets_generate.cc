@@ -2,7 +2,7 @@
 #include "base/json.h"
 #include "cli/commands/secrets.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -12,12 +12,12 @@ Result<Value> gateway_key_request(const Arguments& arguments) {
   Value body = Value::Map{{"provider", arguments.text("PROVIDER")},
                           {"models", Value::List(patterns.begin(), patterns.end())}};
   if (arguments.has("ttl")) {
-    const std::int64_t seconds = orchestration::parse_duration_ms(arguments.text("ttl")).value_or(0) / 1000;
+    const std::int64_t seconds = config::parse_duration_ms(arguments.text("ttl")).value_or(0) / 1000;
     if (seconds == 0) return Error(Code::InvalidArgument, "--ttl is a time such as 30m, 1h or 7d");
     body.set("ttl_s", seconds);
   }
   if (arguments.has("budget")) {
-    const std::int64_t microusd = orchestration::parse_microusd(arguments.text("budget")).value_or(0);
+    const std::int64_t microusd = config::parse_microusd(arguments.text("budget")).value_or(0);
     if (microusd == 0) return Error(Code::InvalidArgument, "--budget is dollars above 0, such as 2.50");
     body.set("budget_microusd", microusd);
   }
@@ -26,7 +26,7 @@ Result<Value> gateway_key_request(const Arguments& arguments) {
 
 Result<int> generate_gateway_key(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Value body, gateway_key_request(arguments));
-  EZ_ASSIGN(const Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(const config::Endpoint endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value key, api->post("/v1/gateway-keys", body));
   if (arguments.has("json")) {

@@ -4,7 +4,7 @@
 #include "cli/run_filter.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -60,8 +60,7 @@ Status change_silences(Api& api, const Arguments& arguments) {
   if (arguments.has("silence")) {
     EZ_ASSIGN(Value labels, read_labels(arguments.all("label")));
     labels.set("alertname", arguments.text("silence"));
-    const std::int64_t seconds =
-        orchestration::parse_duration_ms(arguments.text("for", "1h")).value_or(0) / 1000;
+    const std::int64_t seconds = config::parse_duration_ms(arguments.text("for", "1h")).value_or(0) / 1000;
     if (seconds <= 0) return Error(Code::InvalidArgument, "--for: must be a duration, for example 30m or 2d");
     EZ_TRY(api.post(
         "/v1/silences",

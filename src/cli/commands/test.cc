@@ -11,7 +11,7 @@
 #include "cli/run_checks.h"
 #include "cli/test_report.h"
 #include "cli/workflow_file.h"
-#include "orchestration/file/source_tree.h"
+#include "config/source_tree.h"
 
 namespace ez::cli {
 namespace {
@@ -76,9 +76,9 @@ Result<std::vector<std::string>> find_tests(const std::string& given) {
 
 // Where the workflow of a test file is: what its key `workflow` says, else the file with its name.
 Result<std::string> workflow_path(const std::string& path, const std::string& source) {
-  orchestration::SourceError failure;
-  if (const auto tree = orchestration::SourceTree::parse(source, failure);
-      tree != nullptr && tree->kind(tree->root()) == orchestration::SourceTree::Kind::kMap) {
+  config::SourceError failure;
+  if (const auto tree = config::SourceTree::parse(source, failure);
+      tree != nullptr && tree->kind(tree->root()) == config::SourceTree::Kind::kMap) {
     const auto node = tree->find(tree->root(), "workflow");
     if (node && tree->is_scalar(*node))
       return (fs::path(path).parent_path() / std::string(tree->text(*node))).lexically_normal().string();

@@ -2,7 +2,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::cli {
 namespace {
@@ -29,7 +29,7 @@ Result<int> tls_status(Session& session, const Arguments& arguments) {
 }
 
 Result<int> tls_invite(Session& session, const Arguments& arguments) {
-  const auto ttl_ms = orchestration::parse_duration_ms(arguments.text("ttl", "1h"));
+  const auto ttl_ms = config::parse_duration_ms(arguments.text("ttl", "1h"));
   if (!ttl_ms || *ttl_ms < 1000)
     return Error(Code::InvalidArgument, "--ttl takes a duration of a second or more, like 15m or 2h");
   EZ_ASSIGN(const auto api, session.connect(arguments));

@@ -8,10 +8,10 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/stop_signals.h"
 #include "cli/commands/commands.h"
 #include "cli/full_screen.h"
 #include "cli/keys.h"
-#include "cli/signals.h"
 #include "cli/text.h"
 #include "cli/top_view.h"
 #include "orchestration/file/parse.h"
@@ -234,7 +234,7 @@ Value snapshot_value(const TopData& data) {
 
 Result<int> top(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t interval_ms, arguments.number("interval-ms", 1'000, 100, 3'600'000));
-  EZ_ASSIGN(const Endpoint endpoint, Session::endpoint(arguments));
+  EZ_ASSIGN(const config::Endpoint endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(endpoint));
   const bool json = arguments.has("json");
   const bool live = is_live_terminal() && ::isatty(STDIN_FILENO) == 1;

@@ -24,7 +24,7 @@ Status make_room(Session& session, const std::string& data) {
   const ServerFile& server = **found;
   const Error runs(Code::DataDirLocked, "a server runs on " + data + " already, at " + server.url,
                    "Every command finds it; `ez down` ends it.");
-  Endpoint endpoint;
+  config::Endpoint endpoint;
   endpoint.data = data;
   endpoint.url = server.url;
   endpoint.token_file = data + "/token";
@@ -37,7 +37,7 @@ Status make_room(Session& session, const std::string& data) {
   return stop_server(server.pid);
 }
 
-Status read_tls(const Arguments& arguments, ServeOptions& options) {
+Status read_tls(const Arguments& arguments, config::ServeOptions& options) {
   options.tls_certificate = absolute(arguments.text("tls-cert"));
   options.tls_key = absolute(arguments.text("tls-key"));
   const bool own = arguments.has("tls-cert") || arguments.has("tls-key");
@@ -50,7 +50,7 @@ Status read_tls(const Arguments& arguments, ServeOptions& options) {
   return {};
 }
 
-Status read_cluster(const Arguments& arguments, ServeOptions& options) {
+Status read_cluster(const Arguments& arguments, config::ServeOptions& options) {
   // A server that a command starts for itself joins nothing.
   const auto variable = [&arguments](const char* name) {
     const char* value = std::getenv(name);
@@ -69,7 +69,7 @@ Status read_cluster(const Arguments& arguments, ServeOptions& options) {
 }
 
 Result<int> run_up(Session& session, const Arguments& arguments) {
-  ServeOptions options;
+  config::ServeOptions options;
   EZ_ASSIGN(options.data, Session::data_dir(arguments));
   EZ_ASSIGN(options.program, own_program());
   EZ_ASSIGN(options.agents, arguments.number("agents", -1, 0, kMaxAgents));

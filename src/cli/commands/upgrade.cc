@@ -202,10 +202,11 @@ Result<int> run_recover(Session& session, const Arguments& arguments) {
     return Error(Code::DataDirUnusable, "there is no " + data, "Name the directory with --data.");
   EZ_TRY(check_data_owner(data));
   const bool apply = arguments.has("yes");
-  EZ_ASSIGN(const Recovery recovery, session.ports.recover_data(data, arguments.text("security"), apply));
+  EZ_ASSIGN(const storage::Recovery recovery,
+            session.ports.recover_data(data, arguments.text("security"), apply));
   Value::List losses;
   std::string text;
-  for (const Recovery::Loss& loss : recovery.losses) {
+  for (const storage::Recovery::Loss& loss : recovery.losses) {
     losses.emplace_back(
         Value::Map{{"subject", loss.subject}, {"text", loss.text}, {"consequence", loss.consequence}});
     text += padded(loss.subject, 15) + printable(loss.text) + "\n" + padded("", 15) +

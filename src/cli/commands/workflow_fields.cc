@@ -2,8 +2,8 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "config/text.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::cli {
 namespace {
@@ -27,7 +27,7 @@ class FieldHelp {
     }
     if (!out.empty()) return out;
     const std::vector<std::string_view> names(known.begin(), known.end());
-    const std::string_view meant = orchestration::nearest(path.substr(path.rfind('.') + 1), names);
+    const std::string_view meant = config::nearest(path.substr(path.rfind('.') + 1), names);
     return Error(Code::InvalidArgument, "a workflow has no key " + printable(path),
                  (meant.empty() ? "" : "Did you mean " + std::string(meant) + "? ") +
                      "`ez workflow fields` lists them.");

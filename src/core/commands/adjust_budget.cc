@@ -1,6 +1,6 @@
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -70,10 +70,10 @@ std::optional<Error> check_adjust_budget(const Run& run, const pb::AdjustBudget&
     return Error(Code::WrongState, to_text(run.id) + " has no deadline",
                  "It may take as long as it will already.");
   }
-  if (command.add_microusd() > orchestration::kMaxMoneyMicrousd - run.budget_microusd) {
-    return Error(Code::InvalidArgument, "a budget is at most " + dollars(orchestration::kMaxMoneyMicrousd));
+  if (command.add_microusd() > config::kMaxMoneyMicrousd - run.budget_microusd) {
+    return Error(Code::InvalidArgument, "a budget is at most " + dollars(config::kMaxMoneyMicrousd));
   }
-  if (command.extend_ms() > orchestration::kMaxDurationMs - (run.deadline_ms - run.created_ms)) {
+  if (command.extend_ms() > config::kMaxDurationMs - (run.deadline_ms - run.created_ms)) {
     return Error(Code::InvalidArgument, "a deadline is at most ten years after the start");
   }
   return std::nullopt;

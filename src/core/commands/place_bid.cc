@@ -1,8 +1,8 @@
+#include "config/text.h"
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/selection.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -11,7 +11,7 @@ constexpr std::int64_t kMaxBidMs = 365LL * 24 * 3'600'000;
 
 Status check_bid_terms(const pb::Bid& bid, const orchestration::Task& definition) {
   if (bid.declined()) return {};
-  const std::int64_t price = definition.budget_microusd.value_or(orchestration::kMaxMoneyMicrousd);
+  const std::int64_t price = definition.budget_microusd.value_or(config::kMaxMoneyMicrousd);
   const std::int64_t time_ms = definition.lease_ms(false) == 0 ? kMaxBidMs : definition.lease_ms(false);
   if (bid.price_microusd() < 0 || bid.price_microusd() > price)
     return Error(Code::RequestInvalid, "price_microusd: the task may cost " + dollars(price) + " at most");

@@ -1,13 +1,13 @@
+#include "config/text.h"
 #include "core/commands/command.h"
 #include "orchestration/fair_share.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 
 void apply_set_namespace(Context& context, const pb::SetNamespace& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  if (!orchestration::is_name(command.name())) {
+  if (!config::is_name(command.name())) {
     reply.error = Error(Code::InvalidArgument, "the name of a namespace cannot be '" + command.name() + "'",
                         "Small letters, digits, - and _, for example team-a.");
     return;

@@ -1,15 +1,15 @@
 #include "base/json.h"
+#include "config/text.h"
 #include "core/commands/command.h"
 #include "core/schedule.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/file/text.h"
 #include "orchestration/time/cadence.h"
 
 namespace ez::core {
 namespace {
 
 std::optional<Error> check_set_schedule(const State& state, const pb::SetSchedule& command) {
-  if (!orchestration::is_name(command.name())) {
+  if (!config::is_name(command.name())) {
     return Error(Code::InvalidArgument, "the name of a schedule cannot be '" + command.name() + "'",
                  "Small letters, digits, - and _, for example nightly.");
   }
@@ -21,7 +21,7 @@ std::optional<Error> check_set_schedule(const State& state, const pb::SetSchedul
   if (command.jitter_ms() < 0 || command.jitter_ms() > kMaxJitterMs) {
     return Error(Code::InvalidArgument, "the jitter of a schedule is at most a day");
   }
-  if (command.catch_up_ms() < 0 || command.catch_up_ms() > orchestration::kMaxDurationMs) {
+  if (command.catch_up_ms() < 0 || command.catch_up_ms() > config::kMaxDurationMs) {
     return Error(Code::InvalidArgument, "catch_up is at most ten years");
   }
   if (command.overlap() > static_cast<std::uint32_t>(Overlap::kAllow)) {

@@ -1,5 +1,6 @@
 #include "base/json.h"
 #include "base/sha256.h"
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/ready.h"
@@ -7,7 +8,6 @@
 #include "core/start.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/file/text.h"
 
 namespace ez::core {
 namespace {
@@ -102,8 +102,8 @@ void enter(Context& context, Run& run) {
 }
 
 Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
-  if (terms.budget_microusd() < 0 || terms.budget_microusd() > orchestration::kMaxMoneyMicrousd ||
-      terms.deadline_ms() < 0 || terms.deadline_ms() > orchestration::kMaxDurationMs)
+  if (terms.budget_microusd() < 0 || terms.budget_microusd() > config::kMaxMoneyMicrousd ||
+      terms.deadline_ms() < 0 || terms.deadline_ms() > config::kMaxDurationMs)
     return Error(Code::InvalidArgument, "the budget or the deadline of the run is out of bounds");
   if (terms.budget_microusd() != 0) run.budget_microusd = terms.budget_microusd();
   plan_run(state, run, terms);

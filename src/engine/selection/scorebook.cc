@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "config/text.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "orchestration/collaboration/auction.h"
@@ -37,7 +38,7 @@ void book_contract(core::pb::AgentScore& record, const core::pb::AgentVerdict& v
 }
 
 std::string agent_family(const std::string& agent) {
-  return core::type_part(agent) + "/" + selection::model_family(core::model_part(agent));
+  return core::type_part(agent) + "/" + config::model_family(core::model_part(agent));
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "engine/selection/task_choice.h"
 
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/selection.pb.h"
 #include "orchestration/collaboration/auction.h"
 #include "orchestration/collaboration/vote.h"
 #include "orchestration/file/check_rules.h"
-#include "orchestration/file/text.h"
 
 namespace ez::engine {
 namespace {
@@ -143,8 +143,7 @@ class TaskChoice {
     choice.set_penalty_microusd(payment * definition_.penalty_permille / 1'000);
     *choice.mutable_contract() = bid;
     return conclude(Decision::CHOOSE, option(0).agent + " for " + core::dollars(payment) + " within " +
-                                          orchestration::format_duration_ms(bid.time_ms()) + ", because " +
-                                          because);
+                                          config::format_duration_ms(bid.time_ms()) + ", because " + because);
   }
 
   bool choose(const std::string& because) {

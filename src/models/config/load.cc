@@ -3,12 +3,12 @@
 
 #include "base/ascii.h"
 #include "base/input_file.h"
+#include "config/source_tree.h"
+#include "config/text.h"
 #include "models/config/cloud_accounts.h"
 #include "models/config/config.h"
 #include "models/config/reader.h"
 #include "models/config/ready_made.h"
-#include "orchestration/file/source_tree.h"
-#include "orchestration/file/text.h"
 
 namespace ez::models {
 namespace {
@@ -63,7 +63,7 @@ class Loader {
       return Error(Code::ModelsConfigInvalid, "providers: at most " + std::to_string(kMaxProviders));
     }
     Reader reader(own, "providers." + provider.name);
-    if (!orchestration::is_name(provider.name)) reader.fail("", "this is no name of a provider");
+    if (!config::is_name(provider.name)) reader.fail("", "this is no name of a provider");
     const bool enabled = reader.flag("enabled").value_or(true);
     if (const auto url = reader.text("base_url")) provider.base_url = *url;
     while (provider.base_url.ends_with('/')) provider.base_url.pop_back();
@@ -351,8 +351,8 @@ Result<ModelsConfig> load_models(std::string_view yaml, const LoadOptions& optio
     return Error(Code::ModelsConfigInvalid, "the file has more than 1 MiB");
   }
   if (yaml.find_first_not_of(" \t\r\n") != std::string_view::npos) {
-    orchestration::SourceError error;
-    const auto tree = orchestration::SourceTree::parse(yaml, error);
+    config::SourceError error;
+    const auto tree = config::SourceTree::parse(yaml, error);
     if (!tree) {
       return Error(Code::ModelsConfigInvalid, "line " + std::to_string(error.at.line) + ", column " +
                                                   std::to_string(error.at.column) + ": " + error.message);

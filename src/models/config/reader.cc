@@ -1,6 +1,6 @@
 #include "models/config/reader.h"
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::models {
 
@@ -60,7 +60,7 @@ std::optional<std::int64_t> Reader::number(std::string_view key, std::int64_t mi
 std::optional<std::int64_t> Reader::duration_ms(std::string_view key) {
   const Value* found = get(key);
   if (found == nullptr) return std::nullopt;
-  const auto ms = found->is_string() ? orchestration::parse_duration_ms(found->as_string()) : std::nullopt;
+  const auto ms = found->is_string() ? config::parse_duration_ms(found->as_string()) : std::nullopt;
   if (!ms || *ms <= 0 || *ms > 24 * 3'600'000LL) {
     fail(key, "must be a duration of at most a day, for example 30s");
     return std::nullopt;

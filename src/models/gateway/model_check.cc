@@ -6,8 +6,8 @@
 
 #include "base/json.h"
 #include "base/rfc3339.h"
+#include "config/text.h"
 #include "models/upstream/fetch.h"
-#include "orchestration/file/text.h"
 
 namespace ez::models {
 namespace {
@@ -141,7 +141,7 @@ std::vector<ModelNote> check_models(const ModelsConfig& config, http::StreamClie
           notes.push_back({provider + " shuts the model " + model + " down on " + found->second, kOther});
         continue;
       }
-      const std::string_view near = orchestration::nearest(model, candidates);
+      const std::string_view near = config::nearest(model, candidates);
       notes.push_back(
           {provider + " does not list the model " + model,
            near.empty() ? std::string(kOther) : "Did its name change? It lists " + std::string(near) + "."});

@@ -2,8 +2,8 @@
 #include <cctype>
 #include <charconv>
 #include "base/ascii.h"
+#include "config/text.h"
 #include "observability/alerts/query.h"
-#include "orchestration/file/text.h"
 
 namespace ez::observability {
 namespace {
@@ -130,7 +130,7 @@ class QueryParser {
     query.kind = Query::Kind::kFunction;
     Query& of = query.operands.emplace_back(metric(name()));
     need("[");
-    of.range_ms = orchestration::parse_duration_ms(name()).value_or(0);
+    of.range_ms = config::parse_duration_ms(name()).value_or(0);
     if (of.range_ms <= 0 || of.range_ms > kMaxRangeMs) fail("expected a duration of at most 24h");
     need("]");
     need(")");

@@ -4,9 +4,9 @@
 #include <array>
 
 #include "base/check.h"
+#include "config/text.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "orchestration/file/decoder.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -69,7 +69,7 @@ class Reader {
       const NodeId key = tree.child(node, i);
       const NodeId value = tree.child(node, i + 1);
       const std::string name(tree.text(key));
-      if (!is_name(name)) {
+      if (!config::is_name(name)) {
         decoder_.error(key, "an agent type cannot be named " + in_quotes(name),
                        "Lower-case letters, digits and `-`, for example `reviewer`.");
       } else if (name == "exec" || name == "merge") {
@@ -145,7 +145,7 @@ class Reader {
     type.capabilities.clear();
     for (const NodeId node : fields.read_list("capabilities", kMaxCapabilities, "capabilities: [cpp, git]")) {
       const std::string_view text = decoder_.tree.text(node);
-      if (!decoder_.tree.is_scalar(node) || !is_name(text)) {
+      if (!decoder_.tree.is_scalar(node) || !config::is_name(text)) {
         decoder_.error(node, "a capability cannot be " + in_quotes(text),
                        "Write names, for example `[cpp, git]`.");
       } else {
@@ -190,9 +190,9 @@ const AgentType* AgentTypes::find(std::string_view name) const {
 }
 
 ParsedAgentTypes parse_agent_types(std::string_view source, const AgentTypes& base) {
-  SourceLimits limits;
+  config::SourceLimits limits;
   limits.max_bytes = 1024 * 1024;
-  SourceError error;
+  config::SourceError error;
   const auto tree = SourceTree::parse(source, error, limits);
   if (tree == nullptr) {
     ParsedAgentTypes parsed;

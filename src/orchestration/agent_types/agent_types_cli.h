@@ -17,8 +17,8 @@
 #include <string>
 #include <string_view>
 
+#include "config/source_tree.h"
 #include "orchestration/agent_types/agent_types.h"
-#include "orchestration/file/source_tree.h"
 
 namespace ez::orchestration {
 
@@ -30,7 +30,7 @@ inline constexpr std::size_t kMaxCliTexts = 50;   // variables, and files
 inline constexpr std::size_t kMaxCliTextBytes = 64 * 1024;
 
 // Reads the map over `out`, key by key, also within `env` and `files`; mistakes go to the decoder.
-void read_cli_agent(Decoder& decoder, NodeId node, CliAgent& out);
+void read_cli_agent(Decoder& decoder, config::NodeId node, CliAgent& out);
 
 // `text` with each placeholder replaced; `value_of` is asked by name ("model").
 [[nodiscard]] std::string fill_placeholders(std::string_view text,

@@ -4,7 +4,7 @@
 
 #include <sstream>
 
-#include "orchestration/file/number_text.h"
+#include "config/number_text.h"
 #include "orchestration/file/parse.h"
 
 namespace ez::orchestration {
@@ -105,8 +105,8 @@ TEST(Advice, NumbersThatYamlChangesAreNamed) {
 }
 
 TEST(Advice, NumbersInJsonToo) {
-  const std::vector<ChangedNumber> changed =
-      changed_numbers(R"({"a": [1, 3.10, "4.10", -2.0], "5.10\"": 72225e2})", 9);
+  const std::vector<config::ChangedNumber> changed =
+      config::changed_numbers(R"({"a": [1, 3.10, "4.10", -2.0], "5.10\"": 72225e2})", 9);
   ASSERT_EQ(changed.size(), 2U);
   EXPECT_EQ(changed[0].written + " " + changed[0].read, "3.10 3.1");
   EXPECT_EQ(changed[1].written, "72225e2");

@@ -4,12 +4,12 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "config/text.h"
 #include "orchestration/compensation.h"
 #include "orchestration/dag.h"
 #include "orchestration/file/canonical_io.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 #include "orchestration/resolver.h"
 
 namespace ez::orchestration {
@@ -30,7 +30,7 @@ template <typename Io, typename T>
 void describe_rate(Io& io, T& rate) {
   io.source("key", rate.key);
   io.number("limit", rate.limit, 1'000'000);
-  io.number("per_ms", rate.per_ms, kMaxDurationMs);
+  io.number("per_ms", rate.per_ms, config::kMaxDurationMs);
   if constexpr (Io::kReads) {
     if (rate.limit == 0) io.fail("limit");
   }
@@ -38,12 +38,12 @@ void describe_rate(Io& io, T& rate) {
 
 template <typename Io, typename T>
 void describe_wait(Io& io, T& wait) {
-  io.number_if_set("for_ms", wait.for_ms, kMaxDurationMs);
+  io.number_if_set("for_ms", wait.for_ms, config::kMaxDurationMs);
   io.source("until", wait.until);
   io.text_if_set("signal", wait.signal);
-  io.number_if_set("timeout_ms", wait.timeout_ms, kMaxDurationMs);
+  io.number_if_set("timeout_ms", wait.timeout_ms, config::kMaxDurationMs);
   if constexpr (Io::kReads) {
-    if ((wait.for_ms > 0) + wait.until.has_value() + is_name(wait.signal) != 1) io.fail("wait");
+    if ((wait.for_ms > 0) + wait.until.has_value() + config::is_name(wait.signal) != 1) io.fail("wait");
   }
 }
 
@@ -53,7 +53,7 @@ void describe_sub_workflow(Io& io, T& workflow) {
   io.number("version", workflow.version, UINT32_MAX);
   io.named("inputs", workflow.inputs);
   if constexpr (Io::kReads) {
-    if (!is_name(workflow.name)) io.fail("workflow");
+    if (!config::is_name(workflow.name)) io.fail("workflow");
   }
 }
 
@@ -73,8 +73,8 @@ template <typename Io>
 void describe_setting(Io& io,
                       auto& value) requires std::is_same_v<std::remove_cvref_t<decltype(value)>, Retry> {
   io.number("max_attempts", value.max_attempts, UINT32_MAX);
-  io.number("backoff_ms", value.backoff_ms, kMaxDurationMs);
-  io.number("max_backoff_ms", value.max_backoff_ms, kMaxDurationMs);
+  io.number("backoff_ms", value.backoff_ms, config::kMaxDurationMs);
+  io.number("max_backoff_ms", value.max_backoff_ms, config::kMaxDurationMs);
   io.number("multiplier_permille", value.multiplier_permille, UINT32_MAX);
   io.number("jitter_permille", value.jitter_permille, UINT32_MAX);
   io.word_if_set("lost", value.lost, WhenLost::kFail, WhenLost::kByAttempts);
@@ -83,10 +83,10 @@ void describe_setting(Io& io,
 template <typename Io>
 void describe_setting(Io& io,
                       auto& value) requires std::is_same_v<std::remove_cvref_t<decltype(value)>, Timeouts> {
-  io.number("schedule_to_start_ms", value.schedule_to_start_ms, kMaxDurationMs);
-  io.number("start_to_close_ms", value.start_to_close_ms, kMaxDurationMs);
-  io.number("schedule_to_close_ms", value.schedule_to_close_ms, kMaxDurationMs);
-  io.number("heartbeat_ms", value.heartbeat_ms, kMaxDurationMs);
+  io.number("schedule_to_start_ms", value.schedule_to_start_ms, config::kMaxDurationMs);
+  io.number("start_to_close_ms", value.start_to_close_ms, config::kMaxDurationMs);
+  io.number("schedule_to_close_ms", value.schedule_to_close_ms, config::kMaxDurationMs);
+  io.number("heartbeat_ms", value.heartbeat_ms, config::kMaxDurationMs);
 }
 
 template <typename Io>
@@ -175,9 +175,9 @@ void describe_task(Io& io, T& task, Tables& tables) {
   io.number("max_parallel", task.max_parallel, static_cast<std::int64_t>(kMaxForEach));
   setting(io, "agent", task.agent, tables.agents);
   io.flag_if_set("automatic", task.automatic);
-  io.number_if_set("worth_microusd", task.worth_microusd, kMaxMoneyMicrousd);
+  io.number_if_set("worth_microusd", task.worth_microusd, config::kMaxMoneyMicrousd);
   io.number_if_set("race", task.race, kMaxRacers);
-  io.number_if_set("auction_ms", task.auction_ms, kMaxDurationMs);
+  io.number_if_set("auction_ms", task.auction_ms, config::kMaxDurationMs);
   io.number_if_set("penalty_permille", task.penalty_permille, 1'000);
   io.value_if_set("quorum", task.quorum);
   io.text_if_set("overlap", task.overlap);
@@ -207,7 +207,7 @@ void describe_task(Io& io, T& task, Tables& tables) {
     inner.text("role", value.role);
     inner.source("message", value.message);
   });
-  io.number_if_set("budget_microusd", task.budget_microusd, kMaxMoneyMicrousd);
+  io.number_if_set("budget_microusd", task.budget_microusd, config::kMaxMoneyMicrousd);
   io.object_if_set("workflow", task.workflow,
                    [](auto& inner, auto& value) { describe_sub_workflow(inner, value); });
   io.object_if_set("wait", task.wait, [](auto& inner, auto& value) { describe_wait(inner, value); });
@@ -258,8 +258,8 @@ void describe_head(Io& io, T& workflow) {
   io.text("files", workflow.files);
   io.word("priority", workflow.priority, Priority::kDeferred);
   io.flag_if_set("optimizer", workflow.optimizer);
-  io.number("budget_microusd", workflow.budget_microusd, kMaxMoneyMicrousd);
-  io.number("deadline_ms", workflow.deadline_ms, kMaxDurationMs);
+  io.number("budget_microusd", workflow.budget_microusd, config::kMaxMoneyMicrousd);
+  io.number("deadline_ms", workflow.deadline_ms, config::kMaxDurationMs);
   io.number_if_set("warn_permille", workflow.warn_permille, 1'000, Workflow().warn_permille);
   io.word_if_set("when_exceeded", workflow.when_exceeded, WhenExceeded::kFail, WhenExceeded::kPause);
   io.object_if_set("retention", workflow.retention, [](auto& inner, auto& value) {
@@ -393,9 +393,9 @@ Result<std::shared_ptr<const Workflow>> from_canonical(std::string_view canonica
     CanonicalReader inner(item, problem);
     Task& task = workflow->tasks.emplace_back();
     describe_task(inner, task, tables);
-    if (!is_name(task.id)) inner.fail("id");
+    if (!config::is_name(task.id)) inner.fail("id");
   }
-  if (!is_name(workflow->name) || !is_name(workflow->namespace_name)) io.fail("name");
+  if (!config::is_name(workflow->name) || !config::is_name(workflow->namespace_name)) io.fail("name");
   if (problem.empty()) problem = link(*workflow);
   if (!problem.empty()) return wrong(problem);
   return std::shared_ptr<const Workflow>(std::move(workflow));

@@ -3,10 +3,10 @@
 #include <array>
 #include <string>
 
+#include "config/text.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -30,7 +30,7 @@ void read_resolver_budget(Decoder& decoder, const Fields& fields, Resolver& out)
   if (!at) {
     decoder.error(*node, "`budget` of a resolver needs `cost_usd`", std::string(kHint));
   } else if (decoder.tree.is_scalar(*at)) {
-    out.budget_microusd = parse_microusd(cost);
+    out.budget_microusd = config::parse_microusd(cost);
     if (out.budget_microusd.value_or(0) <= 0) {
       decoder.error(*at, "`cost_usd` cannot be " + in_quotes(cost),
                     "Write dollars with at most 6 decimals, for example `cost_usd: 0.50`.");
@@ -96,7 +96,7 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out) {
   out.capabilities.clear();
   for (const NodeId node : agent.read_list("capabilities", kMaxCapabilities, "capabilities: [cpp, git]")) {
     const std::string_view text = decoder.tree.text(node);
-    if (!decoder.tree.is_scalar(node) || !is_name(text)) {
+    if (!decoder.tree.is_scalar(node) || !config::is_name(text)) {
       decoder.error(node, "a capability cannot be " + in_quotes(text),
                     "Write names, for example `[cpp, git]`.");
     } else {

@@ -2,10 +2,10 @@
 #include <array>
 #include <string>
 
+#include "config/text.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -35,7 +35,7 @@ class CheckReader {
   }
 
   std::string agent_type(NodeId node) {
-    if (!tree_.is_scalar(node) || !is_name(tree_.text(node)) || says(node, "exec")) {
+    if (!tree_.is_scalar(node) || !config::is_name(tree_.text(node)) || says(node, "exec")) {
       decoder_.error(node, "an agent cannot be " + in_quotes(tree_.text(node)),
                      "Write an agent type other than exec, for example `gpt`.");
     }

@@ -1,7 +1,7 @@
 // `compensate` of a task: the id of the task that undoes it, or that task itself.
+#include "config/text.h"
 #include "orchestration/compensation.h"
 #include "orchestration/file/decoder.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -55,11 +55,11 @@ void decode_compensations(Decoder& decoder, const std::vector<NodeId>& nodes, Wo
     if (tree.kind(*given) == SourceTree::Kind::kMap) {
       if (workflow.tasks[i].id.empty()) continue;
       const std::string id = "undo-" + workflow.tasks[i].id;
-      if (workflow.find_task(id) || id.size() > kMaxNameLength) {
+      if (workflow.find_task(id) || id.size() > config::kMaxNameLength) {
         decoder.error(*given,
                       "the compensation of " + in_quotes(workflow.tasks[i].id) + " would be called " +
                           in_quotes(id) + ", which " +
-                          (id.size() > kMaxNameLength ? "is too long" : "is another task"),
+                          (id.size() > config::kMaxNameLength ? "is too long" : "is another task"),
                       "Make it a task of its own and write its id here.");
         continue;
       }

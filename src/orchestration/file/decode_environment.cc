@@ -1,10 +1,10 @@
 // `environment` of a workflow or a task, and the list of `sandbox.network`.
 #include "base/json.h"
+#include "config/network_list.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/line_ends.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/network_list.h"
 
 namespace ez::orchestration {
 namespace {
@@ -13,9 +13,10 @@ constexpr std::size_t kMaxEnvironmentJson = 128 * 1024;  // it travels with each
 
 std::vector<std::string> read_network_list(Decoder& decoder, const Fields& fields) {
   std::vector<std::string> entries;
-  for (const NodeId node : fields.read_list("network", kMaxNetworkEntries, "network: [npm, example.org]")) {
+  for (const NodeId node :
+       fields.read_list("network", config::kMaxNetworkEntries, "network: [npm, example.org]")) {
     const std::string_view entry = decoder.tree.is_scalar(node) ? decoder.tree.text(node) : "";
-    if (const std::string problem = network_entry_problem(entry); !problem.empty()) {
+    if (const std::string problem = config::network_entry_problem(entry); !problem.empty()) {
       decoder.error(node, "`network` cannot hold " + in_quotes(entry) + ": " + problem,
                     "Write `network: [npm, example.org]`.");
     } else {

@@ -4,9 +4,9 @@
 
 #include "base/json.h"
 #include "base/json_schema.h"
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 
@@ -71,7 +71,7 @@ Value pairs(Decoder& decoder, const Fields& fields, std::string_view key, bool h
     const NodeId value = tree.child(*node, i + 1);
     const std::string_view text = tree.text(name);
     const bool good_name = headers ? !text.empty() && text.find_first_of(" :\r\n\t") == std::string_view::npos
-                                   : is_identifier(text);
+                                   : config::is_identifier(text);
     const bool good_value = tree.is_scalar(value) && tree.text(value).find_first_of(std::string_view(
                                                          "\r\n\0", 3)) == std::string_view::npos;
     if (!good_name || !good_value) {
@@ -139,7 +139,7 @@ void read_mcp(Decoder& decoder, const Fields& fields, Task& task) {
     const NodeId key = tree.child(*node, i);
     const NodeId value = tree.child(*node, i + 1);
     const std::string name(tree.text(key));
-    if (!is_name(name) || name.size() > 30) {
+    if (!config::is_name(name) || name.size() > 30) {
       decoder.error(key, "an MCP server cannot be named " + in_quotes(name),
                     "At most 30 letters, digits and `-`.");
     } else if (tree.kind(value) != SourceTree::Kind::kMap) {

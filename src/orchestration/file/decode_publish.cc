@@ -1,4 +1,5 @@
 // `publish`: its keys as one flat map, and the tasks that it adds.
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
 #include "orchestration/publishing.h"
@@ -52,7 +53,7 @@ class PublishReader {
     for (const NodeId node : fields.read_list(key, key == "allow" ? 200 : 20, example)) {
       const std::string_view text = decoder_.tree.text(node);
       if (!decoder_.tree.is_scalar(node) || text.empty() || text.size() > 200 ||
-          (key == "co_authors" && !is_git_person(text)))
+          (key == "co_authors" && !config::is_git_person(text)))
         decoder_.error(node, in_quotes(key) + " cannot hold " + in_quotes(text), "Write `" + example + "`.");
       texts.push(text);
     }

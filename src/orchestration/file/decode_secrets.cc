@@ -1,10 +1,10 @@
 // `secrets` of a task: names, never values.
 #include <algorithm>
 
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -15,8 +15,8 @@ SecretNeed read_secret(Decoder& decoder, NodeId node) {
   SecretNeed need;
   if (decoder.tree.kind(node) == SourceTree::Kind::kMap) {
     const Fields fields(decoder, node, "a secret", schema_keys("secret"));
-    fields.read_text("name", need.name, kMaxNameLength);
-    fields.read_text("env", need.variable, kMaxNameLength);
+    fields.read_text("name", need.name, config::kMaxNameLength);
+    fields.read_text("env", need.variable, config::kMaxNameLength);
     fields.read_bool("file", need.as_file);
   } else if (decoder.tree.is_scalar(node)) {
     need.name = decoder.tree.text(node);
@@ -39,7 +39,7 @@ void read_secrets(Decoder& decoder, const Fields& fields, Task& task) {
     SecretNeed need = read_secret(decoder, node);
     const std::string_view variable = need.variable;
     const std::string other = "Write `{name: " + need.name + ", env: OTHER_NAME}`.";
-    if (!is_name(need.name)) {
+    if (!config::is_name(need.name)) {
       decoder.error(node, "a secret needs a name of small letters, digits, `-` and `_`",
                     "Write `secrets: [npm-token]`; `ez secrets set npm-token` gives it its value.");
     } else if (!is_secret_variable(variable)) {

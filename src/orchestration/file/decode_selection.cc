@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "config/text.h"
 #include "orchestration/file/check_rules.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 
 bool is_agent_choice(std::string_view text) {
   const std::string_view type = text.substr(0, text.find('/'));
-  return is_name(type) && type != "exec" && type != "merge" && type != kAutoType && text.size() <= 200 &&
-         !text.ends_with('/') &&
+  return config::is_name(type) && type != "exec" && type != "merge" && type != kAutoType &&
+         text.size() <= 200 && !text.ends_with('/') &&
          std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
 }
 
@@ -36,7 +36,7 @@ void read_selection(Decoder& decoder, const Fields& fields, Task& task) {
   const auto worth = fields.get("worth");
   if (!worth) return;
   task.worth_microusd =
-      decoder.tree.is_scalar(*worth) ? parse_microusd(decoder.tree.text(*worth)).value_or(0) : 0;
+      decoder.tree.is_scalar(*worth) ? config::parse_microusd(decoder.tree.text(*worth)).value_or(0) : 0;
   if (task.worth_microusd <= 0)
     decoder.error(*worth, "`worth` must be an amount of dollars above zero",
                   "Write for example `worth: 20`.");

@@ -3,9 +3,9 @@
 #include <array>
 #include <string>
 
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -26,7 +26,7 @@ void read_inputs(Decoder& decoder, NodeId node, const Scope& scope, SubWorkflow&
     const NodeId key = tree.child(node, i);
     const NodeId value = tree.child(node, i + 1);
     const std::string_view name = tree.text(key);
-    if (!is_identifier(name)) {
+    if (!config::is_identifier(name)) {
       decoder.error(key, "the name of an input cannot be " + in_quotes(name),
                     "Name inputs of that workflow.");
     } else if (!tree.is_scalar(value)) {
@@ -80,7 +80,7 @@ NamedExpressions read_named_expressions(Decoder& decoder, const Fields& fields, 
   }
   for (std::size_t i = 0; i < tree.size(*node); i += 2) {
     const NodeId name = tree.child(*node, i);
-    if (!is_identifier(tree.text(name))) {
+    if (!config::is_identifier(tree.text(name))) {
       decoder.error(name, "a name in " + in_quotes(key) + " cannot be " + in_quotes(tree.text(name)),
                     "Letters, digits and `_`, not starting with a digit, for example `build_type`.");
       continue;

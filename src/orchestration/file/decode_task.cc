@@ -3,13 +3,13 @@
 #include <array>
 #include <string>
 
+#include "config/text.h"
 #include "orchestration/compensation.h"
 #include "orchestration/file/decode_collaboration.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -78,8 +78,9 @@ void read_retry(Decoder& decoder, const Fields& fields, Settings& settings) {
   if (out.backoff_ms <= out.max_backoff_ms) return;
   if (settings.has_max_backoff) {
     decoder.error(retry->node(),
-                  "`backoff` (" + format_duration_ms(out.backoff_ms) + ") is longer than `max_backoff` (" +
-                      format_duration_ms(out.max_backoff_ms) + ")",
+                  "`backoff` (" + config::format_duration_ms(out.backoff_ms) +
+                      ") is longer than `max_backoff` (" + config::format_duration_ms(out.max_backoff_ms) +
+                      ")",
                   "Raise `max_backoff`.");
   } else {
     out.max_backoff_ms = out.backoff_ms;  // nobody asked for the built-in ceiling
@@ -384,7 +385,7 @@ class TaskReader {
       const NodeId key = tree.child(*node, i);
       const NodeId value = tree.child(*node, i + 1);
       const std::string_view name = tree.text(key);
-      if (!is_identifier(name)) {
+      if (!config::is_identifier(name)) {
         decoder_.error(key, "the name of an environment variable cannot be " + in_quotes(name),
                        "Letters, digits and `_`, for example `BUILD_TYPE`.");
         continue;
@@ -474,7 +475,7 @@ class TaskReader {
     if (!at) {
       decoder_.error(map->node(), "`budget` of a task needs `cost_usd`", "Write `budget: {cost_usd: 2.50}`.");
     } else if (decoder_.tree.is_scalar(*at)) {
-      settings_.values.budget_microusd = parse_microusd(cost);
+      settings_.values.budget_microusd = config::parse_microusd(cost);
       if (!settings_.values.budget_microusd) {
         decoder_.error(*at, "`cost_usd` cannot be " + in_quotes(cost),
                        "Write dollars with at most 6 decimals, for example `cost_usd: 2.50`.");

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "base/rfc3339.h"
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {

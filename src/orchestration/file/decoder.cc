@@ -4,10 +4,10 @@
 #include <charconv>
 
 #include "base/utf8.h"
+#include "config/text.h"
 #include "orchestration/file/line_ends.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/shell_place.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 
@@ -28,7 +28,7 @@ std::string in_quotes(std::string_view text) {
 }
 
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates) {
-  const std::string_view near = nearest(word, candidates);
+  const std::string_view near = config::nearest(word, candidates);
   return near.empty() ? std::string() : " (did you mean " + in_quotes(near) + "?)";
 }
 
@@ -115,7 +115,7 @@ void Fields::read_text(std::string_view key, std::string& out, std::size_t max_b
 void Fields::read_name(std::string_view key, std::string& out) const {
   const auto text = scalar(key, "a name");
   if (!text) return;
-  if (!is_name(*text)) {
+  if (!config::is_name(*text)) {
     decoder_.error(
         *get(key), in_quotes(key) + " cannot be " + in_quotes(*text),
         "A name starts with a-z or 0-9, goes on with a-z, 0-9, `_` or `-` and has at most 63 characters, "
@@ -130,7 +130,7 @@ void Fields::read_bool(std::string_view key, bool& out) const {
   if (!text) return;
   const NodeId node = *get(key);
   const Value value =
-      decoder_.tree.kind(node) == SourceTree::Kind::kPlain ? plain_scalar_value(*text) : Value();
+      decoder_.tree.kind(node) == SourceTree::Kind::kPlain ? config::plain_scalar_value(*text) : Value();
   if (value.is_bool()) {
     out = value.as_bool();
     return;
@@ -159,7 +159,7 @@ void Fields::read_duration(std::string_view key, std::int64_t& out_ms, std::int6
                            bool zero_is_none) const {
   const auto text = scalar(key, "a duration");
   if (!text) return;
-  const auto ms = parse_duration_ms(*text);
+  const auto ms = config::parse_duration_ms(*text);
   if (ms && (*ms >= min_ms || (zero_is_none && *ms == 0))) {
     out_ms = *ms;
     return;
@@ -171,17 +171,17 @@ void Fields::read_duration(std::string_view key, std::int64_t& out_ms, std::int6
                    example);
     return;
   }
-  decoder_.error(
-      *get(key),
-      in_quotes(key) + " must be at least " + format_duration_ms(min_ms) + ", not " + in_quotes(*text),
-      zero_is_none ? "`0s` means no limit." : example);
+  decoder_.error(*get(key),
+                 in_quotes(key) + " must be at least " + config::format_duration_ms(min_ms) + ", not " +
+                     in_quotes(*text),
+                 zero_is_none ? "`0s` means no limit." : example);
 }
 
 void Fields::read_permille(std::string_view key, std::uint32_t& out, std::uint32_t min,
                            std::uint32_t max) const {
   const auto text = scalar(key, "a number");
   if (!text) return;
-  const auto permille = parse_permille(*text);
+  const auto permille = config::parse_permille(*text);
   if (permille && *permille >= min && *permille <= max) {
     out = static_cast<std::uint32_t>(*permille);
     return;

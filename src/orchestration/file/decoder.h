@@ -14,11 +14,15 @@
 #include <string_view>
 #include <vector>
 
+#include "config/source_tree.h"
 #include "expression/expression.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/file/source_tree.h"
 
 namespace ez::orchestration {
+
+using config::NodeId;
+using config::Position;
+using config::SourceTree;
 
 // What an expression at some place may refer to.
 struct Scope {

@@ -4,9 +4,9 @@
 #include <cctype>
 
 #include "base/fields.h"
-#include "orchestration/file/source_tree.h"
-#include "orchestration/file/text.h"
-#include "orchestration/network_list.h"
+#include "config/network_list.h"
+#include "config/source_tree.h"
+#include "config/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -102,7 +102,7 @@ Result<SetupSecret> parse_setup_secret(const Value& value) {
   } else if (value.is_string()) {
     out.name = value.as_string();
   }
-  if (!is_name(out.name)) {
+  if (!config::is_name(out.name)) {
     return Error(Code::RequestInvalid,
                  "environment.secrets: a secret needs a name of small letters, digits, `-` and `_`",
                  "Write `secrets: [npm-token]`; `ez secrets set npm-token` gives it its value.");
@@ -124,7 +124,8 @@ std::string variable_of_secret(std::string name) {
 }
 
 bool is_secret_variable(std::string_view variable) {
-  return is_identifier(variable) && !variable.starts_with("EZ_") && variable != "HOME" && variable != "PATH";
+  return config::is_identifier(variable) && !variable.starts_with("EZ_") && variable != "HOME" &&
+         variable != "PATH";
 }
 
 std::vector<SetupSecret> setup_secrets_of(const Value* environment) {
@@ -169,7 +170,7 @@ Result<Environment> parse_environment(const Value& value) {
                    "environment.key: " + path + " is no path below the repository's top");
   }
   for (const std::string& entry : out.network) {
-    if (const std::string problem = network_entry_problem(entry); !problem.empty())
+    if (const std::string problem = config::network_entry_problem(entry); !problem.empty())
       return Error(Code::RequestInvalid, "environment.network: " + problem);
   }
   if (variables.as_map().size() > kMaxEnvironmentVariables)
@@ -202,8 +203,8 @@ Result<Environment> parse_environment(const Value& value) {
 }
 
 Result<Environment> parse_environment_file(std::string_view text) {
-  SourceError error;
-  const auto tree = SourceTree::parse(text, error, {256 * 1024, 16, 10'000});
+  config::SourceError error;
+  const auto tree = config::SourceTree::parse(text, error, {256 * 1024, 16, 10'000});
   if (tree == nullptr) {
     return Error(Code::RequestInvalid,
                  std::string(kEnvironmentFile) + ":" + std::to_string(error.at.line) + ": " + error.message);

@@ -7,8 +7,8 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
-#include "orchestration/file/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -51,14 +51,14 @@ class ActionsImporter {
     std::string name = lower(given.substr(0, 50));
     std::ranges::replace_if(
         name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '-');
-    return is_name(strip(name, "-")) ? std::string(strip(name, "-")) : fallback;
+    return config::is_name(strip(name, "-")) ? std::string(strip(name, "-")) : fallback;
   }
 
   // NAME of a text that is just ${{ CONTEXT.NAME }}.
   static std::string sole_reference(std::string_view value, std::string_view context) {
     if (!value.starts_with("${{") || !value.ends_with("}}")) return "";
     const std::string_view inner = strip(value.substr(3, value.size() - 5));
-    const bool is_one = inner.starts_with(context) && is_identifier(inner.substr(context.size()));
+    const bool is_one = inner.starts_with(context) && config::is_identifier(inner.substr(context.size()));
     return std::string(is_one ? inner.substr(context.size()) : "");
   }
 
@@ -123,7 +123,7 @@ class ActionsImporter {
     std::string head = "name: " + yaml(name_from(text_of(at(root_, "name")), "imported")) +
                        "\ninputs:\n  repo: {type: git}\n";
     for (const auto& [name, input] : members(at(at(at(root_, "on"), "workflow_dispatch"), "inputs"))) {
-      if (!is_identifier(name) || name == "repo") continue;  // what uses it is named
+      if (!config::is_identifier(name) || name == "repo") continue;  // what uses it is named
       inputs_.insert(name);
       const Node fallback = at(input, "default");
       const bool needed = !fallback && text_of(at(input, "required")) == "true";
@@ -253,7 +253,7 @@ class ActionsImporter {
     std::string env = variables.contains("CI") ? "" : "      CI: \"true\"\n";
     std::string secrets;
     for (const auto& [name, node] : variables) {
-      if (!is_identifier(name) || name == "HOME" || name.starts_with("EZ_"))
+      if (!config::is_identifier(name) || name == "HOME" || name.starts_with("EZ_"))
         return because("it sets " + in_quotes(name));
       if (const auto secret = sole_reference(text_of(node), "secrets."); !secret.empty()) {
         secrets += "      - {name: " + name_from(secret, "secret") + ", env: " + name + "}\n";
@@ -284,7 +284,8 @@ class ActionsImporter {
     if (!text_of(at(step, "env")).empty()) return because("its `env` is computed");
     const Known outer = known;
     for (const auto& [name, node] : members(at(step, "env"))) {
-      if (!is_identifier(name) || lines.size() > kMaxTextBytes) return because("it sets " + in_quotes(name));
+      if (!config::is_identifier(name) || lines.size() > kMaxTextBytes)
+        return because("it sets " + in_quotes(name));
       if (inputs_.contains(sole_reference(text_of(node), "inputs."))) {
         known.erase("env." + name);
         lines += "export " + name + "=" + text_of(node) + "\n";
@@ -316,8 +317,8 @@ class ActionsImporter {
 }  // namespace
 
 Result<ImportedActions> import_github_actions(std::string_view source) {
-  SourceError failure;
-  SourceLimits limits;
+  config::SourceError failure;
+  config::SourceLimits limits;
   limits.max_nodes = 50'000;
   const auto tree = SourceTree::parse(source, failure, limits);
   if (tree == nullptr)

@@ -52,7 +52,7 @@ std::size_t after_key(std::string_view line, std::size_t at) {
   return at > begin && at < line.size() && line[at] == ':' ? at + 1 : std::string_view::npos;
 }
 
-SourceError error_at(std::size_t number, std::string_view line, std::size_t at, const Sign& sign) {
+config::SourceError error_at(std::size_t number, std::string_view line, std::size_t at, const Sign& sign) {
   return {{static_cast<int>(number), static_cast<int>(count_code_points(line.substr(0, at))) + 1},
           std::string(sign.name) + " stands where YAML wants " + std::string(sign.meant),
           "It looks alike, and comes from a web page or a word processor: type it again.",
@@ -60,7 +60,7 @@ SourceError error_at(std::size_t number, std::string_view line, std::size_t at, 
 }
 
 // Of one line outside of texts.
-std::optional<SourceError> look_at(std::size_t number, std::string_view line) {
+std::optional<config::SourceError> look_at(std::size_t number, std::string_view line) {
   std::size_t at = 0;
   const auto skip_blanks = [&]() -> const Sign* {
     while (at < line.size() && (line[at] == ' ' || line[at] == '\t')) ++at;
@@ -101,25 +101,27 @@ bool begins_text(std::string_view line) {
 }
 
 // Something above the first key that is no part of it: a title, the fence of a Markdown page.
-std::optional<SourceError> look_above(std::size_t number, std::string_view line, std::string_view next) {
+std::optional<config::SourceError> look_above(std::size_t number, std::string_view line,
+                                              std::string_view next) {
   const std::size_t end = line.find_last_not_of(" \t\r");
   const std::string_view text = line.substr(0, end == std::string_view::npos ? 0 : end + 1);
-  const Position at{static_cast<int>(number), 1};
+  const config::Position at{static_cast<int>(number), 1};
   if (text.starts_with("```") || text.starts_with("~~~"))
-    return SourceError{at, "a fence of Markdown, not a part of the workflow",
-                       "Remove the line, and the one at the end.", false};
+    return config::SourceError{at, "a fence of Markdown, not a part of the workflow",
+                               "Remove the line, and the one at the end.", false};
   if (text.empty() || text.front() == ' ' || text.front() == '-' || text.front() == '{' ||
       text.front() == '%')
     return std::nullopt;
   if (text.find(": ") != std::string_view::npos || text.back() == ':') return std::nullopt;
   if (after_key(next, 0) == std::string_view::npos) return std::nullopt;
-  return SourceError{at, "a title above the first key: YAML reads it as a part of the workflow",
-                     "Write `# ` before it, or remove it; `name: nightly` names the workflow.", false};
+  return config::SourceError{at, "a title above the first key: YAML reads it as a part of the workflow",
+                             "Write `# ` before it, or remove it; `name: nightly` names the workflow.",
+                             false};
 }
 
 }  // namespace
 
-std::optional<SourceError> find_lookalike(std::string_view source) {
+std::optional<config::SourceError> find_lookalike(std::string_view source) {
   if (source.starts_with("\xEF\xBB\xBF")) source.remove_prefix(3);
   std::size_t number = 0;
   std::size_t text_indent = std::string_view::npos;  // of the line that began a text

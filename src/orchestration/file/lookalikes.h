@@ -5,12 +5,12 @@
 #include <optional>
 #include <string_view>
 
-#include "orchestration/file/source_tree.h"
+#include "config/source_tree.h"
 
 namespace ez::orchestration {
 
 // The first one that stands where YAML reads structure, not text. To be asked when a file has mistakes: a
 // text may hold all of these.
-[[nodiscard]] std::optional<SourceError> find_lookalike(std::string_view source);
+[[nodiscard]] std::optional<config::SourceError> find_lookalike(std::string_view source);
 
 }  // namespace ez::orchestration

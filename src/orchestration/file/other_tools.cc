@@ -127,14 +127,14 @@ const std::vector<Entry>& entries() {
   return all;
 }
 
-bool has(const SourceTree& tree, std::initializer_list<std::string_view> keys) {
+bool has(const config::SourceTree& tree, std::initializer_list<std::string_view> keys) {
   return std::all_of(keys.begin(), keys.end(),
                      [&](std::string_view key) { return tree.find(tree.root(), key).has_value(); });
 }
 
 // Whether any value below the top is a map that has one of these keys.
-bool any_member_has(const SourceTree& tree, std::initializer_list<std::string_view> keys) {
-  const NodeId root = tree.root();
+bool any_member_has(const config::SourceTree& tree, std::initializer_list<std::string_view> keys) {
+  const config::NodeId root = tree.root();
   for (std::size_t i = 1; i < tree.size(root); i += 2) {
     for (const std::string_view key : keys) {
       if (tree.find(tree.child(root, i), key)) return true;
@@ -153,7 +153,8 @@ std::optional<OtherWord> find_other_word(std::string_view place, std::string_vie
   return std::nullopt;
 }
 
-bool has_other_word(const SourceTree& tree, NodeId map, std::string_view place, std::string_view ours) {
+bool has_other_word(const config::SourceTree& tree, config::NodeId map, std::string_view place,
+                    std::string_view ours) {
   for (std::size_t i = 0; i < tree.size(map); i += 2) {
     const auto word = find_other_word(place, tree.text(tree.child(map, i)));
     if (word && word->ours == ours) return true;
@@ -161,8 +162,8 @@ bool has_other_word(const SourceTree& tree, NodeId map, std::string_view place, 
   return false;
 }
 
-std::string_view other_file(const SourceTree& tree) {
-  if (tree.kind(tree.root()) != SourceTree::Kind::kMap || has(tree, {"tasks"})) return {};
+std::string_view other_file(const config::SourceTree& tree) {
+  if (tree.kind(tree.root()) != config::SourceTree::Kind::kMap || has(tree, {"tasks"})) return {};
   if (has(tree, {"apiVersion", "kind"})) {
     const std::string_view api = tree.text(*tree.find(tree.root(), "apiVersion"));
     if (api.starts_with("argoproj.io")) return "a workflow of Argo";

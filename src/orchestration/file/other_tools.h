@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "orchestration/file/source_tree.h"
+#include "config/source_tree.h"
 
 namespace ez::orchestration {
 
@@ -20,10 +20,10 @@ struct OtherWord {
 
 // Whether a key of that map is another tool's word for `ours`: then that is the mistake, not that ours is
 // missing.
-[[nodiscard]] bool has_other_word(const SourceTree& tree, NodeId map, std::string_view place,
+[[nodiscard]] bool has_other_word(const config::SourceTree& tree, config::NodeId map, std::string_view place,
                                   std::string_view ours);
 
 // "a workflow of GitHub Actions"; empty: none that is known.
-[[nodiscard]] std::string_view other_file(const SourceTree& tree);
+[[nodiscard]] std::string_view other_file(const config::SourceTree& tree);
 
 }  // namespace ez::orchestration

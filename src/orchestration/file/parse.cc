@@ -4,12 +4,12 @@
 #include <array>
 
 #include "base/json.h"
+#include "config/number_text.h"
+#include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/lookalikes.h"
-#include "orchestration/file/number_text.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/schema.h"
-#include "orchestration/file/text.h"
 #include "orchestration/labels.h"
 
 namespace ez::orchestration {
@@ -116,7 +116,7 @@ class WorkflowReader {
   void read_input(NodeId key, NodeId node) {
     Input input;
     input.name = decoder_.tree.text(key);
-    if (!is_identifier(input.name)) {
+    if (!config::is_identifier(input.name)) {
       decoder_.error(key, "the name of an input cannot be " + in_quotes(input.name),
                      "Letters, digits and `_`, not starting with a digit, for example `build_type`.");
       return;
@@ -166,7 +166,7 @@ class WorkflowReader {
     const SourceTree& tree = decoder_.tree;
     for (std::size_t i = 0; i < tree.size(node); ++i) advise_on_numbers(tree.child(node, i));
     if (tree.kind(node) != SourceTree::Kind::kPlain || decoder_.advice.size() >= kMaxDiagnostics) return;
-    const auto changed = changed_number(tree.text(node));
+    const auto changed = config::changed_number(tree.text(node));
     if (!changed) return;
     decoder_.advice.push_back({"line " + std::to_string(tree.position(node).line) + ": " + changed->written +
                                    " is the number " + changed->read + " in YAML",
@@ -244,7 +244,7 @@ class WorkflowReader {
     std::string cost;
     fields.read_text("cost_usd", cost, 64);
     if (const auto at = fields.get("cost_usd"); at && decoder_.tree.is_scalar(*at)) {
-      const auto microusd = parse_microusd(decoder_.tree.text(*at));
+      const auto microusd = config::parse_microusd(decoder_.tree.text(*at));
       if (microusd && *microusd > 0) {
         workflow_.budget_microusd = *microusd;
       } else {
@@ -257,7 +257,7 @@ class WorkflowReader {
     fields.read_text("warn_at", warn, 64);
     if (const auto at = fields.get("warn_at"); at && decoder_.tree.is_scalar(*at)) {
       const auto permille =
-          warn.ends_with('%') ? parse_permille(warn.substr(0, warn.size() - 1)) : std::nullopt;
+          warn.ends_with('%') ? config::parse_permille(warn.substr(0, warn.size() - 1)) : std::nullopt;
       if (permille && *permille >= 1'000 && *permille <= 99'000 && *permille % 1'000 == 0) {
         workflow_.warn_permille = static_cast<std::uint32_t>(*permille / 100);
       } else {
@@ -347,8 +347,8 @@ void name_lookalike(std::string_view source, bool is_tree, std::vector<Diagnosti
 
 ParsedWorkflow parse_workflow(std::string_view source) {
   ParsedWorkflow out;
-  SourceError failure;
-  SourceLimits limits;
+  config::SourceError failure;
+  config::SourceLimits limits;
   limits.max_bytes = kMaxSourceBytes;
   const auto tree = SourceTree::parse(source, failure, limits);
   if (tree == nullptr) {

@@ -163,16 +163,4 @@ double time_share(double left_hours, double rounds, double quickest_hours) {
   return std::min(spare / kMargin, kShares * left_hours / rounds);
 }
 
-std::string model_family(std::string_view model) {
-  model.remove_prefix(model.rfind('/') + 1);
-  std::string family;
-  while (!model.empty()) {
-    const std::string_view word = model.substr(0, model.find_first_of("-@"));
-    model.remove_prefix(std::min(word.size() + 1, model.size()));
-    if (word == "latest" || word.find_first_not_of("v0123456789.") == std::string_view::npos) continue;
-    family.append(family.empty() ? "" : "-").append(word);
-  }
-  return family;
-}
-
 }  // namespace ez::orchestration::selection

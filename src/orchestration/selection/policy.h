@@ -108,7 +108,4 @@ void review(Score& score, std::uint64_t clock);
 // is left, and the quickest agent takes `quickest_hours` for an accepted result.
 [[nodiscard]] double time_share(double left_hours, double rounds, double quickest_hours);
 
-// The name of a model without its version: "acme-large" of "acme-5.1-large-20260101".
-[[nodiscard]] std::string model_family(std::string_view model);
-
 }  // namespace ez::orchestration::selection

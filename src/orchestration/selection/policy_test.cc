@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "base/random.h"
+#include "config/text.h"
 #include "orchestration/selection/forecast.h"
 #include "orchestration/selection/intervals.h"
 #include "orchestration/selection/outcomes.h"
@@ -108,9 +109,9 @@ TEST(SelectionPolicy, LeavesAnAgentThatTurnsBadAndFindsItAgain) {
 }
 
 TEST(SelectionPolicy, KnowsVersionsOfOneModel) {
-  EXPECT_EQ(model_family("cloud/acme-5.1-large-20260101"), "acme-large");
-  EXPECT_EQ(model_family("acme-v4-large-latest"), "acme-large");
-  EXPECT_NE(model_family("acme-7b"), model_family("acme-70b"));
+  EXPECT_EQ(config::model_family("cloud/acme-5.1-large-20260101"), "acme-large");
+  EXPECT_EQ(config::model_family("acme-v4-large-latest"), "acme-large");
+  EXPECT_NE(config::model_family("acme-7b"), config::model_family("acme-70b"));
 }
 
 TEST(SelectionOutcomes, ReadsWhatItWritesAndWhatSpreadsheetsSave) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::orchestration {
 namespace {
@@ -38,7 +38,7 @@ Result<Cadence> Cadence::parse(std::string_view text) {
     EZ_ASSIGN(cadence.cron_, Cron::parse(text));
     return cadence;
   }
-  const auto every = parse_duration_ms(text.substr(kEvery.size()));
+  const auto every = config::parse_duration_ms(text.substr(kEvery.size()));
   if (!every || *every < kMinEveryMs) {
     return Error(
         Code::InvalidArgument,

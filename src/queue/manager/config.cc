@@ -179,7 +179,7 @@ Status read_events(const Value& value, EventsConfig& out) {
   return {};
 }
 
-// As orchestration::is_name(): what a workflow can ask for.
+// As config::is_name(): what a workflow can ask for.
 bool is_agent_type(std::string_view name) {
   const auto inside = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';

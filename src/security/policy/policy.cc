@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 #include "security/policy/attributes.h"
 
 namespace ez::security {
@@ -127,8 +127,7 @@ bool Policy::lacks_second_factor(const Question& question, std::int64_t now_ms) 
 Decision Policy::decide(const Question& asked, std::int64_t now_ms) const {
   Question question = asked;
   // What is no name may mean anything to a handler, so it takes the right to everything.
-  if (is_server_wide(question.permission) || !orchestration::is_name(question.name_space))
-    question.name_space = "*";
+  if (is_server_wide(question.permission) || !config::is_name(question.name_space)) question.name_space = "*";
   const Principal& principal = question.principal;
   if (question.permission == Permission::kSelf) return decided(!is_task(principal), question, {});
   if (!in_scope(question)) return decided(false, question, {": the scopes of its key leave that out"});
@@ -165,7 +164,7 @@ Decision Policy::decide(const Question& asked, std::int64_t now_ms) const {
   if (lacks_second_factor(question, now_ms)) {
     Decision decision =
         decided(false, question,
-                {" without a second factor of the last ", orchestration::format_duration_ms(mfa_within_ms_)});
+                {" without a second factor of the last ", config::format_duration_ms(mfa_within_ms_)});
     decision.needs_second_factor = true;
     return decision;
   }

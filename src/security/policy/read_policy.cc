@@ -1,7 +1,7 @@
 // From the section `policy` to a Policy.
 #include <algorithm>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 #include "security/policy/attributes.h"
 #include "security/policy/policy.h"
 
@@ -33,7 +33,7 @@ std::vector<std::string_view> permission_names(PermissionSet set) {
 
 std::string there_is_no(const std::string& kind, const std::string& word,
                         const std::vector<std::string_view>& known) {
-  const std::string near(orchestration::nearest(word, known));
+  const std::string near(config::nearest(word, known));
   return "there is no " + kind + " '" + word.substr(0, 64) + "'" +
          (near.empty() ? "" : "; did you mean " + near + "?");
 }
@@ -96,7 +96,7 @@ class Policy::Reader {
     if (policy_.roles_.size() + written.size() > kMaxRoles)
       return section.fail("roles", "are more than " + std::to_string(kMaxRoles));
     for (auto& [name, role] : written) {
-      if (!orchestration::is_name(name)) return role.fail("", "a name has small letters, digits, - and _");
+      if (!config::is_name(name)) return role.fail("", "a name has small letters, digits, - and _");
       if (policy_.knows_role(name)) return role.fail("", "is built in; choose another name and inherit it");
       policy_.roles_[name] = {policy_.role_names_.size(), {}, read_permissions(role, "permissions")};
       policy_.role_names_.emplace_back(name);
@@ -148,7 +148,7 @@ class Policy::Reader {
     rule.when = read_condition(section);
     rule.about_object = rule.when && reads_object(*rule.when);
     const std::vector<std::string> spaces = section.texts("namespaces");
-    if (!std::all_of(spaces.begin(), spaces.end(), orchestration::is_name))
+    if (!std::all_of(spaces.begin(), spaces.end(), config::is_name))
       section.fail("namespaces", "must be names of namespaces; leave the field out for all of them");
     for (std::size_t i = 0; i < kPermissionCount; ++i) {
       const PermissionSet one = set_of(static_cast<Permission>(i));

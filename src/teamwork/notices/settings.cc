@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "orchestration/file/text.h"
+#include "config/text.h"
 
 namespace ez::teamwork {
 
@@ -82,7 +82,7 @@ Result<NoticeSettings> load_notices(const std::string& path) {
   EZ_TRY(shipped.done());
   settings.url = forge::read_web_address(root, "url");
   for (auto& [name, section] : root.named("channels")) {
-    if (!section.present() || !orchestration::is_name(name))
+    if (!section.present() || !config::is_name(name))
       root.fail("channels", "each needs a name of small letters, and a type");
     settings.channels.emplace_back().name = name;
     read_channel(section, settings, settings.channels.back());

@@ -141,7 +141,7 @@ Status Publication::add_target(std::size_t index, const agents::RepositoryPart& 
   EZ_ASSIGN(const std::string address, forge_address(part, rules_));
   EZ_ASSIGN(auto project, ports_.forges.project(repository_.name_space, address));
   EZ_ASSIGN(const std::string usual, project->default_branch());
-  EZ_ASSIGN(const auto remote, orchestration::parse_repository_source(project->url() + ".git"));
+  EZ_ASSIGN(const auto remote, config::parse_repository_source(project->url() + ".git"));
   const std::string named = text_at(rules_, "base");
   const std::string begun = run_->base.starts_with("origin/") ? run_->base.substr(7) : run_->base;
   agents::RemoteHead base;

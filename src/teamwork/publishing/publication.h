@@ -17,7 +17,7 @@ struct Target {
   std::size_t index = 0;  // among Mirrors::parts()
   agents::RepositoryPart part;
   std::unique_ptr<forge::Project> project;
-  orchestration::RepositorySource remote;
+  config::RepositorySource remote;
   agents::RemoteHead base;
   PublishedCommits commits;
 };

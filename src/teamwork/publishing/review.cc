@@ -56,7 +56,7 @@ bool add_feedback(Value& output, const std::string& task, const std::string& tex
 }
 
 // A path of the repository as tasks see it.
-std::string workspace_path(const orchestration::RepositorySource& source, std::string path) {
+std::string workspace_path(const config::RepositorySource& source, std::string path) {
   if (path.starts_with(source.folder + "/")) path.erase(0, source.folder.size() + 1);
   return source.name.empty() ? path : source.name + "/" + path;
 }
@@ -352,8 +352,7 @@ void Review::add_origins(Value& output) const {
 
 std::string Review::merges_at(const Proposal& proposal, const std::string& path) const {
   if (path.empty()) return "";
-  const auto folder =
-      orchestration::repository_folder(ports_.data, run_.workflow->namespace_name, run_.repository);
+  const auto folder = config::repository_folder(ports_.data, run_.workflow->namespace_name, run_.repository);
   const auto git = agents::Git::open(folder.ok() ? *folder : "");
   if (!git.ok()) return "";
   const auto found =

@@ -1,0 +1,15 @@
+// A worker's side of POST /v1/work/conversation.
+#pragma once
+
+#include <memory>
+
+#include "agents/conversation/inbox.h"
+#include "http/client.h"
+
+namespace ez::agents {
+
+// `attempts`: how many may be at work at once.
+[[nodiscard]] Result<std::unique_ptr<agents::ConversationPort>> conversations_over_http(
+    http::ClientOptions options, std::size_t attempts);
+
+}  // namespace ez::agents

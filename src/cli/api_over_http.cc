@@ -1,0 +1,101 @@
+#include "cli/api_over_http.h"
+
+#include <cstdlib>
+#include "base/json.h"
+#include "base/trace_context.h"
+#include "http/endpoint.h"
+#include "http/sse_client.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kCallTimeout{60'000};
+constexpr std::chrono::milliseconds kTransferSilence{60'000};
+constexpr std::chrono::milliseconds kUploadTimeout{900'000};
+constexpr std::chrono::milliseconds kStartTimeout{7'200'000};  // a repository may be cloned first
+constexpr JsonLimits kAnswerLimits{64 * 1024 * 1024, 64, 10'000'000};
+
+class HttpApi final : public Api {
+ public:
+  explicit HttpApi(std::unique_ptr<http::Client> client) : client_(std::move(client)) {}
+
+  Result<Value> get(const std::string& target) override {
+    http::ClientRequest request;
+    request.target = target;
+    return call(std::move(request));
+  }
+
+  Result<Value> post(const std::string& target, const Value& body) override {
+    http::ClientRequest request;
+    request.method = http::Method::kPost;
+    request.target = target;
+    request.body = to_json(body);
+    const char* given = std::getenv("TRACEPARENT");
+    if (const auto caller = parse_traceparent(given != nullptr ? given : ""))
+      request.headers.emplace_back("traceparent", traceparent_text(*caller));
+    return call(std::move(request));
+  }
+
+  Result<Value> remove(const std::string& target) override {
+    http::ClientRequest request;
+    request.method = http::Method::kDelete;
+    request.target = target;
+    return call(std::move(request));
+  }
+
+  Status put_file(const std::string& target, const std::string& path) override {
+    http::ClientRequest request;
+    request.method = http::Method::kPut;
+    request.target = target;
+    request.body_file = path;
+    request.content_type = "application/octet-stream";
+    request.timeout = kUploadTimeout;
+    EZ_TRY(client_->send(request));
+    return {};
+  }
+
+  Status download(const std::string& target, const Sink& sink) override {
+    http::ClientRequest request;
+    request.target = target;
+    request.idle_timeout = kTransferSilence;
+    request.sink = sink;
+    EZ_TRY(client_->send(request));
+    return {};
+  }
+
+  Status stream(const std::string& target, const std::string& last_id,
+                const std::function<bool(const ApiEvent&)>& on_event) override {
+    http::FollowOptions options;
+    options.last_event_id = last_id;
+    return http::follow_events(*client_, target, options, [&on_event](const SseEvent& event) {
+      return on_event({std::string(event.id), std::string(event.name()), std::string(event.data)});
+    });
+  }
+
+  void cancel() override { client_->cancel(); }
+
+ private:
+  Result<Value> call(http::ClientRequest request) {
+    const bool starts = request.method == http::Method::kPost &&
+                        request.target.substr(0, request.target.find('?')) == "/v1/runs";
+    request.timeout = starts ? kStartTimeout : kCallTimeout;
+    EZ_ASSIGN(const http::ClientAnswer answer, client_->send(request));
+    if (answer.body.empty()) return Value();
+    auto value = parse_json(answer.body, kAnswerLimits);
+    if (!value.ok()) return Error(Code::Internal, "the answer to " + request.target + " is not JSON");
+    return value;
+  }
+
+  const std::unique_ptr<http::Client> client_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Api>> api_over_http(const config::Endpoint& endpoint) {
+  EZ_ASSIGN(http::ClientOptions options, http::client_options(endpoint));
+  options.max_connections = 20'100;  // made when needed; `ez bench flow` has as many agents
+  EZ_ASSIGN(auto client, http::Client::create(std::move(options)));
+  return std::unique_ptr<Api>(std::make_unique<HttpApi>(std::move(client)));
+}
+
+}  // namespace ez::cli

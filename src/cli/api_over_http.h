@@ -1,0 +1,15 @@
+// Api over HTTP.
+#pragma once
+
+#include <memory>
+
+#include "base/result.h"
+#include "cli/api_port.h"
+#include "config/endpoint.h"
+
+namespace ez::cli {
+
+// Does not connect. INVALID_ARGUMENT and the errors of http::client_options().
+[[nodiscard]] Result<std::unique_ptr<Api>> api_over_http(const config::Endpoint& endpoint);
+
+}  // namespace ez::cli

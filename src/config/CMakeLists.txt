@@ -1,0 +1,1 @@
+ez_module(config TIER 1 DEPS base LIBS yaml)

@@ -1,0 +1,1 @@
+ez_module(loadgen TIER 5 DEPS base config security http)
