@@ -1,7 +1,7 @@
 // The whole terminal for a program with keys: alternate screen, no echo, no line editing, hidden cursor.
 //
 // However the program ends, the terminal is as it was before: the destructor restores it on every return
-// (signals that end the process have to be caught by the caller, cli/signals.h), and for what cannot be
+// (signals that end the process have to be caught by the caller, base/stop_signals.h), and for what cannot be
 // caught that way (an abort, a fault, SIGQUIT) handlers restore it before the process dies. A stop (Ctrl-Z)
 // restores it, and going on takes it again. Only SIGKILL leaves it as it is; `reset` helps then.
 //

@@ -1,7 +1,7 @@
 // The terminal of the live view: size, and a block of lines that is drawn again in place.
 //
 // A Screen hides the cursor and shows it again when it goes, so it must be destroyed on every way out;
-// signals that end the process have to be caught by the caller (cli/signals.h). One thread.
+// signals that end the process have to be caught by the caller (base/stop_signals.h). One thread.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // The way out of a place without a network: an HTTP proxy that lets programs reach the hosts of a list
-// (orchestration/network_list.h) and nothing else. It serves a listening socket that was made inside, from
+// (config/network_list.h) and nothing else. It serves a listening socket that was made inside, from
 // the worker: nothing of ours runs inside, and no name is looked up there.
 //
 // A refusal is a 403 that names the host and the setting that would allow it. Names are looked up here, each

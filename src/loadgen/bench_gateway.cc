@@ -32,12 +32,37 @@ constexpr std::int64_t kBetweenUs = 20'000;  // two pieces: fifty a second
 constexpr std::int64_t kStreamUs = kPieces * kBetweenUs;
 constexpr std::int64_t kTickUs = 1'000;
 constexpr int kCallConnections = 64;
+constexpr std::string_view kPacedPrompt = "Say hello to everybody, one by one.";
+constexpr std::string_view kQuickPrompt = "Say hello to everybody in the room.";
 
 std::string sse(std::string_view event, std::string_view data) {
   return "event: " + std::string(event) + "\ndata: " + std::string(data) + "\n\n";
 }
 
-// A provider: whole answers at once, streams at the pace of a model.
+std::string stream_start() {
+  return sse("message_start",
+             R"({"type":"message_start","message":{"id":"msg_1","type":"message","role":"assistant",)"
+             R"("model":"claude-bench","content":[],"stop_reason":null,"stop_sequence":null,)"
+             R"("usage":{"input_tokens":20,"output_tokens":1}}})") +
+         sse("content_block_start",
+             R"({"type":"content_block_start","index":0,"content_block":{"type":"text","text":""}})");
+}
+
+std::string stream_piece() {
+  return sse("content_block_delta",
+             R"({"type":"content_block_delta","index":0,"delta":{"type":"text_delta","text":"word "}})");
+}
+
+std::string stream_end(int tokens) {
+  return sse("content_block_stop", R"({"type":"content_block_stop","index":0})") +
+         sse("message_delta", R"({"type":"message_delta","delta":{"stop_reason":"end_turn"},)"
+                              R"("usage":{"output_tokens":)" +
+                                  std::to_string(tokens) + "}}") +
+         sse("message_stop", R"({"type":"message_stop"})");
+}
+
+// A provider. It answers kPacedPrompt at the pace of a model, and any other prompt at once. The prompt
+// decides, because the gateway may ask for a stream where its caller did not.
 class Upstream {
  public:
   Status start() {
@@ -65,6 +90,8 @@ class Upstream {
     if (server_) server_->stop(std::chrono::milliseconds(0));
   }
   [[nodiscard]] std::uint16_t port() const { return server_->port(); }
+  // The calls since the last time that this was asked.
+  [[nodiscard]] ProviderCalls take_calls() { return {paced_.exchange(0), quick_.exchange(0)}; }
 
  private:
   struct Stream {
@@ -74,6 +101,8 @@ class Upstream {
   };
 
   void answer(http::Request& request, http::Responder responder) {
+    const bool paced = request.body.find(kPacedPrompt) != std::string::npos;
+    ++(paced ? paced_ : quick_);
     if (request.body.find(R"("stream":true)") == std::string::npos) {
       responder.json(200,
                      R"({"id":"msg_1","type":"message","role":"assistant","model":"claude-bench","content":)"
@@ -83,27 +112,20 @@ class Upstream {
     }
     Stream stream;
     stream.stream = responder.begin_stream("text/event-stream");
-    (void)stream.stream.send(
-        sse("message_start",
-            R"({"type":"message_start","message":{"id":"msg_1","type":"message","role":"assistant",)"
-            R"("model":"claude-bench","content":[],"stop_reason":null,"stop_sequence":null,)"
-            R"("usage":{"input_tokens":20,"output_tokens":1}}})") +
-        sse("content_block_start",
-            R"({"type":"content_block_start","index":0,"content_block":{"type":"text","text":""}})"));
+    if (!paced) {
+      (void)stream.stream.send(quick_stream_);
+      stream.stream.close();
+      return;
+    }
+    (void)stream.stream.send(stream_start());
     stream.due_us = system_clock().monotonic_us() + kBetweenUs;
     std::lock_guard lock(mutex_);
     begun_.push_back(std::move(stream));
   }
 
   void pace() {
-    const std::string piece =
-        sse("content_block_delta",
-            R"({"type":"content_block_delta","index":0,"delta":{"type":"text_delta","text":"word "}})");
-    const std::string end =
-        sse("content_block_stop", R"({"type":"content_block_stop","index":0})") +
-        sse("message_delta",
-            R"({"type":"message_delta","delta":{"stop_reason":"end_turn"},"usage":{"output_tokens":25}})") +
-        sse("message_stop", R"({"type":"message_stop"})");
+    const std::string piece = stream_piece();
+    const std::string end = stream_end(kPieces);
     while (!stopping_) {
       std::this_thread::sleep_for(std::chrono::microseconds(kTickUs));
       {
@@ -126,6 +148,8 @@ class Upstream {
     }
   }
 
+  const std::string quick_stream_ = stream_start() + stream_piece() + stream_end(5);
+  std::atomic<std::int64_t> paced_{0}, quick_{0};
   std::unique_ptr<http::Server> server_;
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;
@@ -225,8 +249,8 @@ Result<std::string> task_key(const BenchServer& server) {
 
 std::string request_text(const std::string& key, bool stream) {
   const std::string body = std::string(R"({"model":"claude-bench","max_tokens":100,)") +
-                           (stream ? R"("stream":true,)" : "") +
-                           R"("messages":[{"role":"user","content":"Say hello to everybody in the room."}]})";
+                           (stream ? R"("stream":true,)" : "") + R"("messages":[{"role":"user","content":")" +
+                           std::string(stream ? kPacedPrompt : kQuickPrompt) + R"("}]})";
   return "POST /v1/messages HTTP/1.1\r\nHost: 127.0.0.1\r\nx-api-key: " + key +
          "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
          body;
@@ -236,7 +260,30 @@ std::uint16_t port_of(const std::string& url) {
   return static_cast<std::uint16_t>(std::stoi(url.substr(url.rfind(':') + 1)));
 }
 
+Result<LoadResult> measure(const LoadPlan& plan, Upstream& upstream, Pace pace) {
+  EZ_ASSIGN(LoadResult result, run_load(plan));
+  EZ_TRY(check_measurement(result, upstream.take_calls(), pace));
+  return result;
+}
+
 }  // namespace
+
+Status check_measurement(const LoadResult& result, ProviderCalls calls, Pace pace) {
+  const auto invalid = [](const std::string& why) {
+    return Error(Code::Internal, "the benchmark did not measure the gateway: " + why);
+  };
+  const std::string answers = std::to_string(result.answers) + " answers";
+  if (result.answers == 0) return invalid("no call was answered");
+  if (result.unexpected > 0)
+    return invalid(std::to_string(result.unexpected) + " of " + answers + " were incomplete");
+  if (calls.paced + calls.quick != result.answers)
+    return invalid(answers + " took " + std::to_string(calls.paced + calls.quick) + " calls to the provider");
+  if (pace == Pace::kAtOnce && calls.paced > 0)
+    return invalid("the provider delayed " + std::to_string(calls.paced) + " of " + answers);
+  if (pace == Pace::kOfModel && calls.quick > 0)
+    return invalid("the provider ended " + std::to_string(calls.quick) + " streams at once");
+  return {};
+}
 
 Result<Value> bench_gateway(const BenchGatewayOptions& options) {
   take_short_turns();  // of the load and the provider: they are to be no slower than what is measured
@@ -250,16 +297,18 @@ Result<Value> bench_gateway(const BenchGatewayOptions& options) {
   streams.duration_us = options.seconds * 1'000'000;
   streams.spread_us = kStreamUs;
   streams.request = request_text(key, true);
+  streams.expected = "end_turn";
   streams.port = upstream.port();
-  EZ_ASSIGN(const LoadResult direct, run_load(streams));
+  EZ_ASSIGN(const LoadResult direct, measure(streams, upstream, Pace::kOfModel));
   streams.port = port_of(server.url);
-  EZ_ASSIGN(const LoadResult through, run_load(streams));
+  EZ_ASSIGN(const LoadResult through, measure(streams, upstream, Pace::kOfModel));
   LoadPlan calls;
   calls.connections = kCallConnections;
   calls.duration_us = streams.duration_us;
   calls.request = request_text(key, false);
+  calls.expected = streams.expected;
   calls.port = streams.port;
-  EZ_ASSIGN(const LoadResult whole, run_load(calls));
+  EZ_ASSIGN(const LoadResult whole, measure(calls, upstream, Pace::kAtOnce));
   return Value(
       Value::Map{{"overhead_p50_ms", Value(through.percentile_ms(0.5) - direct.percentile_ms(0.5))},
                  {"overhead_p99_ms", Value(through.percentile_ms(0.99) - direct.percentile_ms(0.99))},

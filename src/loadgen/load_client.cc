@@ -28,11 +28,13 @@ struct Connection final : http::BodySink {
   }
   Status body(std::string_view piece) override {
     if (first_us == 0 && !piece.empty()) first_us = now_us();
+    answer += piece;
     return {};
   }
   int fd = -1;
   http::Parser parser{http::Parser::Kind::kResponse};
   std::string pending;
+  std::string answer;            // its body so far
   std::int64_t begin_at_us = 0;  // of its first request
   std::int64_t sent_us = 0;
   std::int64_t first_us = 0;
@@ -102,6 +104,7 @@ class Load {
 
   Status send(Connection& connection) {
     connection.parser.reset();
+    connection.answer.clear();
     connection.first_us = 0;
     connection.sent_us = now_us();
     connection.busy = true;
@@ -134,6 +137,7 @@ class Load {
     connection.busy = false;
     --busy_;
     ++result_.answers;
+    if (connection.answer.find(plan_.expected) == std::string::npos) ++result_.unexpected;
     result_.first_byte_us.push_back(connection.first_us - connection.sent_us);
     return now_us() < end_us_ ? send(connection) : Status();
   }

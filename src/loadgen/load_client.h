@@ -13,6 +13,7 @@ namespace ez::loadgen {
 struct LoadPlan {
   std::uint16_t port = 0;  // of 127.0.0.1
   std::string request;     // the whole of it, as sent
+  std::string expected;    // a text that the body of a good answer contains
   int connections = 1;
   std::int64_t duration_us = 1'000'000;  // no request begins later; those under way are waited for
   // The connections begin one after the other over this time, so that streams do not march in step.
@@ -22,6 +23,7 @@ struct LoadPlan {
 struct LoadResult {
   std::vector<std::int64_t> first_byte_us;  // of each answer, sorted
   std::int64_t answers = 0;
+  std::int64_t unexpected = 0;  // those of them without LoadPlan::expected
   std::int64_t duration_us = 1;
   [[nodiscard]] double percentile_ms(double part) const;
   [[nodiscard]] double answers_per_s() const;

@@ -233,5 +233,12 @@ class HedgeTest(unittest.TestCase):
         self.assertIn('ez_model_hedges_total{provider="one",outcome="won"} 1', metrics)
 
 
+class Benchmark(unittest.TestCase):
+    def test_the_benchmark_of_the_gateway_passes_its_own_checks(self) -> None:
+        done = ez("bench", "gateway", "--streams", "4", "--seconds", "1", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertGreaterEqual(json.loads(done.stdout)["streams_measured"], 4)
+
+
 if __name__ == "__main__":
     unittest.main()

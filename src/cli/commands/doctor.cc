@@ -19,6 +19,8 @@
 namespace ez::cli {
 namespace {
 
+using storage::DataVerdict;
+
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t kLittleSpace = 1ULL << 30;
@@ -36,7 +38,7 @@ class Doctor {
     look_at_git();
     if (!fs::is_directory(data_)) {
       // The first `ez up` or `ez run` makes it: nothing is wrong with a machine that has run nothing yet.
-      say(named_ ? storage::DataVerdict::kNotice : storage::DataVerdict::kGood, "data directory",
+      say(named_ ? DataVerdict::kNotice : DataVerdict::kGood, "data directory",
           "none yet at " + data_ + "; the first `ez run` or `ez up` makes it");
       return std::move(findings_);
     }
@@ -51,27 +53,26 @@ class Doctor {
   }
 
  private:
-  void say(storage::DataVerdict verdict, std::string subject, std::string text, std::string advice = "") {
+  void say(DataVerdict verdict, std::string subject, std::string text, std::string advice = "") {
     findings_.push_back({verdict, std::move(subject), std::move(text), std::move(advice)});
   }
-  void say(storage::DataVerdict verdict, const std::string& subject, const Error& error) {
+  void say(DataVerdict verdict, const std::string& subject, const Error& error) {
     say(verdict, subject, std::string(error.name()) + ": " + error.message(), std::string(error.hint()));
   }
 
   void look_at_sandbox() {
     const Status probe = agents::Sandbox().probe();
     if (probe.ok()) {
-      say(storage::DataVerdict::kGood, "sandbox", "bubblewrap works here");
+      say(DataVerdict::kGood, "sandbox", "bubblewrap works here");
     } else {
-      say(storage::DataVerdict::kNotice, "sandbox", probe.error());  // a server without a worker needs none
+      say(DataVerdict::kNotice, "sandbox", probe.error());  // a server without a worker needs none
       return;
     }
     const std::string why_not = agents::SandboxNetwork::why_not();
     if (why_not.empty()) {
-      say(storage::DataVerdict::kGood, "network", "tasks with a network have ports of their own");
+      say(DataVerdict::kGood, "network", "tasks with a network have ports of their own");
     } else {
-      say(storage::DataVerdict::kNotice, "network",
-          "tasks with a network share this machine's ports: " + why_not,
+      say(DataVerdict::kNotice, "network", "tasks with a network share this machine's ports: " + why_not,
           "Install slirp4netns, and let this user open /dev/net/tun.");
     }
   }
@@ -88,13 +89,13 @@ class Doctor {
                                                     : "prepared files are copied for each attempt (") +
                             std::string(to_text(trial.best)) + ")";
     if (trial.why.empty()) {
-      say(storage::DataVerdict::kGood, "environments", how);
+      say(DataVerdict::kGood, "environments", how);
     } else {
-      say(storage::DataVerdict::kNotice, "environments", how + ": " + trial.why,
+      say(DataVerdict::kNotice, "environments", how + ": " + trial.why,
           "Let this user make user namespaces, and keep the data directory on a local disk.");
     }
     if (const Status site = environments::check_site(environments::site_of_process()); !site.ok()) {
-      say(storage::DataVerdict::kNotice, "environments",
+      say(DataVerdict::kNotice, "environments",
           "no host of a network list is reached: " + site.error().message(),
           "Correct EZ_INTERNAL_HOSTS or HTTPS_PROXY.");
     }
@@ -111,13 +112,13 @@ class Doctor {
     if (ended.ok() && ended->succeeded()) {
       const std::string version = printable(ended->out.substr(0, ended->out.find('\n')));
       if (agents::git_merges(version)) {
-        say(storage::DataVerdict::kGood, "git", version);
+        say(DataVerdict::kGood, "git", version);
       } else {
-        say(storage::DataVerdict::kNotice, "git", version + " is too old to merge what tasks change",
+        say(DataVerdict::kNotice, "git", version + " is too old to merge what tasks change",
             "Install git " + std::string(agents::kOldestGit) + " or newer.");
       }
     } else {
-      say(storage::DataVerdict::kNotice, "git", "git cannot be run here",
+      say(DataVerdict::kNotice, "git", "git cannot be run here",
           "Install git; workspaces of repositories need it.");
     }
   }
@@ -127,12 +128,11 @@ class Doctor {
     if (::statvfs(data_.c_str(), &disk) != 0) return;
     const std::uint64_t free = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize;
     const bool little = free < kLittleSpace;
-    say(little ? storage::DataVerdict::kNotice : storage::DataVerdict::kGood, "disk",
-        size_text(free) + " free for " + data_,
+    say(little ? DataVerdict::kNotice : DataVerdict::kGood, "disk", size_text(free) + " free for " + data_,
         little ? "Free some space; below 256 MiB no new work is accepted." : "");
     if (::access(data_.c_str(), W_OK | X_OK) != 0) {
       // A backup may lie on a disk that is mounted for reading.
-      say((disk.f_flag & ST_RDONLY) != 0 ? storage::DataVerdict::kNotice : storage::DataVerdict::kBad, "disk",
+      say((disk.f_flag & ST_RDONLY) != 0 ? DataVerdict::kNotice : DataVerdict::kBad, "disk",
           data_ + " cannot be written by this user", "Run as the user that owns it.");
     }
   }
@@ -140,12 +140,12 @@ class Doctor {
   void look_at_server() {
     const auto found = find_server(data_);
     if (!found.ok()) {
-      say(storage::DataVerdict::kNotice, "server", found.error());
+      say(DataVerdict::kNotice, "server", found.error());
     } else if (*found) {
-      say(storage::DataVerdict::kGood, "server",
+      say(DataVerdict::kGood, "server",
           "runs at " + (*found)->url + ", process " + std::to_string((*found)->pid));
     } else {
-      say(storage::DataVerdict::kGood, "server",
+      say(DataVerdict::kGood, "server",
           fs::exists(server_file_path(data_)) ? "none; server.json is of a server that is gone"
                                               : "none runs on this directory");
     }
@@ -153,9 +153,8 @@ class Doctor {
 
   void look_at_models() {
     const auto notes = examine_models(session_, data_);
-    if (!notes.ok()) return say(storage::DataVerdict::kBad, "models", notes.error());
-    for (const models::ModelNote& note : *notes)
-      say(storage::DataVerdict::kNotice, "models", note.text, note.advice);
+    if (!notes.ok()) return say(DataVerdict::kBad, "models", notes.error());
+    for (const models::ModelNote& note : *notes) say(DataVerdict::kNotice, "models", note.text, note.advice);
   }
 
   void look_at_folder(const std::string& name, const std::string& subject) {
@@ -173,7 +172,7 @@ class Doctor {
       if (!inner) bytes += size;
     }
     if (files == 0) return;
-    say(storage::DataVerdict::kGood, subject,
+    say(DataVerdict::kGood, subject,
         std::to_string(files) + (files == kMaxWalked ? " files or more, " : " files, ") + size_text(bytes));
   }
 
@@ -191,12 +190,12 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
   bool lacking = false;  // what runs need of the machine
   Value::List items;
   for (const storage::DataFinding& finding : findings) {
-    bad = bad || finding.verdict == storage::DataVerdict::kBad;
-    lacking = lacking || (finding.verdict != storage::DataVerdict::kGood &&
+    bad = bad || finding.verdict == DataVerdict::kBad;
+    lacking = lacking || (finding.verdict != DataVerdict::kGood &&
                           (finding.subject == "git" || finding.subject == "sandbox"));
-    const char* word = finding.verdict == storage::DataVerdict::kGood     ? "ok"
-                       : finding.verdict == storage::DataVerdict::kNotice ? "notice"
-                                                                          : "bad";
+    const char* word = finding.verdict == DataVerdict::kGood     ? "ok"
+                       : finding.verdict == DataVerdict::kNotice ? "notice"
+                                                                 : "bad";
     if (arguments.has("json")) {
       items.push_back(Value(Value::Map{{"verdict", Value(word)},
                                        {"subject", Value(finding.subject)},
