@@ -100,7 +100,7 @@ endif()
 include(cmake/EzSbom.cmake)
 foreach(module base config expression protocol orchestration core fleet telemetry security log storage http queue
                environments identity secrets models agents engine loadgen planning cluster messaging observability
-               knowledge rehearsal kube healing forge teamwork datadir api cli server app)
+               knowledge rehearsal kube healing forge teamwork datadir api cli serving app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

@@ -106,7 +106,7 @@ class DataReader final : public cli::Api {
   // For an export. They are in the queue's log, which nothing else here has to read.
   Result<Value> list_triggers(const std::string& name_space) const {
     Value::List items;
-    if (holds_log(data_ + "/queue")) {
+    if (datadir::holds_log(data_ + "/queue")) {
       EZ_ASSIGN(auto messages, log::open_read_only_log(log::posix_disk(), data_ + "/queue"));
       EZ_ASSIGN(const auto bus,
                 queue::EmbeddedBus::open(datadir::encrypted_log(std::move(messages), keys_.get(), "queue")));

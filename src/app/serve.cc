@@ -34,18 +34,18 @@
 #include "observability/observer.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
-#include "server/abuse_limits.h"
-#include "server/access_control.h"
-#include "server/cluster/leadership.h"
-#include "server/cluster/node.h"
-#include "server/forge_services.h"
-#include "server/healing.h"
-#include "server/mirror_options.h"
-#include "server/model_gateway.h"
-#include "server/private_files.h"
-#include "server/queues.h"
-#include "server/server_tls.h"
-#include "server/service_manager.h"
+#include "serving/abuse_limits.h"
+#include "serving/access_control.h"
+#include "serving/cluster/leadership.h"
+#include "serving/cluster/node.h"
+#include "serving/forge_services.h"
+#include "serving/healing.h"
+#include "serving/mirror_options.h"
+#include "serving/model_gateway.h"
+#include "serving/private_files.h"
+#include "serving/queues.h"
+#include "serving/server_tls.h"
+#include "serving/service_manager.h"
 #include "telemetry/log.h"
 #include "telemetry/metrics.h"
 
@@ -141,21 +141,21 @@ std::vector<std::string> agent_command(const config::ServeOptions& options, cons
 }
 
 // Everything that runs, in the order in which it has to end.
-class Running final : public server::Role {
+class Running final : public serving::Role {
  public:
-  explicit Running(server::Leadership* leadership = nullptr) : leadership_(leadership) {}
+  explicit Running(serving::Leadership* leadership = nullptr) : leadership_(leadership) {}
 
   Status start(const config::ServeOptions& options, StopSignals& signals) {
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
-    EZ_ASSIGN(const security::SecurityFile security_file, server::load_security_file(options));
-    EZ_ASSIGN(const server::AbuseLimits limits, server::read_abuse_limits(security_file, options.tls));
+    EZ_ASSIGN(const security::SecurityFile security_file, serving::load_security_file(options));
+    EZ_ASSIGN(const serving::AbuseLimits limits, serving::read_abuse_limits(security_file, options.tls));
     if (!leadership_) EZ_TRY(datadir::prepare_data_directory(options.data, options.version));
     EZ_ASSIGN(stores_, leadership_ ? leadership_->open_stores(options.data, security_file)
                                    : datadir::open_stores(options.data, security_file, system_clock()));
-    if (!leadership_) EZ_TRY(agents::mark_data_directory(options.data, server::private_files_of(options)));
-    EZ_ASSIGN(tls_, server::ServerTls::start(options, security_file, listen.address));
+    if (!leadership_) EZ_TRY(agents::mark_data_directory(options.data, serving::private_files_of(options)));
+    EZ_ASSIGN(tls_, serving::ServerTls::start(options, security_file, listen.address));
     EZ_ASSIGN(const std::string token, security::load_or_create_token(options.data + "/token"));
-    EZ_ASSIGN(access_, server::start_access_control(security_file, options));
+    EZ_ASSIGN(access_, serving::start_access_control(security_file, options));
     authorizer_ = access_.authorizer;
     EZ_TRY(open_identity(security_file, options.data));
     metrics_ = std::make_unique<telemetry::Registry>();
@@ -168,20 +168,20 @@ class Running final : public server::Role {
     EZ_ASSIGN(auto secret_store,
               secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
-    EZ_ASSIGN(auto mirror_options, server::read_mirror_options(security_file, options.data, options.tls,
-                                                               limits, *secrets_->store));
+    EZ_ASSIGN(auto mirror_options, serving::read_mirror_options(security_file, options.data, options.tls,
+                                                                limits, *secrets_->store));
     EZ_TRY(forges_.load(options, limits.outbound));
     forges_.give_logins(mirror_options);
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
-    EZ_ASSIGN(models_, server::ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
+    EZ_ASSIGN(models_, serving::ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
     EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
                                                        models_->gateway()));
-    EZ_ASSIGN(queue::ManagerConfig queues, server::load_queues(options));
+    EZ_ASSIGN(queue::ManagerConfig queues, serving::load_queues(options));
     if (leadership_) cluster::unset_store_credentials();  // only now: Bedrock may use the bucket's key
     queues.folder = options.data;
-    EZ_ASSIGN(queue_manager_, server::start_queue_manager(queues, *stores_.queue));
-    events_ = server::start_events(queues, *queue_manager_);
+    EZ_ASSIGN(queue_manager_, serving::start_queue_manager(queues, *stores_.queue));
+    events_ = serving::start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
     EZ_TRY(forges_.open(*engine_, *stores_.logs, repositories_->mirrors, *authorizer_, *queue_manager_));
     EZ_TRY(make_observer(options));
@@ -202,7 +202,7 @@ class Running final : public server::Role {
     services.authorizer = authorizer_;
     services.identity = identity_.get();
     services.audit_log = access_.audit_log.get();
-    services.security_file = server::security_file_path(options);
+    services.security_file = serving::security_file_path(options);
     services.gateway = &models_->gateway();
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
@@ -220,9 +220,9 @@ class Running final : public server::Role {
     services.teamwork = &forges_.team();
     std::function<Value::List()> members;
     if (leadership_) members = [member = &leadership_->member()] { return member->seen_members(); };
-    EZ_ASSIGN(healer_, server::make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_,
-                                            system_clock(), options.data, std::move(members)},
-                                           events_.get()));
+    EZ_ASSIGN(healer_, serving::make_healer({*engine_, models_->gateway(), *queue_manager_, *metrics_,
+                                             system_clock(), options.data, std::move(members)},
+                                            events_.get()));
     services.healer = healer_.get();
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
@@ -359,13 +359,13 @@ class Running final : public server::Role {
 
   void learn_rules() { datadir::learn_retention_rules(*engine_, *housekeeping_, retain_days_, retain_runs_); }
 
-  server::Leadership* const leadership_;  // null: a single server
+  serving::Leadership* const leadership_;  // null: a single server
   std::int64_t retain_days_ = 0;
   std::int64_t retain_runs_ = 0;
   std::string data_, url_;
-  std::unique_ptr<server::ServerTls> tls_;
+  std::unique_ptr<serving::ServerTls> tls_;
   datadir::Stores stores_;
-  server::AccessControl access_;
+  serving::AccessControl access_;
   std::shared_ptr<security::Authorizer> authorizer_;
   std::unique_ptr<identity::Identity> identity_;
   // Each command takes some for its jitter: that needs no call of the system, and need not be a secret.
@@ -376,9 +376,9 @@ class Running final : public server::Role {
   std::unique_ptr<engine::Engine> engine_;
   std::unique_ptr<healing::Healer> healer_;
   std::unique_ptr<api::SecretServices> secrets_;
-  server::ForgeServices forges_;
+  serving::ForgeServices forges_;
   std::unique_ptr<api::RepositoryServices> repositories_;
-  std::unique_ptr<server::ModelGateway> models_;
+  std::unique_ptr<serving::ModelGateway> models_;
   std::unique_ptr<api::KnowledgeServices> knowledge_;
   std::unique_ptr<queue::Manager> queue_manager_;
   std::unique_ptr<messaging::EventPublisher> events_;
@@ -392,7 +392,7 @@ class Running final : public server::Role {
 
 void say_ready(const config::ServeOptions& options, const std::string& url) {
   EZ_LOG(kInfo, "up", "ready", {"url", url}, {"data", options.data}, {"version", options.version});
-  server::tell_service_manager_ready();
+  serving::tell_service_manager_ready();
   if (options.report_fd >= 0) {
     report(options.report_fd, "ready " + url);
   } else {
@@ -405,11 +405,11 @@ Status serve_in_cluster(const config::ServeOptions& options, StopSignals& signal
   EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
   const auto own_url = [&](std::uint16_t port) { return url_of(listen.address, port, options.tls); };
   const auto lead = [&signals](config::ServeOptions of_term,
-                               server::Leadership& leadership) -> Result<std::unique_ptr<server::Role>> {
+                               serving::Leadership& leadership) -> Result<std::unique_ptr<serving::Role>> {
     of_term.agents = 0;  // the member's worker outlives the term
     auto running = std::make_unique<Running>(&leadership);
     EZ_TRY(running->start(of_term, signals));
-    return std::unique_ptr<server::Role>(std::move(running));
+    return std::unique_ptr<serving::Role>(std::move(running));
   };
   const auto announce = [](const config::ServeOptions& member, const std::string& url) {
     return cli::write_server_file(member.data,
@@ -423,9 +423,9 @@ Status serve_in_cluster(const config::ServeOptions& options, StopSignals& signal
     was_ready = true;
     say_ready(options, url);
   };
-  const server::NodeParts parts{listen.address, listen.port, own_url,  lead, agent_command,
-                                served_types,   announce,    withdraw, ready};
-  Status ended = server::serve_as_member(options, parts, signals);
+  const serving::NodeParts parts{listen.address, listen.port, own_url,  lead, agent_command,
+                                 served_types,   announce,    withdraw, ready};
+  Status ended = serving::serve_as_member(options, parts, signals);
   if (!ended.ok() && !was_ready) report(options.report_fd, "failed " + http::problem_json(ended.error(), ""));
   return ended;
 }
@@ -442,7 +442,7 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
     return started;
   }
   say_ready(options, running.url());
-  auto next = std::chrono::steady_clock::now() + server::kFirstHousekeeping;
+  auto next = std::chrono::steady_clock::now() + serving::kFirstHousekeeping;
   while (true) {
     const auto left = std::chrono::duration_cast<milliseconds>(next - std::chrono::steady_clock::now());
     const int signal = signals.wait_for(std::max(left, milliseconds(0)));
@@ -453,7 +453,7 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
     }
     if (std::chrono::steady_clock::now() < next) continue;
     const bool more = running.keep_house();
-    next = std::chrono::steady_clock::now() + (more ? server::kFirstHousekeeping : server::kHousekeeping);
+    next = std::chrono::steady_clock::now() + (more ? serving::kFirstHousekeeping : serving::kHousekeeping);
   }
   running.stop();
   if (auto failure = running.failure()) return *failure;

@@ -9,6 +9,7 @@
 // a parent knows without polling.
 #pragma once
 
+#include "base/result.h"
 #include "config/options.h"
 
 namespace ez::app {

@@ -9,7 +9,7 @@
 #include "agents/sandbox/sandbox.h"
 #include "base/fields.h"
 #include "cli/agent_types_file.h"
-#include "server/private_files.h"
+#include "serving/private_files.h"
 
 namespace ez::app {
 
@@ -20,7 +20,8 @@ Result<orchestration::AgentTypes> server_agent_types(const std::string& data) {
 }
 
 Status check_own_worker(const config::ServeOptions& options) {
-  EZ_TRY(agents::Sandbox({"", options.shown, options.data, server::private_files_of(options)}).check_shown());
+  EZ_TRY(
+      agents::Sandbox({"", options.shown, options.data, serving::private_files_of(options)}).check_shown());
   if (options.agents == 0) return {};
   EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
   for (const std::string& type : options.agent_types) {

@@ -39,7 +39,7 @@
 #include "http/web.h"
 #include "security/confinement.h"
 #include "security/crypto/private_file.h"
-#include "server/abuse_limits.h"
+#include "serving/abuse_limits.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -138,13 +138,13 @@ protocol::TaskResult run_work(agents::AttemptPorts ports, http::Web& web, const 
   return agents::ExecRunner(ports, colleagues.bodies).run(item, log, cancel);
 }
 
-Result<server::AbuseLimits> limits_of_worker(const config::AgentOptions& options) {
+Result<serving::AbuseLimits> limits_of_worker(const config::AgentOptions& options) {
   const std::string& named = options.security_file;
   if (!named.empty() && security::is_absent(named))
     return Error(Code::SecurityConfigInvalid, named + ": there is no such file");
   EZ_ASSIGN(const auto file,
             security::SecurityFile::load(named.empty() ? options.endpoint.data + "/security.yaml" : named));
-  return server::read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
+  return serving::read_abuse_limits(file, options.endpoint.url.starts_with("https://"));
 }
 
 agents::Sandbox::Options sandbox_of_worker(const config::AgentOptions& options) {
@@ -154,7 +154,7 @@ agents::Sandbox::Options sandbox_of_worker(const config::AgentOptions& options) 
 }
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
-agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const server::AbuseLimits& limits,
+agents::Worker::Runner within_bounds(agents::Worker::Runner inner, const serving::AbuseLimits& limits,
                                      const agents::ServerLink& link, agents::Repositories& repositories) {
   return [&limits, &link, &repositories, run = std::move(inner)](
              protocol::WorkItem item, agents::LogPort& log, const Cancellation& cancel) {
@@ -211,7 +211,7 @@ Status work(const config::AgentOptions& given) {
     if (type != "exec" && !remote && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
-  EZ_ASSIGN(const server::AbuseLimits limits, limits_of_worker(options));
+  EZ_ASSIGN(const serving::AbuseLimits limits, limits_of_worker(options));
   const agents::Sandbox sandbox(sandbox_of_worker(options));
   EZ_TRY(sandbox.check_shown());
   EZ_ASSIGN(const auto link, agents::ServerLink::open(options));

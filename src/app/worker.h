@@ -1,6 +1,7 @@
 // `ez agent`: the worker loop of agents/ against a server, in this process.
 #pragma once
 
+#include "base/result.h"
 #include "config/options.h"
 
 namespace ez::app {

@@ -1,0 +1,89 @@
+#include "serving/cluster/leadership.h"
+
+#include <future>
+
+#include "base/thread_name.h"
+#include "cluster/relay/caller.h"
+#include "serving/cluster/member_stores.h"
+#include "storage/shared_logs.h"
+#include "telemetry/log.h"
+
+namespace ez::serving {
+namespace {
+
+constexpr std::chrono::seconds kFirstCollection{3}, kCollection{60};
+
+bool run_is_gone(engine::Engine& engine, RunId run) {
+  const auto gone = std::make_shared<std::promise<bool>>();
+  std::future<bool> answer = gone->get_future();
+  engine.find_run(run, [gone](const Result<Cow<core::Run>>& found) {
+    gone->set_value(!found.ok() && found.error().code() == Code::RunNotFound);
+  });
+  return answer.get();
+}
+
+}  // namespace
+
+Result<datadir::Stores> Leadership::open_stores(const std::string& data, const security::SecurityFile& file) {
+  EZ_ASSIGN(kernel_.semantics, member_.settle_semantics(*term_));
+  kernel_.snapshot_bytes = backing_.snapshot_bytes;
+  datadir::Stores stores;
+  EZ_ASSIGN(stores.keys, datadir::configured_data_keys(data, file));
+  EZ_ASSIGN(log_, open_member_stores(data, backing_, term_, stores));
+  archive_ = std::make_unique<HistoryArchive>(backing_, *term_, *log_, stores);
+  return stores;
+}
+
+void Leadership::configure(http::ServerOptions& settings) const {
+  settings.socket = socket_;
+  settings.before_gate = [this, authority = settings.authority](http::Request& request) -> Status {
+    // One that was paused or cut off must not answer from what it remembers.
+    if (!term_->certain() && request.path != "/healthz")
+      return Error(Code::NotLeader, "this server cannot confirm that it still leads");
+    return cluster::adopt_caller(backing_.secret, authority.get(), request);
+  };
+}
+
+void Leadership::start(engine::Engine& engine, storage::BlobStore& blobs) {
+  member_.observe(log_);
+  collector_ = std::jthread([this, &engine, &blobs] {
+    name_thread("ez-collect");
+    for (auto pause = kFirstCollection; !stop_.wait_for(pause); pause = kCollection) {
+      if (const Status done = collect(engine, blobs); !done.ok())
+        EZ_LOG(kWarning, "cluster", "unused objects are not removed", {"error", done.error().to_string()});
+    }
+  });
+}
+
+void Leadership::stop() {
+  member_.observe(nullptr);
+  stop_.cancel();
+  collector_ = {};
+}
+
+Status Leadership::collect(engine::Engine& engine, storage::BlobStore& blobs) {
+  EZ_TRY(engine.projector().flush(log_->applied()));
+  if (term_->certain())
+    EZ_TRY(blobs.collect_shared(system_clock().now_ms(), datadir::Housekeeping::kBlobGraceMs));
+  EZ_TRY(collect_logs(engine));
+  return archive_->prune();
+}
+
+Status Leadership::collect_logs(engine::Engine& engine) {
+  EZ_ASSIGN(const auto page, backing_.objects->list(storage::kSharedLogs, logs_after_));
+  logs_after_ = page.empty() ? "" : page.back().name;
+  RunId last;
+  bool gone = false;
+  for (const storage::ObjectInfo& object : page) {
+    const std::optional<RunId> run = storage::run_of_shared_log(object.name);
+    if (!run) continue;
+    if (std::exchange(last, *run) != *run) gone = run_is_gone(engine, *run);
+    // A run that this server does not know may be one of the next leader.
+    if (!term_->certain() || stop_.cancelled()) break;
+    if (gone && object.put_ms + datadir::Housekeeping::kBlobGraceMs < system_clock().now_ms())
+      EZ_TRY(backing_.objects->remove(object.name));
+  }
+  return {};
+}
+
+}  // namespace ez::serving

@@ -1,0 +1,48 @@
+// Leadership: what makes the server of app/serve.cc the leader of a cluster, for one term. It outlives that
+// server.
+#pragma once
+
+#include <thread>
+
+#include "cluster/member/member.h"
+#include "engine/engine.h"
+#include "http/server.h"
+#include "serving/cluster/history_archive.h"
+
+namespace ez::serving {
+
+class Leadership {
+ public:
+  Leadership(cluster::Backing& backing, cluster::Member& member, std::shared_ptr<cluster::Term> term,
+             int socket)
+      : backing_(backing), member_(member), term_(std::move(term)), socket_(socket) {}
+
+  // In this order, while the server starts.
+  [[nodiscard]] Result<datadir::Stores> open_stores(const std::string& data,
+                                                    const security::SecurityFile& file);
+  [[nodiscard]] const engine::KernelOptions& kernel_options() const { return kernel_; }
+  [[nodiscard]] engine::ChangeListener* archive() { return archive_.get(); }
+  [[nodiscard]] cluster::Member& member() { return member_; }
+  void configure(http::ServerOptions& settings) const;
+  // Begins to remove the shared objects that retention has left without a use.
+  void start(engine::Engine& engine, storage::BlobStore& blobs);
+  // Before the engine stops. Idempotent.
+  void stop();
+
+ private:
+  [[nodiscard]] Status collect(engine::Engine& engine, storage::BlobStore& blobs);
+  [[nodiscard]] Status collect_logs(engine::Engine& engine);
+
+  cluster::Backing& backing_;
+  cluster::Member& member_;
+  const std::shared_ptr<cluster::Term> term_;
+  const int socket_;
+  engine::KernelOptions kernel_;
+  cluster::ReplicatedLog* log_ = nullptr;
+  std::unique_ptr<HistoryArchive> archive_;
+  std::string logs_after_;
+  Cancellation stop_;
+  std::jthread collector_;
+};
+
+}  // namespace ez::serving

@@ -1,0 +1,44 @@
+#include "serving/forge_services.h"
+
+#include "security/crypto/private_file.h"
+
+namespace ez::serving {
+
+Status ForgeServices::load(const config::ServeOptions& options, const http::AddressGuard& outbound) {
+  data_ = options.data;
+  const auto file = [&](const std::string& named, const std::string& usual) {
+    return named.empty() && !security::is_absent(data_ + usual) ? data_ + usual : named;
+  };
+  // The token of whoever starts a shared server is not for all its users.
+  EZ_ASSIGN(auto settings, forge::load_forges(file(options.forges_file, "/forges.yaml"), !options.tls));
+  EZ_ASSIGN(notices_, teamwork::load_notices(file(options.notices_file, "/notices.yaml")));
+  forges_.emplace(std::move(settings), outbound, stop_);
+  return {};
+}
+
+void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {
+  mirrors.login = [this](const std::string& name_space,
+                         const config::RepositorySource& source) -> Result<agents::GitLogin> {
+    const auto project = forges_->project(name_space, source.location);
+    if (!project.ok() || !(*project)->url().starts_with(source.scheme + "://")) return agents::GitLogin();
+    EZ_ASSIGN(const std::string token, (*project)->connection().token((*project)->name()));
+    return agents::GitLogin{"", token};
+  };
+}
+
+Status ForgeServices::open(engine::Engine& engine, storage::AttemptLogs& logs, const agents::Mirrors& mirrors,
+                           security::Authorizer& authorizer, queue::EmbeddedBus& bus) {
+  const teamwork::Ports ports{engine, logs, mirrors, *forges_, authorizer, stop_, data_};
+  return teamwork_.emplace(ports, bus, std::move(notices_)).open();
+}
+
+void ForgeServices::watch(const std::vector<messaging::TriggerSpec>& triggers) {
+  for (const messaging::TriggerSpec& spec : triggers)
+    teamwork_->intake().watch({spec.name_space, spec.name, spec.topic, spec.forge});
+}
+
+void ForgeServices::stop() {
+  if (teamwork_) teamwork_->stop();
+}
+
+}  // namespace ez::serving

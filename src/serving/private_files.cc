@@ -1,0 +1,87 @@
+#include "serving/private_files.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "config/source_tree.h"
+#include "security/crypto/private_file.h"
+
+namespace ez::serving {
+namespace {
+
+// Certificates and host keys are public, and tasks may need the same files.
+bool names_private_file(std::string_view key) {
+  return key == "file" || key == "signing_key" ||
+         (key.ends_with("_file") && !key.ends_with("ca_file") && key != "cert_file" &&
+          key != "known_hosts_file");
+}
+
+class PrivateFileList {
+ public:
+  void add(const std::filesystem::path& path) {
+    std::error_code failed;
+    if (std::filesystem::is_regular_file(path, failed))
+      files.push_back(std::filesystem::absolute(path, failed));
+  }
+
+  // "redis://host?password_file=/etc/ez/redis.password"
+  void add_of_address(std::string_view address, const std::filesystem::path& folder) {
+    for (std::size_t at = address.find('?'); at != address.npos; at = address.find('&', at + 1)) {
+      const std::string_view option = address.substr(at + 1, address.find('&', at + 1) - at - 1);
+      const std::size_t equals = option.find('=');
+      if (equals == option.npos || !names_private_file(option.substr(0, equals))) continue;
+      add(option.substr(equals + 1));
+      add(folder / option.substr(equals + 1));
+    }
+  }
+
+  void add_configuration(const std::filesystem::path& path) {
+    const auto text = security::read_private_file(path);
+    if (!text.ok()) return;
+    add(path);
+    config::SourceError ignored;
+    if (const auto tree = config::SourceTree::parse(*text, ignored))
+      add_named(tree->to_value(tree->root()), "", path.parent_path());
+  }
+
+  std::vector<std::string> files;
+
+ private:
+  void add_named(const Value& value, std::string_view key, const std::filesystem::path& folder) {
+    if (value.is_map()) {
+      for (const auto& [name, inner] : value.as_map()) add_named(inner, name, folder);
+    } else if (value.is_list()) {
+      for (const Value& inner : value.as_list()) add_named(inner, key, folder);
+    } else if (value.is_string() && names_private_file(key)) {
+      add(folder / value.as_string());
+    } else if (value.is_string()) {
+      add_of_address(value.as_string(), folder);
+    }
+  }
+};
+
+}  // namespace
+
+std::vector<std::string> private_files_of(const config::ServeOptions& options) {
+  PrivateFileList list;
+  for (const std::string& file : {options.tls_key, options.cluster_key_file, options.log_file})
+    list.add(file);
+  for (const char* name : {"AWS_SHARED_CREDENTIALS_FILE", "GOOGLE_APPLICATION_CREDENTIALS"}) {
+    if (const char* file = std::getenv(name)) list.add(file);  // NOLINT(concurrency-mt-unsafe): at the start
+  }
+  for (const std::string& address : {options.queue_url, options.cluster_url, options.blobs_url})
+    list.add_of_address(address, options.data);
+  const std::pair<std::string, const char*> configurations[] = {{options.security_file, "/security.yaml"},
+                                                                {options.telemetry_file, "/telemetry.yaml"},
+                                                                {options.forges_file, "/forges.yaml"},
+                                                                {options.notices_file, "/notices.yaml"},
+                                                                {options.queues_file, "/queues.yaml"},
+                                                                {options.models_file, "/models.yaml"},
+                                                                {"", "/knowledge.yaml"}};
+  for (const auto& [given, usual] : configurations)
+    list.add_configuration(given.empty() ? options.data + usual : given);
+  return std::move(list.files);
+}
+
+}  // namespace ez::serving
