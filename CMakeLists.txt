@@ -98,9 +98,10 @@ if(EZ_TESTS)
 endif()
 
 include(cmake/EzSbom.cmake)
-foreach(module base expression log protocol telemetry orchestration queue core environments fleet security http
-               sandbox storage engine forge git identity kube models secrets cluster healing knowledge messaging
-               observability planning rehearsal teamwork workplace api checks runners cli worker app)
+foreach(module base config expression fleet log protocol telemetry environments orchestration queue security core http
+               sandbox storage engine forge git identity kube loadgen models secrets cluster healing knowledge
+               messaging observability planning rehearsal teamwork workplace api checks datadir runners serving cli
+               worker app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
     add_subdirectory(src/${module})
   endif()

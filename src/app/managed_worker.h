@@ -5,7 +5,7 @@
 #include <thread>
 #include <vector>
 
-#include "cli/signals.h"
+#include "base/stop_signals.h"
 #include "http/server.h"
 #include "worker/calls/server_calls.h"
 #include "worker/loop/worker.h"
@@ -23,6 +23,6 @@ using Workers = std::vector<std::unique_ptr<agents::Worker>>;
                                                                  const Workers& workers);
 // Takes no more work and waits until the server has every result, the time is over, or a signal other than
 // SIGTERM comes.
-void drain_workers(const Workers& workers, std::int64_t patience_ms, cli::StopSignals& signals);
+void drain_workers(const Workers& workers, std::int64_t patience_ms, StopSignals& signals);
 
 }  // namespace ez::app

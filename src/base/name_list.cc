@@ -8,7 +8,8 @@ std::string name_list(const std::vector<std::string>& names) {
   std::string out;
   for (std::size_t i = 0; i < names.size() && i < kMaxListedNames; ++i)
     out += (i == 0 ? "" : ", ") + shortened(names[i], 300);
-  if (names.size() > kMaxListedNames) out += " and " + std::to_string(names.size() - kMaxListedNames) + " more";
+  if (names.size() > kMaxListedNames)
+    out += " and " + std::to_string(names.size() - kMaxListedNames) + " more";
   return out;
 }
 

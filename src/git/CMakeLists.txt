@@ -1,1 +1,1 @@
-ez_module(git TIER 5 DEPS base protocol orchestration environments http sandbox LIBS CURL::libcurl)
+ez_module(git TIER 4 DEPS base protocol environments http sandbox config LIBS CURL::libcurl)

@@ -1,1 +1,1 @@
-ez_module(workplace TIER 6 DEPS base protocol orchestration environments sandbox git)
+ez_module(workplace TIER 5 DEPS base protocol orchestration environments sandbox git config)

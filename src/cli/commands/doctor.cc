@@ -19,6 +19,8 @@
 namespace ez::cli {
 namespace {
 
+using storage::DataVerdict;
+
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t kLittleSpace = 1ULL << 30;
@@ -30,7 +32,7 @@ class Doctor {
   Doctor(const Session& session, std::string data, bool named)
       : session_(session), data_(std::move(data)), named_(named) {}
 
-  std::vector<DataFinding> examine(const std::string& security_file) {
+  std::vector<storage::DataFinding> examine(const std::string& security_file) {
     look_at_sandbox();
     look_at_environments();
     look_at_git();
@@ -42,7 +44,7 @@ class Doctor {
     }
     look_at_disk();
     look_at_server();
-    for (DataFinding& finding : session_.ports.examine_data(data_, security_file))
+    for (storage::DataFinding& finding : session_.ports.examine_data(data_, security_file))
       findings_.push_back(std::move(finding));
     look_at_folder("logs", "attempt logs");
     look_at_folder("workspaces", "workspaces");
@@ -177,17 +179,17 @@ class Doctor {
   const Session& session_;
   const std::string data_;
   const bool named_;
-  std::vector<DataFinding> findings_;
+  std::vector<storage::DataFinding> findings_;
 };
 
 Result<int> run_doctor(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  const std::vector<DataFinding> findings =
+  const std::vector<storage::DataFinding> findings =
       Doctor(session, data, arguments.has("data")).examine(arguments.text("security"));
   bool bad = false;
   bool lacking = false;  // what runs need of the machine
   Value::List items;
-  for (const DataFinding& finding : findings) {
+  for (const storage::DataFinding& finding : findings) {
     bad = bad || finding.verdict == DataVerdict::kBad;
     lacking = lacking || (finding.verdict != DataVerdict::kGood &&
                           (finding.subject == "git" || finding.subject == "sandbox"));

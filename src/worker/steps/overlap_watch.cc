@@ -56,7 +56,8 @@ void note_overlap(LogSpool& log, const Value& found, std::set<std::string>& note
   for (const Value& path : list_at(found, same_lines ? "same_lines" : "files")) {
     if (path.is_string()) paths.push_back(path.as_string());
   }
-  if (noted.size() < kMaxListedNames && noted.insert(who).second) log.note("overlap: " + who + name_list(paths));
+  if (noted.size() < kMaxListedNames && noted.insert(who).second)
+    log.note("overlap: " + who + name_list(paths));
 }
 
 void watch_overlaps(const Workplace& place, ServerCalls& server, const Cancellation& over) {

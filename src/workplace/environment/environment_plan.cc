@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "config/network_list.h"
 #include "environments/devcontainer.h"
 #include "environments/guess.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
-#include "orchestration/network_list.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
 
@@ -168,7 +168,7 @@ class EnvironmentPlanner {
   // ecosystems are harmless.
   Status keep_trusted(orchestration::Environment& wish) const {
     const auto is_ecosystem = [](const std::string& entry) {
-      const auto& all = orchestration::ecosystems();
+      const auto& all = config::ecosystems();
       return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == entry; });
     };
     if (!from_.item.environment.is_null() && wish.devcontainer.empty()) return {};
