@@ -6,7 +6,7 @@
 #include "app/worker.h"
 #include "cli/api_over_http.h"
 #include "cli/command_line.h"
-#include "datadir/data_formats.h"
+#include "datadir/format/data_formats.h"
 #include "datadir/integrity/diagnosis.h"
 #include "datadir/integrity/recovery.h"
 #include "http/web.h"

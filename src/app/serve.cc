@@ -19,7 +19,7 @@
 #include "base/random.h"
 #include "base/stop_signals.h"
 #include "cli/server_file.h"
-#include "datadir/data_formats.h"
+#include "datadir/format/data_formats.h"
 #include "datadir/retention_rules.h"
 #include "datadir/stores.h"
 #include "engine/engine.h"

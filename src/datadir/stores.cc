@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cluster/member/backing.h"
-#include "datadir/encrypted_log.h"
+#include "datadir/format/encrypted_log.h"
 #include "secrets/master_key.h"
 #include "security/crypto/private_file.h"
 #include "telemetry/log.h"

@@ -6,7 +6,7 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "cluster/member/backing.h"
-#include "datadir/data_formats.h"
+#include "datadir/format/data_formats.h"
 #include "datadir/integrity/diagnosis.h"
 #include "datadir/integrity/looking.h"
 #include "datadir/integrity/mismatches.h"

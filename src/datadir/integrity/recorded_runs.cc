@@ -1,7 +1,7 @@
 #include "datadir/integrity/recorded_runs.h"
 
 #include "core/snapshot.h"
-#include "datadir/encrypted_log.h"
+#include "datadir/format/encrypted_log.h"
 #include "datadir/integrity/looking.h"
 #include "engine/kernel.h"
 #include "log/disk_posix.h"

@@ -2,7 +2,7 @@
 
 #include <unistd.h>
 
-#include "datadir/encrypted_log.h"
+#include "datadir/format/encrypted_log.h"
 #include "security/crypto/private_file.h"
 #include "serving/cluster/history_archive.h"
 

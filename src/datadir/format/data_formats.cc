@@ -1,4 +1,4 @@
-#include "datadir/data_formats.h"
+#include "datadir/format/data_formats.h"
 
 #include <filesystem>
 

@@ -1,4 +1,4 @@
-#include "datadir/encrypted_log.h"
+#include "datadir/format/encrypted_log.h"
 
 #include <optional>
 #include <utility>
