@@ -31,10 +31,7 @@ bool is_utf8(std::string_view text) {
 
 // A chunk is a JSON string; one that is no UTF-8 (a character cut in two) is {"base64": …}.
 Value chunk_value(const std::string& chunk) {
-  if (is_utf8(chunk)) return Value(chunk);
-  Value out;
-  out.set("base64", to_base64(chunk));
-  return out;
+  return is_utf8(chunk) ? Value(chunk) : Value::Map{{"base64", to_base64(chunk)}};
 }
 
 std::optional<std::string> chunk_of(const Value& value) {
@@ -71,12 +68,9 @@ Result<MatchRules> parse_header(std::string_view line) {
 }
 
 std::string entry_line(const CassetteEntry& entry) {
-  Value request;
-  request.set("method", entry.method);
-  request.set("path", entry.path);
-  request.set("hash", entry.hash);
-  request.set("body", entry.body);
-  Value headers;
+  const Value request =
+      Value::Map{{"method", entry.method}, {"path", entry.path}, {"hash", entry.hash}, {"body", entry.body}};
+  Value headers = Value::Map{};
   for (const std::string_view kept : kKeptHeaders) {
     if (const auto value = http::find_header(entry.answer->headers, kept)) {
       headers.set(kept, value->substr(0, kMaxHeaderValue));
@@ -84,15 +78,11 @@ std::string entry_line(const CassetteEntry& entry) {
   }
   Value::List chunks;
   for (const std::string& chunk : entry.answer->chunks) chunks.push_back(chunk_value(chunk));
-  Value answer;
-  answer.set("status", std::int64_t{entry.answer->status});
-  answer.set("headers", headers.is_null() ? Value(Value::Map{}) : headers);
-  answer.set("stream", entry.answer->stream);
-  answer.set("chunks", Value(std::move(chunks)));
-  Value out;
-  out.set("request", std::move(request));
-  out.set("answer", std::move(answer));
-  return to_json(out) + "\n";
+  const Value answer = Value::Map{{"status", entry.answer->status},
+                                  {"headers", headers},
+                                  {"stream", entry.answer->stream},
+                                  {"chunks", std::move(chunks)}};
+  return to_json(Value::Map{{"request", request}, {"answer", answer}}) + "\n";
 }
 
 Result<CassetteEntry> parse_entry(std::string_view line, std::size_t max_bytes) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 
 #include "base/foreign_json.h"
 #include "base/json.h"
@@ -65,12 +64,18 @@ bool common_to_openai(std::string_view key) {
   return std::find(kCommon.begin(), kCommon.end(), key) != kCommon.end();
 }
 
-std::int64_t plus(std::int64_t a, std::int64_t b) {
-  std::int64_t sum = 0;
-  return __builtin_add_overflow(a, b, &sum) ? std::numeric_limits<std::int64_t>::max() : sum;
+}  // namespace
+
+Part make_part(PartKind kind, std::string text) {
+  Part part;
+  part.kind = kind;
+  part.text = std::move(text);
+  return part;
 }
 
-}  // namespace
+bool is_thinking(const Part& part) {
+  return part.kind == PartKind::kThinking || part.kind == PartKind::kRedactedThinking;
+}
 
 void Losses::drop(std::string what) {
   if (dropped_.size() >= kMaxDropped) return;
@@ -218,28 +223,20 @@ bool read_openai_usage(const Value* object, Usage& usage) {
 }
 
 Value anthropic_usage(const Usage& usage) {
-  Value out;
-  out.set("input_tokens", usage.input_tokens);
-  out.set("cache_creation_input_tokens", usage.cache_write_tokens);
-  out.set("cache_read_input_tokens", usage.cache_read_tokens);
-  out.set("output_tokens", usage.output_tokens);
-  return out;
+  return Value::Map{{"input_tokens", usage.input_tokens},
+                    {"cache_creation_input_tokens", usage.cache_write_tokens},
+                    {"cache_read_input_tokens", usage.cache_read_tokens},
+                    {"output_tokens", usage.output_tokens}};
 }
 
 namespace {
 
-Value openai_usage(const Usage& usage, std::string_view input, std::string_view output) {
-  Value in;
-  in.set("cached_tokens", usage.cache_read_tokens);
-  Value out_details;
-  out_details.set("reasoning_tokens", usage.reasoning_tokens);
-  Value out;
-  out.set(std::string(input) + "_tokens", usage.total_input());
-  out.set(std::string(output) + "_tokens", usage.output_tokens);
-  out.set("total_tokens", plus(usage.total_input(), usage.output_tokens));
-  out.set(std::string(input) + "_tokens_details", std::move(in));
-  out.set(std::string(output) + "_tokens_details", std::move(out_details));
-  return out;
+Value openai_usage(const Usage& usage, const std::string& input, const std::string& output) {
+  return Value::Map{{input + "_tokens", usage.total_input()},
+                    {output + "_tokens", usage.output_tokens},
+                    {"total_tokens", add_counts(usage.total_input(), usage.output_tokens)},
+                    {input + "_tokens_details", Value::Map{{"cached_tokens", usage.cache_read_tokens}}},
+                    {output + "_tokens_details", Value::Map{{"reasoning_tokens", usage.reasoning_tokens}}}};
 }
 
 }  // namespace
@@ -251,9 +248,13 @@ Value arguments_value(std::string_view arguments) {
   if (arguments.find_first_not_of(" \t\r\n") == std::string_view::npos) return Value(Value::Map{});
   Result<Value> parsed = parse_foreign_json(arguments);
   if (parsed.ok() && parsed->is_map()) return std::move(parsed).value();
-  Value wrapped;
-  wrapped.set("input", arguments);
-  return wrapped;
+  return Value::Map{{"input", arguments}};
+}
+
+std::string arguments_text(const Part& call) { return call.arguments.empty() ? "{}" : call.arguments; }
+
+bool is_custom_call(const Part& call, const Echo& echo) {
+  return call.custom || std::ranges::count(echo.custom_tools, call.name) > 0;
 }
 
 std::string custom_input(std::string_view arguments) {
@@ -265,30 +266,17 @@ std::string custom_input(std::string_view arguments) {
 
 Value schema_of(const Tool& tool) {
   if (tool.schema.is_map()) return tool.schema;
-  Value schema;
-  schema.set("type", "object");
-  schema.set("properties", Value(Value::Map{}));
-  if (tool.kind != ToolKind::kCustom) return schema;
+  if (tool.kind != ToolKind::kCustom) return Value::Map{{"type", "object"}, {"properties", Value::Map{}}};
   // A tool that takes free text becomes a function of one text.
-  Value input;
-  input.set("type", "string");
-  input.set("description", "The whole input of the tool, as plain text.");
-  Value properties;
-  properties.set("input", std::move(input));
-  schema.set("properties", std::move(properties));
-  schema.set("required", Value(Value::List{Value("input")}));
-  return schema;
+  const Value input =
+      Value::Map{{"type", "string"}, {"description", "The whole input of the tool, as plain text."}};
+  return Value::Map{{"type", "object"},
+                    {"properties", Value::Map{{"input", input}}},
+                    {"required", Value::List{Value("input")}}};
 }
 
-void read_image_url(std::string_view url, Part& part) {
-  constexpr std::string_view kData = "data:", kBase64 = ";base64,";
-  const std::size_t comma = url.substr(0, 256).find(kBase64);
-  if (!url.starts_with(kData) || comma == std::string_view::npos) {
-    part.url = url;
-    return;
-  }
-  part.media_type = url.substr(kData.size(), comma - kData.size());
-  part.data = url.substr(comma + kBase64.size());
+std::string_view openai_choice_word(ToolChoiceKind kind) {
+  return kind == ToolChoiceKind::kNone ? "none" : kind == ToolChoiceKind::kRequired ? "required" : "auto";
 }
 
 std::string image_url(const Part& part) {
@@ -309,18 +297,6 @@ std::string short_tool_id(std::string_view id) {
 std::string own_id(std::string_view prefix, std::string_view id, std::string_view seed) {
   if (id.starts_with(prefix)) return std::string(id);
   return std::string(prefix) + sha256_hex(id.empty() ? seed : id).substr(0, 24);
-}
-
-std::vector<Message> merged_turns(const std::vector<Message>& messages) {
-  std::vector<Message> out;
-  for (const Message& message : messages) {
-    if (!out.empty() && out.back().role == message.role) {
-      out.back().parts.insert(out.back().parts.end(), message.parts.begin(), message.parts.end());
-    } else {
-      out.push_back(message);
-    }
-  }
-  return out;
 }
 
 }  // namespace ez::models

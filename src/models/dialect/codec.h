@@ -14,11 +14,14 @@
 
 namespace ez::models {
 
-// Per dialect: anthropic_request.cc, chat_request.cc, responses_request.cc.
+Part make_part(PartKind kind, std::string text = {});
+bool is_thinking(const Part& part);
+
+// Per dialect, in request.cc of its folder.
 void parse_anthropic_request(ReadContext& context, const Value& body, ChatRequest& out);
 void parse_chat_request(ReadContext& context, const Value& body, ChatRequest& out);
 void parse_responses_request(ReadContext& context, const Value& body, ChatRequest& out);
-void parse_gemini_request(ReadContext& context, const Value& body, ChatRequest& out);  // gemini_request.cc
+void parse_gemini_request(ReadContext& context, const Value& body, ChatRequest& out);
 
 // Collects what a rendering leaves out, and the first thing that it must refuse.
 class Losses {
@@ -40,7 +43,7 @@ Value render_chat_request(const ChatRequest& request, std::string_view model, co
 Value render_responses_request(const ChatRequest& request, std::string_view model,
                                const UpstreamTraits& traits, Losses& losses);
 
-// Per dialect: anthropic_answer.cc, chat_answer.cc, responses_answer.cc.
+// Per dialect, in answer.cc of its folder.
 void parse_anthropic_answer(ReadContext& context, const Value& body, ChatAnswer& out);
 void parse_chat_answer(ReadContext& context, const Value& body, ChatAnswer& out);
 void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer& out);
@@ -54,6 +57,11 @@ Value render_gemini_answer(const ChatAnswer& answer, const Echo& echo, std::stri
 
 // A content block of an Anthropic message, of a request or an answer.
 Part parse_anthropic_block(ReadContext& context, const Value& block, const FieldPath& path, int depth);
+// Its blocks of text, of thinking and of a call.
+Value anthropic_text(std::string_view text);
+Value anthropic_thinking(std::string_view text, std::string_view signature);
+Value anthropic_redacted_thinking(std::string_view data);
+Value anthropic_call(const Part& call, Value input);
 // An item of the Responses dialect as a message of one or more parts.
 Message parse_responses_item(ReadContext& context, const Value& item, const FieldPath& path);
 
@@ -92,6 +100,8 @@ Sealed unseal(std::string_view signature);
 // The signature as read from `dialect`: sealed there, or a seal of another vendor that we had put in.
 std::string seal(Seal seal, std::string_view id, std::string_view bytes);
 
+// The members of a call that carry this signature of Google's.
+Value google_members(std::string_view signature);
 // The members of a message or a call that a Chat server wants back: extra_content, reasoning_details. Null:
 // there are none.
 Value kept_members(const Value& object);
@@ -125,12 +135,17 @@ bool messages_fit(const ChatRequest& request, const UpstreamTraits& traits);
 
 // The JSON text of a tool's input as a value: {} for "", {"input": text} when it is no object.
 Value arguments_value(std::string_view arguments);
+// The same as text: "{}" for "".
+std::string arguments_text(const Part& call);
+// Whether the client takes the input of this call as free text.
+bool is_custom_call(const Part& call, const Echo& echo);
 // The free text of a custom tool whose call came as a function's arguments {"input": text}.
 std::string custom_input(std::string_view arguments);
 // The schema of a tool's input, never null.
 Value schema_of(const Tool& tool);
-// "data:image/png;base64,AAAA" → media_type and data; anything else → url.
-void read_image_url(std::string_view url, Part& part);
+// OpenAI's word for a choice that names no tool.
+std::string_view openai_choice_word(ToolChoiceKind kind);
+// Its address, or its data as "data:image/png;base64,AAAA".
 std::string image_url(const Part& part);
 
 // An id of at most 64 letters, digits, - and _: the given one when it is such, otherwise made from it.
@@ -138,9 +153,6 @@ std::string safe_id(std::string_view prefix, std::string_view id);
 std::string short_tool_id(std::string_view id);  // nine letters and digits
 // The id when it begins with the prefix, otherwise one made of the seed.
 std::string own_id(std::string_view prefix, std::string_view id, std::string_view seed);
-
-// Messages of one side after another become one; what the other dialects want.
-std::vector<Message> merged_turns(const std::vector<Message>& messages);
 
 // The extras that both OpenAI dialects know by the same name, from one to the other; and the refusal or the
 // record of all others.
@@ -150,6 +162,8 @@ void carry_extras(const ChatRequest& request, Dialect to, Value& body, Losses& l
 Value responses_object(const Echo& echo, std::string_view id, std::string_view model, std::int64_t created_s);
 void finish_responses_object(Value& response, StopReason reason, const Usage& usage, Value::List output);
 Value responses_item(const Part& part, const Echo& echo, const std::string& item_id);
+Value responses_summary(std::string_view thinking);  // a list; empty for ""
+Value responses_summary_part(std::string_view thinking);
 // What the call's vendor wants back with it, as an item of reasoning of its own; no signature: nothing.
 Part sealed_call(const Part& part);
 StopReason responses_stop(const Value& response, bool has_calls);

@@ -127,11 +127,9 @@ namespace {
 // One tool as an answer of the Responses dialect repeats it.
 Value echoed_tool(const Tool& tool) {
   if (tool.kind == ToolKind::kHosted) return tool.raw;
-  Value out;
   const bool custom = tool.kind == ToolKind::kCustom;
-  out.set("type", custom ? "custom" : "function");
-  out.set("name", tool.name);
-  out.set("description", tool.description);
+  Value out = Value::Map{
+      {"type", custom ? "custom" : "function"}, {"name", tool.name}, {"description", tool.description}};
   if (!custom) {
     out.set("parameters", tool.schema);
     out.set("strict", tool.strict.value_or(true));
@@ -141,38 +139,19 @@ Value echoed_tool(const Tool& tool) {
 }
 
 Value echoed_choice(const ChatRequest& request) {
-  if (!request.tool_choice) return Value("auto");
-  switch (request.tool_choice->kind) {
-    case ToolChoiceKind::kAuto:
-      break;
-    case ToolChoiceKind::kNone:
-      return Value("none");
-    case ToolChoiceKind::kRequired:
-      return Value("required");
-    case ToolChoiceKind::kNamed: {
-      Value out;
-      out.set("type", "function");
-      out.set("name", request.tool_choice->name);
-      return out;
-    }
-  }
-  return Value("auto");
+  const ToolChoice choice = request.tool_choice.value_or(ToolChoice{});
+  if (choice.kind != ToolChoiceKind::kNamed) return openai_choice_word(choice.kind);
+  return Value::Map{{"type", "function"}, {"name", choice.name}};
 }
 
-Value echoed_text(const ChatRequest& request) {
-  Value format;
-  const FormatKind kind = request.format ? request.format->kind : FormatKind::kText;
-  format.set("type", kind == FormatKind::kText         ? "text"
-                     : kind == FormatKind::kJsonObject ? "json_object"
-                                                       : "json_schema");
-  if (kind == FormatKind::kJsonSchema) {
-    format.set("name", request.format->name);
-    format.set("schema", request.format->schema);
-    format.set("strict", request.format->strict.value_or(false));
-  }
-  Value out;
-  out.set("format", std::move(format));
-  return out;
+Value echoed_format(const ChatRequest& request) {
+  const ResponseFormat format = request.format.value_or(ResponseFormat{});
+  if (format.kind != FormatKind::kJsonSchema)
+    return Value::Map{{"type", format.kind == FormatKind::kText ? "text" : "json_object"}};
+  return Value::Map{{"type", "json_schema"},
+                    {"name", format.name},
+                    {"schema", format.schema},
+                    {"strict", format.strict.value_or(false)}};
 }
 
 }  // namespace
@@ -197,17 +176,14 @@ Echo echo_of(const ChatRequest& request) {
   out.set("temperature", request.temperature ? Value(*request.temperature) : Value(1.0));
   out.set("top_p", request.top_p ? Value(*request.top_p) : Value(1.0));
   out.set("max_output_tokens", request.max_tokens ? Value(*request.max_tokens) : Value());
-  out.set("text", echoed_text(request));
-  Value reasoning;
-  const bool effort = request.thinking && !request.thinking->effort.empty();
-  const bool summary = request.thinking && !request.thinking->summary.empty();
-  reasoning.set("effort", effort ? Value(request.thinking->effort) : Value());
-  reasoning.set("summary", summary ? Value(request.thinking->summary) : Value());
-  out.set("reasoning", std::move(reasoning));
+  out.set("text", Value::Map{{"format", echoed_format(request)}});
+  const Thinking thinking = request.thinking.value_or(Thinking{});
+  out.set("reasoning", Value::Map{{"effort", thinking.effort.empty() ? Value() : Value(thinking.effort)},
+                                  {"summary", thinking.summary.empty() ? Value() : Value(thinking.summary)}});
   out.set("previous_response_id", Value());
   out.set("store", false);
   out.set("truncation", "disabled");
-  const Value* metadata = request.extras.is_map() ? request.extras.find("metadata") : nullptr;
+  const Value* metadata = request.extras.find("metadata");
   out.set("metadata", metadata != nullptr ? *metadata : Value(Value::Map{}));
   return echo;
 }
@@ -225,7 +201,7 @@ Result<Rendered> pass_request(Dialect dialect, std::string_view body, const Chat
   append_json_string(name, model);
   edit("model", std::move(name));
   if (dialect == Dialect::kOpenAiChat && request.stream && traits.stream_usage && !request.stream_usage) {
-    const Value* given = request.extras.is_map() ? request.extras.find("stream_options") : nullptr;
+    const Value* given = request.extras.find("stream_options");
     Value options = given == nullptr ? Value() : *given;
     options.set("include_usage", true);
     edit("stream_options", to_json(options));

@@ -89,16 +89,12 @@ class Fitting {
     const Value* thinking = extras.find("thinking");
     const std::string_view type = thinking == nullptr ? "" : thinking->string_or("type", "");
     if (type == "enabled" && !traits_.budget_thinking) {
-      Value adaptive;
-      adaptive.set("type", "adaptive");
-      replace("thinking", std::move(adaptive));
+      replace("thinking", Value::Map{{"type", "adaptive"}});
       losses_.drop("thinking.budget_tokens");
     } else if (type == "adaptive" && !traits_.adaptive_thinking) {
       const std::int64_t most = settings_.max_tokens.value_or(traits_.default_max_tokens) - 1;
-      Value enabled;
-      enabled.set("type", "enabled");
-      enabled.set("budget_tokens", std::min(kUsualBudget, most));
-      replace("thinking", most >= kLeastBudget ? std::move(enabled) : Value());
+      const Value enabled = Value::Map{{"type", "enabled"}, {"budget_tokens", std::min(kUsualBudget, most)}};
+      replace("thinking", most >= kLeastBudget ? enabled : Value());
       losses_.drop("adaptive thinking");
     } else if (type == "disabled" && !traits_.disabled_thinking) {
       replace("thinking", Value());

@@ -42,8 +42,6 @@ Result<std::int64_t> parse_token_count(std::string_view body) {
   return *count;
 }
 
-std::string render_model(const ListedModel& model) { return to_json(model_value(model)); }
-
 std::string render_models(const std::vector<ListedModel>& models) {
   Value::List data;
   data.reserve(models.size());

@@ -1,6 +1,7 @@
 #include "models/dialect/members.h"
 
 #include <cmath>
+#include <limits>
 
 namespace ez::models {
 
@@ -28,6 +29,17 @@ std::optional<std::int64_t> count_of(const Value* value) {
     return std::nullopt;
   }
   return static_cast<std::int64_t>(number);
+}
+
+std::int64_t add_counts(std::int64_t a, std::int64_t b) {
+  std::int64_t sum = 0;
+  return __builtin_add_overflow(a, b, &sum) ? std::numeric_limits<std::int64_t>::max() : sum;
+}
+
+std::span<const Value> elements_of(const Value& object, std::string_view key) {
+  const Value* list = object.find(key);
+  if (list == nullptr || !list->is_list()) return {};
+  return list->as_list();
 }
 
 }  // namespace ez::models

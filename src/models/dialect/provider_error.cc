@@ -41,19 +41,16 @@ ErrorKind kind_of_status(int status) {
     case 404:
       return ErrorKind::kNotFound;
     case 408:
+    case 504:
+    case 524:  // Cloudflare
       return ErrorKind::kTimeout;
     case 413:
       return ErrorKind::kTooLarge;
     case 429:
       return ErrorKind::kRateLimit;
     case 503:
+    case 529:  // Anthropic
       return ErrorKind::kOverloaded;
-    case 504:
-      return ErrorKind::kTimeout;
-    case 524:
-      return ErrorKind::kTimeout;  // Cloudflare
-    case 529:
-      return ErrorKind::kOverloaded;  // Anthropic
     default:
       break;
   }

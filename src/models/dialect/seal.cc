@@ -24,10 +24,6 @@ constexpr std::array<SealWord, 5> kSeals{{
 
 constexpr std::array<std::string_view, 2> kKept{"extra_content", "reasoning_details"};
 
-bool is_thinking(const Part& part) {
-  return part.kind == PartKind::kThinking || part.kind == PartKind::kRedactedThinking;
-}
-
 // Google's signature in what its server sent with a call, when that is all it sent.
 std::string_view google_signature(const Value& members) {
   const Value* extra = members.find("extra_content");
@@ -37,15 +33,12 @@ std::string_view google_signature(const Value& members) {
   return google->string_or("thought_signature", "");
 }
 
-Value google_members(std::string_view signature) {
-  Value google, extra, members;
-  google.set("thought_signature", signature);
-  extra.set("google", std::move(google));
-  members.set("extra_content", std::move(extra));
-  return members;
-}
-
 }  // namespace
+
+Value google_members(std::string_view signature) {
+  const Value google = Value::Map{{"thought_signature", signature}};
+  return Value::Map{{"extra_content", Value::Map{{"google", google}}}};
+}
 
 Sealed unseal(std::string_view signature) {
   for (const SealWord& word : kSeals) {
@@ -152,18 +145,14 @@ std::string call_signature(const std::vector<Part>& thinking, const Part& call) 
   Value::List sealed;
   for (const Part& part : thinking) {
     if (part.signature.empty() || !is_thinking(part)) continue;
-    Value entry;
-    entry.set("text", part.text);
-    entry.set("seal", part.signature);
-    sealed.push_back(std::move(entry));
+    sealed.push_back(Value::Map{{"text", part.text}, {"seal", part.signature}});
   }
   const Value members = sealed_members(call.signature);
   if (sealed.empty() && members.is_null()) return {};
   if (sealed.empty()) {
     if (const std::string_view own = google_signature(members); !own.empty()) return std::string(own);
   }
-  Value out;
-  out.set("ez", Value(std::move(sealed)));
+  Value out = Value::Map{{"ez", std::move(sealed)}};
   if (!members.is_null()) out.set("call", members);
   return to_base64(to_json(out));
 }
@@ -200,9 +189,7 @@ void read_call_signature(std::string_view text, std::vector<Part>& parts, Part& 
     std::erase_if(parts, [](const Part& part) { return is_thinking(part) && part.signature.empty(); });
   }
   for (const Value& entry : thinking->as_list()) {
-    Part part;
-    part.kind = PartKind::kThinking;
-    part.text = entry.string_or("text", "");
+    Part part = make_part(PartKind::kThinking, std::string(entry.string_or("text", "")));
     part.signature = entry.string_or("seal", "");
     if (unseal(part.signature).seal == Seal::kNone) continue;
     if (unseal(part.signature).seal == Seal::kAnthropicRedacted) part.kind = PartKind::kRedactedThinking;

@@ -24,15 +24,42 @@ std::unique_ptr<StreamWriter> StreamWriter::make(Dialect client, Echo echo, std:
                                                  std::int64_t now_s) {
   switch (client) {
     case Dialect::kAnthropicMessages:
-      return make_anthropic_writer(std::move(echo), std::move(seed));
+      return make_anthropic_writer(std::move(echo), std::move(seed), now_s);
     case Dialect::kOpenAiChat:
       return make_chat_writer(std::move(echo), std::move(seed), now_s);
     case Dialect::kGemini:
-      return make_gemini_writer(std::move(echo), std::move(seed));
+      return make_gemini_writer(std::move(echo), std::move(seed), now_s);
     case Dialect::kOpenAiResponses:
       break;
   }
   return make_responses_writer(std::move(echo), std::move(seed), now_s);
+}
+
+void WriterBase::write(const ChatEvent& event, std::string& out) {
+  if (ended_) return;
+  ended_ = event.kind == EventKind::kFinish || event.kind == EventKind::kError;
+  switch (event.kind) {
+    case EventKind::kStart:
+      return start(event, out);
+    case EventKind::kBlockStart:
+      return block(event.part, out);
+    case EventKind::kTextDelta:
+      return text(event.text, out);
+    case EventKind::kThinkingDelta:
+      return thinking(event.text, out);
+    case EventKind::kSignatureDelta:
+      return signature(event.text, out);
+    case EventKind::kArgumentsDelta:
+      return arguments(event.text, out);
+    case EventKind::kBlockStop:
+      return stop_block(out);
+    case EventKind::kPing:
+      return ping(out);
+    case EventKind::kFinish:
+      return finish(event, out);
+    case EventKind::kError:
+      return fail(event.error.value_or(ProviderError{}), out);
+  }
 }
 
 void AnswerBuilder::add(const ChatEvent& event) {

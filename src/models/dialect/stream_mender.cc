@@ -48,11 +48,8 @@ std::string replaced(std::string_view text, std::string_view from, std::string_v
 }
 
 Value call_piece(std::size_t index, std::string_view arguments) {
-  Value body, out;
-  body.set("arguments", arguments);
-  out.set("index", static_cast<std::int64_t>(index));
-  out.set("function", std::move(body));
-  return out;
+  return Value::Map{{"function", Value::Map{{"arguments", arguments}}},
+                    {"index", static_cast<std::int64_t>(index)}};
 }
 
 }  // namespace
@@ -61,45 +58,41 @@ Value call_piece(std::size_t index, std::string_view arguments) {
 bool StreamMender::mend_calls(Value& delta, bool at_end) {
   bool changed = false;
   Value::List out;
-  const Value* given = delta.find("tool_calls");
-  if (given != nullptr && given->is_list()) {
-    for (std::size_t i = 0; i < given->as_list().size(); ++i) {
-      Value item = given->as_list()[i];
-      const Value* body = given->as_list()[i].find("function");
-      const Value* arguments = body == nullptr ? nullptr : body->find("arguments");
-      if (!item.is_map() || body == nullptr || !body->is_map() || item.find("custom") != nullptr ||
-          (arguments != nullptr && !arguments->is_string()))
-        return false;  // of another form: not ours to judge
-      CallPiece piece;
-      piece.index = item.int_or("index", static_cast<std::int64_t>(i));
-      piece.id = item.string_or("id", "");
-      piece.name = body->string_or("name", "");
-      piece.arguments = body->string_or("arguments", "");
-      const std::size_t known = splitter_.calls().size();
-      const std::size_t place = splitter_.take(piece);
-      const CallSplitter::Call& call = splitter_.calls()[place];
-      const std::string text(splitter_.give(place, false));
-      const bool begins = place == known;
-      const bool same =
-          piece.index == static_cast<std::int64_t>(place) && item.find("index") != nullptr &&
-          text == piece.arguments &&
-          (begins ? piece.id == call.id && piece.name == call.name : piece.id.empty() && piece.name.empty());
-      if (!same) {
-        // Clients add up what comes: an id and a name stand in the first piece and nowhere else.
-        Value written = call_piece(place, text);
-        if (begins) {
-          Value inner = *written.find("function");
-          inner.set("name", call.name);
-          written.set("function", std::move(inner));
-          written.set("id", call.id);
-          written.set("type", "function");
-        }
-        add_extras(written, kept_members(item));
-        item = std::move(written);
-        changed = true;
+  const auto given = elements_of(delta, "tool_calls");
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    Value item = given[i];
+    const Value* body = given[i].find("function");
+    const Value* arguments = body == nullptr ? nullptr : body->find("arguments");
+    if (!item.is_map() || body == nullptr || !body->is_map() || item.find("custom") != nullptr ||
+        (arguments != nullptr && !arguments->is_string()))
+      return false;  // of another form: not ours to judge
+    CallPiece piece;
+    piece.index = item.int_or("index", static_cast<std::int64_t>(i));
+    piece.id = item.string_or("id", "");
+    piece.name = body->string_or("name", "");
+    piece.arguments = body->string_or("arguments", "");
+    const std::size_t known = splitter_.calls().size();
+    const std::size_t place = splitter_.take(piece);
+    const CallSplitter::Call& call = splitter_.calls()[place];
+    const std::string text(splitter_.give(place, false));
+    const bool begins = place == known;
+    const bool same =
+        piece.index == static_cast<std::int64_t>(place) && item.find("index") != nullptr &&
+        text == piece.arguments &&
+        (begins ? piece.id == call.id && piece.name == call.name : piece.id.empty() && piece.name.empty());
+    if (!same) {
+      // Clients add up what comes: an id and a name stand in the first piece and nowhere else.
+      Value written = call_piece(place, text);
+      if (begins) {
+        written.set("function", Value::Map{{"arguments", text}, {"name", call.name}});
+        written.set("id", call.id);
+        written.set("type", "function");
       }
-      out.push_back(std::move(item));
+      add_extras(written, kept_members(item));
+      item = std::move(written);
+      changed = true;
     }
+    out.push_back(std::move(item));
   }
   for (std::size_t place = 0; at_end && place < splitter_.calls().size(); ++place) {
     const std::string rest(splitter_.give(place, true));
@@ -112,9 +105,9 @@ bool StreamMender::mend_calls(Value& delta, bool at_end) {
 }
 
 bool StreamMender::mend_chat(Value& data) {
-  const Value* choices = data.find("choices");
-  if (choices == nullptr || !choices->is_list() || choices->as_list().size() != 1) return false;
-  Value choice = choices->as_list().front();
+  const auto choices = elements_of(data, "choices");
+  if (choices.size() != 1) return false;
+  Value choice = choices.front();
   const Value* inner = choice.find("delta");
   if (choice.int_or("index", 0) != 0 || (inner != nullptr && !inner->is_map() && !inner->is_null()))
     return false;
@@ -197,9 +190,9 @@ std::string mended_answer(std::string body, const ChatAnswer& answer) {
     data->set("stop_reason", "tool_use");
     return to_json(*data);
   }
-  const Value* choices = data->find("choices");
-  if (choices == nullptr || !choices->is_list() || choices->as_list().size() != 1) return body;
-  Value choice = choices->as_list().front();
+  const auto choices = elements_of(*data, "choices");
+  if (choices.size() != 1) return body;
+  Value choice = choices.front();
   if (stop_from_chat(choice.string_or("finish_reason", "")) == StopReason::kToolUse) return body;
   choice.set("finish_reason", "tool_calls");
   data->set("choices", Value(Value::List{choice}));

@@ -138,9 +138,7 @@ class Meter final : public StreamMeter {
     const Value* groq = data.find("x_groq");
     if ((usage == nullptr || usage->is_null()) && groq != nullptr) usage = groq->find("usage");
     if (read_openai_usage(usage, summary_.usage)) summary_.has_usage = summary_.has_input_usage = true;
-    const Value* choices = data.find("choices");
-    if (choices == nullptr || !choices->is_list()) return;
-    for (const Value& choice : choices->as_list()) {
+    for (const Value& choice : elements_of(data, "choices")) {
       const std::string_view reason = choice.string_or("finish_reason", "");
       if (!reason.empty()) summary_.stop_reason = stop_from_chat(reason);
       if (const Value* delta = choice.find("delta")) summary_.output_bytes += delta_bytes(to_json(*delta));

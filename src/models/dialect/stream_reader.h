@@ -41,7 +41,7 @@ class ReaderBase : public StreamReader {
   [[nodiscard]] bool started() const { return started_; }
   [[nodiscard]] bool over() const { return summary_.finished || summary_.failed; }
   [[nodiscard]] bool block_is_open() const { return open_; }
-  [[nodiscard]] PartKind open_kind() const { return open_kind_; }
+  [[nodiscard]] bool is_open(PartKind kind) const { return open_ && open_kind_ == kind; }
 
   StreamSummary summary_;
 

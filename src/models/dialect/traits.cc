@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/ascii.h"
 #include "base/check.h"
 #include "models/config/glob.h"
 
@@ -176,8 +177,7 @@ void apply(UpstreamTraits& traits, std::string_view settings) {
 
 // "us.anthropic/Claude-Opus-4.7" → "claude-opus-4.7"; also with dashes for dots, since both are in use.
 std::pair<std::string, std::string> spellings(std::string_view model) {
-  std::string plain(model.substr(model.rfind('/') + 1));  // npos + 1 is 0
-  for (char& c : plain) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  std::string plain = lower(model.substr(model.rfind('/') + 1));  // npos + 1 is 0
   std::string dashed = plain;
   std::replace(dashed.begin(), dashed.end(), '.', '-');
   return {std::move(plain), std::move(dashed)};

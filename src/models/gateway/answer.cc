@@ -165,13 +165,16 @@ bool Call::gather(std::string_view bytes) {
   return true;
 }
 
+StreamWriter& Call::writer() {
+  if (!writer_)
+    writer_ = StreamWriter::make(plan_.client, echo_of(plan_.request), request_.id, now_ms() / 1000);
+  return *writer_;
+}
+
 void Call::write_events(const std::vector<ChatEvent>& events, std::string& out) {
   if (events.empty()) return;
   if (!forwarding_) begin_stream();
-  if (!writer_) {
-    writer_ = StreamWriter::make(plan_.client, echo_of(plan_.request), request_.id, now_ms() / 1000);
-  }
-  for (const ChatEvent& event : events) writer_->write(event, out);
+  for (const ChatEvent& event : events) writer().write(event, out);
 }
 
 // What has no room waits here; the next piece is then refused, which pauses the upstream.
@@ -224,11 +227,8 @@ void Call::sign_of_life() {
   const bool silent = now_us - spoke_us_ >= core_.longest_silence.count() * 1'000;
   if (!silent || legs_.empty() || !pending_.empty() || !between_events_) return;
   begin_client();
-  if (!writer_) {
-    writer_ = StreamWriter::make(plan_.client, echo_of(plan_.request), request_.id, now_ms() / 1000);
-  }
   std::string out;
-  writer_->keep_alive(out);
+  writer().keep_alive(out);
   spoke_us_ = now_us;
   if (!out.empty()) (void)client_->send(out);  // no part of a recording; without room none is needed
 }
@@ -394,13 +394,10 @@ void Call::write_error(const ProviderError& error) {
   event.kind = EventKind::kError;
   event.error = error;
   if (core_.redactor != nullptr) event.error->message = core_.redactor->redact(error.message);
-  if (!writer_) {
-    writer_ = StreamWriter::make(plan_.client, echo_of(plan_.request), request_.id, now_ms() / 1000);
-  }
   std::string out;
   // A piece of an event may have gone to the client: an empty line ends it.
   if (meter_) out = "\n\n";
-  writer_->write(event, out);
+  writer().write(event, out);
   (void)forward(out);
 }
 

@@ -96,6 +96,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   void give_as_stream(const ChatAnswer& answer);
   [[nodiscard]] bool pass(std::string_view bytes);
   [[nodiscard]] bool translate(std::string_view bytes);
+  StreamWriter& writer();
   void write_events(const std::vector<ChatEvent>& events, std::string& out);
   [[nodiscard]] bool forward(std::string_view bytes);
   void begin_stream();

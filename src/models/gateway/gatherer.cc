@@ -175,9 +175,7 @@ void Gatherer::on_chunk(const Value& chunk) {
       answer_.at(key) = Growing();  // the last figures are the whole call's
     answer_.at(key).add(value, false);
   }
-  const Value* choices = chunk.find("choices");
-  if (choices == nullptr || !choices->is_list()) return;
-  for (const Value& choice : choices->as_list()) {
+  for (const Value& choice : elements_of(chunk, "choices")) {
     if (!choice.is_map()) continue;
     Growing& whole = blocks_[choice.int_or("index", 0)];
     for (const auto& [key, value] : choice.as_map()) {
@@ -193,8 +191,7 @@ void Gatherer::on_chunk(const Value& chunk) {
 std::string Gatherer::body() const {
   if (dialect_ == Dialect::kOpenAiResponses) {
     Value out = response_;
-    const Value* output = out.find("output");
-    if (output != nullptr && output->is_list() && !output->as_list().empty()) return to_json(out);
+    if (!elements_of(out, "output").empty()) return to_json(out);
     Value::List items;  // servers that name them only one by one
     for (const auto& [index, item] : blocks_) items.push_back(item.value());
     if (out.is_map()) out.set("output", Value(std::move(items)));

@@ -42,11 +42,6 @@ AccountPtr Ledger::find(Fence fence) const {
   return found == accounts_.end() ? nullptr : found->second;
 }
 
-std::size_t Ledger::accounts() const {
-  std::lock_guard lock(mutex_);
-  return accounts_.size();
-}
-
 void Ledger::open(Fence fence, std::function<void(Result<AccountPtr>)> opened) {
   if (AccountPtr known = find(fence)) return opened(std::move(known));
   bank_.find(fence, [this, opened = std::move(opened)](Result<LeaseInfo> found) {

@@ -118,8 +118,6 @@ class Ledger {
   // in a moment. With `all` everything that is free is given back: the server stops.
   bool flush(bool all = false);
 
-  [[nodiscard]] std::size_t accounts() const;
-
  private:
   void pump(const AccountPtr& account);
   void mark(const AccountPtr& account, std::unique_lock<std::mutex>& lock);

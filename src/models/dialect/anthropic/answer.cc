@@ -1,5 +1,5 @@
 // POST /v1/messages: the answer.
-#include "models/dialect/codec.h"
+#include "models/dialect/reading.h"
 
 namespace ez::models {
 
@@ -10,16 +10,31 @@ void parse_anthropic_answer(ReadContext& context, const Value& body, ChatAnswer&
   static_cast<void>(fields.string("role"));
   out.id = fields.string("id");
   out.model = fields.string("model");
-  const FieldPath content_path = root.at("content");
-  if (const Value* content = fields.need_list("content")) {
-    for (std::size_t i = 0; i < content->as_list().size() && !context.failed(); ++i) {
-      out.parts.push_back(parse_anthropic_block(context, content->as_list()[i], content_path.at(i), 1));
-    }
-  }
+  read_each(context, fields.need_list("content"), root.at("content"),
+            [&](const Value& block, const FieldPath& at) {
+              out.parts.push_back(parse_anthropic_block(context, block, at, 1));
+            });
   out.stop_reason = stop_with_calls(stop_from_anthropic(fields.string("stop_reason")), out.parts);
   out.stop_sequence = fields.string("stop_sequence");
   out.has_usage = read_anthropic_usage(fields.find("usage"), out.usage);
   out.extras = fields.rest();
+}
+
+Value anthropic_text(std::string_view text) { return Value::Map{{"type", "text"}, {"text", text}}; }
+
+Value anthropic_thinking(std::string_view text, std::string_view signature) {
+  return Value::Map{{"type", "thinking"}, {"thinking", text}, {"signature", signature}};
+}
+
+Value anthropic_redacted_thinking(std::string_view data) {
+  return Value::Map{{"type", "redacted_thinking"}, {"data", data}};
+}
+
+Value anthropic_call(const Part& call, Value input) {
+  return Value::Map{{"type", "tool_use"},
+                    {"id", safe_id("toolu_", call.id)},
+                    {"name", call.name},
+                    {"input", std::move(input)}};
 }
 
 namespace {
@@ -31,28 +46,20 @@ std::optional<Value> block_of(const Part& part, bool same) {
     case PartKind::kText:
     case PartKind::kRefusal:
       if (part.text.empty() && !same) return std::nullopt;
-      out.set("type", "text");
-      out.set("text", part.text);
+      out = anthropic_text(part.text);
       break;
     case PartKind::kThinking:
     case PartKind::kRedactedThinking: {
       const Sealed sealed = unseal(part.signature);
-      if (sealed.seal == Seal::kAnthropicRedacted) {
-        out.set("type", "redacted_thinking");
-        out.set("data", sealed.bytes);
-        break;
-      }
-      out.set("type", "thinking");
-      out.set("thinking", part.text);
       // A foreign seal goes as it is, with the vendor in front: the client gives it back unread.
-      out.set("signature", sealed.seal == Seal::kAnthropic ? std::string(sealed.bytes) : thinking_seal(part));
+      const std::string signature =
+          sealed.seal == Seal::kAnthropic ? std::string(sealed.bytes) : thinking_seal(part);
+      out = sealed.seal == Seal::kAnthropicRedacted ? anthropic_redacted_thinking(sealed.bytes)
+                                                    : anthropic_thinking(part.text, signature);
       break;
     }
     case PartKind::kToolCall:
-      out.set("type", "tool_use");
-      out.set("id", safe_id("toolu_", part.id));
-      out.set("name", part.name);
-      out.set("input", arguments_value(part.arguments));
+      out = anthropic_call(part, arguments_value(part.arguments));
       break;
     case PartKind::kOpaque:
       if (!same) return std::nullopt;
@@ -77,12 +84,7 @@ Value render_anthropic_answer(const ChatAnswer& answer, const Echo& echo, std::s
   for (const Part& part : answer.parts) {
     const std::string call_seal =
         part.kind == PartKind::kToolCall ? call_seal_for_client(part, safe_id("toolu_", part.id)) : "";
-    if (!call_seal.empty()) {
-      Part sealed;
-      sealed.kind = PartKind::kThinking;
-      sealed.signature = call_seal;
-      content.push_back(*block_of(sealed, same));
-    }
+    if (!call_seal.empty()) content.push_back(anthropic_thinking("", call_seal));
     if (std::optional<Value> block = block_of(part, same)) content.push_back(std::move(*block));
   }
   out.set("content", Value(std::move(content)));

@@ -30,7 +30,7 @@ class AnthropicReader final : public ReaderBase {
     if (type == "content_block_delta") return on_delta(data);
     if (type == "content_block_stop") {
       // Servers that do not seal their thinking want it back all the same.
-      if (block_is_open() && open_kind() == PartKind::kThinking && !sealed_)
+      if (is_open(PartKind::kThinking) && !sealed_)
         delta(EventKind::kSignatureDelta, seal(Seal::kAnthropic, {}, {}));
       close_block();
       upstream_index_ = -1;
@@ -94,17 +94,16 @@ class AnthropicReader final : public ReaderBase {
     if (data.int_or("index", -1) != upstream_index_) return wrong("a delta for a block that is not open");
     if (!block_is_open()) return {};
     const std::string_view type = inner->string_or("type", "");
-    const PartKind kind = open_kind();
-    if (type == "text_delta" && kind == PartKind::kText) {
+    if (type == "text_delta" && is_open(PartKind::kText)) {
       delta(EventKind::kTextDelta, inner->string_or("text", ""));
-    } else if (type == "thinking_delta" && kind == PartKind::kThinking) {
+    } else if (type == "thinking_delta" && is_open(PartKind::kThinking)) {
       delta(EventKind::kThinkingDelta, inner->string_or("thinking", ""));
-    } else if (type == "signature_delta" && kind == PartKind::kThinking) {
+    } else if (type == "signature_delta" && is_open(PartKind::kThinking)) {
       const std::string_view signature = inner->string_or("signature", "");
       if (signature.empty()) return {};
       sealed_ = true;
       delta(EventKind::kSignatureDelta, seal(Seal::kAnthropic, {}, signature));
-    } else if (type == "input_json_delta" && kind == PartKind::kToolCall) {
+    } else if (type == "input_json_delta" && is_open(PartKind::kToolCall)) {
       delta(EventKind::kArgumentsDelta, inner->string_or("partial_json", ""));
     } else if (type == "text_delta" || type == "thinking_delta" || type == "input_json_delta") {
       return wrong(std::string(type) + " for a block of another kind");

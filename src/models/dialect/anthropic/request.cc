@@ -3,23 +3,18 @@
 #include <limits>
 
 #include "base/json.h"
-#include "models/dialect/codec.h"
+#include "models/dialect/reading.h"
+#include "models/dialect/renderer.h"
 
 namespace ez::models {
 
 namespace {
 
-constexpr std::int64_t kMaxTokens = 1'000'000'000;
 constexpr int kMaxNesting = 3;  // a tool's result holds blocks, which hold none
 
 void parse_source(ReadContext& context, Fields& block, Part& part) {
-  const Value* source = block.find_map("source");
   const FieldPath path = block.path().at("source");
-  if (source == nullptr) {
-    context.fail(path, "an object is wanted");
-    return;
-  }
-  Fields fields(context, *source, path);
+  Fields fields(context, need_object(block, "source"), path);
   const std::string type = fields.need_string("type");
   if (type == "base64") {
     part.media_type = fields.need_string("media_type");
@@ -38,45 +33,42 @@ void parse_source(ReadContext& context, Fields& block, Part& part) {
 
 void parse_content(ReadContext& context, const Value* content, const FieldPath& path, int depth,
                    std::vector<Part>& out) {
-  if (content == nullptr) return;
-  if (content->is_string()) {
-    Part part;
-    part.text = content->as_string();
-    out.push_back(std::move(part));
-    return;
-  }
-  if (!content->is_list()) {
-    context.fail(path, "a string or a list of blocks is wanted");
-    return;
-  }
-  const Value::List& blocks = content->as_list();
-  out.reserve(blocks.size());
-  for (std::size_t i = 0; i < blocks.size() && !context.failed(); ++i) {
-    out.push_back(parse_anthropic_block(context, blocks[i], path.at(i), depth));
-  }
+  const auto parse = [depth](ReadContext& inner, const Value& block, const FieldPath& at) {
+    return parse_anthropic_block(inner, block, at, depth);
+  };
+  read_parts(context, content, path, "blocks", parse, out);
 }
 
-void parse_tools(ReadContext& context, const Value* list, const FieldPath& path, ChatRequest& out) {
-  if (list == nullptr) return;
-  for (std::size_t i = 0; i < list->as_list().size() && !context.failed(); ++i) {
-    const Value& value = list->as_list()[i];
-    const FieldPath at = path.at(i);
-    Fields fields(context, value, at);
-    Tool tool;
-    const std::string type = fields.string("type");
-    tool.name = fields.string("name");
-    if (!type.empty() && type != "custom") {  // "web_search_20250305" and the like
-      tool.kind = ToolKind::kHosted;
-      tool.raw = value;
-    } else {
-      if (tool.name.empty()) context.fail(at.at("name"), "a string that is not empty is wanted");
-      tool.description = fields.string("description");
-      if (const Value* schema = fields.find_map("input_schema")) tool.schema = *schema;
-      tool.strict = fields.boolean("strict");
-      tool.extras = fields.rest();
-    }
-    out.tools.push_back(std::move(tool));
+Message parse_message(ReadContext& context, const Value& value, const FieldPath& path) {
+  Fields fields(context, value, path);
+  Message message;
+  const std::string role = fields.need_string("role");
+  if (role == "assistant") {
+    message.role = Role::kAssistant;
+  } else if (role == "system") {
+    message.role = Role::kSystem;
+  } else if (role != "user") {
+    fields.fail("role", "user or assistant is wanted");
   }
+  const Value* content = fields.find("content");
+  if (content == nullptr) fields.fail("content", "a string or a list of blocks is wanted");
+  parse_content(context, content, path.at("content"), 1, message.parts);
+  message.extras = fields.rest();
+  return message;
+}
+
+Tool parse_tool(ReadContext& context, const Value& value, const FieldPath& path) {
+  Fields fields(context, value, path);
+  Tool tool;
+  const std::string type = fields.string("type");
+  tool.name = fields.string("name");
+  if (!type.empty() && type != "custom") return hosted_tool(value, tool.name);  // "web_search_20250305"
+  if (tool.name.empty()) fields.fail("name", "a string that is not empty is wanted");
+  tool.description = fields.string("description");
+  if (const Value* schema = fields.find_map("input_schema")) tool.schema = *schema;
+  tool.strict = fields.boolean("strict");
+  tool.extras = fields.rest();
+  return tool;
 }
 
 void parse_tool_choice(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
@@ -84,16 +76,14 @@ void parse_tool_choice(ReadContext& context, const Value* value, const FieldPath
   Fields fields(context, *value, path);
   const std::string type = fields.need_string("type");
   ToolChoice choice;
-  if (type == "auto") {
-    choice.kind = ToolChoiceKind::kAuto;
-  } else if (type == "any") {
+  if (type == "any") {
     choice.kind = ToolChoiceKind::kRequired;
   } else if (type == "none") {
     choice.kind = ToolChoiceKind::kNone;
   } else if (type == "tool") {
     choice.kind = ToolChoiceKind::kNamed;
     choice.name = fields.need_string("name");
-  } else {
+  } else if (type != "auto") {
     context.fail(path.at("type"), "auto, any, tool or none is wanted");
   }
   out.tool_choice = choice;
@@ -110,17 +100,16 @@ void parse_format(ReadContext& context, const Value* value, const FieldPath& pat
   out.format = std::move(format);
 }
 
-void parse_thinking(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out,
-                    Value& extras) {
+void parse_thinking(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
   Fields fields(context, *value, path);
   Thinking thinking = out.thinking.value_or(Thinking{});
   const std::string type = fields.need_string("type");
   thinking.enabled = type != "disabled";
   thinking.adaptive = type == "adaptive";
-  thinking.budget_tokens = fields.integer("budget_tokens", 0, kMaxTokens).value_or(0);
+  thinking.budget_tokens = fields.integer("budget_tokens", 0, kMaxRequestTokens).value_or(0);
   out.thinking = std::move(thinking);
-  extras.set("thinking", *value);  // the same dialect gets it back as it is
+  out.extras.set("thinking", *value);  // the same dialect gets it back as it is
 }
 
 }  // namespace
@@ -162,14 +151,8 @@ Part parse_anthropic_block(ReadContext& context, const Value& block, const Field
   } else {
     part.kind = PartKind::kOpaque;
   }
-  if (part.kind == PartKind::kOpaque) {
-    part = Part{};
-    part.kind = PartKind::kOpaque;
-    part.name = type;
-    part.raw = block;
-  } else {
-    part.extras = fields.rest();
-  }
+  if (part.kind == PartKind::kOpaque) return opaque_part(block, type);
+  part.extras = fields.rest();
   return part;
 }
 
@@ -177,54 +160,28 @@ void parse_anthropic_request(ReadContext& context, const Value& body, ChatReques
   const FieldPath root;
   Fields fields(context, body, root);
   out.model = fields.need_string("model");
-  out.max_tokens = fields.integer("max_tokens", 1, kMaxTokens);
+  out.max_tokens = fields.integer("max_tokens", 1, kMaxRequestTokens);
   parse_content(context, fields.find("system"), root.at("system"), kMaxNesting, out.system);
-  const FieldPath messages_path = root.at("messages");
-  if (const Value* messages = fields.need_list("messages")) {
-    out.messages.reserve(messages->as_list().size());
-    for (std::size_t i = 0; i < messages->as_list().size() && !context.failed(); ++i) {
-      const FieldPath at = messages_path.at(i);
-      Fields message_fields(context, messages->as_list()[i], at);
-      Message message;
-      const std::string role = message_fields.need_string("role");
-      if (role == "assistant") {
-        message.role = Role::kAssistant;
-      } else if (role == "system") {
-        message.role = Role::kSystem;
-      } else if (role != "user") {
-        context.fail(at.at("role"), "user or assistant is wanted");
-      }
-      const Value* content = message_fields.find("content");
-      if (content == nullptr) context.fail(at.at("content"), "a string or a list of blocks is wanted");
-      parse_content(context, content, at.at("content"), 1, message.parts);
-      message.extras = message_fields.rest();
-      out.messages.push_back(std::move(message));
-    }
-  }
+  read_each(context, fields.need_list("messages"), root.at("messages"),
+            [&](const Value& value, const FieldPath& at) {
+              out.messages.push_back(parse_message(context, value, at));
+            });
   return_call_seals(out.messages);
-  parse_tools(context, fields.find_list("tools"), root.at("tools"), out);
+  read_each(
+      context, fields.find_list("tools"), root.at("tools"),
+      [&](const Value& value, const FieldPath& at) { out.tools.push_back(parse_tool(context, value, at)); });
   parse_tool_choice(context, fields.find_map("tool_choice"), root.at("tool_choice"), out);
   out.temperature = fields.real("temperature");
   out.top_p = fields.real("top_p");
   out.top_k = fields.integer("top_k", 0, std::numeric_limits<std::int64_t>::max());
-  if (const Value* stops = fields.find_list("stop_sequences")) {
-    const FieldPath path = root.at("stop_sequences");
-    for (std::size_t i = 0; i < stops->as_list().size(); ++i) {
-      if (!stops->as_list()[i].is_string()) {
-        context.fail(path.at(i), "a string is wanted");
-        break;
-      }
-      out.stop.push_back(stops->as_list()[i].as_string());
-    }
-  }
+  read_stop_sequences(context, fields.find_list("stop_sequences"), root.at("stop_sequences"), out);
   out.stream = fields.boolean("stream").value_or(false);
   const Value* thinking = fields.find_map("thinking");
   const Value* output_config = fields.find_map("output_config");
   parse_format(context, fields.find_map("output_format"), root.at("output_format"), out);
   const Value* metadata = fields.find_map("metadata");
   out.extras = fields.rest();
-  const FieldPath thinking_path = root.at("thinking");
-  parse_thinking(context, thinking, thinking_path, out, out.extras);
+  parse_thinking(context, thinking, root.at("thinking"), out);
   if (output_config != nullptr) {
     const FieldPath path = root.at("output_config");
     Fields config(context, *output_config, path);
@@ -248,35 +205,21 @@ void parse_anthropic_request(ReadContext& context, const Value& body, ChatReques
 namespace {
 
 Value source_of(const Part& part) {
-  Value source;
-  if (part.url.starts_with("file:")) {
-    source.set("type", "file");
-    source.set("file_id", part.url.substr(5));
-  } else if (!part.url.empty()) {
-    source.set("type", "url");
-    source.set("url", part.url);
-  } else if (!part.data.empty()) {
-    source.set("type", "base64");
-    source.set("media_type", part.media_type);
-    source.set("data", part.data);
-  } else {
-    source.set("type", "text");
-    source.set("media_type", part.media_type.empty() ? std::string("text/plain") : part.media_type);
-    source.set("data", part.text);
-  }
-  return source;
+  if (part.url.starts_with("file:")) return Value::Map{{"type", "file"}, {"file_id", part.url.substr(5)}};
+  if (!part.url.empty()) return Value::Map{{"type", "url"}, {"url", part.url}};
+  if (!part.data.empty())
+    return Value::Map{{"type", "base64"}, {"media_type", part.media_type}, {"data", part.data}};
+  const std::string media_type = part.media_type.empty() ? "text/plain" : part.media_type;
+  return Value::Map{{"type", "text"}, {"media_type", media_type}, {"data", part.text}};
 }
 
-class Renderer {
+class Renderer : public RendererBase {
  public:
-  Renderer(const ChatRequest& request, const UpstreamTraits& traits, Losses& losses)
-      : request_(request), traits_(traits), losses_(losses), same_(request.dialect == kSelf) {}
+  using RendererBase::RendererBase;
 
   Value render(std::string_view model);
 
  private:
-  static constexpr Dialect kSelf = Dialect::kAnthropicMessages;
-
   // Nothing: left out.
   std::optional<Value> block(const Part& part);
   Value content(const std::vector<Part>& parts, bool results_first);
@@ -285,11 +228,6 @@ class Renderer {
   void add_thinking(Value& body);
   void add_format(Value& body);
   void add_sampling(Value& body);
-
-  const ChatRequest& request_;
-  const UpstreamTraits& traits_;
-  Losses& losses_;
-  const bool same_;
 };
 
 std::optional<Value> Renderer::block(const Part& part) {
@@ -298,8 +236,7 @@ std::optional<Value> Renderer::block(const Part& part) {
     case PartKind::kText:
     case PartKind::kRefusal:
       if (part.text.empty() && !same_) return std::nullopt;  // the provider refuses empty blocks
-      out.set("type", "text");
-      out.set("text", part.text);
+      out = anthropic_text(part.text);
       break;
     case PartKind::kImage:
     case PartKind::kDocument:
@@ -315,12 +252,9 @@ std::optional<Value> Renderer::block(const Part& part) {
     case PartKind::kRedactedThinking: {
       const Sealed sealed = unseal(part.signature);
       if (sealed.seal == Seal::kAnthropicRedacted) {
-        out.set("type", "redacted_thinking");
-        out.set("data", sealed.bytes);
+        out = anthropic_redacted_thinking(sealed.bytes);
       } else if (sealed.seal == Seal::kAnthropic) {
-        out.set("type", "thinking");
-        out.set("thinking", part.text);
-        out.set("signature", sealed.bytes);
+        out = anthropic_thinking(part.text, sealed.bytes);
       } else {
         if (!part.text.empty() || !sealed.bytes.empty()) losses_.drop("thinking of earlier turns");
         return std::nullopt;
@@ -329,16 +263,8 @@ std::optional<Value> Renderer::block(const Part& part) {
     }
     case PartKind::kToolCall:
       if (!part.signature.empty()) losses_.drop("thinking of earlier turns");
-      out.set("type", "tool_use");
-      out.set("id", safe_id("toolu_", part.id));
-      out.set("name", part.name);
-      if (part.custom) {
-        Value input;
-        input.set("input", part.arguments);
-        out.set("input", std::move(input));
-      } else {
-        out.set("input", arguments_value(part.arguments));
-      }
+      out = anthropic_call(
+          part, part.custom ? Value::Map{{"input", part.arguments}} : arguments_value(part.arguments));
       break;
     case PartKind::kToolResult: {
       out.set("type", "tool_result");
@@ -349,9 +275,7 @@ std::optional<Value> Renderer::block(const Part& part) {
       break;
     }
     case PartKind::kOpaque:
-      if (same_) return part.raw;
-      losses_.refuse("a part of type \"" + part.name + "\"");
-      return std::nullopt;
+      return opaque(part);
   }
   if (same_) add_extras(out, part.extras);
   return out;
@@ -379,29 +303,18 @@ void Renderer::add_messages(Value& body) {
   std::vector<Part> system = request_.system;
   if (same_) {
     for (const Message& message : request_.messages) {
-      Value entry;
-      entry.set("role", message.role == Role::kAssistant ? "assistant"
-                        : message.role == Role::kSystem  ? "system"
-                                                         : "user");
-      entry.set("content", content(message.parts, false));
+      Value entry = Value::Map{{"role", role_word(message.role)}, {"content", content(message.parts, false)}};
       add_extras(entry, message.extras);
       out.push_back(std::move(entry));
     }
   } else {
     // Instructions that stand among the turns keep their weight: they go to the others.
     std::vector<Message> turns = request_.messages;
-    std::erase_if(turns, [&](const Message& message) {
-      if (message.role != Role::kSystem) return false;
-      system.insert(system.end(), message.parts.begin(), message.parts.end());
-      return true;
-    });
+    move_instructions(turns, system);
     for (const Message& message : merged_turns(turns)) {
       Value inner = content(message.parts, message.role == Role::kUser);
       if (inner.is_list() && inner.as_list().empty()) continue;
-      Value entry;
-      entry.set("role", message.role == Role::kAssistant ? "assistant" : "user");
-      entry.set("content", std::move(inner));
-      out.push_back(std::move(entry));
+      out.push_back(Value::Map{{"role", role_word(message.role)}, {"content", std::move(inner)}});
     }
   }
   body.set("messages", Value(std::move(out)));
@@ -414,22 +327,10 @@ void Renderer::add_messages(Value& body) {
 void Renderer::add_tools(Value& body) {
   Value::List tools;
   for (std::size_t i = 0; i < request_.tools.size(); ++i) {
+    if (take_hosted_tool(i, tools)) continue;
     const Tool& tool = request_.tools[i];
-    if (tool.kind == ToolKind::kHosted) {
-      if (same_) {
-        tools.push_back(tool.raw);
-      } else if (request_.tool_choice && request_.tool_choice->kind == ToolChoiceKind::kNamed &&
-                 request_.tool_choice->name == tool.name) {
-        losses_.refuse("the forced tool \"" + tool.name + "\"");
-      } else {
-        losses_.drop("tools[" + std::to_string(i) + "] (" + tool.name + ")");
-      }
-      continue;
-    }
-    Value entry;
-    entry.set("name", tool.name);
+    Value entry = Value::Map{{"name", tool.name}, {"input_schema", schema_of(tool)}};
     if (!tool.description.empty()) entry.set("description", tool.description);
-    entry.set("input_schema", schema_of(tool));
     if (same_) {
       if (tool.strict) entry.set("strict", *tool.strict);
       add_extras(entry, tool.extras);
@@ -441,22 +342,10 @@ void Renderer::add_tools(Value& body) {
   if (!any && !same_) return;
   if (!request_.tool_choice && !request_.parallel_tools) return;
   const ToolChoice choice = request_.tool_choice.value_or(ToolChoice{});
-  Value entry;
-  switch (choice.kind) {
-    case ToolChoiceKind::kAuto:
-      entry.set("type", "auto");
-      break;
-    case ToolChoiceKind::kNone:
-      entry.set("type", "none");
-      break;
-    case ToolChoiceKind::kRequired:
-      entry.set("type", "any");
-      break;
-    case ToolChoiceKind::kNamed:
-      entry.set("type", "tool");
-      entry.set("name", choice.name);
-      break;
-  }
+  const std::string_view word =
+      choice.kind == ToolChoiceKind::kRequired ? "any" : openai_choice_word(choice.kind);
+  Value entry = choice.kind == ToolChoiceKind::kNamed ? Value::Map{{"type", "tool"}, {"name", choice.name}}
+                                                      : Value::Map{{"type", word}};
   if (request_.parallel_tools && choice.kind != ToolChoiceKind::kNone) {
     entry.set("disable_parallel_tool_use", !*request_.parallel_tools);
   }
@@ -470,9 +359,7 @@ void Renderer::add_thinking(Value& body) {
   // The others' words for the ends of the scale.
   const std::string effort = asked == "minimal" ? "low" : asked == "xhigh" || asked == "max" ? "high" : asked;
   if (traits_.output_effort && (effort == "low" || effort == "medium" || effort == "high")) {
-    Value config;
-    config.set("effort", effort);
-    body.set("output_config", std::move(config));
+    body.set("output_config", Value::Map{{"effort", effort}});
   } else {
     losses_.drop("the effort of reasoning");
   }
@@ -483,11 +370,8 @@ void Renderer::add_format(Value& body) {
   const ResponseFormat& format = *request_.format;
   if (format.kind == FormatKind::kText) return;
   if (format.kind == FormatKind::kJsonSchema && traits_.json_schema) {
-    Value entry;
-    entry.set("type", "json_schema");
-    entry.set("schema", format.schema);
     Value config = body.find("output_config") == nullptr ? Value() : *body.find("output_config");
-    config.set("format", std::move(entry));
+    config.set("format", Value::Map{{"type", "json_schema"}, {"schema", format.schema}});
     body.set("output_config", std::move(config));
     return;
   }
@@ -516,24 +400,19 @@ Value Renderer::render(std::string_view model) {
   add_messages(body);
   add_tools(body);
   add_sampling(body);
-  if (!request_.stop.empty()) {
-    Value::List stops;
-    for (const std::string& stop : request_.stop) stops.emplace_back(stop);
-    body.set("stop_sequences", Value(std::move(stops)));
-  }
+  if (!request_.stop.empty())
+    body.set("stop_sequences", Value::List(request_.stop.begin(), request_.stop.end()));
   if (request_.stream) body.set("stream", true);
   add_thinking(body);
   add_format(body);
   if (!same_) {
-    if (request_.seed) losses_.drop("seed");
-    if (request_.frequency_penalty) losses_.drop("frequency_penalty");
-    if (request_.presence_penalty) losses_.drop("presence_penalty");
+    drop_seed_and_penalties();
     // Names of a vendor's users are not told to another vendor.
     if (!request_.user.empty()) losses_.drop("user");
     if (request_.answers != 1) losses_.refuse("n");
     if (request_.stored_context) losses_.refuse("a conversation that the provider keeps");
   }
-  carry_extras(request_, kSelf, body, losses_);
+  carry_extras(request_, Dialect::kAnthropicMessages, body, losses_);
   return body;
 }
 
@@ -541,7 +420,7 @@ Value Renderer::render(std::string_view model) {
 
 Value render_anthropic_request(const ChatRequest& request, std::string_view model,
                                const UpstreamTraits& traits, Losses& losses) {
-  return Renderer(request, traits, losses).render(model);
+  return Renderer(request, traits, losses, request.dialect == Dialect::kAnthropicMessages).render(model);
 }
 
 }  // namespace ez::models

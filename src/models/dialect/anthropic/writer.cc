@@ -7,62 +7,9 @@ namespace ez::models {
 
 namespace {
 
-class AnthropicWriter final : public StreamWriter {
+class AnthropicWriter final : public WriterBase {
  public:
-  AnthropicWriter(Echo echo, std::string seed) : echo_(std::move(echo)), seed_(std::move(seed)) {}
-
-  void write(const ChatEvent& event, std::string& out) override {
-    if (ended_) return;
-    switch (event.kind) {
-      case EventKind::kStart:
-        start(event, out);
-        break;
-      case EventKind::kBlockStart:
-        block(event, out);
-        break;
-      case EventKind::kTextDelta:
-        delta("text_delta", "text", event.text, out);
-        break;
-      case EventKind::kThinkingDelta:
-        delta("thinking_delta", "thinking", event.text, out);
-        break;
-      case EventKind::kSignatureDelta: {
-        const Sealed sealed = unseal(event.text);
-        part_.signature = event.text;
-        if (part_.kind == PartKind::kToolCall) break;  // it follows the call
-        delta("signature_delta", "signature",
-              sealed.seal == Seal::kAnthropic ? sealed.bytes : std::string_view(event.text), out);
-        break;
-      }
-      case EventKind::kArgumentsDelta:
-        delta("input_json_delta", "partial_json", event.text, out);
-        break;
-      case EventKind::kBlockStop:
-        if (part_.kind == PartKind::kThinking && part_.signature.empty()) {
-          delta("signature_delta", "signature", thinking_seal(part_), out);
-        }
-        stop_block(out);
-        if (part_.kind == PartKind::kToolCall) seal_call(out);
-        break;
-      case EventKind::kPing:
-        send("ping", {}, out);
-        break;
-      case EventKind::kFinish:
-        finish(event, out);
-        break;
-      case EventKind::kError: {
-        Value data;
-        data.set("error", error_object(Dialect::kAnthropicMessages, event.error.value_or(ProviderError{})));
-        send("error", std::move(data), out);
-        ended_ = true;
-        break;
-      }
-    }
-  }
-
-  void keep_alive(std::string& out) override {
-    if (!ended_) send("ping", {}, out);
-  }
+  using WriterBase::WriterBase;
 
  private:
   static void send(std::string_view type, Value data, std::string& out) {
@@ -70,46 +17,55 @@ class AnthropicWriter final : public StreamWriter {
     append_sse(out, {{}, type, to_json(data)});
   }
 
-  void start(const ChatEvent& event, std::string& out) {
-    Value message;
-    message.set("id", own_id("msg_", event.id, seed_));
-    message.set("type", "message");
-    message.set("role", "assistant");
-    message.set("model", echo_.model.empty() ? event.model : echo_.model);
-    message.set("content", Value(Value::List{}));
-    message.set("stop_reason", Value());
-    message.set("stop_sequence", Value());
-    message.set("usage", anthropic_usage(event.usage));
-    Value data;
-    data.set("message", std::move(message));
-    send("message_start", std::move(data), out);
+  void start(const ChatEvent& event, std::string& out) override {
+    const Value message = Value::Map{{"id", own_id("msg_", event.id, seed_)},
+                                     {"type", "message"},
+                                     {"role", "assistant"},
+                                     {"model", echo_.model.empty() ? event.model : echo_.model},
+                                     {"content", Value::List{}},
+                                     {"stop_reason", Value()},
+                                     {"stop_sequence", Value()},
+                                     {"usage", anthropic_usage(event.usage)}};
+    send("message_start", Value::Map{{"message", message}}, out);
   }
 
-  void block(const ChatEvent& event, std::string& out) {
-    part_ = event.part;
-    if (part_.kind == PartKind::kToolCall) seal_call(out);
-    Value inner;
+  void block(const Part& part, std::string& out) override {
+    part_ = part;
     switch (part_.kind) {
       case PartKind::kThinking:
-        inner.set("type", "thinking");
-        inner.set("thinking", "");
-        inner.set("signature", "");
-        break;
+        return send_start(anthropic_thinking("", ""), out);
       case PartKind::kRedactedThinking:
-        inner.set("type", "redacted_thinking");
-        inner.set("data", unseal(part_.signature).bytes);
-        break;
+        return send_start(anthropic_redacted_thinking(unseal(part_.signature).bytes), out);
       case PartKind::kToolCall:
-        inner.set("type", "tool_use");
-        inner.set("id", safe_id("toolu_", part_.id));
-        inner.set("name", part_.name);
-        inner.set("input", Value(Value::Map{}));
-        break;
+        seal_call(out);
+        return send_start(anthropic_call(part_, Value::Map{}), out);
       default:
-        inner.set("type", "text");
-        inner.set("text", "");
+        return send_start(anthropic_text(""), out);
     }
-    start_block(std::move(inner), out);
+  }
+
+  void text(std::string_view piece, std::string& out) override { delta("text_delta", "text", piece, out); }
+
+  void thinking(std::string_view piece, std::string& out) override {
+    delta("thinking_delta", "thinking", piece, out);
+  }
+
+  void signature(std::string_view sealed, std::string& out) override {
+    part_.signature = sealed;
+    if (part_.kind == PartKind::kToolCall) return;  // it follows the call
+    const Sealed opened = unseal(sealed);
+    delta("signature_delta", "signature", opened.seal == Seal::kAnthropic ? opened.bytes : sealed, out);
+  }
+
+  void arguments(std::string_view piece, std::string& out) override {
+    delta("input_json_delta", "partial_json", piece, out);
+  }
+
+  void stop_block(std::string& out) override {
+    if (part_.kind == PartKind::kThinking && part_.signature.empty())
+      delta("signature_delta", "signature", thinking_seal(part_), out);
+    send_stop(out);
+    if (part_.kind == PartKind::kToolCall) seal_call(out);
   }
 
   // What the call's vendor wants back with it, as thinking of its own: the one thing that clients give back.
@@ -117,27 +73,16 @@ class AnthropicWriter final : public StreamWriter {
     const std::string sealed = call_seal_for_client(part_, safe_id("toolu_", part_.id));
     part_.signature.clear();
     if (sealed.empty()) return;
-    Value inner;
-    inner.set("type", "thinking");
-    inner.set("thinking", "");
-    inner.set("signature", "");
-    start_block(std::move(inner), out);
+    send_start(anthropic_thinking("", ""), out);
     delta("signature_delta", "signature", sealed, out);
-    stop_block(out);
+    send_stop(out);
   }
 
-  void start_block(Value inner, std::string& out) {
-    Value data;
-    data.set("index", index_);
-    data.set("content_block", std::move(inner));
-    send("content_block_start", std::move(data), out);
+  void send_start(const Value& inner, std::string& out) const {
+    send("content_block_start", Value::Map{{"index", index_}, {"content_block", inner}}, out);
   }
 
-  void stop_block(std::string& out) {
-    Value data;
-    data.set("index", index_++);
-    send("content_block_stop", std::move(data), out);
-  }
+  void send_stop(std::string& out) { send("content_block_stop", Value::Map{{"index", index_++}}, out); }
 
   // The hot one: written by hand.
   void delta(std::string_view type, std::string_view member, std::string_view text, std::string& out) const {
@@ -152,30 +97,28 @@ class AnthropicWriter final : public StreamWriter {
     out += "}}\n\n";
   }
 
-  void finish(const ChatEvent& event, std::string& out) {
-    Value inner;
-    inner.set("stop_reason", stop_to_anthropic(event.stop_reason));
+  void ping(std::string& out) override { send("ping", {}, out); }
+
+  void finish(const ChatEvent& event, std::string& out) override {
     const bool stopped = event.stop_reason == StopReason::kStopSequence;
-    inner.set("stop_sequence", stopped ? Value(event.stop_sequence) : Value());
-    Value data;
-    data.set("delta", std::move(inner));
-    data.set("usage", anthropic_usage(event.usage));
-    send("message_delta", std::move(data), out);
+    const Value end = Value::Map{{"stop_reason", stop_to_anthropic(event.stop_reason)},
+                                 {"stop_sequence", stopped ? Value(event.stop_sequence) : Value()}};
+    send("message_delta", Value::Map{{"delta", end}, {"usage", anthropic_usage(event.usage)}}, out);
     send("message_stop", {}, out);
-    ended_ = true;
   }
 
-  const Echo echo_;
-  const std::string seed_;
+  void fail(const ProviderError& error, std::string& out) override {
+    send("error", Value::Map{{"error", error_object(Dialect::kAnthropicMessages, error)}}, out);
+  }
+
   Part part_;               // of the open block
   std::int64_t index_ = 0;  // its number
-  bool ended_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<StreamWriter> make_anthropic_writer(Echo echo, std::string seed) {
-  return std::make_unique<AnthropicWriter>(std::move(echo), std::move(seed));
+std::unique_ptr<StreamWriter> make_anthropic_writer(Echo echo, std::string seed, std::int64_t now_s) {
+  return std::make_unique<AnthropicWriter>(std::move(echo), std::move(seed), now_s);
 }
 
 }  // namespace ez::models

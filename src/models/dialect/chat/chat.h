@@ -38,8 +38,7 @@ struct Usage {
   std::int64_t output_tokens = 0;          // all output, reasoning included
   std::int64_t reasoning_tokens = 0;       // part of output_tokens
 
-  [[nodiscard]] std::int64_t total_input() const;  // saturates, like every sum here
-  void add(const Usage& other);                    // for ledgers: sums calls, never updates of one call
+  [[nodiscard]] std::int64_t total_input() const;  // saturates
   friend bool operator==(const Usage&, const Usage&) = default;
 };
 

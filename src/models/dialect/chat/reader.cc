@@ -21,12 +21,10 @@ class ChatReader final : public ReaderBase {
       fail(data);
       return {};
     }
-    const Value* choices = data.find("choices");
+    const auto choices = elements_of(data, "choices");
     if (!started()) {
       // Azure begins with a chunk of filter results that has neither id nor choices.
-      if (data.string_or("id", "").empty() &&
-          (choices == nullptr || !choices->is_list() || choices->as_list().empty()))
-        return {};
+      if (data.string_or("id", "").empty() && choices.empty()) return {};
       start(data.string_or("id", ""), data.string_or("model", ""), data.int_or("created", 0));
     }
     // The whole call's figures, in the last chunk or (some servers) in every one: the latest counts.
@@ -34,8 +32,7 @@ class ChatReader final : public ReaderBase {
     if (const Value* groq = data.find("x_groq"); groq != nullptr && groq->is_map()) {
       if (read_openai_usage(groq->find("usage"), summary_.usage)) mark_usage();
     }
-    if (choices == nullptr || !choices->is_list()) return {};
-    for (const Value& choice : choices->as_list()) {
+    for (const Value& choice : choices) {
       if (choice.int_or("index", 0) != 0) continue;  // one answer: requests for several do not cross
       if (const Value* inner = choice.find("delta"); inner != nullptr && inner->is_map()) {
         EZ_TRY(on_delta(*inner));
@@ -64,37 +61,25 @@ class ChatReader final : public ReaderBase {
     keep_members(inner);
     std::string_view thinking = inner.string_or("reasoning_content", "");
     if (thinking.empty()) thinking = inner.string_or("reasoning", "");
-    if (!thinking.empty()) EZ_TRY(text(PartKind::kThinking, EventKind::kThinkingDelta, thinking));
-    if (const Value* content = inner.find("content"); content != nullptr) {
-      if (content->is_string() && !content->as_string().empty()) {
-        EZ_TRY(text(PartKind::kText, EventKind::kTextDelta, content->as_string()));
-      } else if (content->is_list()) {  // Mistral
-        for (const Value& part : content->as_list()) {
-          const std::string thought = thinking_chunk(part);
-          if (!thought.empty()) EZ_TRY(text(PartKind::kThinking, EventKind::kThinkingDelta, thought));
-          const std::string_view piece = part.string_or("text", "");
-          if (!piece.empty()) EZ_TRY(text(PartKind::kText, EventKind::kTextDelta, piece));
-        }
-      }
+    EZ_TRY(text(PartKind::kThinking, thinking));
+    EZ_TRY(text(PartKind::kText, inner.string_or("content", "")));
+    for (const Value& part : elements_of(inner, "content")) {  // Mistral
+      EZ_TRY(text(PartKind::kThinking, thinking_chunk(part)));
+      EZ_TRY(text(PartKind::kText, part.string_or("text", "")));
     }
-    const std::string_view refusal = inner.string_or("refusal", "");
-    if (!refusal.empty()) EZ_TRY(text(PartKind::kRefusal, EventKind::kTextDelta, refusal));
-    const Value* calls = inner.find("tool_calls");
-    if (calls == nullptr || !calls->is_list()) return {};
-    for (std::size_t i = 0; i < calls->as_list().size(); ++i) {
-      EZ_TRY(on_call(calls->as_list()[i], static_cast<std::int64_t>(i)));
-    }
+    EZ_TRY(text(PartKind::kRefusal, inner.string_or("refusal", "")));
+    std::int64_t place = 0;
+    for (const Value& call : elements_of(inner, "tool_calls")) EZ_TRY(on_call(call, place++));
     return {};
   }
 
-  Status text(PartKind kind, EventKind event, std::string_view piece) {
-    if (!block_is_open() || open_kind() != kind) {
+  Status text(PartKind kind, std::string_view piece) {
+    if (piece.empty()) return {};
+    if (!is_open(kind)) {
       EZ_TRY(give_calls(true));
-      Part part;
-      part.kind = kind;
-      EZ_TRY(open_block(std::move(part)));
+      EZ_TRY(open_block(make_part(kind)));
     }
-    delta(event, piece);
+    delta(kind == PartKind::kThinking ? EventKind::kThinkingDelta : EventKind::kTextDelta, piece);
     return {};
   }
 
@@ -172,7 +157,7 @@ class ChatReader final : public ReaderBase {
     return give_calls(false);
   }
 
-  [[nodiscard]] bool live() const { return block_is_open() && open_kind() == PartKind::kToolCall; }
+  [[nodiscard]] bool live() const { return is_open(PartKind::kToolCall); }
 
   // Hands on what came, one call after the other: the next one begins when the one in front is whole.
   Status give_calls(bool at_end) {
@@ -189,15 +174,10 @@ class ChatReader final : public ReaderBase {
   Status begin(std::size_t place) {
     const CallSplitter::Call& call = splitter_.calls()[place];
     if (!kept_.is_null()) {
-      if (!block_is_open() || open_kind() != PartKind::kThinking) {
-        Part thinking;
-        thinking.kind = PartKind::kThinking;
-        EZ_TRY(open_block(std::move(thinking)));
-      }
+      if (!is_open(PartKind::kThinking)) EZ_TRY(open_block(make_part(PartKind::kThinking)));
       delta(EventKind::kSignatureDelta, seal_members(Seal::kChat, std::exchange(kept_, {})));
     }
-    Part part;
-    part.kind = PartKind::kToolCall;
+    Part part = make_part(PartKind::kToolCall);
     part.id = call.id;
     part.name = call.name;
     part.custom = call.custom;

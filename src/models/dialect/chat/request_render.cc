@@ -2,25 +2,22 @@
 #include <utility>
 
 #include "base/json.h"
-#include "models/dialect/codec.h"
+#include "models/dialect/renderer.h"
 
 namespace ez::models {
 
 namespace {
 
-class Renderer {
+// The dialect's form of parts, tools and calls: {"type": "function", "function": …}.
+Value typed(const char* type, Value body) { return Value::Map{{"type", type}, {type, std::move(body)}}; }
+
+class Renderer : public RendererBase {
  public:
-  Renderer(const ChatRequest& request, const UpstreamTraits& traits, Losses& losses)
-      : request_(request),
-        traits_(traits),
-        losses_(losses),
-        same_(request.dialect == kSelf && !traits.closed) {}
+  using RendererBase::RendererBase;
 
   Value render(std::string_view model);
 
  private:
-  static constexpr Dialect kSelf = Dialect::kOpenAiChat;
-
   std::string tool_id(const std::string& id) const {
     return traits_.short_tool_ids ? short_tool_id(id) : same_ ? id : safe_id("call_", id);
   }
@@ -37,45 +34,34 @@ class Renderer {
   void add_tools(Value& body);
   void add_format(Value& body);
   void add_sampling(Value& body);
-  void add_thinking(Value& body);
-
-  const ChatRequest& request_;
-  const UpstreamTraits& traits_;
-  Losses& losses_;
-  const bool same_;  // what only this dialect has stays
 };
 
 std::optional<Value> Renderer::part(const Part& part) {
   Value out;
   switch (part.kind) {
     case PartKind::kText:
-      out.set("type", "text");
-      out.set("text", part.text);
+      out = typed("text", part.text);
       break;
     case PartKind::kRefusal:
-      out.set("type", traits_.closed ? "text" : "refusal");
-      out.set(traits_.closed ? "text" : "refusal", part.text);
+      out = typed(traits_.closed ? "text" : "refusal", part.text);
       break;
     case PartKind::kImage: {
       if (part.url.starts_with("file:")) {
         losses_.refuse("an image that another provider keeps");
         return std::nullopt;
       }
-      Value url;
-      url.set("url", image_url(part));
+      Value url = Value::Map{{"url", image_url(part)}};
       if (!part.detail.empty()) url.set("detail", part.detail);
-      out.set("type", "image_url");
-      out.set("image_url", std::move(url));
+      out = typed("image_url", std::move(url));
       break;
     }
     case PartKind::kDocument: {
       if (!part.text.empty() && part.data.empty()) {
-        out.set("type", "text");
-        out.set("text", part.text);
+        out = typed("text", part.text);
         break;
       }
       Value file;
-      if (part.url.starts_with("file:") && request_.dialect != Dialect::kAnthropicMessages) {
+      if (part.url.starts_with("file:") && !from_anthropic()) {
         file.set("file_id", part.url.substr(5));
       } else if (!part.url.empty()) {
         losses_.refuse("a document by its address");
@@ -84,14 +70,11 @@ std::optional<Value> Renderer::part(const Part& part) {
         file.set("file_data", image_url(part));
         file.set("filename", part.name.empty() ? std::string("document.pdf") : part.name);
       }
-      out.set("type", "file");
-      out.set("file", std::move(file));
+      out = typed("file", std::move(file));
       break;
     }
     case PartKind::kOpaque:
-      if (same_) return part.raw;
-      losses_.refuse("a part of type \"" + part.name + "\"");
-      return std::nullopt;
+      return opaque(part);
     default:
       return std::nullopt;
   }
@@ -121,10 +104,7 @@ Value Renderer::content(const std::vector<const Part*>& parts) {
 }
 
 Value Renderer::system_entry(const std::vector<const Part*>& parts) {
-  Value entry;
-  entry.set("role", traits_.developer_role ? "developer" : "system");
-  entry.set("content", content(parts));
-  return entry;
+  return Value::Map{{"role", traits_.developer_role ? "developer" : "system"}, {"content", content(parts)}};
 }
 
 void Renderer::add_system(const std::vector<Part>& system, Value::List& out) {
@@ -140,7 +120,7 @@ void Renderer::add_system(const std::vector<Part>& system, Value::List& out) {
     Part plain = each;
     plain.extras = {};
     Value entry = system_entry({&plain});
-    if (each.extras.is_map() && each.extras.find("role") != nullptr) entry.set("role", "developer");
+    if (each.extras.find("role") != nullptr) entry.set("role", "developer");
     add_extras(entry, each.extras);
     out.push_back(std::move(entry));
   }
@@ -157,13 +137,10 @@ void Renderer::add_result(const Part& result, Value::List& out, std::vector<Part
       pictures.push_back(each);
     }
   }
-  Value entry;
-  entry.set("role", "tool");
-  entry.set("tool_call_id", tool_id(result.id));
   Value text = content(texts);
   if (text.is_null()) text = Value(others == 0 ? "" : "The result is in the next message.");
   if (result.is_error && !same_ && text.is_string()) text = Value("Error: " + text.as_string());
-  entry.set("content", std::move(text));
+  Value entry = Value::Map{{"role", "tool"}, {"tool_call_id", tool_id(result.id)}, {"content", text}};
   if (same_) add_extras(entry, result.extras);
   out.push_back(std::move(entry));
 }
@@ -183,34 +160,25 @@ void Renderer::add_user(const Message& message, Value::List& out) {
     }
   }
   for (const Part& picture : pictures) rest.push_back(&picture);
-  const bool had_other = rest.size() > pictures.size() || !pictures.empty();
-  if (!had_other && !message.parts.empty()) return;
-  Value entry;
-  entry.set("role", "user");
-  Value inner = content(rest);
-  entry.set("content", inner.is_null() ? Value("") : std::move(inner));
+  if (rest.empty() && !message.parts.empty()) return;
+  const Value inner = content(rest);
+  Value entry = Value::Map{{"role", "user"}, {"content", inner.is_null() ? Value("") : inner}};
   if (same_) add_extras(entry, message.extras);
   out.push_back(std::move(entry));
 }
 
 // `kept`: what belongs to the message of what the server wants back.
 void Renderer::add_call(const Part& part, bool first, Value& kept, Value::List& calls) {
-  Value call, body;
-  body.set("name", part.name);
+  Value body = Value::Map{{"name", part.name}};
   const bool custom = part.custom && same_;
   if (custom) {
     body.set("input", part.arguments);
-  } else if (part.custom) {
-    Value input;
-    input.set("input", part.arguments);
-    body.set("arguments", to_json(input));
   } else {
-    body.set("arguments", part.arguments.empty() ? std::string("{}") : part.arguments);
+    body.set("arguments",
+             part.custom ? to_json(Value::Map{{"input", part.arguments}}) : arguments_text(part));
   }
-  const std::string_view type = custom ? "custom" : "function";
+  Value call = typed(custom ? "custom" : "function", std::move(body));
   call.set("id", tool_id(part.id));
-  call.set("type", type);
-  call.set(type, std::move(body));
   const Value members = taken_members(part.signature, traits_);
   if (members != sealed_members(part.signature)) losses_.drop("thinking of earlier turns");
   const Value* extra = members.find("extra_content");
@@ -218,10 +186,7 @@ void Renderer::add_call(const Part& part, bool first, Value& kept, Value::List& 
   if (const Value* details = members.find("reasoning_details")) kept.set("reasoning_details", *details);
   if (extra == nullptr && first && traits_.signed_calls) {
     // The call was another model's: Google names this word for such a case.
-    Value google, unsigned_call;
-    google.set("thought_signature", "skip_thought_signature_validator");
-    unsigned_call.set("google", std::move(google));
-    call.set("extra_content", std::move(unsigned_call));
+    add_extras(call, google_members("skip_thought_signature_validator"));
   }
   if (same_) add_extras(call, part.extras);
   calls.push_back(std::move(call));
@@ -260,9 +225,7 @@ void Renderer::add_assistant(const Message& message, Value::List& out) {
         texts.push_back(&each);
     }
   }
-  Value entry;
-  entry.set("role", "assistant");
-  entry.set("content", content(texts));
+  Value entry = Value::Map{{"role", "assistant"}, {"content", content(texts)}};
   if (!refusal.empty()) entry.set("refusal", refusal);
   if (!calls.empty()) entry.set("tool_calls", Value(std::move(calls)));
   if (traits_.reasoning_content) {
@@ -283,108 +246,42 @@ void Renderer::add_assistant(const Message& message, Value::List& out) {
 
 void Renderer::add_tools(Value& body) {
   Value::List tools;
+  bool forces_custom = false;
   for (std::size_t i = 0; i < request_.tools.size(); ++i) {
+    if (take_hosted_tool(i, tools)) continue;
     const Tool& tool = request_.tools[i];
-    if (tool.kind == ToolKind::kHosted) {
-      if (same_) {
-        tools.push_back(tool.raw);
-      } else if (request_.tool_choice && request_.tool_choice->kind == ToolChoiceKind::kNamed &&
-                 request_.tool_choice->name == tool.name) {
-        losses_.refuse("the forced tool \"" + tool.name + "\"");
-      } else {
-        losses_.drop("tools[" + std::to_string(i) + "] (" + tool.name + ")");
-      }
-      continue;
-    }
-    Value inner;
-    inner.set("name", tool.name);
+    Value inner = Value::Map{{"name", tool.name}};
     if (!tool.description.empty()) inner.set("description", tool.description);
     const bool custom = tool.kind == ToolKind::kCustom && same_;
     if (!custom && (!same_ || tool.schema.is_map())) inner.set("parameters", schema_of(tool));
-    if (tool.strict && !custom && request_.dialect != Dialect::kAnthropicMessages) {
-      inner.set("strict", *tool.strict);
-    }
+    if (tool.strict && !custom && !from_anthropic()) inner.set("strict", *tool.strict);
     if (same_) add_extras(inner, tool.extras);
-    const std::string_view type = custom ? "custom" : "function";
-    Value entry;
-    entry.set("type", type);
-    entry.set(type, std::move(inner));
-    tools.push_back(std::move(entry));
+    forces_custom = forces_custom || (custom && is_forced(tool));
+    tools.push_back(typed(custom ? "custom" : "function", std::move(inner)));
   }
   const bool any = !tools.empty();
   if (any) body.set("tools", Value(std::move(tools)));
   if (any && request_.parallel_tools) body.set("parallel_tool_calls", *request_.parallel_tools);
   if (!request_.tool_choice || (!any && !same_)) return;
-  switch (request_.tool_choice->kind) {
-    case ToolChoiceKind::kAuto:
-      body.set("tool_choice", "auto");
-      break;
-    case ToolChoiceKind::kNone:
-      body.set("tool_choice", "none");
-      break;
-    case ToolChoiceKind::kRequired:
-      body.set("tool_choice", "required");
-      break;
-    case ToolChoiceKind::kNamed: {
-      bool custom = false;
-      for (const Tool& tool : request_.tools) {
-        custom =
-            custom || (same_ && tool.kind == ToolKind::kCustom && tool.name == request_.tool_choice->name);
-      }
-      Value name, choice;
-      name.set("name", request_.tool_choice->name);
-      const std::string_view type = custom ? "custom" : "function";
-      choice.set("type", type);
-      choice.set(type, std::move(name));
-      body.set("tool_choice", std::move(choice));
-      break;
-    }
-  }
+  const ToolChoice& choice = *request_.tool_choice;
+  if (choice.kind != ToolChoiceKind::kNamed) return body.set("tool_choice", openai_choice_word(choice.kind));
+  body.set("tool_choice", typed(forces_custom ? "custom" : "function", Value::Map{{"name", choice.name}}));
 }
 
 void Renderer::add_format(Value& body) {
   if (!request_.format.has_value()) return;
-  const ResponseFormat& format = *request_.format;
-  Value out;
-  switch (format.kind) {
+  switch (request_.format->kind) {
     case FormatKind::kText:
-      if (!same_) return;
-      out.set("type", "text");
+      if (same_) body.set("response_format", Value::Map{{"type", "text"}});
       break;
     case FormatKind::kJsonObject:
-      out.set("type", "json_object");
+      body.set("response_format", Value::Map{{"type", "json_object"}});
       break;
-    case FormatKind::kJsonSchema: {
-      if (!traits_.json_schema && !same_) {
-        losses_.refuse("structured output by schema");
-        return;
-      }
-      Value schema;
-      schema.set("name", format.name.empty() ? std::string("answer") : format.name);
-      if (!format.description.empty()) schema.set("description", format.description);
-      if (format.schema.is_map()) schema.set("schema", format.schema);
-      // Anthropic has only the strict form.
-      const bool anthropic = request_.dialect == Dialect::kAnthropicMessages;
-      if (format.strict || anthropic) schema.set("strict", format.strict.value_or(true));
-      out.set("type", "json_schema");
-      out.set("json_schema", std::move(schema));
-      break;
-    }
-  }
-  body.set("response_format", std::move(out));
-}
-
-void Renderer::add_thinking(Value& body) {
-  if (!request_.thinking.has_value()) return;
-  const Thinking& thinking = *request_.thinking;
-  if (!thinking.effort.empty()) {
-    const bool beyond = !same_ && (thinking.effort == "max" || thinking.effort == "xhigh");
-    body.set("reasoning_effort", beyond ? std::string("high") : thinking.effort);
-  } else if (thinking.enabled) {
-    // Anthropic counts tokens, OpenAI has words.
-    const std::int64_t budget = thinking.budget_tokens;
-    const bool few = budget > 0 && budget < 4'096, many = budget >= 16'384;
-    body.set("reasoning_effort", few ? "low" : many ? "high" : "medium");
+    case FormatKind::kJsonSchema:
+      if (!traits_.json_schema && !same_) return losses_.refuse("structured output by schema");
+      Value format = schema_format();
+      if (request_.format->schema.is_map()) format.set("schema", request_.format->schema);
+      body.set("response_format", typed("json_schema", std::move(format)));
   }
 }
 
@@ -405,10 +302,7 @@ void Renderer::add_sampling(Value& body) {
   if (request_.seed) body.set("seed", *request_.seed);
   if (request_.frequency_penalty) body.set("frequency_penalty", *request_.frequency_penalty);
   if (request_.presence_penalty) body.set("presence_penalty", *request_.presence_penalty);
-  if (request_.stop.empty()) return;
-  Value::List stops;
-  for (const std::string& stop : request_.stop) stops.emplace_back(stop);
-  body.set("stop", Value(std::move(stops)));
+  if (!request_.stop.empty()) body.set("stop", Value::List(request_.stop.begin(), request_.stop.end()));
 }
 
 // Who speaks right after the result of a call is refused by some: the model says a word in between.
@@ -418,10 +312,7 @@ Value::List Renderer::with_answered_results(Value::List messages) const {
   for (Value& message : messages) {
     if (!out.empty() && out.back().string_or("role", "") == "tool" &&
         message.string_or("role", "") == "user") {
-      Value between;
-      between.set("role", "assistant");
-      between.set("content", "I have read the result.");
-      out.push_back(std::move(between));
+      out.push_back(Value::Map{{"role", "assistant"}, {"content", "I have read the result."}});
     }
     out.push_back(std::move(message));
   }
@@ -434,13 +325,7 @@ Value Renderer::render(std::string_view model) {
   Value::List messages;
   std::vector<Message> turns = request_.messages;
   std::vector<Part> system = request_.system;
-  if (!traits_.late_system) {
-    std::erase_if(turns, [&](const Message& message) {
-      if (message.role != Role::kSystem) return false;
-      system.insert(system.end(), message.parts.begin(), message.parts.end());
-      return true;
-    });
-  }
+  if (!traits_.late_system) move_instructions(turns, system);
   add_system(system, messages);
   for (const Message& message : same_ ? turns : merged_turns(turns)) {
     switch (message.role) {
@@ -454,9 +339,7 @@ Value Renderer::render(std::string_view model) {
         std::vector<const Part*> parts;
         for (const Part& each : message.parts) parts.push_back(&each);
         Value entry = system_entry(parts);
-        if (same_ && message.extras.is_map() && message.extras.find("role") != nullptr) {
-          entry.set("role", "developer");
-        }
+        if (same_ && message.extras.find("role") != nullptr) entry.set("role", "developer");
         if (same_) add_extras(entry, message.extras);
         messages.push_back(std::move(entry));
         break;
@@ -467,32 +350,23 @@ Value Renderer::render(std::string_view model) {
   add_tools(body);
   add_format(body);
   add_sampling(body);
-  add_thinking(body);
+  if (const std::string effort = reasoning_effort(); !effort.empty()) body.set("reasoning_effort", effort);
   if (request_.answers != 1) {
-    if (request_.dialect == kSelf) {
+    if (request_.dialect == Dialect::kOpenAiChat) {
       body.set("n", request_.answers);
     } else {
       losses_.refuse("n");
     }
   }
   if (request_.stored_context) losses_.refuse("a conversation that the provider keeps");
-  if (!request_.user.empty()) {
-    if (request_.dialect == Dialect::kAnthropicMessages) {
-      losses_.drop("user");  // names of a vendor's users are not told to another vendor
-    } else {
-      body.set("user", request_.user);
-    }
-  }
+  add_user_name(body);
   if (request_.stream) {
     body.set("stream", true);
-    Value options;
-    if (same_ && request_.extras.is_map() && request_.extras.find("stream_options") != nullptr) {
-      options = *request_.extras.find("stream_options");
-    }
+    Value options = own_extra("stream_options");
     if (traits_.stream_usage) options.set("include_usage", true);
     if (!options.is_null()) body.set("stream_options", std::move(options));
   }
-  carry_extras(request_, kSelf, body, losses_);
+  carry_extras(request_, Dialect::kOpenAiChat, body, losses_);
   return body;
 }
 
@@ -500,7 +374,8 @@ Value Renderer::render(std::string_view model) {
 
 Value render_chat_request(const ChatRequest& request, std::string_view model, const UpstreamTraits& traits,
                           Losses& losses) {
-  return Renderer(request, traits, losses).render(model);
+  const bool same = request.dialect == Dialect::kOpenAiChat && !traits.closed;
+  return Renderer(request, traits, losses, same).render(model);
 }
 
 }  // namespace ez::models

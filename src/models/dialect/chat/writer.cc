@@ -1,5 +1,4 @@
 // Events as the stream of POST /v1/chat/completions.
-#include <algorithm>
 #include <utility>
 
 #include "base/json.h"
@@ -10,58 +9,12 @@ namespace ez::models {
 
 namespace {
 
-class ChatWriter final : public StreamWriter {
+class ChatWriter final : public WriterBase {
  public:
-  ChatWriter(Echo echo, std::string seed, std::int64_t now_s)
-      : echo_(std::move(echo)), seed_(std::move(seed)), now_s_(now_s) {}
-
-  void write(const ChatEvent& event, std::string& out) override {
-    if (ended_) return;
-    switch (event.kind) {
-      case EventKind::kStart:
-        start(event, out);
-        break;
-      case EventKind::kBlockStart:
-        block(event, out);
-        break;
-      case EventKind::kTextDelta:
-        delta(kind_ == PartKind::kRefusal ? "refusal" : "content", event.text, out);
-        break;
-      case EventKind::kThinkingDelta:
-        if (!thinking_.empty()) thinking_.back().text += event.text;
-        delta("reasoning_content", event.text, out);
-        break;
-      case EventKind::kArgumentsDelta:
-        arguments(event.text, out);
-        break;
-      case EventKind::kSignatureDelta:
-        seal(event.text, out);
-        break;
-      case EventKind::kBlockStop:
-        stop_block(out);
-        break;
-      case EventKind::kPing:
-        keep_alive(out);
-        break;
-      case EventKind::kFinish:
-        finish(event, out);
-        break;
-      case EventKind::kError: {
-        Value data;
-        data.set("error", error_object(Dialect::kOpenAiChat, event.error.value_or(ProviderError{})));
-        append_sse(out, {{}, {}, to_json(data)});
-        ended_ = true;
-        break;
-      }
-    }
-  }
-
-  void keep_alive(std::string& out) override {
-    if (!ended_) out += ": keep-alive\n\n";
-  }
+  using WriterBase::WriterBase;
 
  private:
-  void start(const ChatEvent& event, std::string& out) {
+  void start(const ChatEvent& event, std::string& out) override {
     // What every chunk begins with.
     head_ = "{\"id\":";
     append_json_string(head_, own_id("chatcmpl-", event.id, seed_));
@@ -93,22 +46,30 @@ class ChatWriter final : public StreamWriter {
     chunk(inner + "}", {}, out);
   }
 
-  void block(const ChatEvent& event, std::string& out) {
-    kind_ = event.part.kind;
-    if (kind_ == PartKind::kThinking || kind_ == PartKind::kRedactedThinking) thinking_.push_back(event.part);
+  void text(std::string_view piece, std::string& out) override {
+    delta(kind_ == PartKind::kRefusal ? "refusal" : "content", piece, out);
+  }
+
+  void thinking(std::string_view piece, std::string& out) override {
+    if (!thinking_.empty()) thinking_.back().text += piece;
+    delta("reasoning_content", piece, out);
+  }
+
+  void block(const Part& part, std::string& out) override {
+    kind_ = part.kind;
+    if (is_thinking(part)) thinking_.push_back(part);
     if (kind_ != PartKind::kToolCall) return;
     ++call_;
-    const std::vector<std::string>& names = echo_.custom_tools;
-    custom_ = event.part.custom || std::find(names.begin(), names.end(), event.part.name) != names.end();
-    unwrap_ = custom_ && !event.part.custom;
+    custom_ = is_custom_call(part, echo_);
+    unwrap_ = custom_ && !part.custom;
     held_.clear();
     wrote_arguments_ = false;
     std::string inner = "{\"tool_calls\":[{\"index\":" + std::to_string(call_) + ",\"id\":";
-    append_json_string(inner, event.part.id);
+    append_json_string(inner, part.id);
     inner += custom_ ? R"(,"type":"custom","custom":{"name":)" : R"(,"type":"function","function":{"name":)";
-    append_json_string(inner, event.part.name);
+    append_json_string(inner, part.name);
     inner += custom_ ? R"(,"input":""})" : R"(,"arguments":""})";
-    add_members(call_members(std::exchange(thinking_, {}), event.part), inner);
+    add_members(call_members(std::exchange(thinking_, {}), part), inner);
     chunk(inner + "}]}", {}, out);
   }
 
@@ -123,26 +84,26 @@ class ChatWriter final : public StreamWriter {
   }
 
   // Of thinking it waits for the call behind it, the one place that clients give back.
-  void seal(std::string_view signature, std::string& out) {
-    if (kind_ != PartKind::kToolCall && unseal(signature).seal == Seal::kChat) {
-      const Value members = sealed_members(signature);
+  void signature(std::string_view sealed, std::string& out) override {
+    if (kind_ != PartKind::kToolCall && unseal(sealed).seal == Seal::kChat) {
+      const Value members = sealed_members(sealed);
       if (!members.is_null()) chunk(to_json(members), {}, out);
       return;
     }
     if (kind_ != PartKind::kToolCall) {
-      if (!thinking_.empty()) thinking_.back().signature = signature;
+      if (!thinking_.empty()) thinking_.back().signature = sealed;
       return;
     }
     std::string inner = "{\"tool_calls\":[{\"index\":" + std::to_string(call_);
-    add_members(sealed_members(signature), inner);
+    add_members(sealed_members(sealed), inner);
     chunk(inner + "}]}", {}, out);
   }
 
-  void arguments(std::string_view text, std::string& out) {
+  void arguments(std::string_view piece, std::string& out) override {
     if (unwrap_) {
-      held_ += text;  // free text inside JSON: readable only as a whole
+      held_ += piece;  // free text inside JSON: readable only as a whole
     } else {
-      write_arguments(text, out);
+      write_arguments(piece, out);
     }
   }
 
@@ -154,30 +115,29 @@ class ChatWriter final : public StreamWriter {
     chunk(inner + "}}]}", {}, out);
   }
 
-  void stop_block(std::string& out) {
+  void stop_block(std::string& out) override {
     if (kind_ != PartKind::kToolCall) return;
     if (unwrap_) write_arguments(custom_input(held_), out);
     // Clients parse the arguments: a call without any has an empty object.
     if (!wrote_arguments_ && !custom_) write_arguments("{}", out);
   }
 
-  void finish(const ChatEvent& event, std::string& out) {
+  void finish(const ChatEvent& event, std::string& out) override {
     chunk("{}", stop_to_chat(event.stop_reason), out);
     if (echo_.stream_usage) {
       out += "data: " + head_ + ",\"choices\":[],\"usage\":" + to_json(chat_usage(event.usage)) + "}\n\n";
     }
     append_sse(out, {{}, {}, "[DONE]"});
-    ended_ = true;
   }
 
-  const Echo echo_;
-  const std::string seed_;
-  const std::int64_t now_s_;
+  void fail(const ProviderError& error, std::string& out) override {
+    append_sse(out, {{}, {}, to_json(Value::Map{{"error", error_object(Dialect::kOpenAiChat, error)}})});
+  }
   std::string head_, held_;
   std::vector<Part> thinking_;  // since the last call
   PartKind kind_ = PartKind::kText;
   int call_ = -1;
-  bool custom_ = false, unwrap_ = false, wrote_arguments_ = false, ended_ = false;
+  bool custom_ = false, unwrap_ = false, wrote_arguments_ = false;
 };
 
 }  // namespace

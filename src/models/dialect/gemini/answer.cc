@@ -35,36 +35,24 @@ Value gemini_usage(const Usage& usage) {
   out.set("candidatesTokenCount", usage.output_tokens - thoughts);
   if (thoughts > 0) out.set("thoughtsTokenCount", thoughts);
   if (usage.cache_read_tokens > 0) out.set("cachedContentTokenCount", usage.cache_read_tokens);
-  Usage all = usage;
-  all.input_tokens = input;
-  all.cache_read_tokens = usage.output_tokens;  // total_input() saturates
-  all.cache_write_tokens = 0;
-  out.set("totalTokenCount", all.total_input());
+  out.set("totalTokenCount", add_counts(input, usage.output_tokens));
   return out;
 }
 
-Value text_part(const std::string& text, bool thought) {
-  Value part;
-  part.set("text", text);
+Value text_part(std::string_view text, bool thought) {
+  Value part = Value::Map{{"text", text}};
   if (thought) part.set("thought", true);
   return part;
 }
 
 // `before`: what was thought since the last call; its seals go with this one, as Google's own does.
 Value call_part(const std::vector<Part>& before, const Part& part) {
-  Value call;
+  Value call = Value::Map{{"name", part.name}, {"args", arguments_value(part.arguments)}};
   if (!part.id.empty()) call.set("id", part.id);
-  call.set("name", part.name);
-  call.set("args", arguments_value(part.arguments));
-  Value out;
-  out.set("functionCall", std::move(call));
+  Value out = Value::Map{{"functionCall", std::move(call)}};
   const std::string signature = call_signature(before, part);
   if (!signature.empty()) out.set("thoughtSignature", signature);
   return out;
-}
-
-bool is_thinking(const Part& part) {
-  return part.kind == PartKind::kThinking || part.kind == PartKind::kRedactedThinking;
 }
 
 // A whole answer, or a piece of one: without reason and usage when there is no `end`.
@@ -73,79 +61,47 @@ struct GeminiEnd {
   Usage usage;
 };
 Value gemini_object(Value::List parts, const GeminiEnd* end, std::string_view model, std::string_view id) {
-  Value content;
-  content.set("parts", Value(std::move(parts)));
-  content.set("role", "model");
-  Value candidate;
-  candidate.set("content", std::move(content));
+  Value candidate =
+      Value::Map{{"content", Value::Map{{"parts", std::move(parts)}, {"role", "model"}}}, {"index", 0}};
   if (end != nullptr) candidate.set("finishReason", stop_to_gemini(end->reason));
-  candidate.set("index", 0);
-  Value out;
-  out.set("candidates", Value(Value::List{candidate}));
+  Value out = Value::Map{{"candidates", Value::List{candidate}}, {"modelVersion", model}, {"responseId", id}};
   if (end != nullptr) out.set("usageMetadata", gemini_usage(end->usage));
-  out.set("modelVersion", model);
-  out.set("responseId", id);
   return out;
 }
 
-class GeminiWriter final : public StreamWriter {
+class GeminiWriter final : public WriterBase {
  public:
-  GeminiWriter(Echo echo, std::string seed) : echo_(std::move(echo)), seed_(std::move(seed)) {}
-
-  void write(const ChatEvent& event, std::string& out) override {
-    if (ended_) return;
-    switch (event.kind) {
-      case EventKind::kStart:
-        id_ = event.id.empty() ? seed_ : event.id;
-        model_ = echo_.model.empty() ? event.model : echo_.model;
-        break;
-      case EventKind::kBlockStart:
-        part_ = event.part;
-        break;
-      case EventKind::kTextDelta:
-        hold(text_part(event.text, false), out);
-        break;
-      case EventKind::kThinkingDelta:
-        part_.text += event.text;
-        hold(text_part(event.text, true), out);
-        break;
-      case EventKind::kArgumentsDelta:
-        part_.arguments += event.text;
-        break;
-      case EventKind::kBlockStop:
-        if (part_.kind == PartKind::kToolCall) hold(call_part(std::exchange(before_, {}), part_), out);
-        if (is_thinking(part_)) before_.push_back(std::move(part_));
-        break;
-      case EventKind::kSignatureDelta:
-        part_.signature = event.text;
-        break;
-      case EventKind::kPing:
-        keep_alive(out);
-        break;
-      case EventKind::kFinish: {
-        const GeminiEnd end{event.stop_reason, event.usage};
-        if (held_.is_null()) held_ = text_part("", false);
-        flush(&end, out);
-        ended_ = true;
-        break;
-      }
-      case EventKind::kError: {
-        flush(nullptr, out);
-        Value data;
-        data.set("error", error_object(Dialect::kGemini, event.error.value_or(ProviderError{})));
-        append_sse(out, {{}, {}, to_json(data)});
-        ended_ = true;
-        break;
-      }
-    }
-  }
-
-  // Google's own client finds no event behind a comment; it reads over empty lines.
-  void keep_alive(std::string& out) override {
-    if (!ended_) out += "\n\n";
-  }
+  using WriterBase::WriterBase;
 
  private:
+  void start(const ChatEvent& event, std::string&) override {
+    id_ = event.id.empty() ? seed_ : event.id;
+    model_ = echo_.model.empty() ? event.model : echo_.model;
+  }
+  void block(const Part& part, std::string&) override { part_ = part; }
+  void text(std::string_view piece, std::string& out) override { hold(text_part(piece, false), out); }
+  void thinking(std::string_view piece, std::string& out) override {
+    part_.text += piece;
+    hold(text_part(piece, true), out);
+  }
+  void signature(std::string_view sealed, std::string&) override { part_.signature = sealed; }
+  void arguments(std::string_view piece, std::string&) override { part_.arguments += piece; }
+  void stop_block(std::string& out) override {
+    if (part_.kind == PartKind::kToolCall) hold(call_part(std::exchange(before_, {}), part_), out);
+    if (is_thinking(part_)) before_.push_back(std::move(part_));
+  }
+  // Google's own client finds no event behind a comment; it reads over empty lines.
+  void ping(std::string& out) override { out += "\n\n"; }
+  void finish(const ChatEvent& event, std::string& out) override {
+    const GeminiEnd end{event.stop_reason, event.usage};
+    if (held_.is_null()) held_ = text_part("", false);
+    flush(&end, out);
+  }
+  void fail(const ProviderError& error, std::string& out) override {
+    flush(nullptr, out);
+    append_sse(out, {{}, {}, to_json(Value::Map{{"error", error_object(Dialect::kGemini, error)}})});
+  }
+
   void hold(Value part, std::string& out) {
     flush(nullptr, out);
     held_ = std::move(part);
@@ -155,13 +111,10 @@ class GeminiWriter final : public StreamWriter {
     append_sse(out, {{}, {}, to_json(gemini_object({std::exchange(held_, Value())}, end, model_, id_))});
   }
 
-  const Echo echo_;
-  const std::string seed_;
   std::string id_, model_;
   Part part_;
   std::vector<Part> before_;  // what was thought since the last call
   Value held_;
-  bool ended_ = false;
 };
 
 }  // namespace
@@ -202,10 +155,7 @@ bool read_gemini_usage(const Value* object, Usage& usage) {
   usage.cache_read_tokens = std::min(cached, *input);
   usage.input_tokens = *input - usage.cache_read_tokens;
   usage.reasoning_tokens = thoughts;
-  Usage sum;
-  sum.input_tokens = *output;
-  sum.cache_read_tokens = thoughts;
-  usage.output_tokens = sum.total_input();  // saturates
+  usage.output_tokens = add_counts(*output, thoughts);
   return true;
 }
 
@@ -232,8 +182,8 @@ std::string_view gemini_status(int http_status) {
   }
 }
 
-std::unique_ptr<StreamWriter> make_gemini_writer(Echo echo, std::string seed) {
-  return std::make_unique<GeminiWriter>(std::move(echo), std::move(seed));
+std::unique_ptr<StreamWriter> make_gemini_writer(Echo echo, std::string seed, std::int64_t now_s) {
+  return std::make_unique<GeminiWriter>(std::move(echo), std::move(seed), now_s);
 }
 
 }  // namespace ez::models

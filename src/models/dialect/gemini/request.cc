@@ -5,14 +5,13 @@
 #include <limits>
 #include <set>
 
+#include "base/ascii.h"
 #include "base/json.h"
-#include "models/dialect/codec.h"
+#include "models/dialect/reading.h"
 
 namespace ez::models {
 
 namespace {
-
-constexpr std::int64_t kMaxGeminiTokens = 1'000'000'000;
 
 // Both spellings of a member are in use: the API is described in camel case, its gRPC form is not.
 const Value* either_of(const Value& value, std::string_view key, std::string_view other) {
@@ -32,13 +31,8 @@ Value plain_schema(const Value& schema, int depth = 0) {
   if (!schema.is_map()) return schema;
   Value out(Value::Map{});
   for (const auto& [key, value] : schema.as_map()) {
-    if (key == "type" && value.is_string()) {
-      std::string type = value.as_string();
-      for (char& c : type) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-      out.set(key, type);
-    } else {
-      out.set(key, plain_schema(value, depth + 1));
-    }
+    const bool is_type = key == "type" && value.is_string();
+    out.set(key, is_type ? Value(lower(value.as_string())) : plain_schema(value, depth + 1));
   }
   return out;
 }
@@ -54,14 +48,11 @@ class GeminiParser {
     out_.stream = fields.boolean("stream").value_or(false);
     const Value* system = fields.find("systemInstruction");
     if (system == nullptr) system = fields.find("system_instruction");
-    const FieldPath system_path = root.at("systemInstruction");
-    if (system != nullptr) read_system(*system, system_path);
-    const FieldPath contents_path = root.at("contents");
-    if (const Value* contents = fields.need_list("contents")) {
-      for (std::size_t i = 0; i < contents->as_list().size() && !context_.failed(); ++i)
-        read_content(contents->as_list()[i], contents_path.at(i));
-    }
-    read_tools(fields.find_list("tools"), root.at("tools"));
+    if (system != nullptr) read_system(*system, root.at("systemInstruction"));
+    read_each(context_, fields.need_list("contents"), root.at("contents"),
+              [&](const Value& value, const FieldPath& at) { read_content(value, at); });
+    read_each(context_, fields.find_list("tools"), root.at("tools"),
+              [&](const Value& value, const FieldPath& at) { read_tools(value, at); });
     read_tool_config(fields.find_map("toolConfig"), root.at("toolConfig"));
     read_generation(fields.find_map("generationConfig"), root.at("generationConfig"));
     out_.extras = fields.rest();
@@ -72,17 +63,13 @@ class GeminiParser {
     if (value.is_string()) return add_system(value.as_string());
     Fields fields(context_, value, path);
     static_cast<void>(fields.string("role"));
-    const FieldPath parts_path = path.at("parts");
     const Value* parts = fields.find("parts");
-    if (parts == nullptr || !parts->is_list()) return context_.fail(parts_path, "a list is wanted");
+    if (parts == nullptr || !parts->is_list()) return fields.fail("parts", "a list is wanted");
     for (const Value& part : parts->as_list()) add_system(std::string(part.string_or("text", "")));
   }
 
   void add_system(const std::string& text) {
-    if (text.empty()) return;
-    Part part;
-    part.text = text;
-    out_.system.push_back(std::move(part));
+    if (!text.empty()) out_.system.push_back(make_part(PartKind::kText, text));
   }
 
   void read_content(const Value& value, const FieldPath& path) {
@@ -92,11 +79,8 @@ class GeminiParser {
       return context_.fail(path.at("role"), "user or model is wanted");
     Message message;
     message.role = role == "model" ? Role::kAssistant : Role::kUser;
-    const FieldPath parts_path = path.at("parts");
-    if (const Value* parts = fields.need_list("parts")) {
-      for (std::size_t i = 0; i < parts->as_list().size() && !context_.failed(); ++i)
-        read_part(parts->as_list()[i], parts_path.at(i), message);
-    }
+    read_each(context_, fields.need_list("parts"), path.at("parts"),
+              [&](const Value& part, const FieldPath& at) { read_part(part, at, message); });
     if (!message.parts.empty()) out_.messages.push_back(std::move(message));
   }
 
@@ -116,7 +100,7 @@ class GeminiParser {
     } else if (const Value* response = either_of(value, "functionResponse", "function_response")) {
       if (!read_response(*response, path, part)) return;
     } else if (const Value* data = either_of(value, "inlineData", "inline_data")) {
-      if (!read_data(*data, path, part)) return;
+      part = read_data(*data, path);
     } else if (const Value* file = either_of(value, "fileData", "file_data")) {
       part.url = file->string_or("fileUri", file->string_or("file_uri", ""));
       part.media_type = file->string_or("mimeType", file->string_or("mime_type", ""));
@@ -130,20 +114,19 @@ class GeminiParser {
     } else if (value.find("thoughtSignature") != nullptr && value.as_map().size() == 1) {
       return;
     } else {
-      part.kind = PartKind::kOpaque;
-      part.name = value.as_map().empty() ? "empty" : value.as_map().front().first;
-      part.raw = value;
+      part = opaque_part(value, value.as_map().empty() ? "empty" : value.as_map().front().first);
     }
     message.parts.push_back(std::move(part));
   }
 
-  bool read_data(const Value& value, const FieldPath& path, Part& part) {
+  Part read_data(const Value& value, const FieldPath& path) {
+    Part part;
     part.media_type = value.string_or("mimeType", value.string_or("mime_type", ""));
     part.data = value.string_or("data", "");
     part.kind = part.media_type.starts_with("image/") ? PartKind::kImage : PartKind::kDocument;
-    if (!part.media_type.empty() && !part.data.empty()) return true;
-    context_.fail(path.at("inlineData"), "mimeType and data are wanted");
-    return false;
+    if (part.media_type.empty() || part.data.empty())
+      context_.fail(path.at("inlineData"), "mimeType and data are wanted");
+    return part;
   }
 
   bool read_response(const Value& value, const FieldPath& path, Part& part) {
@@ -183,42 +166,24 @@ class GeminiParser {
       }
     }
     part.content.push_back(std::move(text));
-    const FieldPath parts_path = path.at("parts");
-    if (const Value* parts = fields.find_list("parts")) {
-      for (std::size_t i = 0; i < parts->as_list().size(); ++i) {
-        const FieldPath at = parts_path.at(i);
-        const Value* data = either_of(parts->as_list()[i], "inlineData", "inline_data");
-        Part more;
-        if (data == nullptr) {
-          context_.fail(at, "inlineData is wanted");
-          return false;
-        }
-        if (!read_data(*data, at, more)) return false;
-        part.content.push_back(std::move(more));
-      }
-    }
+    read_each(context_, fields.find_list("parts"), path.at("parts"),
+              [&](const Value& more, const FieldPath& at) {
+                const Value* data = either_of(more, "inlineData", "inline_data");
+                if (data == nullptr) return context_.fail(at, "inlineData is wanted");
+                part.content.push_back(read_data(*data, at));
+              });
     return true;
   }
 
-  void read_tools(const Value* list, const FieldPath& path) {
-    if (list == nullptr) return;
-    for (std::size_t i = 0; i < list->as_list().size() && !context_.failed(); ++i) {
-      const Value& entry = list->as_list()[i];
-      const FieldPath at = path.at(i);
-      if (!entry.is_map()) return context_.fail(at, "an object is wanted");
-      for (const auto& [key, value] : entry.as_map()) {
-        if (key == "functionDeclarations" || key == "function_declarations") {
-          if (!value.is_list()) return context_.fail(at.at("functionDeclarations"), "a list is wanted");
-          const FieldPath declarations = at.at("functionDeclarations");
-          for (std::size_t n = 0; n < value.as_list().size() && !context_.failed(); ++n)
-            read_declaration(value.as_list()[n], declarations.at(n));
-        } else if (!value.is_null()) {
-          Tool tool;
-          tool.kind = ToolKind::kHosted;
-          tool.name = key;
-          tool.raw = entry;
-          out_.tools.push_back(std::move(tool));
-        }
+  void read_tools(const Value& entry, const FieldPath& path) {
+    if (!entry.is_map()) return context_.fail(path, "an object is wanted");
+    for (const auto& [key, value] : entry.as_map()) {
+      if (key == "functionDeclarations" || key == "function_declarations") {
+        if (!value.is_list()) return context_.fail(path.at("functionDeclarations"), "a list is wanted");
+        read_each(context_, &value, path.at("functionDeclarations"),
+                  [&](const Value& declaration, const FieldPath& at) { read_declaration(declaration, at); });
+      } else if (!value.is_null()) {
+        out_.tools.push_back(hosted_tool(entry, key));
       }
     }
   }
@@ -248,12 +213,8 @@ class GeminiParser {
       choice.kind = ToolChoiceKind::kNone;
     } else if (mode == "ANY") {
       choice.kind = ToolChoiceKind::kRequired;
-      const Value* names = config->find("allowedFunctionNames");
-      if (names != nullptr && names->is_list() && names->as_list().size() == 1 &&
-          names->as_list()[0].is_string()) {
-        choice.kind = ToolChoiceKind::kNamed;
-        choice.name = names->as_list()[0].as_string();
-      }
+      const auto names = elements_of(*config, "allowedFunctionNames");
+      if (names.size() == 1 && names[0].is_string()) choice = {ToolChoiceKind::kNamed, names[0].as_string()};
     } else if (mode != "AUTO" && mode != "VALIDATED" && mode != "MODE_UNSPECIFIED") {
       return context_.fail(path, "AUTO, ANY, NONE or VALIDATED is wanted");
     }
@@ -267,7 +228,7 @@ class GeminiParser {
     out_.top_p = fields.real("topP");
     if (const auto top_k = fields.real("topK"); top_k && *top_k >= 0 && *top_k < 1e9)
       out_.top_k = static_cast<std::int64_t>(*top_k);
-    out_.max_tokens = fields.integer("maxOutputTokens", 1, kMaxGeminiTokens);
+    out_.max_tokens = fields.integer("maxOutputTokens", 1, kMaxRequestTokens);
     out_.seed = fields.integer("seed", std::numeric_limits<std::int64_t>::min(),
                                std::numeric_limits<std::int64_t>::max());
     out_.presence_penalty = fields.real("presencePenalty");
@@ -279,9 +240,8 @@ class GeminiParser {
       }
     }
     read_format(fields);
-    const Value* thinking = fields.find_map("thinkingConfig");
-    const FieldPath thinking_path = path.at("thinkingConfig");
-    if (thinking != nullptr) read_thinking(*thinking, thinking_path);
+    if (const Value* thinking = fields.find_map("thinkingConfig"))
+      read_thinking(*thinking, path.at("thinkingConfig"));
     const Value rest = fields.rest();
     if (rest.is_map()) out_.extras.set("generationConfig", rest);
   }
@@ -304,9 +264,8 @@ class GeminiParser {
   void read_thinking(const Value& value, const FieldPath& path) {
     Fields fields(context_, value, path);
     static_cast<void>(fields.boolean("includeThoughts"));
-    const auto budget = fields.integer("thinkingBudget", -1, kMaxGeminiTokens);
-    std::string level = fields.string("thinkingLevel");
-    for (char& c : level) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const auto budget = fields.integer("thinkingBudget", -1, kMaxRequestTokens);
+    const std::string level = lower(fields.string("thinkingLevel"));
     if (!budget && level.empty()) return;
     Thinking thinking;
     thinking.enabled = !budget || *budget != 0;

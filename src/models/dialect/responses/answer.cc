@@ -1,7 +1,5 @@
 // POST /v1/responses: the answer.
-#include <algorithm>
-
-#include "models/dialect/codec.h"
+#include "models/dialect/reading.h"
 
 namespace ez::models {
 
@@ -19,10 +17,8 @@ void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer&
   Fields fields(context, body, root);
   out.id = fields.string("id");
   out.model = fields.string("model");
-  if (const std::optional<std::int64_t> created = count_of(fields.find("created_at")))
-    out.created_s = *created;
+  out.created_s = count_of(fields.find("created_at")).value_or(0);
   out.has_usage = read_openai_usage(fields.find("usage"), out.usage);
-  const FieldPath output_path = root.at("output");
   const Value* output = fields.need_list("output");
   if (output == nullptr) return;
   const Value* failure = body.find("error");
@@ -30,16 +26,24 @@ void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer&
     context.fail(root.at("error"), failure->string_or("message", "the response failed"));
   }
   bool calls = false;
-  for (std::size_t i = 0; i < output->as_list().size() && !context.failed(); ++i) {
-    Message item = parse_responses_item(context, output->as_list()[i], output_path.at(i));
+  read_each(context, output, root.at("output"), [&](const Value& value, const FieldPath& at) {
+    Message item = parse_responses_item(context, value, at);
     for (Part& part : item.parts) {
       calls = calls || part.kind == PartKind::kToolCall;
       out.parts.push_back(std::move(part));
     }
-  }
+  });
   out.stop_reason = responses_stop(body, calls);
   static_cast<void>(fields.find("status"));
   out.extras = fields.rest();
+}
+
+Value responses_summary_part(std::string_view thinking) {
+  return Value::Map{{"type", "summary_text"}, {"text", thinking}};
+}
+
+Value responses_summary(std::string_view thinking) {
+  return thinking.empty() ? Value::List{} : Value::List{responses_summary_part(thinking)};
 }
 
 Value responses_item(const Part& part, const Echo& echo, const std::string& item_id) {
@@ -47,29 +51,26 @@ Value responses_item(const Part& part, const Echo& echo, const std::string& item
   switch (part.kind) {
     case PartKind::kText:
     case PartKind::kRefusal: {
-      const bool refusal = part.kind == PartKind::kRefusal;
-      Value content;
-      content.set("type", refusal ? "refusal" : "output_text");
-      content.set(refusal ? "refusal" : "text", part.text);
-      if (!refusal) {
-        content.set("annotations", Value(Value::List{}));
-        content.set("logprobs", Value(Value::List{}));
-      }
-      out.set("type", "message");
-      out.set("id", "msg_" + item_id);
-      out.set("role", "assistant");
-      out.set("content", Value(Value::List{content}));
+      const Value content = part.kind == PartKind::kRefusal
+                                ? Value::Map{{"type", "refusal"}, {"refusal", part.text}}
+                                : Value::Map{{"type", "output_text"},
+                                             {"text", part.text},
+                                             {"annotations", Value::List{}},
+                                             {"logprobs", Value::List{}}};
+      out = Value::Map{{"type", "message"},
+                       {"id", "msg_" + item_id},
+                       {"role", "assistant"},
+                       {"content", Value::List{content}}};
       break;
     }
     case PartKind::kToolCall: {
-      const bool custom = part.custom || std::find(echo.custom_tools.begin(), echo.custom_tools.end(),
-                                                   part.name) != echo.custom_tools.end();
+      const bool custom = is_custom_call(part, echo);
       out.set("type", custom ? "custom_tool_call" : "function_call");
       out.set("id", (custom ? "ctc_" : "fc_") + item_id);
       out.set("call_id", part.id);
       out.set("name", part.name);
       if (!custom) {
-        out.set("arguments", part.arguments.empty() ? std::string("{}") : part.arguments);
+        out.set("arguments", arguments_text(part));
       } else {
         out.set("input", part.custom ? part.arguments : custom_input(part.arguments));
       }
@@ -81,14 +82,7 @@ Value responses_item(const Part& part, const Echo& echo, const std::string& item
       out.set("type", "reasoning");
       const bool own = sealed.seal == Seal::kOpenAi && !sealed.id.empty();
       out.set("id", own ? std::string(sealed.id) : "rs_" + item_id);
-      Value::List summary;
-      if (!part.text.empty()) {
-        Value entry;
-        entry.set("type", "summary_text");
-        entry.set("text", part.text);
-        summary.push_back(std::move(entry));
-      }
-      out.set("summary", Value(std::move(summary)));
+      out.set("summary", responses_summary(part.text));
       // A foreign seal goes as it is, with the vendor in front: the client gives it back unread.
       if (sealed.seal == Seal::kOpenAi) {
         out.set("encrypted_content", sealed.bytes);
@@ -105,24 +99,22 @@ Value responses_item(const Part& part, const Echo& echo, const std::string& item
 }
 
 Part sealed_call(const Part& part) {
-  Part out;
-  out.kind = PartKind::kThinking;
+  Part out = make_part(PartKind::kThinking);
   if (part.kind == PartKind::kToolCall) out.signature = call_seal_for_client(part, part.id);
   return out;
 }
 
 Value responses_object(const Echo& echo, std::string_view id, std::string_view model,
                        std::int64_t created_s) {
-  Value out;
-  out.set("id", id);
-  out.set("object", "response");
-  out.set("created_at", created_s);
-  out.set("model", model);
-  out.set("status", "in_progress");
-  out.set("error", Value());
-  out.set("incomplete_details", Value());
-  out.set("output", Value(Value::List{}));
-  out.set("usage", Value());
+  Value out = Value::Map{{"id", id},
+                         {"object", "response"},
+                         {"created_at", created_s},
+                         {"model", model},
+                         {"status", "in_progress"},
+                         {"error", Value()},
+                         {"incomplete_details", Value()},
+                         {"output", Value::List{}},
+                         {"usage", Value()}};
   add_extras(out, echo.response);
   return out;
 }
@@ -131,11 +123,9 @@ void finish_responses_object(Value& response, StopReason reason, const Usage& us
   const bool filtered = reason == StopReason::kRefusal;
   const bool cut = reason == StopReason::kMaxTokens || reason == StopReason::kContextWindow;
   response.set("status", filtered || cut ? "incomplete" : "completed");
-  if (filtered || cut) {
-    Value details;
-    details.set("reason", filtered ? "content_filter" : "max_output_tokens");
-    response.set("incomplete_details", std::move(details));
-  }
+  if (filtered || cut)
+    response.set("incomplete_details",
+                 Value::Map{{"reason", filtered ? "content_filter" : "max_output_tokens"}});
   response.set("output", Value(std::move(output)));
   response.set("usage", responses_usage(usage));
 }

@@ -73,10 +73,8 @@ class ResponsesReader final : public ReaderBase {
   Status tell(std::string_view type, const Value& data) {
     if (type == "response.output_item.added") return on_item(data);
     if (type == "response.output_item.done") return on_item_done(data);
-    if (type == "response.output_text.delta") {
-      return on_text(data, PartKind::kText, EventKind::kTextDelta);
-    }
-    if (type == "response.refusal.delta") return on_text(data, PartKind::kRefusal, EventKind::kTextDelta);
+    if (type == "response.output_text.delta") return on_text(data, PartKind::kText);
+    if (type == "response.refusal.delta") return on_text(data, PartKind::kRefusal);
     if (type == "response.function_call_arguments.delta" || type == "response.custom_tool_call_input.delta") {
       if (!at_item(data) || !block_is_open()) return wrong("arguments for a call that is not open");
       has_arguments_ = true;
@@ -108,8 +106,7 @@ class ResponsesReader final : public ReaderBase {
     has_arguments_ = false;
     item_kind_ = item->string_or("type", "");
     if (item_kind_ != "function_call" && item_kind_ != "custom_tool_call") return {};
-    Part part;
-    part.kind = PartKind::kToolCall;
+    Part part = make_part(PartKind::kToolCall);
     part.custom = item_kind_ == "custom_tool_call";
     part.id = item->string_or("call_id", "");
     part.name = item->string_or("name", "");
@@ -118,16 +115,14 @@ class ResponsesReader final : public ReaderBase {
     return open_block(std::move(part));
   }
 
-  Status on_text(const Value& data, PartKind kind, EventKind event) {
+  Status on_text(const Value& data, PartKind kind) {
     if (!at_item(data)) return wrong("a delta for an item that is not open");
     const std::int64_t content = data.int_or("content_index", 0);
-    if (!block_is_open() || open_kind() != kind || content != content_index_) {
+    if (!is_open(kind) || content != content_index_) {
       content_index_ = content;
-      Part part;
-      part.kind = kind;
-      EZ_TRY(open_block(std::move(part)));
+      EZ_TRY(open_block(make_part(kind)));
     }
-    delta(event, data.string_or("delta", ""));
+    delta(EventKind::kTextDelta, data.string_or("delta", ""));
     return {};
   }
 
@@ -136,9 +131,7 @@ class ResponsesReader final : public ReaderBase {
     const bool is_summary = data.find("summary_index") != nullptr;
     const std::int64_t index = data.int_or(is_summary ? "summary_index" : "content_index", 0);
     if (!block_is_open()) {
-      Part part;
-      part.kind = PartKind::kThinking;
-      EZ_TRY(open_block(std::move(part)));
+      EZ_TRY(open_block(make_part(PartKind::kThinking)));
     } else if (index != content_index_) {
       delta(EventKind::kThinkingDelta, "\n\n");  // paragraphs of one summary
     }
@@ -152,17 +145,13 @@ class ResponsesReader final : public ReaderBase {
     const Value* item = data.find("item");
     if (item_kind_ == "reasoning" && item != nullptr) {
       const std::string_view sealed = item->string_or("encrypted_content", "");
-      if (!sealed.empty() && !block_is_open()) {
-        Part part;
-        part.kind = PartKind::kThinking;
-        EZ_TRY(open_block(std::move(part)));
-      }
       if (!sealed.empty()) {
+        if (!block_is_open()) EZ_TRY(open_block(make_part(PartKind::kThinking)));
         delta(EventKind::kSignatureDelta, seal(Seal::kOpenAi, item->string_or("id", ""), sealed));
       }
     } else if (item_kind_ == "message" && item != nullptr && content_index_ < 0) {
       EZ_TRY(on_whole_message(*item));
-    } else if (item != nullptr && block_is_open() && open_kind() == PartKind::kToolCall && !has_arguments_) {
+    } else if (item != nullptr && is_open(PartKind::kToolCall) && !has_arguments_) {
       // A server that sends the arguments only whole.
       const std::string_view name = item_kind_ == "custom_tool_call" ? "input" : "arguments";
       delta(EventKind::kArgumentsDelta, item->string_or(name, ""));
@@ -174,14 +163,11 @@ class ResponsesReader final : public ReaderBase {
 
   // Of a server that sends no pieces.
   Status on_whole_message(const Value& item) {
-    const Value* content = item.find("content");
-    if (content == nullptr || !content->is_list()) return {};
-    for (const Value& each : content->as_list()) {
-      Part part;
-      if (each.string_or("type", "") == "refusal") part.kind = PartKind::kRefusal;
-      const std::string_view text = each.string_or(part.kind == PartKind::kText ? "text" : "refusal", "");
+    for (const Value& each : elements_of(item, "content")) {
+      const bool refusal = each.string_or("type", "") == "refusal";
+      const std::string_view text = each.string_or(refusal ? "refusal" : "text", "");
       if (text.empty()) continue;
-      EZ_TRY(open_block(std::move(part)));
+      EZ_TRY(open_block(make_part(refusal ? PartKind::kRefusal : PartKind::kText)));
       delta(EventKind::kTextDelta, text);
     }
     return {};

@@ -1,22 +1,11 @@
-// POST /v1/responses: reading the request. Writing it: responses_request_render.cc.
+// POST /v1/responses: reading the request. Writing it: request_render.cc.
 #include <utility>
 
-#include "base/json.h"
-#include "models/dialect/codec.h"
+#include "models/dialect/reading.h"
 
 namespace ez::models {
 
 namespace {
-
-constexpr std::int64_t kMaxTokens = 1'000'000'000;
-
-Part opaque(const Value& block, std::string name) {
-  Part part;
-  part.kind = PartKind::kOpaque;
-  part.name = std::move(name);
-  part.raw = block;
-  return part;
-}
 
 Part parse_part(ReadContext& context, const Value& value, const FieldPath& path) {
   Fields fields(context, value, path);
@@ -49,36 +38,13 @@ Part parse_part(ReadContext& context, const Value& value, const FieldPath& path)
     } else if (!url.empty()) {
       part.url = url;
     } else {
-      read_image_url(fields.need_string("file_data"), part);
-      if (part.data.empty()) {  // bare base64
-        part.data = std::exchange(part.url, {});
-        part.media_type = "application/pdf";
-      }
+      read_file_data(fields.need_string("file_data"), part);
     }
   } else {
-    return opaque(value, type);
+    return opaque_part(value, type);
   }
   part.extras = fields.rest();
   return part;
-}
-
-void parse_content(ReadContext& context, const Value* content, const FieldPath& path,
-                   std::vector<Part>& out) {
-  if (content == nullptr) return;
-  if (content->is_string()) {
-    Part part;
-    part.text = content->as_string();
-    out.push_back(std::move(part));
-    return;
-  }
-  if (!content->is_list()) {
-    context.fail(path, "a string or a list of parts is wanted");
-    return;
-  }
-  const Value::List& parts = content->as_list();
-  for (std::size_t i = 0; i < parts.size() && !context.failed(); ++i) {
-    out.push_back(parse_part(context, parts[i], path.at(i)));
-  }
 }
 
 std::string joined_texts(const Value* list) {
@@ -91,57 +57,23 @@ std::string joined_texts(const Value* list) {
   return out;
 }
 
-void parse_tools(ReadContext& context, const Value* list, const FieldPath& path, ChatRequest& out) {
-  if (list == nullptr) return;
-  for (std::size_t i = 0; i < list->as_list().size() && !context.failed(); ++i) {
-    const Value& value = list->as_list()[i];
-    const FieldPath at = path.at(i);
-    Fields fields(context, value, at);
-    Tool tool;
-    const std::string type = fields.need_string("type");
-    if (type == "function" || type == "custom") {
-      tool.kind = type == "custom" ? ToolKind::kCustom : ToolKind::kFunction;
-      tool.name = fields.need_string("name");
-      tool.description = fields.string("description");
-      if (const Value* schema = fields.find_map("parameters")) tool.schema = *schema;
-      tool.strict = fields.boolean("strict");
-      tool.extras = fields.rest();
-    } else {
-      tool.kind = ToolKind::kHosted;
-      tool.name = type;
-      tool.raw = value;
-    }
-    out.tools.push_back(std::move(tool));
-  }
+Tool parse_tool(ReadContext& context, const Value& value, const FieldPath& path) {
+  Fields fields(context, value, path);
+  const std::string type = fields.need_string("type");
+  return type == "function" || type == "custom" ? read_openai_tool(fields, type) : hosted_tool(value, type);
 }
 
 void parse_tool_choice(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
   if (value == nullptr) return;
-  ToolChoice choice;
   if (value->is_string()) {
-    const std::string& word = value->as_string();
-    if (word != "none" && word != "auto" && word != "required") {
-      context.fail(path, "none, auto, required or an object is wanted");
-    }
-    choice.kind = word == "none"       ? ToolChoiceKind::kNone
-                  : word == "required" ? ToolChoiceKind::kRequired
-                                       : ToolChoiceKind::kAuto;
-    out.tool_choice = choice;
+    out.tool_choice = read_openai_choice(context, value->as_string(), path);
     return;
   }
   Fields fields(context, *value, path);
   const std::string type = fields.need_string("type");
-  if (type == "function" || type == "custom") {
-    choice.kind = ToolChoiceKind::kNamed;
-    choice.name = fields.need_string("name");
-    out.tool_choice = choice;
-  } else if (type == "allowed_tools") {
-    out.extras.set("tool_choice", *value);
-  } else {  // a hosted tool
-    choice.kind = ToolChoiceKind::kNamed;
-    choice.name = type;
-    out.tool_choice = choice;
-  }
+  if (type == "allowed_tools") return out.extras.set("tool_choice", *value);
+  const bool hosted = type != "function" && type != "custom";
+  out.tool_choice = ToolChoice{ToolChoiceKind::kNamed, hosted ? type : fields.need_string("name")};
 }
 
 void parse_text(ReadContext& context, const Value* value, const FieldPath& path, ChatRequest& out) {
@@ -158,11 +90,7 @@ void parse_text(ReadContext& context, const Value* value, const FieldPath& path,
   if (type == "json_object") {
     format.kind = FormatKind::kJsonObject;
   } else if (type == "json_schema") {
-    format.kind = FormatKind::kJsonSchema;
-    format.name = inner.string("name");
-    format.description = inner.string("description");
-    if (const Value* schema = inner.find_map("schema")) format.schema = *schema;
-    format.strict = inner.boolean("strict");
+    format = read_openai_schema_format(inner);
   } else if (type != "text") {
     context.fail(at.at("type"), "text, json_object or json_schema is wanted");
   }
@@ -196,7 +124,7 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Fiel
     } else if (role != "user") {
       context.fail(path.at("role"), "user, assistant, system or developer is wanted");
     }
-    parse_content(context, fields.find("content"), path.at("content"), message.parts);
+    read_parts(context, fields.find("content"), path.at("content"), "parts", parse_part, message.parts);
     message.extras = fields.rest();
     if (role == "developer") message.extras.set("role", role);
     return message;
@@ -215,7 +143,7 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Fiel
     part.kind = PartKind::kToolResult;
     part.custom = type == "custom_tool_call_output";
     part.id = fields.need_string("call_id");
-    parse_content(context, fields.find("output"), path.at("output"), part.content);
+    read_parts(context, fields.find("output"), path.at("output"), "parts", parse_part, part.content);
     part.extras = fields.rest();
   } else if (type == "reasoning") {
     const std::string id = fields.string("id");
@@ -229,7 +157,7 @@ Message parse_responses_item(ReadContext& context, const Value& item, const Fiel
     part.id = id;
     if (unseal(sealed).seal == Seal::kNone) part.raw = item;  // otherwise we had put a name in front
   } else {
-    part = opaque(item, type);
+    part = opaque_part(item, type);
   }
   message.parts.push_back(std::move(part));
   return message;
@@ -240,36 +168,28 @@ void parse_responses_request(ReadContext& context, const Value& body, ChatReques
   Fields fields(context, body, root);
   out.model = fields.need_string("model");
   const std::string instructions = fields.string("instructions");
-  if (!instructions.empty()) {
-    Part part;
-    part.text = instructions;
-    out.system.push_back(std::move(part));
-  }
+  if (!instructions.empty()) out.system.push_back(make_part(PartKind::kText, instructions));
   const Value* input = fields.find("input");
   const FieldPath input_path = root.at("input");
   if (input != nullptr && input->is_string()) {
-    Message message;
-    Part part;
-    part.text = input->as_string();
-    message.parts.push_back(std::move(part));
-    out.messages.push_back(std::move(message));
+    out.messages.emplace_back().parts.push_back(make_part(PartKind::kText, input->as_string()));
   } else if (input != nullptr && input->is_list()) {
-    out.messages.reserve(input->as_list().size());
-    for (std::size_t i = 0; i < input->as_list().size() && !context.failed(); ++i) {
-      const Value& item = input->as_list()[i];
+    read_each(context, input, input_path, [&](const Value& item, const FieldPath& at) {
       if (item.string_or("type", "") == "item_reference") out.stored_context = true;
-      out.messages.push_back(parse_responses_item(context, item, input_path.at(i)));
-    }
+      out.messages.push_back(parse_responses_item(context, item, at));
+    });
   } else if (input != nullptr) {
     context.fail(input_path, "a string or a list of items is wanted");
   }
   return_call_seals(out.messages);
-  parse_tools(context, fields.find_list("tools"), root.at("tools"), out);
+  read_each(
+      context, fields.find_list("tools"), root.at("tools"),
+      [&](const Value& value, const FieldPath& at) { out.tools.push_back(parse_tool(context, value, at)); });
   const Value* choice = fields.find("tool_choice");
   const Value* text = fields.find_map("text");
   const Value* reasoning = fields.find_map("reasoning");
   out.parallel_tools = fields.boolean("parallel_tool_calls");
-  out.max_tokens = fields.integer("max_output_tokens", 1, kMaxTokens);
+  out.max_tokens = fields.integer("max_output_tokens", 1, kMaxRequestTokens);
   out.temperature = fields.real("temperature");
   out.top_p = fields.real("top_p");
   out.stream = fields.boolean("stream").value_or(false);

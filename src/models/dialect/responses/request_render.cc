@@ -1,23 +1,19 @@
 // POST /v1/responses: writing the request.
 #include <utility>
 
-#include "base/json.h"
-#include "models/dialect/codec.h"
+#include "models/dialect/renderer.h"
 
 namespace ez::models {
 
 namespace {
 
-class Renderer {
+class Renderer : public RendererBase {
  public:
-  Renderer(const ChatRequest& request, const UpstreamTraits& traits, Losses& losses)
-      : request_(request), traits_(traits), losses_(losses), same_(request.dialect == kSelf) {}
+  using RendererBase::RendererBase;
 
   Value render(std::string_view model);
 
  private:
-  static constexpr Dialect kSelf = Dialect::kOpenAiResponses;
-
   std::string call_id(const std::string& id) const { return same_ ? id : safe_id("call_", id); }
   std::optional<Value> part(const Part& part, bool output);
   void add_items(const Message& message, Value::List& out);
@@ -26,11 +22,6 @@ class Renderer {
   void add_tools(Value& body);
   void add_text(Value& body);
   void add_reasoning(Value& body);
-
-  const ChatRequest& request_;
-  const UpstreamTraits& traits_;
-  Losses& losses_;
-  const bool same_;
 };
 
 std::optional<Value> Renderer::part(const Part& part, bool output) {
@@ -48,8 +39,7 @@ std::optional<Value> Renderer::part(const Part& part, bool output) {
     case PartKind::kImage:
       out.set("type", "input_image");
       if (part.url.starts_with("file:")) {
-        if (request_.dialect == Dialect::kAnthropicMessages)
-          losses_.refuse("an image that another provider keeps");
+        if (from_anthropic()) losses_.refuse("an image that another provider keeps");
         out.set("file_id", part.url.substr(5));
       } else {
         out.set("image_url", image_url(part));
@@ -64,8 +54,7 @@ std::optional<Value> Renderer::part(const Part& part, bool output) {
       }
       out.set("type", "input_file");
       if (part.url.starts_with("file:")) {
-        if (request_.dialect == Dialect::kAnthropicMessages)
-          losses_.refuse("a document that another provider keeps");
+        if (from_anthropic()) losses_.refuse("a document that another provider keeps");
         out.set("file_id", part.url.substr(5));
       } else if (!part.url.empty()) {
         out.set("file_url", part.url);
@@ -75,9 +64,7 @@ std::optional<Value> Renderer::part(const Part& part, bool output) {
       }
       break;
     case PartKind::kOpaque:
-      if (same_) return part.raw;
-      losses_.refuse("a part of type \"" + part.name + "\"");
-      return std::nullopt;
+      return opaque(part);
     default:
       return std::nullopt;
   }
@@ -112,38 +99,27 @@ std::optional<Value> Renderer::reasoning(const Part& part) {
     if (!part.text.empty() || !sealed.bytes.empty()) losses_.drop("thinking of earlier turns");
     return std::nullopt;
   }
-  Value out;
-  out.set("type", "reasoning");
-  out.set("id", sealed.id);
-  out.set("encrypted_content", sealed.bytes);
-  Value::List summary;
-  if (!part.text.empty()) {
-    Value entry;
-    entry.set("type", "summary_text");
-    entry.set("text", part.text);
-    summary.push_back(std::move(entry));
-  }
-  out.set("summary", Value(std::move(summary)));
-  return out;
+  return Value::Map{{"type", "reasoning"},
+                    {"id", sealed.id},
+                    {"encrypted_content", sealed.bytes},
+                    {"summary", responses_summary(part.text)}};
 }
 
 void Renderer::add_items(const Message& message, Value::List& out) {
   const bool output = message.role == Role::kAssistant;
-  const std::string_view role = output ? "assistant" : message.role == Role::kSystem ? "system" : "user";
+  const std::string_view role = role_word(message.role);
   Value::List parts;
   bool plain = message.parts.size() == 1;
   const auto flush = [&] {
     if (parts.empty()) return;
-    Value item;
-    item.set("type", "message");
-    item.set("role", role);
+    Value item = Value::Map{{"type", "message"}, {"role", role}};
     if (plain && parts.size() == 1 && parts[0].find("text") != nullptr && parts[0].as_map().size() == 2) {
       item.set("content", *parts[0].find("text"));
     } else {
       item.set("content", Value(std::move(parts)));
     }
     if (same_) {
-      if (message.extras.is_map() && message.extras.find("role") != nullptr) item.set("role", "developer");
+      if (message.extras.find("role") != nullptr) item.set("role", "developer");
       add_extras(item, message.extras);
     }
     parts.clear();
@@ -158,11 +134,7 @@ void Renderer::add_items(const Message& message, Value::List& out) {
         item.set("type", each.custom ? "custom_tool_call" : "function_call");
         item.set("call_id", call_id(each.id));
         item.set("name", each.name);
-        if (each.custom) {
-          item.set("input", each.arguments);
-        } else {
-          item.set("arguments", each.arguments.empty() ? std::string("{}") : each.arguments);
-        }
+        item.set(each.custom ? "input" : "arguments", each.custom ? each.arguments : arguments_text(each));
         if (same_) add_extras(item, each.extras);
         out.push_back(std::move(item));
         break;
@@ -191,10 +163,7 @@ void Renderer::add_items(const Message& message, Value::List& out) {
     }
   }
   if (same_ && message.parts.empty()) {
-    Value item;
-    item.set("type", "message");
-    item.set("role", role);
-    item.set("content", Value(Value::List{}));
+    Value item = Value::Map{{"type", "message"}, {"role", role}, {"content", Value::List{}}};
     add_extras(item, message.extras);
     out.push_back(std::move(item));
     return;
@@ -204,83 +173,46 @@ void Renderer::add_items(const Message& message, Value::List& out) {
 
 void Renderer::add_tools(Value& body) {
   Value::List tools;
-  const ToolChoice choice = request_.tool_choice.value_or(ToolChoice{});
-  const bool named = choice.kind == ToolChoiceKind::kNamed;
   std::string_view chosen_type = "function";
   for (std::size_t i = 0; i < request_.tools.size(); ++i) {
     const Tool& tool = request_.tools[i];
-    const bool chosen = named && tool.name == choice.name;
-    if (tool.kind == ToolKind::kHosted) {
-      if (same_) {
-        tools.push_back(tool.raw);
-        if (chosen) chosen_type = {};
-      } else if (chosen) {
-        losses_.refuse("the forced tool \"" + tool.name + "\"");
-      } else {
-        losses_.drop("tools[" + std::to_string(i) + "] (" + tool.name + ")");
-      }
+    if (take_hosted_tool(i, tools)) {
+      if (same_ && is_forced(tool)) chosen_type = {};
       continue;
     }
     const bool custom = tool.kind == ToolKind::kCustom && same_;
-    Value entry;
-    entry.set("type", custom ? "custom" : "function");
-    entry.set("name", tool.name);
+    Value entry = Value::Map{{"type", custom ? "custom" : "function"}, {"name", tool.name}};
     if (!tool.description.empty()) entry.set("description", tool.description);
     if (!custom) {
       if (!same_ || tool.schema.is_map()) entry.set("parameters", schema_of(tool));
       // The default here is strict; clients of the other dialects did not ask for that.
-      const bool anthropic = request_.dialect == Dialect::kAnthropicMessages;
-      if (!same_) entry.set("strict", anthropic ? false : tool.strict.value_or(false));
+      if (!same_) entry.set("strict", !from_anthropic() && tool.strict.value_or(false));
       if (same_ && tool.strict) entry.set("strict", *tool.strict);
     }
     if (same_) add_extras(entry, tool.extras);
-    if (chosen && custom) chosen_type = "custom";
+    if (custom && is_forced(tool)) chosen_type = "custom";
     tools.push_back(std::move(entry));
   }
   const bool any = !tools.empty();
   if (any || (same_ && !request_.tools.empty())) body.set("tools", Value(std::move(tools)));
   if ((any || same_) && request_.parallel_tools) body.set("parallel_tool_calls", *request_.parallel_tools);
   if (!request_.tool_choice || (!any && !same_)) return;
-  switch (choice.kind) {
-    case ToolChoiceKind::kAuto:
-      body.set("tool_choice", "auto");
-      break;
-    case ToolChoiceKind::kNone:
-      body.set("tool_choice", "none");
-      break;
-    case ToolChoiceKind::kRequired:
-      body.set("tool_choice", "required");
-      break;
-    case ToolChoiceKind::kNamed: {
-      Value entry;
-      if (chosen_type.empty()) {
-        entry.set("type", choice.name);
-      } else {
-        entry.set("type", chosen_type);
-        entry.set("name", choice.name);
-      }
-      body.set("tool_choice", std::move(entry));
-      break;
-    }
-  }
+  const ToolChoice& choice = *request_.tool_choice;
+  if (choice.kind != ToolChoiceKind::kNamed) return body.set("tool_choice", openai_choice_word(choice.kind));
+  body.set("tool_choice", chosen_type.empty() ? Value::Map{{"type", choice.name}}
+                                              : Value::Map{{"type", chosen_type}, {"name", choice.name}});
 }
 
 void Renderer::add_text(Value& body) {
-  Value text;
-  if (same_ && request_.extras.is_map() && request_.extras.find("text") != nullptr) {
-    text = *request_.extras.find("text");
-  }
+  Value text = own_extra("text");
   if (request_.format.has_value() && (same_ || request_.format->kind != FormatKind::kText)) {
     const ResponseFormat& format = *request_.format;
     Value entry;
     if (format.kind == FormatKind::kJsonSchema) {
       if (!same_ && !traits_.json_schema) losses_.refuse("structured output by schema");
+      entry = schema_format();
       entry.set("type", "json_schema");
-      entry.set("name", format.name.empty() ? std::string("answer") : format.name);
-      if (!format.description.empty()) entry.set("description", format.description);
       entry.set("schema", format.schema);
-      const bool anthropic = request_.dialect == Dialect::kAnthropicMessages;
-      if (format.strict || anthropic) entry.set("strict", format.strict.value_or(true));
     } else {
       entry.set("type", format.kind == FormatKind::kText ? "text" : "json_object");
     }
@@ -292,20 +224,11 @@ void Renderer::add_text(Value& body) {
 void Renderer::add_reasoning(Value& body) {
   if (request_.thinking.has_value()) {
     const Thinking& thinking = *request_.thinking;
-    Value out;
-    if (same_ && request_.extras.is_map() && request_.extras.find("reasoning") != nullptr) {
-      out = *request_.extras.find("reasoning");
-    }
-    if (!thinking.effort.empty()) {
-      const bool beyond = !same_ && (thinking.effort == "max" || thinking.effort == "xhigh");
-      out.set("effort", beyond ? std::string("high") : thinking.effort);
-    } else if (thinking.enabled && !same_) {
-      const std::int64_t budget = thinking.budget_tokens;
-      out.set("effort", budget > 0 && budget < 4'096 ? "low" : budget >= 16'384 ? "high" : "medium");
-    }
+    Value out = own_extra("reasoning");
+    if (!thinking.effort.empty() || (thinking.enabled && !same_)) out.set("effort", reasoning_effort());
     if (!thinking.summary.empty()) {
       out.set("summary", thinking.summary);
-    } else if (thinking.enabled && request_.dialect == Dialect::kAnthropicMessages) {
+    } else if (thinking.enabled && from_anthropic()) {
       out.set("summary", "auto");  // its clients show thinking
     }
     if (!out.is_null()) body.set("reasoning", std::move(out));
@@ -335,21 +258,13 @@ Value Renderer::render(std::string_view model) {
   if (request_.top_p) body.set("top_p", *request_.top_p);
   if (!same_) {
     if (request_.top_k) losses_.drop("top_k");
-    if (request_.seed) losses_.drop("seed");
-    if (request_.frequency_penalty) losses_.drop("frequency_penalty");
-    if (request_.presence_penalty) losses_.drop("presence_penalty");
+    drop_seed_and_penalties();
     if (!request_.stop.empty()) losses_.refuse("stop sequences");
     if (request_.answers != 1) losses_.refuse("n");
   }
-  if (!request_.user.empty()) {
-    if (request_.dialect == Dialect::kAnthropicMessages) {
-      losses_.drop("user");  // names of a vendor's users are not told to another vendor
-    } else {
-      body.set("user", request_.user);
-    }
-  }
+  add_user_name(body);
   if (request_.stream) body.set("stream", true);
-  carry_extras(request_, kSelf, body, losses_);
+  carry_extras(request_, Dialect::kOpenAiResponses, body, losses_);
   if (!same_ && body.find("store") == nullptr) body.set("store", traits_.store);
   return body;
 }
@@ -358,7 +273,7 @@ Value Renderer::render(std::string_view model) {
 
 Value render_responses_request(const ChatRequest& request, std::string_view model,
                                const UpstreamTraits& traits, Losses& losses) {
-  return Renderer(request, traits, losses).render(model);
+  return Renderer(request, traits, losses, request.dialect == Dialect::kOpenAiResponses).render(model);
 }
 
 }  // namespace ez::models

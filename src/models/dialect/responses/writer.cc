@@ -1,5 +1,4 @@
 // Events as the stream of POST /v1/responses.
-#include <algorithm>
 
 #include "base/json.h"
 #include "base/sse.h"
@@ -9,50 +8,9 @@ namespace ez::models {
 
 namespace {
 
-class ResponsesWriter final : public StreamWriter {
+class ResponsesWriter final : public WriterBase {
  public:
-  ResponsesWriter(Echo echo, std::string seed, std::int64_t now_s)
-      : echo_(std::move(echo)), seed_(std::move(seed)), now_s_(now_s) {}
-
-  void write(const ChatEvent& event, std::string& out) override {
-    if (ended_) return;
-    switch (event.kind) {
-      case EventKind::kStart:
-        start(event, out);
-        break;
-      case EventKind::kBlockStart:
-        block(event, out);
-        break;
-      case EventKind::kTextDelta:
-        text(event.text, out);
-        break;
-      case EventKind::kThinkingDelta:
-        thinking(event.text, out);
-        break;
-      case EventKind::kSignatureDelta:
-        part_.signature = event.text;
-        break;
-      case EventKind::kArgumentsDelta:
-        arguments(event.text, out);
-        break;
-      case EventKind::kBlockStop:
-        stop_block(out);
-        break;
-      case EventKind::kPing:
-        keep_alive(out);
-        break;
-      case EventKind::kFinish:
-        finish(event, out);
-        break;
-      case EventKind::kError:
-        error(event.error.value_or(ProviderError{}), out);
-        break;
-    }
-  }
-
-  void keep_alive(std::string& out) override {
-    if (!ended_) out += ": keep-alive\n\n";
-  }
+  using WriterBase::WriterBase;
 
  private:
   void send(std::string_view type, Value data, std::string& out) {
@@ -62,12 +20,10 @@ class ResponsesWriter final : public StreamWriter {
   }
 
   void send_response(std::string_view type, std::string& out) {
-    Value data;
-    data.set("response", response_);
-    send(type, std::move(data), out);
+    send(type, Value::Map{{"response", response_}}, out);
   }
 
-  void start(const ChatEvent& event, std::string& out) {
+  void start(const ChatEvent& event, std::string& out) override {
     id_ = own_id("resp_", event.id, seed_);
     response_ = responses_object(echo_, id_, echo_.model.empty() ? event.model : echo_.model,
                                  event.created_s > 0 ? event.created_s : now_s_);
@@ -77,28 +33,31 @@ class ResponsesWriter final : public StreamWriter {
 
   [[nodiscard]] std::string item_id() const { return id_.substr(5) + "_" + std::to_string(items_.size()); }
 
-  // Where an event belongs to: {"item_id", "output_index", …}.
-  [[nodiscard]] Value place(bool content) const {
-    Value data;
+  // An event of the open item.
+  void send_of_item(std::string_view type, Value data, std::string& out) {
     data.set("item_id", item_name_);
     data.set("output_index", static_cast<std::int64_t>(items_.size()));
-    if (content) data.set("content_index", 0);
-    return data;
-  }
-
-  void send_item(std::string_view type, Value item, std::string& out) {
-    Value data;
-    data.set("output_index", static_cast<std::int64_t>(items_.size()));
-    data.set("item", std::move(item));
     send(type, std::move(data), out);
   }
 
-  void block(const ChatEvent& event, std::string& out) {
-    part_ = event.part;
+  void send_of_content(std::string_view type, std::string_view member, const Value& value, std::string& out) {
+    Value data = Value::Map{{"content_index", 0}, {std::string(member), value}};
+    if (type.starts_with("response.output_text.")) data.set("logprobs", Value::List{});
+    send_of_item(type, std::move(data), out);
+  }
+
+  void send_of_summary(std::string_view type, std::string_view member, const Value& value, std::string& out) {
+    send_of_item(type, Value::Map{{std::string(member), value}, {"summary_index", 0}}, out);
+  }
+
+  void send_item(std::string_view type, const Value& item, std::string& out) {
+    send(type, Value::Map{{"item", item}, {"output_index", static_cast<std::int64_t>(items_.size())}}, out);
+  }
+
+  void block(const Part& part, std::string& out) override {
+    part_ = part;
     seal_call(out);
-    const std::vector<std::string>& names = echo_.custom_tools;
-    custom_ = part_.kind == PartKind::kToolCall &&
-              (part_.custom || std::find(names.begin(), names.end(), part_.name) != names.end());
+    custom_ = part_.kind == PartKind::kToolCall && is_custom_call(part_, echo_);
     unwrap_ = custom_ && !part_.custom;
     summary_open_ = false;
     // The item as it looks before its deltas.
@@ -110,13 +69,10 @@ class ResponsesWriter final : public StreamWriter {
     if (part_.kind == PartKind::kToolCall) item.set(custom_ ? "input" : "arguments", "");
     if (part_.kind == PartKind::kThinking) item.set("encrypted_content", Value());  // it comes at the end
     const bool message = part_.kind == PartKind::kText || part_.kind == PartKind::kRefusal;
-    Value content = message ? item.find("content")->as_list().front() : Value();
+    const Value content = message ? item.find("content")->as_list().front() : Value();
     if (message) item.set("content", Value(Value::List{}));
-    send_item("response.output_item.added", std::move(item), out);
-    if (!message) return;
-    Value data = place(true);
-    data.set("part", std::move(content));
-    send("response.content_part.added", std::move(data), out);
+    send_item("response.output_item.added", item, out);
+    if (message) send_of_content("response.content_part.added", "part", content, out);
   }
 
   void seal_call(std::string& out) {
@@ -129,54 +85,33 @@ class ResponsesWriter final : public StreamWriter {
     items_.push_back(std::move(item));
   }
 
-  void text(std::string_view piece, std::string& out) {
+  void text(std::string_view piece, std::string& out) override {
     const bool refusal = part_.kind == PartKind::kRefusal;
     part_.text += piece;
-    Value data = place(true);
-    data.set("delta", piece);
-    if (!refusal) data.set("logprobs", Value(Value::List{}));
-    send(refusal ? "response.refusal.delta" : "response.output_text.delta", std::move(data), out);
+    send_of_content(refusal ? "response.refusal.delta" : "response.output_text.delta", "delta", piece, out);
   }
 
-  [[nodiscard]] Value summary_place() const {
-    Value data = place(false);
-    data.set("summary_index", 0);
-    return data;
-  }
-
-  [[nodiscard]] Value summary_part() const {
-    Value part;
-    part.set("type", "summary_text");
-    part.set("text", part_.text);
-    return part;
-  }
-
-  void thinking(std::string_view piece, std::string& out) {
-    if (!summary_open_) {
-      summary_open_ = true;
-      Value data = summary_place();
-      data.set("part", summary_part());
-      send("response.reasoning_summary_part.added", std::move(data), out);
-    }
+  void thinking(std::string_view piece, std::string& out) override {
+    if (!std::exchange(summary_open_, true))
+      send_of_summary("response.reasoning_summary_part.added", "part", responses_summary_part(part_.text),
+                      out);
     part_.text += piece;
-    Value data = summary_place();
-    data.set("delta", piece);
-    send("response.reasoning_summary_text.delta", std::move(data), out);
+    send_of_summary("response.reasoning_summary_text.delta", "delta", piece, out);
   }
 
-  void arguments(std::string_view piece, std::string& out) {
+  void signature(std::string_view sealed, std::string&) override { part_.signature = sealed; }
+
+  void arguments(std::string_view piece, std::string& out) override {
     part_.arguments += piece;
     if (!unwrap_) send_arguments(piece, out);
   }
 
   void send_arguments(std::string_view piece, std::string& out) {
-    Value data = place(false);
-    data.set("delta", piece);
-    send(custom_ ? "response.custom_tool_call_input.delta" : "response.function_call_arguments.delta",
-         std::move(data), out);
+    send_of_item(custom_ ? "response.custom_tool_call_input.delta" : "response.function_call_arguments.delta",
+                 Value::Map{{"delta", piece}}, out);
   }
 
-  void stop_block(std::string& out) {
+  void stop_block(std::string& out) override {
     if (part_.kind == PartKind::kToolCall) {
       if (unwrap_) {
         part_.arguments = custom_input(part_.arguments);
@@ -186,18 +121,14 @@ class ResponsesWriter final : public StreamWriter {
         send_arguments(part_.arguments, out);
       }
       part_.custom = custom_;
-      Value data = place(false);
-      data.set(custom_ ? "input" : "arguments", part_.arguments);
+      Value data = Value::Map{{custom_ ? "input" : "arguments", part_.arguments}};
       if (!custom_) data.set("name", part_.name);
-      send(custom_ ? "response.custom_tool_call_input.done" : "response.function_call_arguments.done",
-           std::move(data), out);
+      send_of_item(custom_ ? "response.custom_tool_call_input.done" : "response.function_call_arguments.done",
+                   std::move(data), out);
     } else if (part_.kind == PartKind::kThinking && summary_open_) {
-      Value data = summary_place();
-      data.set("text", part_.text);
-      send("response.reasoning_summary_text.done", std::move(data), out);
-      data = summary_place();
-      data.set("part", summary_part());
-      send("response.reasoning_summary_part.done", std::move(data), out);
+      send_of_summary("response.reasoning_summary_text.done", "text", part_.text, out);
+      send_of_summary("response.reasoning_summary_part.done", "part", responses_summary_part(part_.text),
+                      out);
     }
     // The seal may name the item otherwise than its beginning did: it came later.
     Value item = responses_item(part_, echo_, item_id());
@@ -207,56 +138,42 @@ class ResponsesWriter final : public StreamWriter {
     }
     if (part_.kind == PartKind::kText || part_.kind == PartKind::kRefusal) {
       const bool refusal = part_.kind == PartKind::kRefusal;
-      Value data = place(true);
-      data.set(refusal ? "refusal" : "text", part_.text);
-      if (!refusal) data.set("logprobs", Value(Value::List{}));
-      send(refusal ? "response.refusal.done" : "response.output_text.done", std::move(data), out);
-      data = place(true);
-      data.set("part", item.find("content")->as_list().front());
-      send("response.content_part.done", std::move(data), out);
+      send_of_content(refusal ? "response.refusal.done" : "response.output_text.done",
+                      refusal ? "refusal" : "text", part_.text, out);
+      send_of_content("response.content_part.done", "part", item.find("content")->as_list().front(), out);
     }
     send_item("response.output_item.done", item, out);
     items_.push_back(std::move(item));
     seal_call(out);  // when the seal came behind the call
   }
 
-  void finish(const ChatEvent& event, std::string& out) {
+  void finish(const ChatEvent& event, std::string& out) override {
     finish_responses_object(response_, event.stop_reason, event.usage, std::move(items_));
     const bool completed = response_.string_or("status", "") == "completed";
     send_response(completed ? "response.completed" : "response.incomplete", out);
-    ended_ = true;
   }
 
-  void error(const ProviderError& error, std::string& out) {
+  void fail(const ProviderError& error, std::string& out) override {
     const Value words = error_object(Dialect::kOpenAiResponses, error);
+    const Value& message = *words.find("message");
     if (response_.is_null()) {
-      Value data;
-      data.set("code", *words.find("code"));
-      data.set("message", *words.find("message"));
-      data.set("param", *words.find("param"));
-      send("error", std::move(data), out);
-    } else {
-      Value inner;
-      const std::string_view code = words.string_or("code", "server_error");
-      inner.set("code", code);
-      inner.set("message", *words.find("message"));
-      response_.set("status", "failed");
-      response_.set("error", std::move(inner));
-      response_.set("output", Value(std::move(items_)));
-      send_response("response.failed", out);
+      return send(
+          "error",
+          Value::Map{{"code", *words.find("code")}, {"message", message}, {"param", *words.find("param")}},
+          out);
     }
-    ended_ = true;
+    response_.set("status", "failed");
+    response_.set("error",
+                  Value::Map{{"code", words.string_or("code", "server_error")}, {"message", message}});
+    response_.set("output", Value(std::move(items_)));
+    send_response("response.failed", out);
   }
-
-  const Echo echo_;
-  const std::string seed_;
-  const std::int64_t now_s_;
   std::string id_, item_name_;
   Value response_;
   Value::List items_;
   Part part_;
   std::int64_t sequence_ = 0;
-  bool custom_ = false, unwrap_ = false, summary_open_ = false, ended_ = false;
+  bool custom_ = false, unwrap_ = false, summary_open_ = false;
 };
 
 }  // namespace
