@@ -81,10 +81,9 @@ void add_merge_artifacts(TaskDetail& detail, const pb::ReportResult& command) {
 }
 
 void take_knowledge(Task& task, std::uint32_t attempt, const std::string& report) {
-  auto detail = task.edit();
-  detail->knowledge[attempt] = report;
-  if (detail->knowledge.size() > kMaxAttemptRecords) detail->knowledge.erase(detail->knowledge.begin());
-  task.detail = std::move(detail);
+  TaskDetail& detail = task.edit();
+  detail.knowledge[attempt] = report;
+  if (detail.knowledge.size() > kMaxAttemptRecords) detail.knowledge.erase(detail.knowledge.begin());
 }
 
 TaskError error_of(const pb::ReportResult& command) {
@@ -103,15 +102,13 @@ bool hold(Context& context, Run& run, std::uint32_t index, const pb::ReportResul
       command.branch().empty() ||
       run.definition_of(run.tasks[index]).workspace != orchestration::WorkspaceMode::kWrite)
     return false;
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  take_output(*detail, command);
-  detail->conflict = bounded(command.conflict(), kMaxInlineBytes);
-  detail->error = error_of(command);
+  TaskDetail& detail = run.tasks.write(index).edit();
+  take_output(detail, command);
+  detail.conflict = bounded(command.conflict(), kMaxInlineBytes);
+  detail.error = error_of(command);
   // For the next attempt, should the person ask for one.
   if (command.error_code() == kReviewNeeded)
-    detail->findings = "The work was not taken: " + detail->error.message;
-  task.detail = std::move(detail);
+    detail.findings = "The work was not taken: " + detail.error.message;
   move(context, run, index, TaskEvent::kConflictFound);
   return true;
 }
@@ -122,11 +119,9 @@ bool adopt_commit(Run& run, std::uint32_t index) {
   if (!merges) return false;
   const auto given = evaluate(run, &run.tasks[index], *merges);
   if (!given.ok()) return false;
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->branch = given->string_or("branch", "");
-  detail->commit = given->string_or("commit", "");
-  task.detail = std::move(detail);
+  TaskDetail& detail = run.tasks.write(index).edit();
+  detail.branch = given->string_or("branch", "");
+  detail.commit = given->string_or("commit", "");
   return true;
 }
 
@@ -137,12 +132,8 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   // All attempts before the first merge begin with the same commit, also when the repository moves on.
   if (context.semantics >= 4 && run.start_commit.empty() && run.head.empty())
     run.start_commit = command.base();
-  if (command.outcome() != pb::ReportResult::SUCCEEDED && command.keep_artifacts()) {
-    Task& task = run.tasks.write(index);
-    auto detail = task.edit();
-    take_artifacts(*detail, command);
-    task.detail = std::move(detail);
-  }
+  if (command.outcome() != pb::ReportResult::SUCCEEDED && command.keep_artifacts())
+    take_artifacts(run.tasks.write(index).edit(), command);
   const bool unvoted = !run.definition_of(run.tasks[index]).quorum.is_null() &&
                        !note_vote(context.state, run.workflow->namespace_name, command.evidence());
   if (take_question(context, run, lease, command)) return;
@@ -156,12 +147,8 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   }
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
     if (put_off(context, run, index, lease, command, error_of(command))) return;
-    if (!command.findings().empty() || !run.tasks[index].get().findings.empty()) {
-      Task& task = run.tasks.write(index);
-      auto detail = task.edit();
-      detail->findings = bounded(command.findings(), kMaxFindingsBytes);
-      task.detail = std::move(detail);
-    }
+    if (!command.findings().empty() || !run.tasks[index].get().findings.empty())
+      run.tasks.write(index).edit().findings = bounded(command.findings(), kMaxFindingsBytes);
     return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),
                           lost(command));
   }
@@ -170,9 +157,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     // Tasks that only answer need no detail record: it is the common case of a large fleet.
     if (task.detail || !command.output().empty() || !command.output_blob().empty() ||
         command.artifacts_size() > 0 || !command.commit().empty() || command.remarks_size() > 0) {
-      auto detail = task.edit();
-      take_output(*detail, command);
-      task.detail = std::move(detail);
+      take_output(task.edit(), command);
       remark_on_unheard(task);
     }
   }
@@ -194,32 +179,29 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
   }
   if (!command.into().empty()) run.branch = command.into();
   judge_merged_contract(context, run, task, command);
-  auto detail = task.edit();
-  take_resolution(*detail, command);
-  if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(*detail, command);
-  add_remarks(*detail, command);
+  TaskDetail& detail = task.edit();
+  take_resolution(detail, command);
+  if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(detail, command);
+  add_remarks(detail, command);
   switch (command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
-      detail->head = command.head();
-      detail->head_index = 0;
-      detail->merge_evidence = command.evidence();
-      detail->conflict.clear();
+      detail.head = command.head();
+      detail.head_index = 0;
+      detail.merge_evidence = command.evidence();
+      detail.conflict.clear();
       run.head = command.head();
-      task.detail = std::move(detail);
       note_heard(task, command.heard());
       remark_on_unheard(task);
       complete(context, run, index, TaskEvent::kSucceed);
       return leave_merge_queue(context, run, index);
     case pb::ReportResult::CONFLICT:
-      detail->conflict = bounded(command.conflict(), kMaxInlineBytes);
-      detail->error = error_of(command);
-      task.detail = std::move(detail);
+      detail.conflict = bounded(command.conflict(), kMaxInlineBytes);
+      detail.error = error_of(command);
       move(context, run, index, TaskEvent::kConflictFound);
       return leave_merge_queue(context, run, index);
     default:
       // The check failed on the merged tree (or git did): the work is done again from the new head.
-      if (context.semantics >= 5) detail->findings = bounded(command.findings(), kMaxFindingsBytes);
-      task.detail = std::move(detail);
+      if (context.semantics >= 5) detail.findings = bounded(command.findings(), kMaxFindingsBytes);
       leave_merge_queue(context, run, index);
       return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),
                             false);

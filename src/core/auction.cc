@@ -109,9 +109,8 @@ void judge_merged_contract(Context& context, Run& run, Task& task, const pb::Rep
 
 void lapse_contract(Context& context, Run& run, Task& task) {
   if (contract_of(task) == nullptr) return;
-  auto detail = task.edit();
-  detail->error = {"TASK_TIMEOUT", detail->selection->agent() + " has won the task and not come for it"};
-  task.detail = std::move(detail);
+  TaskDetail& detail = task.edit();
+  detail.error = {"TASK_TIMEOUT", detail.selection->agent() + " has won the task and not come for it"};
   pb::Selection& selection = edit_selection(task);
   selection.set_stage(pb::Selection::OPEN);
   judge_contract(context, run, selection, pb::Considered::BREACHED);

@@ -216,8 +216,7 @@ void warn_of_cost(Context& context, Run& run) {
   // Both are at most kMaxMoneyMicrousd here, so the products fit.
   if (run.cost_microusd * 1000 < run.budget_microusd * std::int64_t{run.definition().warn_permille}) return;
   run.warned |= kCostWarned;
-  context.effects.events.push_back({run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0,
-                                    context.now_ms, RunNotice::kCostWarning});
+  announce(context, run, RunNotice::kCostWarning);
 }
 
 void check_budget(Context& context, Run& run) {
@@ -236,16 +235,14 @@ void check_budget(Context& context, Run& run) {
 }
 
 void exceed_budget(Context& context, Run& run, TaskError error) {
-  context.effects.events.push_back({run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0,
-                                    context.now_ms, RunNotice::kBudgetExceeded});
+  announce(context, run, RunNotice::kBudgetExceeded);
   if (run.definition().when_exceeded == orchestration::WhenExceeded::kFail) {
     return fail_run(context, run, std::move(error));
   }
   pause_run(context, run);
   run.budget_paused = true;
   run.error = std::move(error);
-  context.effects.events.push_back(
-      {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms});
+  announce(context, run);
 }
 
 std::string dollars(std::int64_t microusd) {

@@ -59,8 +59,7 @@ void begin_rollback(Context& context, Run& run, TaskError error) {
   Rollback rollback;
   rollback.order = compensation_order(run);
   run.rollback = std::make_shared<const Rollback>(std::move(rollback));
-  context.effects.events.push_back(
-      {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms});
+  announce(context, run);
 }
 
 void fail_run(Context& context, Run& run, TaskError error) {

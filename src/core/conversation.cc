@@ -13,10 +13,8 @@ namespace ez::core {
 namespace {
 
 pb::Conversation& edit_conversation(Task& task) {
-  auto detail = task.edit();
   const auto conversation = std::make_shared<pb::Conversation>(conversation_of(task));
-  detail->conversation = conversation;
-  task.detail = std::move(detail);
+  task.edit().conversation = conversation;
   return *conversation;
 }
 
@@ -74,10 +72,9 @@ bool take_question(Context& context, Run& run, const Lease& lease, const pb::Rep
   pb::ReportResult unjudged = result;
   unjudged.set_outcome(pb::ReportResult::CANCELLED);
   (void)end_selected_attempt(context, run, lease, unjudged, asked);
-  auto detail = task.edit();
-  record_attempt(context, *detail, task, asked, 0);
-  detail->error = asked;
-  task.detail = std::move(detail);
+  TaskDetail& detail = task.edit();
+  record_attempt(context, detail, task, asked, 0);
+  detail.error = asked;
   task.losses = task.delays = 0;
 
   const std::uint32_t number = add_said(context, task, pb::Said::QUESTION, "agent", asked.message);
@@ -121,9 +118,7 @@ void remark_on_unheard(Task& task) {
   if (std::none_of(conversation.said().begin(), conversation.said().end(), unheard) ||
       remarks.size() >= kMaxRemarks)
     return;
-  auto detail = task.edit();
-  detail->remarks.push_back({"not_heard", "its agent was done before a person's message reached it", {}});
-  task.detail = std::move(detail);
+  task.edit().remarks.push_back({"not_heard", "its agent was done before a person's message reached it", {}});
 }
 
 std::string_view to_text(pb::Said::Kind kind) {

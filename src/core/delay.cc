@@ -51,11 +51,10 @@ bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease
                    command.exit_code(), true, false);
     return true;
   }
-  auto detail = task.edit();
-  record_attempt(context, *detail, task, error, command.exit_code());
-  detail->error = error;
-  if (!command.findings().empty()) detail->findings = command.findings().substr(0, kMaxFindingsBytes);
-  task.detail = std::move(detail);
+  TaskDetail& detail = task.edit();
+  record_attempt(context, detail, task, error, command.exit_code());
+  detail.error = error;
+  if (!command.findings().empty()) detail.findings = command.findings().substr(0, kMaxFindingsBytes);
   release_places(state, run, task, index, context.freed_keys);
   move(context, run, index, TaskEvent::kBackOff);
   if (at_once) {

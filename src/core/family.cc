@@ -111,9 +111,7 @@ void start_child(Context& context, RunId parent_id, std::uint32_t index) {
   const RunId id = draft.id;
   {
     Task& task = parent->tasks.write(index);
-    auto detail = task.edit();
-    detail->child = id;
-    task.detail = std::move(detail);
+    task.edit().child = id;
     // What the child may not spend is free for others.
     if (parent->budget_microusd != 0 && draft.budget_microusd < task.reserve_microusd) {
       parent->reserved_microusd -= task.reserve_microusd - draft.budget_microusd;
@@ -148,10 +146,7 @@ void pause_child(Context& context, RunId id, bool pause) {
     if (child->state != RunState::kPaused || !child->paused_by_parent) return;
     resume_run(context, *child);
   }
-  if (!is_terminal(child->state)) {
-    context.effects.events.push_back(
-        {id, kNoInstance, static_cast<std::uint8_t>(child->state), 0, context.now_ms});
-  }
+  if (!is_terminal(child->state)) announce(context, *child);
   settle(context, *child);
 }
 
@@ -171,11 +166,9 @@ void take_back(Context& context, const Run& child) {
   add_child_cost(context, *parent, index, child.id, child.cost_microusd + child.reserved_microusd);
   const std::string name = to_text(child.id) + " (" + child.definition().name + ")";
   if (child.state == RunState::kSucceeded) {
-    Task& task = parent->tasks.write(index);
-    auto detail = task.edit();
-    detail->output = child.outputs;
-    detail->error = {};
-    task.detail = std::move(detail);
+    TaskDetail& detail = parent->tasks.write(index).edit();
+    detail.output = child.outputs;
+    detail.error = {};
     complete(context, *parent, index, TaskEvent::kSucceed);
   } else if (child.state == RunState::kCancelled) {
     attempt_failed(context, *parent, index, {"TASK_CANCELLED", name + ": " + child.error.message}, 0, true,
@@ -205,9 +198,7 @@ void await_child(Context& context, Run& run, std::uint32_t index) {
     ++task.attempt;
     task.paid = false;
     task.started_ms = context.now_ms;
-    auto detail = task.edit();
-    detail->child = RunId{};
-    task.detail = std::move(detail);
+    task.edit().child = RunId{};
   }
   move(context, run, index, TaskEvent::kAwaitChild);
   set_child_timer(context, run, index);

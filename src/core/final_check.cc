@@ -44,15 +44,12 @@ FinalCheck& edit_final_check(Run& run) {
 
 // `remark` replaces an earlier one of the final check; empty: there is none.
 void give_verdict(Run& run, std::uint32_t index, const Value& verdict, const std::string& remark = "") {
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->final_evidence = verdict.is_null() ? "" : to_json(verdict);
-  std::erase_if(detail->remarks, [](const Remark& one) { return one.kind == kFinalRemark; });
-  if (!remark.empty()) {
-    detail->remarks.resize(std::min(detail->remarks.size(), kMaxRemarks - 1));
-    detail->remarks.push_back({std::string(kFinalRemark), remark, {}});
-  }
-  task.detail = std::move(detail);
+  TaskDetail& detail = run.tasks.write(index).edit();
+  detail.final_evidence = verdict.is_null() ? "" : to_json(verdict);
+  std::erase_if(detail.remarks, [](const Remark& one) { return one.kind == kFinalRemark; });
+  if (remark.empty()) return;
+  detail.remarks.resize(std::min(detail.remarks.size(), kMaxRemarks - 1));
+  detail.remarks.push_back({std::string(kFinalRemark), remark, {}});
 }
 
 // A resumed run that has merged nothing itself ends with the tree that it took over.
@@ -198,9 +195,8 @@ void end_repair(Context& context, Run& run) {
         {kCheckFailed, broken_check_text(run) + ", and " + run.key_of(task) + " did not repair it"});
   }
   if (task.get().commit != run.final_check->merged_commit && task.get().remarks.size() < kMaxRemarks) {
-    auto detail = task.edit();
-    detail->remarks.push_back({"repaired", "it was done again because of " + broken_checks_name(run), {}});
-    task.detail = std::move(detail);
+    task.edit().remarks.push_back(
+        {"repaired", "it was done again because of " + broken_checks_name(run), {}});
   }
   run.final_check = nullptr;
   release_held_tasks(context, run);
@@ -256,11 +252,10 @@ void begin_repair(Context& context, Run& run, const std::vector<std::vector<std:
   task.seeded = false;
   task.finished_ms = 0;
   if (task.scheduled_ms == 0) task.scheduled_ms = context.now_ms;
-  auto detail = task.edit();
-  if (detail->head_index == 0) detail->head_index = task.done_index;
+  TaskDetail& detail = task.edit();
+  if (detail.head_index == 0) detail.head_index = task.done_index;
   task.done_index = 0;
-  detail->findings = utf8_prefix(findings, kMaxFindingsBytes);
-  task.detail = std::move(detail);
+  detail.findings = utf8_prefix(findings, kMaxFindingsBytes);
   // A script would only do the same again, and no work fixes a check that cannot be run.
   const bool for_person = !run.definition_of(task).prompt || !error.empty();
   attempt_failed(context, run, index, {kCheckFailed, reason}, 0, for_person, false);
@@ -285,10 +280,8 @@ void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::Rep
     const std::uint32_t member = run.find(key);
     give_verdict(run, member, verdict, passed || is_check_binding(run, run.tasks[member]) ? "" : warning);
   }
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->findings = passed ? std::string_view() : utf8_prefix(result.findings(), kMaxFindingsBytes);
-  task.detail = std::move(detail);
+  run.tasks.write(index).edit().findings =
+      passed ? std::string_view() : utf8_prefix(result.findings(), kMaxFindingsBytes);
   FinalCheck& check = edit_final_check(run);
   check.pending.pop_back();
   check.tries = 0;
@@ -390,12 +383,10 @@ void waive_broken_check(Context& context, Run& run, std::uint32_t index, const s
           "warning: its check is red on the final tree; " + principal + " agreed that it is outdated");
     }
   }
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->error = {};
-  detail->findings.clear();
-  detail->commit = run.final_check->merged_commit;
-  task.detail = std::move(detail);
+  TaskDetail& detail = run.tasks.write(index).edit();
+  detail.error = {};
+  detail.findings.clear();
+  detail.commit = run.final_check->merged_commit;
   complete(context, run, index, TaskEvent::kSucceed);
 }
 

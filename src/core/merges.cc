@@ -32,11 +32,10 @@ void leave_merge_queue(Context& context, Run& run, std::uint32_t index) {
 
 void keep_landing(Run& run, Task& task) {
   if (task.get().landing_head.empty()) return;
-  auto detail = task.edit();
-  run.head = detail->head = std::exchange(detail->landing_head, {});
-  detail->head_index = 0;
-  if (!detail->landing_branch.empty()) run.branch = std::exchange(detail->landing_branch, {});
-  task.detail = std::move(detail);
+  TaskDetail& detail = task.edit();
+  run.head = detail.head = std::exchange(detail.landing_head, {});
+  detail.head_index = 0;
+  if (!detail.landing_branch.empty()) run.branch = std::exchange(detail.landing_branch, {});
 }
 
 }  // namespace ez::core

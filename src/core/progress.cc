@@ -60,9 +60,7 @@ void expand(Context& context, Run& run, std::uint32_t index) {
   }
   {
     Task& group = run.tasks.write(index);
-    auto detail = group.edit();
-    detail->items = std::move(list).value();
-    group.detail = std::move(detail);
+    group.edit().items = std::move(list).value();
     group.first_child = run.tasks.size();
     group.child_count = static_cast<std::uint32_t>(count);
     group.missing = static_cast<std::uint32_t>(count);
@@ -86,18 +84,16 @@ bool take_seed(Context& context, Run& run, std::uint32_t index) {
   const auto found = run.seeds->find(run.key_of(task));
   if (found == run.seeds->end()) return false;
   Task& writable = run.tasks.write(index);
-  auto detail = writable.edit();
+  TaskDetail& detail = writable.edit();
   if (!found->second.comment.empty()) {
-    detail->comment = found->second.comment;
-    detail->decided_by = run.principal;
-    writable.detail = std::move(detail);
+    detail.comment = found->second.comment;
+    detail.decided_by = run.principal;
     return false;
   }
-  detail->output = found->second.output;
-  detail->output_blob = found->second.output_blob;
-  set_whole_output(*detail, found->second.output_whole);
-  detail->artifacts = found->second.artifacts;
-  writable.detail = std::move(detail);
+  detail.output = found->second.output;
+  detail.output_blob = found->second.output_blob;
+  set_whole_output(detail, found->second.output_whole);
+  detail.artifacts = found->second.artifacts;
   writable.seeded = true;
   const TaskState state = found->second.state;
   complete(context, run, index,
@@ -211,13 +207,8 @@ void evict(Context& context, const ReadyKey& holder, const std::string& who) {
   if (holder.task == kRunTimer) {
     stop_run(context, *run, RunState::kCancelled, std::move(error));
   } else {
-    end_lease(context, *run, holder.task, true);
-    leave_merge_queue(context, *run, holder.task);
-    Task& task = run->tasks.write(holder.task);
-    auto detail = task.edit();
-    detail->error = std::move(error);
-    task.detail = std::move(detail);
-    complete(context, *run, holder.task, TaskEvent::kCancel);
+    run->tasks.write(holder.task).edit().error = std::move(error);
+    cancel_task(context, *run, holder.task);
   }
   settle(context, *run);
 }
@@ -234,10 +225,7 @@ void give_way(Context& context, RunId id, std::uint32_t index, const ReadyKey& h
                                           newer.key_of(newer.tasks[holder.task]) +
                                           ", which is newer, has its place"};
   Run& run = *context.state.write_run(id);
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->error = std::move(error);
-  task.detail = std::move(detail);
+  run.tasks.write(index).edit().error = std::move(error);
   complete(context, run, index, TaskEvent::kCancel);
   settle(context, run);
 }
@@ -284,6 +272,16 @@ void hand_out_freed(Context& context) {
     if (Run* run = context.state.write_run(line->second.waiting.begin()->run)) settle(context, *run);
   }
   context.freed_keys.clear();
+}
+
+// Its last step: nobody else is told yet.
+const Task& end_task(Context& context, Run& run, std::uint32_t index, TaskEvent event) {
+  move(context, run, index, event);
+  Task& task = run.tasks.write(index);
+  task.finished_ms = context.now_ms;
+  task.done_index = context.index.value;
+  release_places(context.state, run, task, index, context.freed_keys);
+  return task;
 }
 
 // Nothing is open any more.
@@ -348,10 +346,7 @@ void enqueue(Context& context, Run& run, std::uint32_t index) {
       return fail_task(context, run, index,
                        {std::string(key.error().name()), "concurrency.key: " + key.error().message()});
     }
-    Task& task = run.tasks.write(index);
-    auto detail = task.edit();
-    detail->concurrency_key = key->empty() ? "-" : std::move(key).value();
-    task.detail = std::move(detail);
+    run.tasks.write(index).edit().concurrency_key = key->empty() ? "-" : std::move(key).value();
   }
   Task& task = run.tasks.write(index);
   // One that stood in a line when its run moved to a version that chooses keeps its agent.
@@ -373,12 +368,9 @@ void enqueue(Context& context, Run& run, std::uint32_t index) {
       break;
     case Admission::kRejected:
       return fail_task(context, run, index, key_is_full(task));
-    case Admission::kCancelled: {
-      auto detail = task.edit();
-      detail->error = key_is_full(task);
-      task.detail = std::move(detail);
+    case Admission::kCancelled:
+      task.edit().error = key_is_full(task);
       return complete(context, run, index, TaskEvent::kCancel);
-    }
     case Admission::kClearing:
       context.clearing.emplace_back(run.id, index);
       [[fallthrough]];
@@ -404,11 +396,7 @@ void enqueue(Context& context, Run& run, std::uint32_t index) {
 }
 
 void complete(Context& context, Run& run, std::uint32_t index, TaskEvent event) {
-  move(context, run, index, event);
-  Task& task = run.tasks.write(index);
-  task.finished_ms = context.now_ms;
-  task.done_index = context.index.value;
-  release_places(context.state, run, task, index, context.freed_keys);
+  const Task& task = end_task(context, run, index, event);
   if (task.instance != kNoInstance) {
     Task& group = run.tasks.write(task.definition);
     EZ_CHECK(group.missing > 0, "an instance completed twice");
@@ -435,11 +423,10 @@ void attempt_failed(Context& context, Run& run, std::uint32_t index, TaskError e
   const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   const bool once = lost && context.semantics >= 4 && definition.retry.ends_when_lost();
   Task& task = run.tasks.write(index);
-  auto detail = task.edit();
+  TaskDetail& detail = task.edit();
   if (once) error.message += "; it may have done its work, and `retry` lets it begin once only";
-  record_attempt(context, *detail, task, error, exit_code);
-  detail->error = error;
-  task.detail = std::move(detail);
+  record_attempt(context, detail, task, error, exit_code);
+  detail.error = error;
   task.delays = 0;
   std::uint32_t tries = 0;
   bool exhausted = final;
@@ -472,26 +459,31 @@ void attempt_failed(Context& context, Run& run, std::uint32_t index, TaskError e
 }
 
 void fail_task(Context& context, Run& run, std::uint32_t index, TaskError error) {
-  {
-    Task& task = run.tasks.write(index);
-    auto detail = task.edit();
-    detail->error = error;
-    task.detail = std::move(detail);
-  }
+  run.tasks.write(index).edit().error = error;
   const std::string key = run.key_of(run.tasks[index]);
   const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   // After a compensation the next one comes: what could not be undone is seen in the end.
   if (definition.on_failure == orchestration::OnFailure::kContinue || definition.compensates)
     return complete(context, run, index, TaskEvent::kFail);
-  move(context, run, index, TaskEvent::kFail);
-  Task& task = run.tasks.write(index);
-  task.finished_ms = context.now_ms;
-  task.done_index = context.index.value;
-  release_places(context.state, run, task, index, context.freed_keys);
+  end_task(context, run, index, TaskEvent::kFail);
   error.message = "task " + key + ": " + error.message;
   if (definition.on_failure == orchestration::OnFailure::kRollback)
     return begin_rollback(context, run, std::move(error));
   stop_run(context, run, RunState::kFailed, std::move(error));
+}
+
+void cancel_task(Context& context, Run& run, std::uint32_t index) {
+  end_lease(context, run, index, true);
+  leave_merge_queue(context, run, index);
+  complete(context, run, index, TaskEvent::kCancel);
+}
+
+std::uint32_t recount_missing(Run& run, std::uint32_t index) {
+  std::uint32_t missing = 0;
+  for (const std::uint32_t dependency : run.definition_of(run.tasks[index]).dependencies) {
+    if (!is_terminal(run.tasks[dependency].state)) ++missing;
+  }
+  return run.tasks.write(index).missing = missing;
 }
 
 void cancel_open(Context& context, Run& run) {
@@ -501,11 +493,7 @@ void cancel_open(Context& context, Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (is_terminal(run.tasks[i].state)) continue;
     end_lease(context, run, i, true);
-    move(context, run, i, TaskEvent::kCancel);
-    Task& task = run.tasks.write(i);
-    task.finished_ms = context.now_ms;
-    task.done_index = context.index.value;
-    release_places(context.state, run, task, i, context.freed_keys);
+    end_task(context, run, i, TaskEvent::kCancel);
   }
 }
 
@@ -558,8 +546,7 @@ void settle(Context& context, Run& run) {
   context.state.set_timer(run.id, kRunTimer, run.deadline_ms, 0);
   context.state.set_timer(run.id, kRunWarnTimer, run.warn_ms, 0);
   leave_run_place(context.state, run, context.freed_keys);
-  context.effects.events.push_back(
-      {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms});
+  announce(context, run);
   if (!run.schedule.empty()) {
     context.ended_scheduled.emplace_back(schedule_key(run.workflow->namespace_name, run.schedule), run.id);
   }

@@ -42,6 +42,12 @@ struct Context {
 // Draws in [0, 1000] for the jitter of that task; the same on every replica.
 [[nodiscard]] std::uint32_t jitter_permille(const Context& context, RunId run, std::uint32_t task);
 
+// Tells followers the state of the run.
+inline void announce(Context& context, const Run& run, RunNotice notice = RunNotice::kNone) {
+  context.effects.events.push_back(
+      {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms, notice});
+}
+
 // One step of the table, with its bookkeeping: counts, ready sets, timers, events.
 void move(Context& context, Run& run, std::uint32_t index, TaskEvent event);
 
@@ -60,6 +66,12 @@ void attempt_failed(Context& context, Run& run, std::uint32_t index, TaskError e
 
 // The task has failed for good: on_failure without the chance to pause.
 void fail_task(Context& context, Run& run, std::uint32_t index, TaskError error);
+
+// Ends what an agent does for the task, or its wait for a merge, and cancels it.
+void cancel_task(Context& context, Run& run, std::uint32_t index);
+
+// Sets Task::missing from the states of the task's dependencies, and returns it.
+std::uint32_t recount_missing(Run& run, std::uint32_t index);
 
 // Cancels everything that is open; the run itself goes on.
 void cancel_open(Context& context, Run& run);

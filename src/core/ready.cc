@@ -13,29 +13,38 @@ constexpr std::uint8_t kConcurrencyBit = 2;
 constexpr int kMaxPlaces = 3;
 
 struct Place {
-  std::uint8_t bit;
+  std::uint8_t bit = 0;
   std::string key;
 };
+
+std::string task_line_key(const Run& run, const Task& task) {
+  return "k\n" + run.workflow->namespace_name + "\n" + task.get().concurrency_key;
+}
 
 // The places that a task needs, in the order in which they are taken. The order is the same for all, so that
 // waiting for one while holding those before it cannot lock up: who has the last one, a place under a key,
 // waits for nothing but an agent. A task that waits for a run of its own holds its reserve all the while, and
 // that run may need places under keys: where there are such tasks, the reserve comes before them. (Elsewhere
 // it comes last, as in the logs of earlier versions.)
-void places_of(const Run& run, const Task& task, Place (&places)[kMaxPlaces], int& count) {
-  count = 0;
-  const orchestration::Task& definition = run.definition_of(task);
-  if (definition.max_parallel != 0 && task.instance != kNoInstance) {
-    places[count++] = {kParallelBit, "p\n" + to_text(run.id) + "\n" + definition.id};
+class Places {
+ public:
+  Places(const Run& run, const Task& task) {
+    const orchestration::Task& definition = run.definition_of(task);
+    if (definition.max_parallel != 0 && task.instance != kNoInstance)
+      places_[count_++] = {kParallelBit, "p\n" + to_text(run.id) + "\n" + definition.id};
+    const bool costs = needs_reserve(run, task);
+    const bool reserve_first = run.definition().starts_runs;
+    if (costs && reserve_first) places_[count_++] = {kBudgetBit, budget_key(run.id)};
+    if (!task.get().concurrency_key.empty()) places_[count_++] = {kConcurrencyBit, task_line_key(run, task)};
+    if (costs && !reserve_first) places_[count_++] = {kBudgetBit, budget_key(run.id)};
   }
-  const bool costs = needs_reserve(run, task);
-  const bool reserve_first = run.definition().starts_runs;
-  if (costs && reserve_first) places[count++] = {kBudgetBit, budget_key(run.id)};
-  if (const std::string& key = task.get().concurrency_key; !key.empty()) {
-    places[count++] = {kConcurrencyBit, "k\n" + run.workflow->namespace_name + "\n" + key};
-  }
-  if (costs && !reserve_first) places[count++] = {kBudgetBit, budget_key(run.id)};
-}
+  [[nodiscard]] const Place* begin() const { return places_; }
+  [[nodiscard]] const Place* end() const { return places_ + count_; }
+
+ private:
+  Place places_[kMaxPlaces];
+  int count_ = 0;
+};
 
 // Age of a holder: the moment at which it first could run does not change while it holds a place.
 ReadyKey holder_key(const Run& run, const Task& task, std::uint32_t index) {
@@ -113,36 +122,33 @@ void erase_ready(State& state, const Run& run, std::uint32_t index) {
 
 Admission acquire_places(State& state, Run& run, Task& task, std::uint32_t index) {
   if (!needs_places(run, task)) return Admission::kTaken;
-  Place places[kMaxPlaces];
-  int count = 0;
-  places_of(run, task, places, count);
-  for (int i = 0; i < count; ++i) {
-    if ((task.held & places[i].bit) != 0) continue;
-    if (places[i].bit == kBudgetBit) {
+  for (const Place& place : Places(run, task)) {
+    if ((task.held & place.bit) != 0) continue;
+    if (place.bit == kBudgetBit) {
       // Reserves differ in size: who asks for little does not pass those who stand in line for more.
-      const auto line = state.throttles.find(places[i].key);
+      const auto line = state.throttles.find(place.key);
       const bool first = line == state.throttles.end() || line->second.waiting.empty() ||
                          ready_key(run, index) < *line->second.waiting.begin();
       if (!first || !reserve_fits(run, task)) {
-        state.throttles[places[i].key].waiting.insert(ready_key(run, index));
+        state.throttles[place.key].waiting.insert(ready_key(run, index));
         return Admission::kInLine;
       }
       take_reserve(run, task);
       task.held |= kBudgetBit;
       continue;
     }
-    Throttle& throttle = state.throttles[places[i].key];
-    if (throttle.held >= limit_of(run.definition_of(task), places[i].bit)) {
+    Throttle& throttle = state.throttles[place.key];
+    if (throttle.held >= limit_of(run.definition_of(task), place.bit)) {
       using orchestration::WhenFull;
       const WhenFull policy =
-          places[i].bit == kConcurrencyBit ? run.definition_of(task).concurrency->when_full : WhenFull::kWait;
+          place.bit == kConcurrencyBit ? run.definition_of(task).concurrency->when_full : WhenFull::kWait;
       if (policy == WhenFull::kCancelNewest) return Admission::kCancelled;
       if (policy == WhenFull::kReject) return Admission::kRejected;
       throttle.waiting.insert(ready_key(run, index));
       return policy == WhenFull::kCancelOldest ? Admission::kClearing : Admission::kInLine;
     }
-    hold(state, places[i], run, task, index);
-    task.held |= places[i].bit;
+    hold(state, place, run, task, index);
+    task.held |= place.bit;
   }
   return Admission::kTaken;
 }
@@ -150,15 +156,12 @@ Admission acquire_places(State& state, Run& run, Task& task, std::uint32_t index
 void leave_line(State& state, const Run& run, std::uint32_t index, std::vector<std::string>& freed) {
   const Task& task = run.tasks[index];
   if (!needs_places(run, task)) return;
-  Place places[kMaxPlaces];
-  int count = 0;
-  places_of(run, task, places, count);
-  for (int i = 0; i < count; ++i) {
-    if ((task.held & places[i].bit) != 0) continue;
-    if (const auto found = state.throttles.find(places[i].key); found != state.throttles.end()) {
+  for (const Place& place : Places(run, task)) {
+    if ((task.held & place.bit) != 0) continue;
+    if (const auto found = state.throttles.find(place.key); found != state.throttles.end()) {
       const bool stood = found->second.waiting.erase(ready_key(run, index)) > 0;
-      if (stood && !found->second.waiting.empty()) freed.push_back(places[i].key);
-      forget_if_empty(state, places[i].key);
+      if (stood && !found->second.waiting.empty()) freed.push_back(place.key);
+      forget_if_empty(state, place.key);
     }
   }
 }
@@ -167,25 +170,22 @@ void release_places(State& state, Run& run, Task& task, std::uint32_t index,
                     std::vector<std::string>& freed) {
   if (!needs_places(run, task)) return;
   leave_line(state, run, index, freed);
-  Place places[kMaxPlaces];
-  int count = 0;
-  places_of(run, task, places, count);
-  for (int i = 0; i < count; ++i) {
-    if ((task.held & places[i].bit) == 0) continue;
-    if (places[i].bit == kBudgetBit) {
+  for (const Place& place : Places(run, task)) {
+    if ((task.held & place.bit) == 0) continue;
+    if (place.bit == kBudgetBit) {
       drop_reserve(run, task);
-      freed.push_back(places[i].key);
+      freed.push_back(place.key);
       continue;
     }
-    const auto found = state.throttles.find(places[i].key);
+    const auto found = state.throttles.find(place.key);
     EZ_CHECK(found != state.throttles.end() && found->second.held > 0,
              "a place was given back that nobody held");
     --found->second.held;
     found->second.holders.erase(holder_key(run, task, index));
     if (found->second.waiting.empty()) {
-      forget_if_empty(state, places[i].key);
+      forget_if_empty(state, place.key);
     } else {
-      freed.push_back(places[i].key);
+      freed.push_back(place.key);
     }
   }
   task.held = 0;
@@ -194,24 +194,17 @@ void release_places(State& state, Run& run, Task& task, std::uint32_t index,
 void derive_places(State& state, const Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
   if (task.held != 0) {
-    Place places[kMaxPlaces];
-    int count = 0;
-    places_of(run, task, places, count);
-    for (int i = 0; i < count; ++i) {
-      if (places[i].bit != kBudgetBit && (task.held & places[i].bit) != 0)
-        hold(state, places[i], run, task, index);
+    for (const Place& place : Places(run, task)) {
+      if (place.bit != kBudgetBit && (task.held & place.bit) != 0) hold(state, place, run, task, index);
     }
   }
   if (run.state != RunState::kRunning) return;
   if (task.state == TaskState::kReady || task.waits_for_merger()) push_ready(state, run, index);
   // With a timer it waits for its rate, not in a line.
   if (task.state == TaskState::kThrottled && task.due_ms == 0) {
-    Place places[kMaxPlaces];
-    int count = 0;
-    places_of(run, task, places, count);
-    for (int i = 0; i < count; ++i) {
-      if ((task.held & places[i].bit) != 0) continue;
-      state.throttles[places[i].key].waiting.insert(ready_key(run, index));
+    for (const Place& place : Places(run, task)) {
+      if ((task.held & place.bit) != 0) continue;
+      state.throttles[place.key].waiting.insert(ready_key(run, index));
       break;
     }
   }
@@ -223,16 +216,13 @@ void underive_places(State& state, const Run& run, std::uint32_t index, std::vec
   if (active && (task.state == TaskState::kReady || task.waits_for_merger())) erase_ready(state, run, index);
   const bool in_line = active && task.state == TaskState::kThrottled && task.due_ms == 0;
   if (task.held == 0 && !in_line) return;
-  Place places[kMaxPlaces];
-  int count = 0;
-  places_of(run, task, places, count);
-  for (int i = 0; i < count; ++i) {
-    const auto found = state.throttles.find(places[i].key);
+  for (const Place& place : Places(run, task)) {
+    const auto found = state.throttles.find(place.key);
     if (found == state.throttles.end()) continue;
-    keys.push_back(places[i].key);
-    if ((task.held & places[i].bit) == 0) {
+    keys.push_back(place.key);
+    if ((task.held & place.bit) == 0) {
       found->second.waiting.erase(ready_key(run, index));
-    } else if (places[i].bit != kBudgetBit) {
+    } else if (place.bit != kBudgetBit) {
       --found->second.held;
       found->second.holders.erase(holder_key(run, task, index));
     }
@@ -306,12 +296,7 @@ void leave_run_place(State& state, Run& run, std::vector<std::string>& freed) {
 }
 
 const ReadyKey* oldest_holder(const State& state, const Run& run, std::uint32_t index) {
-  std::string key;
-  if (index == kRunTimer) {
-    key = run_line_key(run);
-  } else {
-    key = "k\n" + run.workflow->namespace_name + "\n" + run.tasks[index].get().concurrency_key;
-  }
+  const std::string key = index == kRunTimer ? run_line_key(run) : task_line_key(run, run.tasks[index]);
   const auto found = state.throttles.find(key);
   if (found == state.throttles.end() || found->second.holders.empty()) return nullptr;
   return &*found->second.holders.begin();
@@ -321,7 +306,7 @@ bool waits_at_full_key(const State& state, const Run& run, std::uint32_t index) 
   if (index == kRunTimer) return run.state == RunState::kQueued && !has_run_room(state, run);
   const Task& task = run.tasks[index];
   if (task.state != TaskState::kThrottled || (task.held & kConcurrencyBit) != 0) return false;
-  const std::string key = "k\n" + run.workflow->namespace_name + "\n" + task.get().concurrency_key;
+  const std::string key = task_line_key(run, task);
   const auto found = state.throttles.find(key);
   return found != state.throttles.end() && found->second.waiting.contains(ready_key(run, index)) &&
          !has_room(state, key, run, task);

@@ -11,8 +11,11 @@ const TaskDetail& Task::get() const {
   return detail ? *detail : empty;
 }
 
-std::shared_ptr<TaskDetail> Task::edit() const {
-  return detail ? std::make_shared<TaskDetail>(*detail) : std::make_shared<TaskDetail>();
+TaskDetail& Task::edit() {
+  auto copy = detail ? std::make_shared<TaskDetail>(*detail) : std::make_shared<TaskDetail>();
+  TaskDetail& changeable = *copy;
+  detail = std::move(copy);
+  return changeable;
 }
 
 void set_whole_output(TaskDetail& detail, const std::string& text) {

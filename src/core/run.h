@@ -175,8 +175,9 @@ struct Task {
   [[nodiscard]] bool is_leased() const { return holds_agent(state) || (rechecks && fence.valid()); }
 
   [[nodiscard]] const TaskDetail& get() const;
-  // A changeable copy of the detail; put it back with `detail = …`.
-  [[nodiscard]] std::shared_ptr<TaskDetail> edit() const;
+  // Replaces the detail with a copy that may be changed until the task is next copied or edited. What get()
+  // gave before is no longer valid.
+  [[nodiscard]] TaskDetail& edit();
 };
 
 // Keeps the JSON text of an output that is a blob for expressions; empty, or no JSON: nothing.

@@ -64,8 +64,7 @@ void begin_run(Context& context, Run& run) {
   }
   if (run.state == RunState::kRunning) return;
   run.state = RunState::kRunning;
-  context.effects.events.push_back(
-      {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms});
+  announce(context, run);
 }
 
 }  // namespace ez::core

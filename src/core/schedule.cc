@@ -149,7 +149,7 @@ Reply start_scheduled(Context& context, Schedule& schedule, const BacklogTick& t
   Reply& reply = context.effects.reply;
   const Reply before = std::move(reply);
   reply = Reply();
-  apply_start_run(context, start);
+  if (const Status status = apply_start_run(context, start); !status.ok()) reply.error = status.error();
   Reply started = std::move(reply);
   reply = before;
   if (started.error) {

@@ -3,9 +3,7 @@
 #include "core/snapshot.pb.h"
 
 namespace ez::core {
-namespace {
-
-void decode_settings(const pb::SetSchedule& in, Schedule& schedule) {
+void decode_schedule_settings(const pb::SetSchedule& in, Schedule& schedule) {
   schedule.name_space = in.namespace_();
   schedule.name = in.name();
   schedule.workflow = in.workflow();
@@ -20,8 +18,6 @@ void decode_settings(const pb::SetSchedule& in, Schedule& schedule) {
   schedule.comment = in.comment();
   schedule.principal = in.principal();
 }
-
-}  // namespace
 
 void encode_schedule_settings(const Schedule& schedule, pb::SetSchedule& out) {
   out.set_namespace_(schedule.name_space);
@@ -83,7 +79,7 @@ void encode_schedule(const Schedule& schedule, pb::ScheduleRecord& out) {
 Status decode_schedule(const pb::ScheduleRecord& in, State& state) {
   Schedule schedule;
   schedule.number = in.number();
-  decode_settings(in.settings(), schedule);
+  decode_schedule_settings(in.settings(), schedule);
   const auto damaged = [&](const std::string& what) {
     return Error(Code::SnapshotDamaged,
                  "schedule " + schedule.name_space + "/" + schedule.name.substr(0, 64) + " " + what);

@@ -11,6 +11,7 @@ class SetSchedule;
 }  // namespace pb
 
 void encode_schedule_settings(const Schedule& schedule, pb::SetSchedule& out);
+void decode_schedule_settings(const pb::SetSchedule& in, Schedule& schedule);
 void encode_schedule(const Schedule& schedule, pb::ScheduleRecord& out);
 // Into the state, with what is derived of it. Errors: SNAPSHOT_DAMAGED.
 [[nodiscard]] Status decode_schedule(const pb::ScheduleRecord& in, State& state);

@@ -64,11 +64,10 @@ std::optional<ClassId> find_class(const State& state, const Run& run, const Task
 }
 
 pb::Selection& edit_selection(Task& task) {
-  auto detail = task.edit();
+  TaskDetail& detail = task.edit();
   const auto selection = std::make_shared<pb::Selection>();
-  if (detail->selection) *selection = *detail->selection;
-  detail->selection = selection;
-  task.detail = std::move(detail);
+  if (detail.selection) *selection = *detail.selection;
+  detail.selection = selection;
   return *selection;
 }
 

@@ -197,16 +197,15 @@ class SelectedEnd {
   }
 
   void tell_next_agent(Blame blame) {
-    auto detail = task_.edit();
-    record_attempt(context_, *detail, task_, error_, result_.exit_code());
-    detail->error = error_;
+    TaskDetail& detail = task_.edit();
+    record_attempt(context_, detail, task_, error_, result_.exit_code());
+    detail.error = error_;
     if (blame == Blame::kAgent || !result_.findings().empty()) {
       std::string text = "The agent " + selection_.agent() + " tried this task. " +
                          (result_.findings().empty() ? error_.message : result_.findings());
-      if (!detail->findings.empty()) text += "\n\nBefore that: " + detail->findings;
-      detail->findings = whole_characters(std::move(text), kMaxFindingsBytes);
+      if (!detail.findings.empty()) text += "\n\nBefore that: " + detail.findings;
+      detail.findings = whole_characters(std::move(text), kMaxFindingsBytes);
     }
-    task_.detail = std::move(detail);
   }
 
   Context& context_;

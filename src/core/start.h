@@ -13,6 +13,9 @@ struct WorkflowName {
   std::uint32_t version = 0;  // 0: the newest
 };
 
+// Errors: WORKFLOW_NOT_FOUND.
+[[nodiscard]] Result<std::shared_ptr<const WorkflowVersion>> need_workflow(const State& state,
+                                                                           const WorkflowName& wanted);
 // Number, workflow, inputs, repository, priority and budget of a run that begins now. Errors:
 // WORKFLOW_NOT_FOUND, OVERLOADED, INPUT_INVALID, and what expressions may give.
 [[nodiscard]] Status prepare_run(Context& context, const WorkflowName& workflow, const Value& inputs,

@@ -192,10 +192,6 @@ void State::derive_run(const Run& run) {
   }
 }
 
-std::int64_t priority_handicap_ms(orchestration::Priority priority) {
-  return orchestration::priority_handicap_ms(priority);
-}
-
 const std::string& serving_type(const std::string& class_type) {
   // Merging needs git and the sandbox, which every agent that runs commands has.
   static const std::string exec = "exec";

@@ -197,9 +197,6 @@ class State {
 // Of State::class_ids.
 [[nodiscard]] std::string class_key(const std::string& type, const std::vector<std::string>& capabilities);
 
-// Handicap of a priority in milliseconds of waiting.
-[[nodiscard]] std::int64_t priority_handicap_ms(orchestration::Priority priority);
-
 // The type of the agents that serve classes of that type.
 [[nodiscard]] const std::string& serving_type(const std::string& class_type);
 

@@ -382,18 +382,4 @@ Value::List approvals_view(const Run& run) {
   return out;
 }
 
-Value::List artifacts_view(const Run& run) {
-  Value::List out;
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    const Task& task = run.tasks[i];
-    for (const Artifact& artifact : task.get().artifacts) {
-      out.push_back(Value(Value::Map{{"task", Value(run.key_of(task))},
-                                     {"name", Value(artifact.name)},
-                                     {"sha256", Value(artifact.sha256)},
-                                     {"size", number(artifact.size)}}));
-    }
-  }
-  return out;
-}
-
 }  // namespace ez::core

@@ -23,8 +23,6 @@ namespace ez::core {
 [[nodiscard]] Value agent_view(const Agent& agent);
 // What waits for a person in this run: tasks in approval, conflict or paused.
 [[nodiscard]] Value::List approvals_view(const Run& run);
-// Artifacts of all tasks: {task, name, sha256, size}.
-[[nodiscard]] Value::List artifacts_view(const Run& run);
 // {"code", "message"} or null.
 [[nodiscard]] Value error_view(const TaskError& error);
 // What a run cost, line by line: the lines add up to cost_microusd.

@@ -40,12 +40,10 @@ std::optional<std::int64_t> end_of(Context& context, Run& run, std::uint32_t ind
 }
 
 void take(Context& context, Run& run, std::uint32_t index, const Signal& signal) {
-  Task& task = run.tasks.write(index);
-  auto detail = task.edit();
-  detail->output = signal.payload;
-  detail->error = {};
-  detail->decided_by = signal.principal;
-  task.detail = std::move(detail);
+  TaskDetail& detail = run.tasks.write(index).edit();
+  detail.output = signal.payload;
+  detail.error = {};
+  detail.decided_by = signal.principal;
   complete(context, run, index, TaskEvent::kSucceed);
 }
 

@@ -6,21 +6,23 @@ Each replaces one text that stands in its file exactly once. docs/contributing/t
 # name, file, what stands there, what stands there instead
 MUTATIONS = [
     ("a merge lands under a lease that was cancelled", "src/core/commands/land_merge.cc",
-     " || found->second.cancelled) {\n    context.effects.reply.error = Error(Code::LeaseStale, \"the lease of this merge has ended\");\n",
-     " || found->second.cancelled) {\n    if (found == context.state.leases.end()) context.effects.reply.error = Error(Code::LeaseStale, \"ended\");\n"),
+     " || found->second.cancelled)\n    return Error(Code::LeaseStale, \"the lease of this merge has ended\");\n",
+     " || found->second.cancelled)\n"
+     "    return found == context.state.leases.end() ? Error(Code::LeaseStale, \"ended\") : Status();\n"),
     ("a merge that has landed is forgotten with its lease", "src/core/merges.cc",
-     "run.head = detail->head = std::exchange(detail->landing_head, {});", "detail->landing_head.clear();"),
+     "run.head = detail.head = std::exchange(detail.landing_head, {});", "detail.landing_head.clear();"),
     ("a red final check without a known cause is passed over", "src/core/final_check.cc",
      "if (red.empty()) return release_held_tasks(", "if (red.empty() || culprit == index) return release_held_tasks("),
     ("a full concurrency key lets one more in", "src/core/ready.cc",
      "if (throttle.held >= limit_of(", "if (throttle.held > limit_of("),
     ("a finished task keeps its places", "src/core/progress.cc",
-     "  release_places(context.state, run, task, index, context.freed_keys);\n  if (task.instance != kNoInstance) {",
-     "  if (task.instance != kNoInstance) {"),
+     "  const Task& task = end_task(context, run, index, event);\n",
+     "  move(context, run, index, event);\n  Task& task = run.tasks.write(index);\n"
+     "  task.finished_ms = context.now_ms;\n  task.done_index = context.index.value;\n"),
     ("a place that is free again is not given away", "src/core/ready.cc",
-     "    if (found->second.waiting.empty()) {\n      forget_if_empty(state, places[i].key);\n    } else {\n"
-     "      freed.push_back(places[i].key);",
-     "    if (found->second.waiting.empty()) {\n      forget_if_empty(state, places[i].key);"),
+     "    if (found->second.waiting.empty()) {\n      forget_if_empty(state, place.key);\n    } else {\n"
+     "      freed.push_back(place.key);",
+     "    if (found->second.waiting.empty()) {\n      forget_if_empty(state, place.key);"),
     ("a reserve may be larger than what is left", "src/core/budget.cc",
      "return *run.definition_of(task).budget_microusd <= left;", "return left > 0;"),
     ("an agent's claim is counted as it is", "src/core/budget.cc",
@@ -38,8 +40,8 @@ MUTATIONS = [
      "out.set_reserve_microusd(task.reserve_microusd);", ""),
     ("a snapshot forgets the losses of a task", "src/core/run_codec.cc", "task.losses = in.losses();", ""),
     ("what a snapshot restores has no places under its keys", "src/core/ready.cc",
-     "if (places[i].bit != kBudgetBit && (task.held & places[i].bit) != 0)",
-     "if (places[i].bit != kBudgetBit && (task.held & places[i].bit) == 0xff)"),
+     "if (place.bit != kBudgetBit && (task.held & place.bit) != 0)",
+     "if (place.bit != kBudgetBit && (task.held & place.bit) == 0xff)"),
     ("an agent gets more than its capacity", "src/core/commands/assign.cc",
      "if (agent.running >= agent.capacity) break;", "if (agent.running > agent.capacity) break;"),
     ("an assignment is not checked against the namespace's limit", "src/core/commands/assign.cc",

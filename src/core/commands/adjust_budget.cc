@@ -6,9 +6,9 @@ namespace ez::core {
 namespace {
 
 // A child stays within what its parent may spend and take.
-std::optional<Error> check_parent(const State& state, const Run& run, const pb::AdjustBudget& command) {
+Status check_parent(const State& state, const Run& run, const pb::AdjustBudget& command) {
   const Run* parent = run.lineage ? state.find_run(run.lineage->parent) : nullptr;
-  if (parent == nullptr) return std::nullopt;
+  if (parent == nullptr) return {};
   const std::string name = to_text(parent->id);
   const std::int64_t left = parent->budget_microusd - parent->cost_microusd - parent->reserved_microusd;
   if (command.add_microusd() > 0 && parent->budget_microusd != 0 && command.add_microusd() > left) {
@@ -21,7 +21,7 @@ std::optional<Error> check_parent(const State& state, const Run& run, const pb::
     return Error(Code::WrongState, name + ", which started it, has to be over before",
                  "Extend that one first: `ez budget " + name + " --extend TIME`.");
   }
-  return std::nullopt;
+  return {};
 }
 
 // Children that had to be over with their parent get the same time.
@@ -57,7 +57,7 @@ void reserve_with_parent(Context& context, const Run& run, std::int64_t add_micr
   parent->reserved_microusd += add_microusd;
 }
 
-std::optional<Error> check_adjust_budget(const Run& run, const pb::AdjustBudget& command) {
+Status check_adjust_budget(const Run& run, const pb::AdjustBudget& command) {
   if (command.add_microusd() < 0 || command.extend_ms() < 0 ||
       (command.add_microusd() == 0 && command.extend_ms() == 0)) {
     return Error(Code::InvalidArgument, "a budget can only be raised",
@@ -76,22 +76,15 @@ std::optional<Error> check_adjust_budget(const Run& run, const pb::AdjustBudget&
   if (command.extend_ms() > orchestration::kMaxDurationMs - (run.deadline_ms - run.created_ms)) {
     return Error(Code::InvalidArgument, "a deadline is at most ten years after the start");
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
 
-void apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
-  Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
-  reply.error = check_adjust_budget(*run, command);
-  if (!reply.error) reply.error = check_parent(context.state, *run, command);
-  if (reply.error) return;
+Status apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
+  EZ_TRY(check_adjust_budget(*run, command));
+  EZ_TRY(check_parent(context.state, *run, command));
   if (command.add_microusd() > 0) {
     reserve_with_parent(context, *run, command.add_microusd());
     run->budget_microusd += command.add_microusd();
@@ -101,9 +94,9 @@ void apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
   }
   if (command.extend_ms() > 0) extend(context, *run, command.extend_ms());
   if (run->budget_paused && command.add_microusd() > 0) resume_run(context, *run);
-  context.effects.events.push_back(
-      {run->id, kNoInstance, static_cast<std::uint8_t>(run->state), 0, context.now_ms});
+  announce(context, *run);
   settle(context, *run);
+  return {};
 }
 
 }  // namespace ez::core

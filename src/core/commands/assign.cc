@@ -41,14 +41,12 @@ std::optional<ClassId> takeable(const State& state, const Agent& agent, const Ru
 
 }  // namespace
 
-void apply_assign(Context& context, const pb::Assign& command) {
+Status apply_assign(Context& context, const pb::Assign& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
   const auto found = state.agents.find(AgentId{command.agent()});
-  if (found == state.agents.end()) {
-    reply.error = Error(Code::AgentNotFound, "no agent " + to_text(AgentId{command.agent()}));
-    return;
-  }
+  if (found == state.agents.end())
+    return Error(Code::AgentNotFound, "no agent " + to_text(AgentId{command.agent()}));
   const Agent& agent = found->second;
   reply.agent = agent.id;
   for (const pb::Assign::Item& item : command.items()) {
@@ -100,6 +98,7 @@ void apply_assign(Context& context, const pb::Assign& command) {
     reply.granted.push_back(lease);
     state.add_lease(std::move(lease));
   }
+  return {};
 }
 
 }  // namespace ez::core

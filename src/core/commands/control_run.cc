@@ -2,14 +2,8 @@
 #include "core/commands/command.h"
 
 namespace ez::core {
-void apply_control_run(Context& context, const pb::ControlRun& command) {
-  Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
+Status apply_control_run(Context& context, const pb::ControlRun& command) {
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
   switch (command.action()) {
     case pb::ControlRun::CANCEL:
       stop_run(
@@ -18,14 +12,12 @@ void apply_control_run(Context& context, const pb::ControlRun& command) {
                                  (command.comment().empty() ? std::string() : ": " + command.comment())});
       break;
     case pb::ControlRun::PAUSE:
-      if (run->state == RunState::kPaused) return;
+      if (run->state == RunState::kPaused) return {};
       pause_run(context, *run);
       break;
     case pb::ControlRun::RESUME:
-      if (run->state != RunState::kPaused) {
-        reply.error = Error(Code::WrongState, to_text(run->id) + " is not paused");
-        return;
-      }
+      if (run->state != RunState::kPaused)
+        return Error(Code::WrongState, to_text(run->id) + " is not paused");
       resume_run(context, *run);
       break;
     case pb::ControlRun::RETRY: {
@@ -36,23 +28,17 @@ void apply_control_run(Context& context, const pb::ControlRun& command) {
         any = true;
         retry_task(context, *run, i);
       }
-      if (!any) {
-        reply.error =
-            Error(Code::WrongState, to_text(run->id) + " has no paused task",
-                  "Only tasks that are paused or in conflict can be retried while the run is live.");
-        return;
-      }
+      if (!any)
+        return Error(Code::WrongState, to_text(run->id) + " has no paused task",
+                     "Only tasks that are paused or in conflict can be retried while the run is live.");
       break;
     }
     default:
-      reply.error = Error(Code::RequestInvalid, "an unknown action on a run");
-      return;
+      return Error(Code::RequestInvalid, "an unknown action on a run");
   }
-  if (!is_terminal(run->state)) {
-    context.effects.events.push_back(
-        {run->id, kNoInstance, static_cast<std::uint8_t>(run->state), 0, context.now_ms});
-  }
+  if (!is_terminal(run->state)) announce(context, *run);
   settle(context, *run);
+  return {};
 }
 
 }  // namespace ez::core

@@ -4,7 +4,9 @@
 namespace ez::core {
 namespace {
 
-Error no_schedule(const std::string& name, const std::string& name_space) {
+Result<Schedule*> commanded_schedule(State& state, const std::string& name_space, const std::string& name) {
+  const auto found = state.schedules.find(schedule_key(name_space, name));
+  if (found != state.schedules.end()) return &found->second.write();
   return Error(Code::ScheduleNotFound, "no schedule " + name + " in namespace " + name_space);
 }
 
@@ -30,66 +32,50 @@ void resume(Context& context, Schedule& schedule) {
 
 }  // namespace
 
-void apply_control_schedule(Context& context, const pb::ControlSchedule& command) {
+Status apply_control_schedule(Context& context, const pb::ControlSchedule& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  const std::string key = schedule_key(command.namespace_(), command.name());
-  const auto found = state.schedules.find(key);
-  if (found == state.schedules.end()) {
-    reply.error = no_schedule(command.name(), command.namespace_());
-    return;
-  }
-  Schedule& schedule = found->second.write();
+  EZ_ASSIGN(Schedule* const found, commanded_schedule(state, command.namespace_(), command.name()));
+  Schedule& schedule = *found;
   switch (command.action()) {
     case pb::ControlSchedule::PAUSE:
-      if (schedule.paused) return;
+      if (schedule.paused) return {};
       pause(schedule, command);
       break;
     case pb::ControlSchedule::RESUME:
-      if (!schedule.paused) {
-        reply.error = Error(Code::WrongState, "schedule " + command.name() + " is not paused");
-        return;
-      }
+      if (!schedule.paused) return Error(Code::WrongState, "schedule " + command.name() + " is not paused");
       resume(context, schedule);
       break;
     case pb::ControlSchedule::DELETE:
       reply.created = true;
-      return remove_schedule(state, key);
+      remove_schedule(state, schedule_key(command.namespace_(), command.name()));
+      return {};
     case pb::ControlSchedule::TRIGGER: {
       reply = start_scheduled(context, schedule, {context.now_ms, TickCause::kTrigger, command.principal()},
                               command.idempotency_key());
-      return;
+      return {};
     }
     default:
-      reply.error = Error(Code::RequestInvalid, "an unknown action on a schedule");
-      return;
+      return Error(Code::RequestInvalid, "an unknown action on a schedule");
   }
   reply.created = true;
   refresh_schedule(state, schedule);
+  return {};
 }
 
-void apply_backfill_schedule(Context& context, const pb::BackfillSchedule& command) {
+Status apply_backfill_schedule(Context& context, const pb::BackfillSchedule& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  const auto found = state.schedules.find(schedule_key(command.namespace_(), command.name()));
-  if (found == state.schedules.end()) {
-    reply.error = no_schedule(command.name(), command.namespace_());
-    return;
-  }
-  Schedule& schedule = found->second.write();
-  if (schedule.revision != command.revision()) {
-    reply.error = Error(Code::WrongState, "schedule " + command.name() + " was changed meanwhile",
-                        "Look at it again and ask for the backfill once more.");
-    return;
-  }
+  EZ_ASSIGN(Schedule* const found, commanded_schedule(state, command.namespace_(), command.name()));
+  Schedule& schedule = *found;
+  if (schedule.revision != command.revision())
+    return Error(Code::WrongState, "schedule " + command.name() + " was changed meanwhile",
+                 "Look at it again and ask for the backfill once more.");
   const auto count = static_cast<std::size_t>(command.instants_ms_size());
-  if (count == 0 || schedule.backlog.size() + count > kMaxBacklog) {
-    reply.error = Error(Code::InvalidArgument,
-                        std::to_string(count) +
-                            " ticks cannot be backfilled: " + std::to_string(schedule.backlog.size()) +
-                            " wait already, the limit is " + std::to_string(kMaxBacklog));
-    return;
-  }
+  if (count == 0 || schedule.backlog.size() + count > kMaxBacklog)
+    return Error(Code::InvalidArgument, std::to_string(count) + " ticks cannot be backfilled: " +
+                                            std::to_string(schedule.backlog.size()) +
+                                            " wait already, the limit is " + std::to_string(kMaxBacklog));
   reply.created = true;
   for (const std::int64_t instant_ms : command.instants_ms()) {
     BacklogTick tick{instant_ms, TickCause::kBackfill, command.principal()};
@@ -100,6 +86,7 @@ void apply_backfill_schedule(Context& context, const pb::BackfillSchedule& comma
     }
   }
   context.ended_scheduled.emplace_back(schedule_key(command.namespace_(), command.name()), RunId{});
+  return {};
 }
 
 void apply_plan_schedules(Context& context, const pb::PlanSchedules& command) {

@@ -35,7 +35,7 @@ void forget_home(pb::Run& record) {
 }
 
 // A record comes from outside: everything in it that is a place in something else is looked at.
-std::optional<Error> check_import_run(const Run& run) {
+Status check_import_run(const Run& run) {
   const auto wrong = [](const std::string& what) {
     return Error(Code::RequestInvalid, "the record of the run " + what);
   };
@@ -58,50 +58,39 @@ std::optional<Error> check_import_run(const Run& run) {
       if (other.definition != i || other.instance != child) return wrong("has instances of another task");
     }
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
 
-void apply_import_run(Context& context, const pb::ImportRun& command) {
+Status apply_import_run(Context& context, const pb::ImportRun& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
   // The same import again, before history can tell; the key is that of a live run that comes from there.
   const std::string key = command.namespace_() + "/ez/import/" + command.origin();
   if (const auto known = state.idempotency.find(key); known != state.idempotency.end()) {
     reply.run = known->second.run;
-    return;
+    return {};
   }
   pb::Run record;
-  if (!record.ParseFromString(command.record())) {
-    reply.error = Error(Code::RequestInvalid, "the record of the run does not parse");
-    return;
-  }
+  if (!record.ParseFromString(command.record()))
+    return Error(Code::RequestInvalid, "the record of the run does not parse");
   forget_home(record);
   record.set_id(state.next_run);
   record.set_namespace_(command.namespace_());
   record.set_workflow(command.workflow());
   record.set_version(command.version());
   auto decoded = decode_run(record, state);
-  if (!decoded.ok()) {
-    reply.error = decoded.error().code() == Code::WorkflowNotFound
-                      ? decoded.error()
-                      : Error(Code::RequestInvalid, decoded.error().message());
-    return;
-  }
+  if (!decoded.ok())
+    return decoded.error().code() == Code::WorkflowNotFound
+               ? decoded.error()
+               : Error(Code::RequestInvalid, decoded.error().message());
   Run run = std::move(decoded).value();
-  if (auto error = check_import_run(run)) {
-    reply.error = std::move(error);
-    return;
-  }
+  EZ_TRY(check_import_run(run));
   // The labels of a record may be any texts; with its origin among them it is found again.
   auto labels = std::make_shared<orchestration::Labels>();
   for (const auto& [name, value] : run.get_labels()) (void)orchestration::set_label(*labels, name, value);
-  if (const Status status = orchestration::set_label(*labels, orchestration::kOriginLabel, command.origin());
-      !status.ok()) {
-    reply.error = status.error();
-    return;
-  }
+  EZ_TRY(orchestration::set_label(*labels, orchestration::kOriginLabel, command.origin()));
   run.labels = std::move(labels);
   ++state.next_run;
   state.idempotency[key] = {run.id, context.now_ms, "import"};
@@ -111,6 +100,7 @@ void apply_import_run(Context& context, const pb::ImportRun& command) {
   context.effects.events.push_back(
       {run.id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, run.finished_ms});
   context.effects.finished.push_back(Cow<Run>(std::move(run)));
+  return {};
 }
 
 }  // namespace ez::core

@@ -62,12 +62,7 @@ void count(Run& run) {
 void wait_anew(Context& context, Run& run) {
   for (std::uint32_t i = 0; i < run.definition().tasks.size(); ++i) {
     if (run.tasks[i].state != TaskState::kWaiting) continue;
-    std::uint32_t missing = 0;
-    for (const std::uint32_t dependency : run.definition().tasks[i].dependencies) {
-      if (!is_terminal(run.tasks[dependency].state)) ++missing;
-    }
-    run.tasks.write(i).missing = missing;
-    if (missing == 0 && run.admitted) context.activate.push_back(i);
+    if (recount_missing(run, i) == 0 && run.admitted) context.activate.push_back(i);
   }
 }
 
@@ -99,35 +94,25 @@ void move_to(Context& context, Run& run, const MigrationPlan& plan) {
 
 }  // namespace
 
-void apply_migrate_run(Context& context, const pb::MigrateRun& command) {
+Status apply_migrate_run(Context& context, const pb::MigrateRun& command) {
   Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
-  if (command.from_version() != 0 && command.from_version() != run->workflow->version) {
-    reply.error =
-        Error(Code::WrongState, to_text(run->id) + " has version " + std::to_string(run->workflow->version) +
-                                    ", not " + std::to_string(command.from_version()));
-    return;
-  }
-  const auto plan = plan_migration(context.state, *run, command.to_version(), command.compare_all());
-  if (!plan.ok()) {
-    reply.error = plan.error();
-    return;
-  }
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
+  if (command.from_version() != 0 && command.from_version() != run->workflow->version)
+    return Error(Code::WrongState, to_text(run->id) + " has version " +
+                                       std::to_string(run->workflow->version) + ", not " +
+                                       std::to_string(command.from_version()));
+  EZ_ASSIGN(const MigrationPlan plan,
+            plan_migration(context.state, *run, command.to_version(), command.compare_all()));
   auto migrations = run->migrations ? std::make_shared<std::vector<Migration>>(*run->migrations)
                                     : std::make_shared<std::vector<Migration>>();
   if (migrations->size() == kMaxMigrations) migrations->erase(migrations->begin());
-  migrations->push_back({run->workflow->version, plan->to->version, context.now_ms, command.principal()});
-  move_to(context, *run, *plan);
+  migrations->push_back({run->workflow->version, plan.to->version, context.now_ms, command.principal()});
+  move_to(context, *run, plan);
   run->migrations = std::move(migrations);
   reply.version = run->workflow->version;
-  context.effects.events.push_back(
-      {run->id, kNoInstance, static_cast<std::uint8_t>(run->state), 0, context.now_ms, RunNotice::kMigrated});
+  announce(context, *run, RunNotice::kMigrated);
   settle(context, *run);
+  return {};
 }
 
 }  // namespace ez::core

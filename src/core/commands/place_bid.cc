@@ -21,7 +21,10 @@ Status check_bid_terms(const pb::Bid& bid, const orchestration::Task& definition
   return {};
 }
 
-Status keep_bid(State& state, const pb::PlaceBid& command) {
+}  // namespace
+
+Status apply_place_bid(Context& context, const pb::PlaceBid& command) {
+  State& state = context.state;
   const auto found = state.agents.find(AgentId{command.agent()});
   if (found == state.agents.end())
     return Error(Code::AgentNotFound, "no agent " + to_text(AgentId{command.agent()}));
@@ -44,13 +47,6 @@ Status keep_bid(State& state, const pb::PlaceBid& command) {
   bid.set_type(agent.type);
   bid.set_worker(agent.name);
   return {};
-}
-
-}  // namespace
-
-void apply_place_bid(Context& context, const pb::PlaceBid& command) {
-  if (const Status kept = keep_bid(context.state, command); !kept.ok())
-    context.effects.reply.error = kept.error();
 }
 
 }  // namespace ez::core

@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kMaxCapabilities = 64;
 constexpr std::uint32_t kMaxCapacity = 1024;
 
-std::optional<Error> check_register_agent(const Context& context, const pb::RegisterAgent& command) {
+Status check_register_agent(const Context& context, const pb::RegisterAgent& command) {
   if (command.name().empty() || command.name().size() > 128) {
     return Error(Code::InvalidArgument, "an agent's name has 1 to 128 bytes");
   }
@@ -26,7 +26,7 @@ std::optional<Error> check_register_agent(const Context& context, const pb::Regi
   if (context.state.agents.size() >= kMaxAgents && !context.state.agent_names.contains(command.name())) {
     return Error(Code::Overloaded, std::to_string(kMaxAgents) + " agents are registered already");
   }
-  return std::nullopt;
+  return {};
 }
 
 void end_leases_of(Context& context, AgentId agent, const std::string& reason,
@@ -61,12 +61,9 @@ void hand_lease_to(State& state, Fence fence, AgentId agent) {
 
 }  // namespace
 
-void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
+Status apply_register_agent(Context& context, const pb::RegisterAgent& command) {
   Reply& reply = context.effects.reply;
-  if (auto error = check_register_agent(context, command)) {
-    reply.error = std::move(error);
-    return;
-  }
+  EZ_TRY(check_register_agent(context, command));
   std::set<Fence> kept;
   if (const auto earlier = context.state.agent_names.find(command.name());
       earlier != context.state.agent_names.end()) {
@@ -93,19 +90,18 @@ void apply_register_agent(Context& context, const pb::RegisterAgent& command) {
   reply.created = true;
   context.state.add_agent(std::move(agent));
   for (const Fence fence : kept) hand_lease_to(context.state, fence, reply.agent);
+  return {};
 }
 
-void apply_remove_agent(Context& context, const pb::RemoveAgent& command) {
+Status apply_remove_agent(Context& context, const pb::RemoveAgent& command) {
   const AgentId id{command.agent()};
   const auto agent = context.state.agents.find(id);
-  if (agent == context.state.agents.end()) {
-    context.effects.reply.error = Error(Code::AgentNotFound, "no agent " + to_text(id));
-    return;
-  }
+  if (agent == context.state.agents.end()) return Error(Code::AgentNotFound, "no agent " + to_text(id));
   end_leases_of(context, id, "agent " + agent->second.name + " left: " + command.reason());
   context.state.remove_agent(id);
   context.effects.reply.agent = id;
   context.effects.removed_agents.push_back(id);
+  return {};
 }
 
 }  // namespace ez::core

@@ -16,28 +16,21 @@ bool same_files(const std::vector<ShippedFile>& have, const pb::RegisterWorkflow
 
 }  // namespace
 
-void apply_register_workflow(Context& context, const pb::RegisterWorkflow& command) {
-  auto definition = orchestration::from_canonical(command.canonical());
-  if (!definition.ok()) {
-    context.effects.reply.error = definition.error();
-    return;
-  }
-  const std::string& name = (*definition)->name;
+Status apply_register_workflow(Context& context, const pb::RegisterWorkflow& command) {
+  EZ_ASSIGN(auto definition, orchestration::from_canonical(command.canonical()));
+  const std::string& name = definition->name;
   const auto newest = context.state.find_workflow(command.namespace_(), name, 0);
   if (newest && newest->canonical == command.canonical() && same_files(newest->files, command)) {
     context.effects.reply.version = newest->version;
-    return;
+    return {};
   }
   if (!context.state.namespace_ids.contains(command.namespace_()) &&
-      context.state.namespaces.size() >= kMaxNamespaces) {
-    context.effects.reply.error =
-        Error(Code::Overloaded, std::to_string(kMaxNamespaces) + " namespaces are known already");
-    return;
-  }
+      context.state.namespaces.size() >= kMaxNamespaces)
+    return Error(Code::Overloaded, std::to_string(kMaxNamespaces) + " namespaces are known already");
   auto version = std::make_shared<WorkflowVersion>();
   version->namespace_name = command.namespace_();
   version->version = newest ? newest->version + 1 : 1;
-  version->definition = std::move(definition).value();
+  version->definition = std::move(definition);
   version->canonical = command.canonical();
   version->source = command.source();
   version->registered_ms = context.now_ms;
@@ -47,6 +40,7 @@ void apply_register_workflow(Context& context, const pb::RegisterWorkflow& comma
   context.effects.reply.version = version->version;
   context.effects.reply.created = true;
   context.state.add_workflow(std::move(version));
+  return {};
 }
 
 }  // namespace ez::core

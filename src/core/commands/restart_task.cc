@@ -26,7 +26,7 @@ std::vector<std::uint32_t> again(const Run& run, std::uint32_t chosen, bool redo
   return out;
 }
 
-std::optional<Error> check_restart_task(const Run& run, const std::vector<std::uint32_t>& tasks) {
+Status check_restart_task(const Run& run, const std::vector<std::uint32_t>& tasks) {
   const Task& chosen = run.tasks[tasks[0]];
   if (run.rollback || run.definition_of(chosen).compensates) {
     return Error(Code::WrongState, run.rollback ? to_text(run.id) + " is rolled back"
@@ -49,7 +49,7 @@ std::optional<Error> check_restart_task(const Run& run, const std::vector<std::u
                      " is a for_each that was expanded already; a live run cannot do it again",
                  "Cancel the run and start from this task with `ez retry RUN TASK --redo`.");
   }
-  return std::nullopt;
+  return {};
 }
 
 void reset(Context& context, Run& run, std::uint32_t index) {
@@ -89,22 +89,11 @@ void forget_seeds(Run& run, const std::vector<std::uint32_t>& tasks) {
 
 }  // namespace
 
-void apply_restart_task(Context& context, const pb::RestartTask& command) {
-  Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
-  const std::uint32_t chosen = run->find(command.task());
-  if (chosen == UINT32_MAX) {
-    reply.error = Error(Code::TaskNotFound, "run " + to_text(run->id) + " has no task " + command.task());
-    return;
-  }
+Status apply_restart_task(Context& context, const pb::RestartTask& command) {
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
+  EZ_ASSIGN(const std::uint32_t chosen, commanded_task(*run, command.task()));
   const std::vector<std::uint32_t> tasks = again(*run, chosen, command.redo());
-  reply.error = check_restart_task(*run, tasks);
-  if (reply.error) return;
+  EZ_TRY(check_restart_task(*run, tasks));
   const bool was_over = is_terminal(run->tasks[chosen].state);
   forget_seeds(*run, tasks);
   const bool held = is_checking(*run) && !is_repairing(*run, run->tasks[chosen]);
@@ -112,23 +101,15 @@ void apply_restart_task(Context& context, const pb::RestartTask& command) {
   for (const std::uint32_t index : tasks) reset(context, *run, index);
   if (was_over) wait_for_task_again(context, *run, chosen);
   for (const std::uint32_t index : tasks) {
-    if (run->tasks[index].instance != kNoInstance) continue;
-    std::uint32_t missing = 0;
-    for (const std::uint32_t dependency : run->definition_of(run->tasks[index]).dependencies) {
-      if (!is_terminal(run->tasks[dependency].state)) ++missing;
-    }
-    run->tasks.write(index).missing = missing;
+    if (run->tasks[index].instance == kNoInstance) recount_missing(*run, index);
   }
-  {
-    Task& task = run->tasks.write(chosen);
-    auto detail = task.edit();
-    detail->decided_by = command.principal();
-    detail->comment = command.comment();
-    task.detail = std::move(detail);
-    if (task.missing == 0) context.activate.push_back(chosen);
-  }
+  TaskDetail& detail = run->tasks.write(chosen).edit();
+  detail.decided_by = command.principal();
+  detail.comment = command.comment();
+  if (run->tasks[chosen].missing == 0) context.activate.push_back(chosen);
   if (held) release_held_tasks(context, *run);
   settle(context, *run);
+  return {};
 }
 
 }  // namespace ez::core

@@ -71,9 +71,7 @@ void give_task_up(Context& context, Run& run, std::uint32_t index, const AgentDe
   keep_choice(task, edit_selection(task), decision);
   if (run.definition_of(task).on_failure != orchestration::OnFailure::kPause)
     return fail_task(context, run, index, std::move(error));
-  auto detail = task.edit();
-  detail->error = std::move(error);
-  task.detail = std::move(detail);
+  task.edit().error = std::move(error);
   release_places(context.state, run, task, index, context.freed_keys);
   move(context, run, index, TaskEvent::kPause);
 }

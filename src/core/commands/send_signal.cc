@@ -8,7 +8,7 @@
 namespace ez::core {
 namespace {
 
-std::optional<Error> check_send_signal(const Run& run, const pb::SendSignal& command) {
+Status check_send_signal(const Run& run, const pb::SendSignal& command) {
   if (command.payload().size() > kMaxInlineBytes) {
     return Error(Code::PayloadTooLarge, "payload: it has " + std::to_string(command.payload().size()) +
                                             " bytes; at most " + std::to_string(kMaxInlineBytes) +
@@ -20,16 +20,16 @@ std::optional<Error> check_send_signal(const Run& run, const pb::SendSignal& com
     return Error(Code::RequestInvalid, "payload: that of " + command.name() + " is the server's to give",
                  "Without a payload the signal ends the wait.");
   }
-  if (run.definition().knows_signal(command.name())) return std::nullopt;
+  if (run.definition().knows_signal(command.name())) return {};
   return Error(Code::SignalNotFound, "no task of " + run.definition().name + " version " +
                                          std::to_string(run.workflow->version) + " waits for a signal " +
                                          command.name());
 }
 
-std::optional<Error> check_room(const Mail& mail, const pb::SendSignal& command) {
+Status check_room(const Mail& mail, const pb::SendSignal& command) {
   std::size_t bytes = command.payload().size();
   for (const Signal& signal : mail.kept) bytes += signal.payload.size();
-  if (mail.kept.size() < kMaxKeptSignals && bytes <= kMaxKeptSignalBytes) return std::nullopt;
+  if (mail.kept.size() < kMaxKeptSignals && bytes <= kMaxKeptSignalBytes) return {};
   return Error(Code::SignalsFull, std::to_string(mail.kept.size()) +
                                       " signals are kept for the run already; at most " +
                                       std::to_string(kMaxKeptSignals) + " are, with " +
@@ -37,15 +37,13 @@ std::optional<Error> check_room(const Mail& mail, const pb::SendSignal& command)
 }
 
 // As when its time is over.
-void fail_signal_wait(Context& context, Run& run, const pb::SendSignal& command) {
+Status fail_signal_wait(Context& context, Run& run, const pb::SendSignal& command) {
   const std::uint32_t index = run.find(command.name());
-  if (index == UINT32_MAX || run.tasks[index].state != TaskState::kSignal ||
-      run.state != RunState::kRunning) {
-    context.effects.reply.error = Error(Code::WrongState, "task " + command.name() + " does not wait");
-    return;
-  }
+  if (index == UINT32_MAX || run.tasks[index].state != TaskState::kSignal || run.state != RunState::kRunning)
+    return Error(Code::WrongState, "task " + command.name() + " does not wait");
   attempt_failed(context, run, index, {command.error_code(), command.error_message()}, 0, true, false);
   settle(context, run);
+  return {};
 }
 
 std::string hash_of(const pb::SendSignal& command) {
@@ -54,36 +52,27 @@ std::string hash_of(const pb::SendSignal& command) {
 
 }  // namespace
 
-void apply_send_signal(Context& context, const pb::SendSignal& command) {
+Status apply_send_signal(Context& context, const pb::SendSignal& command) {
   Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
-  reply.error = check_send_signal(*run, command);
-  if (reply.error) return;
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
+  EZ_TRY(check_send_signal(*run, command));
   if (!command.error_code().empty()) return fail_signal_wait(context, *run, command);
   if (!command.id().empty() && run->mail) {
     const auto& seen = run->mail->seen;
     const auto known =
         std::find_if(seen.begin(), seen.end(), [&](const SeenSignal& one) { return one.id == command.id(); });
     if (known != seen.end()) {
-      if (known->hash != hash_of(command)) {
-        reply.error = Error(Code::IdempotencyConflict,
-                            "the id " + command.id() + " came with another signal for " + to_text(run->id));
-      }
-      return;
+      if (known->hash == hash_of(command)) return {};
+      return Error(Code::IdempotencyConflict,
+                   "the id " + command.id() + " came with another signal for " + to_text(run->id));
     }
   }
   Signal signal{command.name(), command.payload(), command.id(), command.principal(), context.now_ms};
   const std::uint32_t taker = hand_over(context, *run, signal);
   if (taker != kNoInstance) {
     reply.task = run->key_of(run->tasks[taker]);
-  } else {
-    if (run->mail) reply.error = check_room(*run->mail, command);
-    if (reply.error) return;
+  } else if (run->mail) {
+    EZ_TRY(check_room(*run->mail, command));
   }
   reply.created = true;
   if (taker == kNoInstance || !command.id().empty()) {
@@ -96,6 +85,7 @@ void apply_send_signal(Context& context, const pb::SendSignal& command) {
     }
   }
   settle(context, *run);
+  return {};
 }
 
 }  // namespace ez::core

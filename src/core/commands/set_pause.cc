@@ -14,19 +14,19 @@ bool agent_type_is_known(const State& state, const std::string& name) {
                      [&](const auto& agent) { return agent.second.type == name; });
 }
 
-std::optional<Error> check_set_pause(const State& state, const pb::SetPause& command) {
+Status check_set_pause(const State& state, const pb::SetPause& command) {
   switch (static_cast<PauseKind>(command.kind())) {
     case PauseKind::kWorkflow:
-      if (state.find_workflow(command.namespace_(), command.name(), 0)) return std::nullopt;
+      if (state.find_workflow(command.namespace_(), command.name(), 0)) return {};
       return Error(Code::WorkflowNotFound,
                    "no workflow " + command.name() + " in namespace " + command.namespace_());
     case PauseKind::kAgentType:
-      if (agent_type_is_known(state, command.name())) return std::nullopt;
+      if (agent_type_is_known(state, command.name())) return {};
       return Error(Code::AgentNotFound,
                    "no agent has the type " + command.name() + ", and no task asks for it",
                    "`ez agents` lists agents with their types.");
     case PauseKind::kNamespace:
-      if (state.namespace_ids.contains(command.name())) return std::nullopt;
+      if (state.namespace_ids.contains(command.name())) return {};
       return Error(Code::NamespaceNotFound, "no namespace " + command.name());
     default:
       return Error(Code::RequestInvalid, "a pause of an unknown kind");
@@ -48,30 +48,22 @@ bool make_room(State& state) {
 
 }  // namespace
 
-void apply_set_pause(Context& context, const pb::SetPause& command) {
+Status apply_set_pause(Context& context, const pb::SetPause& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  if (auto error = check_set_pause(state, command)) {
-    reply.error = std::move(error);
-    return;
-  }
+  EZ_TRY(check_set_pause(state, command));
   const auto kind = static_cast<PauseKind>(command.kind());
   const std::string name_space = kind == PauseKind::kWorkflow ? command.namespace_() : std::string();
   const auto known = state.pauses.find(pause_key(kind, name_space, command.name()));
   const bool active = known != state.pauses.end() && known->second.active;
-  if (active == command.paused()) {
-    if (!active) {
-      reply.error =
-          Error(Code::WrongState, std::string(to_text(kind)) + " " + command.name() + " is not paused");
-    }
-    return;
-  }
+  if (active && command.paused()) return {};
+  if (!active && !command.paused())
+    return Error(Code::WrongState, std::string(to_text(kind)) + " " + command.name() + " is not paused");
   Pause pause;
   if (known != state.pauses.end()) {
     pause = known->second;
   } else if (!make_room(state)) {
-    reply.error = Error(Code::Overloaded, std::to_string(kMaxPauses) + " pauses are in force already");
-    return;
+    return Error(Code::Overloaded, std::to_string(kMaxPauses) + " pauses are in force already");
   }
   pause.kind = kind;
   pause.name_space = name_space;
@@ -88,6 +80,7 @@ void apply_set_pause(Context& context, const pb::SetPause& command) {
   }
   put_pause(state, std::move(pause));
   reply.created = true;
+  return {};
 }
 
 }  // namespace ez::core

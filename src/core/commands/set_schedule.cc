@@ -1,6 +1,8 @@
 #include "base/json.h"
 #include "core/commands/command.h"
 #include "core/schedule.h"
+#include "core/schedule_codec.h"
+#include "core/start.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/file/text.h"
 #include "orchestration/time/cadence.h"
@@ -8,7 +10,7 @@
 namespace ez::core {
 namespace {
 
-std::optional<Error> check_set_schedule(const State& state, const pb::SetSchedule& command) {
+Status check_set_schedule(const State& state, const pb::SetSchedule& command) {
   if (!orchestration::is_name(command.name())) {
     return Error(Code::InvalidArgument, "the name of a schedule cannot be '" + command.name() + "'",
                  "Small letters, digits, - and _, for example nightly.");
@@ -31,32 +33,23 @@ std::optional<Error> check_set_schedule(const State& state, const pb::SetSchedul
     return Error(Code::PayloadTooLarge,
                  "the inputs of a schedule have at most " + std::to_string(kMaxScheduleInputs) + " bytes");
   }
-  const auto workflow = state.find_workflow(command.namespace_(), command.workflow(), command.version());
-  if (!workflow) {
-    return Error(
-        Code::WorkflowNotFound,
-        "no workflow " + command.workflow() +
-            (command.version() == 0 ? std::string() : " version " + std::to_string(command.version())) +
-            " in namespace " + command.namespace_());
-  }
-  const auto given = parse_json(command.inputs().empty() ? "{}" : command.inputs());
-  if (!given.ok()) return given.error();
-  if (const auto bound = orchestration::bind_inputs(*workflow->definition, *given); !bound.ok())
-    return bound.error();
+  EZ_ASSIGN(const auto workflow,
+            need_workflow(state, {command.namespace_(), command.workflow(), command.version()}));
+  EZ_ASSIGN(const Value given, parse_json(command.inputs().empty() ? "{}" : command.inputs()));
+  EZ_TRY(orchestration::bind_inputs(*workflow->definition, given));
   if (find_schedule(state, command.namespace_(), command.name()) == nullptr &&
       state.schedules.size() >= kMaxSchedules) {
     return Error(Code::Overloaded, std::to_string(kMaxSchedules) + " schedules exist already");
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
 
-void apply_set_schedule(Context& context, const pb::SetSchedule& command) {
+Status apply_set_schedule(Context& context, const pb::SetSchedule& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
-  reply.error = check_set_schedule(state, command);
-  if (reply.error) return;
+  EZ_TRY(check_set_schedule(state, command));
   const Schedule* known = find_schedule(state, command.namespace_(), command.name());
   Schedule next;
   if (known != nullptr) {
@@ -64,23 +57,12 @@ void apply_set_schedule(Context& context, const pb::SetSchedule& command) {
     ++next.revision;
   } else {
     next.number = state.schedule_numbers.empty() ? 1 : state.schedule_numbers.rbegin()->first + 1;
-    next.name_space = command.namespace_();
-    next.name = command.name();
     next.created_ms = context.wall_ms();
   }
   const bool same_times = next.cadence == command.cadence() && next.zone == command.zone() &&
                           next.jitter_ms == command.jitter_ms();
-  next.workflow = command.workflow();
-  next.version = command.version();
-  next.inputs = command.inputs();
-  next.priority = command.priority();
-  next.cadence = command.cadence();
-  next.zone = command.zone();
-  next.jitter_ms = command.jitter_ms();
-  next.overlap = static_cast<Overlap>(command.overlap());
-  next.catch_up_ms = command.catch_up_ms();
+  decode_schedule_settings(command, next);
   next.comment = command.comment().substr(0, 1024);
-  next.principal = command.principal();
   next.updated_ms = context.wall_ms();
   if (!same_times) {
     // Instants of the new times that lie before now are not made up for.
@@ -95,6 +77,7 @@ void apply_set_schedule(Context& context, const pb::SetSchedule& command) {
   if (known != nullptr) remove_schedule(state, schedule_key(next.name_space, next.name));
   next.timer_ms = 0;
   put_schedule(state, std::move(next));
+  return {};
 }
 
 }  // namespace ez::core

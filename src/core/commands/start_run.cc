@@ -146,16 +146,16 @@ void take_seeds(const pb::StartRun& command, Run& run) {
 
 }  // namespace
 
+Result<std::shared_ptr<const WorkflowVersion>> need_workflow(const State& state, const WorkflowName& wanted) {
+  if (auto found = state.find_workflow(wanted.name_space, wanted.name, wanted.version)) return found;
+  const std::string version = wanted.version == 0 ? "" : " version " + std::to_string(wanted.version);
+  return Error(Code::WorkflowNotFound,
+               "no workflow " + wanted.name + version + " in namespace " + wanted.name_space);
+}
+
 Status prepare_run(Context& context, const WorkflowName& workflow, const Value& inputs, Run& run) {
   run.id = RunId{context.state.next_run};
-  run.workflow = context.state.find_workflow(workflow.name_space, workflow.name, workflow.version);
-  if (!run.workflow) {
-    return Error(
-        Code::WorkflowNotFound,
-        "no workflow " + workflow.name +
-            (workflow.version == 0 ? std::string() : " version " + std::to_string(workflow.version)) +
-            " in namespace " + workflow.name_space);
-  }
+  EZ_ASSIGN(run.workflow, need_workflow(context.state, workflow));
   if (context.state.live_runs >= kMaxLiveRuns) {
     return Error(Code::Overloaded, std::to_string(kMaxLiveRuns) + " runs are live already");
   }
@@ -194,14 +194,11 @@ void launch_run(Context& context, Run draft, std::int64_t deadline_ms) {
     state.set_timer(id, kRunWarnTimer, run.warn_ms, deadline_warning_ms(run));
   }
   enter(context, run);
-  if (!is_terminal(run.state)) {
-    context.effects.events.push_back(
-        {id, kNoInstance, static_cast<std::uint8_t>(run.state), 0, context.now_ms});
-  }
+  if (!is_terminal(run.state)) announce(context, run);
   settle(context, run);
 }
 
-void apply_start_run(Context& context, const pb::StartRun& command) {
+Status apply_start_run(Context& context, const pb::StartRun& command) {
   State& state = context.state;
   Reply& reply = context.effects.reply;
   forget_old_keys(context);
@@ -211,19 +208,14 @@ void apply_start_run(Context& context, const pb::StartRun& command) {
   if (!key.empty()) {
     if (const auto known = state.idempotency.find(key); known != state.idempotency.end()) {
       reply.run = known->second.run;
-      if (known->second.request_hash != request_hash(command)) {
-        reply.error = Error(Code::IdempotencyConflict, "the idempotency key " + command.idempotency_key() +
-                                                           " started " + to_text(known->second.run) +
-                                                           " with another request");
-      }
-      return;
+      if (known->second.request_hash == request_hash(command)) return {};
+      return Error(Code::IdempotencyConflict, "the idempotency key " + command.idempotency_key() +
+                                                  " started " + to_text(known->second.run) +
+                                                  " with another request");
     }
   }
   Run draft;
-  if (const Status status = prepare(context, command, draft); !status.ok()) {
-    reply.error = status.error();
-    return;
-  }
+  EZ_TRY(prepare(context, command, draft));
   take_seeds(command, draft);
   const RunId id = draft.id;
   if (!key.empty()) {
@@ -235,6 +227,7 @@ void apply_start_run(Context& context, const pb::StartRun& command) {
   const std::int64_t deadline =
       command.terms().deadline_ms() != 0 ? command.terms().deadline_ms() : draft.definition().deadline_ms;
   launch_run(context, std::move(draft), deadline == 0 ? 0 : context.now_ms + deadline);
+  return {};
 }
 
 }  // namespace ez::core

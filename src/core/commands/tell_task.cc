@@ -4,7 +4,7 @@
 namespace ez::core {
 namespace {
 
-std::optional<Error> check_tell_task(const Run& run, const Task& task, const pb::TellTask& command) {
+Status check_tell_task(const Run& run, const Task& task, const pb::TellTask& command) {
   const auto wrong = [&](const std::string& why) {
     return Error(Code::WrongState, "task " + command.task() + " " + why);
   };
@@ -16,7 +16,7 @@ std::optional<Error> check_tell_task(const Run& run, const Task& task, const pb:
     if (!has_open_question(task)) return wrong("has no open question" + state);
     if (command.question() != 0 && command.question() != conversation.question().number())
       return wrong("asks another question by now");
-    return std::nullopt;
+    return {};
   }
   const orchestration::Task& definition = run.definition_of(task);
   const bool resolves = task.state == TaskState::kMerging && definition.resolver != nullptr &&
@@ -31,33 +31,25 @@ std::optional<Error> check_tell_task(const Run& run, const Task& task, const pb:
   if (conversation.said_size() >= kMaxSaid &&
       conversation.said(0).number() > std::max(conversation.heard(), command.heard()))
     return wrong("has " + std::to_string(kMaxSaid) + " messages that its agent has not had yet");
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
 
-void apply_tell_task(Context& context, const pb::TellTask& command) {
+Status apply_tell_task(Context& context, const pb::TellTask& command) {
   Reply& reply = context.effects.reply;
-  Run* run = context.state.write_run(RunId{command.run()});
-  if (run == nullptr) {
-    reply.error = Error(Code::RunNotFound, "no live run " + to_text(RunId{command.run()}));
-    return;
-  }
-  reply.run = run->id;
-  const std::uint32_t index = run->find(command.task());
-  if (index == UINT32_MAX) {
-    reply.error = Error(Code::TaskNotFound, "run " + to_text(run->id) + " has no task " + command.task());
-    return;
-  }
-  reply.error = check_tell_task(*run, run->tasks[index], command);
-  if (reply.error) return;
+  EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
+  EZ_ASSIGN(const std::uint32_t index, commanded_task(*run, command.task()));
+  EZ_TRY(check_tell_task(*run, run->tasks[index], command));
   if (command.kind() == pb::Said::ANSWER) {
     reply.said = answer_question(context, *run, index, command.principal(), command.text());
-    return settle(context, *run);
+    settle(context, *run);
+    return {};
   }
   Task& task = run->tasks.write(index);
   note_heard(task, command.heard());
   reply.said = add_said(context, task, command.kind(), command.principal(), command.text());
+  return {};
 }
 
 }  // namespace ez::core

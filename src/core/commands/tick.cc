@@ -115,8 +115,7 @@ void apply_tick(Context& context, const pb::Tick& command) {
     } else if (timer.task == kRunWarnTimer) {
       state.set_timer(run->id, kRunWarnTimer, run->warn_ms, 0);
       run->warned |= kDeadlineWarned;
-      context.effects.events.push_back({run->id, kNoInstance, static_cast<std::uint8_t>(run->state), 0,
-                                        context.now_ms, RunNotice::kDeadlineWarning});
+      announce(context, *run, RunNotice::kDeadlineWarning);
     } else {
       state.set_timer(run->id, timer.task, run->tasks.write(timer.task).due_ms, 0);
       fire(context, *run, timer.task);
