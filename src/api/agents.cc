@@ -83,11 +83,9 @@ Status show_agent(Context& context, Request& request, const DeferredPtr& answer)
   EZ_ASSIGN(const AgentId id, agent_of(request));
   context.services.engine.read([answer, id](const core::State& state) {
     const auto found = state.agents.find(id);
-    if (found == state.agents.end()) {
-      answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id)));
-    } else {
-      answer->json(200, view_of(found->second, state.pause_board));
-    }
+    if (found == state.agents.end())
+      return answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id)));
+    answer->json(200, view_of(found->second, state.pause_board));
   });
   return {};
 }
@@ -142,18 +140,14 @@ Status heartbeat(Context& context, Request& request, const DeferredPtr& answer) 
 
 void add_agent_routes(Router& router, Context& context) {
   constexpr std::uint64_t kHeartbeatBody = 256 * 1024;
-  add_route(router, context,
-            {Method::kPost, "/v1/agents", Permission::kAgentRegister, "Register an agent", register_agent});
-  add_route(router, context,
-            {Method::kGet, "/v1/agents", Permission::kAgentRead, "List agents", list_agents});
-  add_route(router, context,
-            {Method::kGet, "/v1/agents/{agent}", Permission::kAgentRead, "Show an agent", show_agent});
-  add_route(
-      router, context,
-      {Method::kDelete, "/v1/agents/{agent}", Permission::kAgentRegister, "Remove an agent", remove_agent});
-  add_route(router, context,
-            {Method::kPost, "/v1/agents/{agent}/heartbeat", Permission::kAgentWork,
-             "Keep leases alive and learn what to stop", heartbeat, kHeartbeatBody});
+  const EndpointSpec endpoints[] = {
+      {Method::kPost, "/v1/agents", Permission::kAgentRegister, "Register an agent", register_agent},
+      {Method::kGet, "/v1/agents", Permission::kAgentRead, "List agents", list_agents},
+      {Method::kGet, "/v1/agents/{agent}", Permission::kAgentRead, "Show an agent", show_agent},
+      {Method::kDelete, "/v1/agents/{agent}", Permission::kAgentRegister, "Remove an agent", remove_agent},
+      {Method::kPost, "/v1/agents/{agent}/heartbeat", Permission::kAgentWork,
+       "Keep leases alive and learn what to stop", heartbeat, kHeartbeatBody}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

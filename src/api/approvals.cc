@@ -64,15 +64,13 @@ Status decide(Context& context, Request& request, const DeferredPtr& answer) {
 }  // namespace
 
 void add_approval_routes(Router& router, Context& context) {
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/approvals", Permission::kRunRead, "List what waits for a person", list_approvals});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/tasks/{task}/approve", Permission::kApprovalDecide,
-             "Approve a task", decide<ControlTask::APPROVE>});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/tasks/{task}/reject", Permission::kApprovalDecide,
-             "Reject a task", decide<ControlTask::REJECT>});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/approvals", Permission::kRunRead, "List what waits for a person", list_approvals},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/approve", Permission::kApprovalDecide, "Approve a task",
+       decide<ControlTask::APPROVE>},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/reject", Permission::kApprovalDecide, "Reject a task",
+       decide<ControlTask::REJECT>}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -45,10 +45,7 @@ Status put_artifact(Context& context, Request& request, const DeferredPtr& answe
     storage::BlobStore& blobs = context.services.blobs;
     const bool known = blobs.stat(sha256).ok();
     const Result<storage::BlobInfo> stored = store(blobs, sha256, *upload);
-    if (!stored.ok()) {
-      answer->problem(stored.error());
-      return;
-    }
+    if (!stored.ok()) return answer->problem(stored.error());
     answer->responder().header("Location", "/v1/artifacts/" + sha256);
     answer->json(known ? 200 : 201,
                  Value(Value::Map{{"sha256", Value(sha256)},

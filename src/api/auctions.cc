@@ -60,11 +60,9 @@ void await_offers(Context& context, const DeferredPtr& answer, AgentId id, std::
                   std::optional<std::uint64_t> seen) {
   context.services.engine.read([&context, answer, id, until_us, seen](const core::State& state) {
     const auto agent = state.agents.find(id);
-    if (agent == state.agents.end() || !core::is_bidder(agent->second)) {
-      answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id) + " that bids",
-                            "Register with `bids: true`."));
-      return;
-    }
+    if (agent == state.agents.end() || !core::is_bidder(agent->second))
+      return answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id) + " that bids",
+                                   "Register with `bids: true`."));
     const std::uint64_t revision = state.experience.revision;
     const OfferedTasks offered = seen == revision ? OfferedTasks() : offered_to(state, agent->second);
     const auto again = [&context, answer, id, until_us, revision] {

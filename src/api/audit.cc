@@ -54,11 +54,8 @@ Status list_audit_records(Context& context, Request& request, const DeferredPtr&
   EZ_ASSIGN(AuditLog* const audit, audit_log_of(context));
   transfer(context, answer, [answer, audit, filter, limit] {
     const auto page = security::search_audit(audit->folder(), filter, limit);
-    if (page.ok()) {
-      answer->list(page->records, page->next_before == 0 ? "" : make_cursor('u', {page->next_before}));
-    } else {
-      answer->problem(page.error());
-    }
+    if (!page.ok()) return answer->problem(page.error());
+    answer->list(page->records, page->next_before == 0 ? "" : make_cursor('u', {page->next_before}));
   });
   return {};
 }
@@ -209,28 +206,20 @@ Status read_whole_audit(Context& context, const DeferredPtr& answer,
     static std::mutex reading;
     Result<Value> view = overloaded("another request is reading the whole audit record");
     if (const std::unique_lock lock(reading, std::try_to_lock); lock) view = work(*audit);
-    if (view.ok()) {
-      answer->json(200, *view);
-    } else {
-      answer->problem(view.error());
-    }
+    answer->result(200, view);
   });
   return {};
 }
 
 void add_audit_routes(Router& router, Context& context) {
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/audit", Permission::kAuditRead, "Search the audit record", list_audit_records});
-  add_route(router, context,
-            {Method::kGet, "/v1/audit/verification", Permission::kAuditRead, "Verify the audit record",
-             verify_audit_record});
-  add_route(router, context,
-            {Method::kGet, "/v1/audit/export", Permission::kAuditRead, "Export the audit record",
-             export_audit_record});
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/audit/report", Permission::kAuditRead, "Report on a period", report_audit_record});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/audit", Permission::kAuditRead, "Search the audit record", list_audit_records},
+      {Method::kGet, "/v1/audit/verification", Permission::kAuditRead, "Verify the audit record",
+       verify_audit_record},
+      {Method::kGet, "/v1/audit/export", Permission::kAuditRead, "Export the audit record",
+       export_audit_record},
+      {Method::kGet, "/v1/audit/report", Permission::kAuditRead, "Report on a period", report_audit_record}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -132,17 +132,13 @@ Status reload_policy(Context& context, Request& request, const DeferredPtr& answ
 }  // namespace
 
 void add_authorization_routes(Router& router, Context& context) {
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/auth/whoami", Permission::kSelf, "Who is calling, and what they may", show_caller});
-  add_route(router, context,
-            {Method::kPost, "/v1/auth/why", Permission::kSelf, "Explain a decision", explain_decision});
-  add_route(router, context,
-            {Method::kPost, "/v1/auth/check", Permission::kAuditRead,
-             "Try a policy against recorded requests", check_policy, 2 * kMaxPolicyBytes});
-  add_route(
-      router, context,
-      {Method::kPost, "/v1/auth/reload", Permission::kAdminWrite, "Read the policy again", reload_policy});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/auth/whoami", Permission::kSelf, "Who is calling, and what they may", show_caller},
+      {Method::kPost, "/v1/auth/why", Permission::kSelf, "Explain a decision", explain_decision},
+      {Method::kPost, "/v1/auth/check", Permission::kAuditRead, "Try a policy against recorded requests",
+       check_policy, 2 * kMaxPolicyBytes},
+      {Method::kPost, "/v1/auth/reload", Permission::kAdminWrite, "Read the policy again", reload_policy}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -295,13 +295,12 @@ std::vector<BatchPtr> Batches::all() const {
 
 void add_batch_routes(Router& router, Context& context) {
   context.batches = std::make_shared<Batches>();
-  add_route(router, context,
-            {Method::kPost, "/v1/batches", Permission::kRunControl,
-             "Do something to every live run that a filter matches", start_batch});
-  add_route(router, context,
-            {Method::kGet, "/v1/batches", Permission::kRunRead, "List batches", list_batches});
-  add_route(router, context,
-            {Method::kGet, "/v1/batches/{batch}", Permission::kRunRead, "Show a batch", show_batch});
+  const EndpointSpec endpoints[] = {
+      {Method::kPost, "/v1/batches", Permission::kRunControl,
+       "Do something to every live run that a filter matches", start_batch},
+      {Method::kGet, "/v1/batches", Permission::kRunRead, "List batches", list_batches},
+      {Method::kGet, "/v1/batches/{batch}", Permission::kRunRead, "Show a batch", show_batch}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -22,10 +22,8 @@ Status adjust_budget(Context& context, Request& request, const DeferredPtr& answ
   adjust.set_principal(answer->principal());
   with_run(context, answer, run, Permission::kBudgetRaise,
            [&context, answer, run, adjust](const Cow<core::Run>& found) {
-             if (core::is_terminal(found->state)) {
-               answer->problem(Error(Code::WrongState, over_text(run, found->state)));
-               return;
-             }
+             if (core::is_terminal(found->state))
+               return answer->problem(Error(Code::WrongState, over_text(run, found->state)));
              core::pb::Command command;
              *command.mutable_adjust_budget() = adjust;
              propose(context, answer, std::move(command), [&context, answer, run](const core::Reply&) {

@@ -140,20 +140,12 @@ Status show_changes(Context& context, Request& request, const DeferredPtr& answe
         std::optional<std::uint32_t> index;
         if (!task.empty()) {
           const Result<std::uint32_t> known = task_index(*found, task);
-          if (!known.ok()) {
-            answer->problem(known.error());
-            return;
-          }
+          if (!known.ok()) return answer->problem(known.error());
           index = *known;
         }
         transfer(context, answer, [&context, answer, found, index, attempt, file] {
           const auto one = file < 0 ? std::nullopt : std::optional(static_cast<std::size_t>(file));
-          const Result<Value> view = changes_view(context.services.data_dir, *found, index, attempt, one);
-          if (view.ok()) {
-            answer->json(200, *view);
-          } else {
-            answer->problem(view.error());
-          }
+          answer->result(200, changes_view(context.services.data_dir, *found, index, attempt, one));
         });
       });
   return {};

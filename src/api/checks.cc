@@ -66,10 +66,7 @@ Status list_checks(Context& context, Request& request, const DeferredPtr& answer
         return;
       }
       Result<Value> view = check_view(*found, index, bytes);
-      if (!view.ok()) {
-        answer->problem(view.error());
-        return;
-      }
+      if (!view.ok()) return answer->problem(view.error());
       items.push_back(std::move(view).value());
     }
     answer->list(items, "");

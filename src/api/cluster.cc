@@ -7,10 +7,9 @@ namespace {
 
 Status show_cluster(Context& context, Request&, const DeferredPtr& answer) {
   transfer(context, answer, [answer, member = context.services.member] {
-    const Result<Value> view = member != nullptr
-                                   ? member->status()
-                                   : Value(Value::Map{{"enabled", false}, {"members", Value::List{}}});
-    view.ok() ? answer->json(200, *view) : answer->problem(view.error());
+    answer->result(200, member != nullptr
+                            ? member->status()
+                            : Value(Value::Map{{"enabled", false}, {"members", Value::List{}}}));
   });
   return {};
 }
@@ -26,7 +25,8 @@ Status change_cluster(Context& context, const DeferredPtr& answer, const std::st
   transfer(context, answer, [answer, member, change] {
     const Result<Value> before = member->status();
     const Status changed = before.ok() ? change(*member) : before.error();
-    changed.ok() ? answer->json(200, *before) : answer->problem(changed.error());
+    if (!changed.ok()) return answer->problem(changed.error());
+    answer->json(200, *before);
   });
   return {};
 }
@@ -44,15 +44,14 @@ Status remove_member(Context& context, Request& request, const DeferredPtr& answ
 }  // namespace
 
 void add_cluster_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/cluster", security::Permission::kAdminRead, "The members of the cluster",
-             show_cluster});
-  add_route(router, context,
-            {Method::kPost, "/v1/cluster/step-down", security::Permission::kAdminWrite,
-             "Let another member lead", step_down_leader});
-  add_route(router, context,
-            {Method::kDelete, "/v1/cluster/members/{name}", security::Permission::kAdminWrite,
-             "Forget a member that has stopped", remove_member});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/cluster", security::Permission::kAdminRead, "The members of the cluster",
+       show_cluster},
+      {Method::kPost, "/v1/cluster/step-down", security::Permission::kAdminWrite, "Let another member lead",
+       step_down_leader},
+      {Method::kDelete, "/v1/cluster/members/{name}", security::Permission::kAdminWrite,
+       "Forget a member that has stopped", remove_member}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

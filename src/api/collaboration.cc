@@ -208,21 +208,17 @@ Status list_voters(Context& context, Request& request, const DeferredPtr& answer
 void add_collaboration_routes(Router& router, Context& context) {
   constexpr std::uint64_t kFootprintBody = 1024 * 1024;
   context.overlaps = std::make_shared<OverlapBoard>();
-  add_route(router, context,
-            {Method::kPost, "/v1/work/changes", Permission::kAgentWork,
-             "Say what an attempt has changed so far", report_footprint, kFootprintBody});
-  add_route(router, context,
-            {Method::kGet, "/v1/runs/{run}/overlaps", Permission::kRunRead,
-             "List running attempts that change the same files", list_overlaps});
-  add_route(router, context,
-            {Method::kPost, "/v1/work/intents", Permission::kAgentWork,
-             "Get what other tasks of the run were asked for", list_intents});
-  add_route(router, context,
-            {Method::kPost, "/v1/work/voters", Permission::kAgentWork,
-             "Get the weights for the vote of an attempt", list_voters_of_lease});
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/voters", Permission::kRunRead, "List voters with their weights", list_voters});
+  const EndpointSpec endpoints[] = {
+      {Method::kPost, "/v1/work/changes", Permission::kAgentWork, "Say what an attempt has changed so far",
+       report_footprint, kFootprintBody},
+      {Method::kGet, "/v1/runs/{run}/overlaps", Permission::kRunRead,
+       "List running attempts that change the same files", list_overlaps},
+      {Method::kPost, "/v1/work/intents", Permission::kAgentWork,
+       "Get what other tasks of the run were asked for", list_intents},
+      {Method::kPost, "/v1/work/voters", Permission::kAgentWork, "Get the weights for the vote of an attempt",
+       list_voters_of_lease},
+      {Method::kGet, "/v1/voters", Permission::kRunRead, "List voters with their weights", list_voters}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

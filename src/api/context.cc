@@ -79,6 +79,11 @@ Deferred::~Deferred() {
 
 bool Deferred::json(int status, const Value& value) { return responder_.json(status, to_json(value)); }
 
+void Deferred::result(int status, const Result<Value>& value) {
+  if (!value.ok()) return problem(value.error());
+  json(status, *value);
+}
+
 bool Deferred::list(const Value::List& items, const std::string& next_cursor) {
   std::string out = "{\"items\":[";
   for (const Value& item : items) {
@@ -117,6 +122,10 @@ void add_route(Router& router, Context& context, const EndpointSpec& endpoint) {
         return answer_it(context, request, answer);
       });
   router.add(std::move(route));
+}
+
+void add_endpoints(Router& router, Context& context, std::span<const EndpointSpec> endpoints) {
+  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
 }
 
 Result<RunId> run_of(const Request& request) {

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -90,7 +91,9 @@ class Deferred {
   [[nodiscard]] Responder& responder() { return responder_; }
   bool json(int status, std::string body) { return responder_.json(status, std::move(body)); }
   bool json(int status, const Value& value);
-  bool problem(const Error& error) { return responder_.problem(error); }
+  void problem(const Error& error) { responder_.problem(error); }
+  // The value with that status, or the error.
+  void result(int status, const Result<Value>& value);
   // {"items": […], "next_cursor": …}; null for an empty cursor.
   bool list(const Value::List& items, const std::string& next_cursor);
 
@@ -147,6 +150,7 @@ struct EndpointSpec {
   bool asks_again = false;  // see Route; what people call below /v1/runs/{run} always does, by admit_run()
 };
 void add_route(Router& router, Context& context, const EndpointSpec& endpoint);
+void add_endpoints(Router& router, Context& context, std::span<const EndpointSpec> endpoints);
 
 // Path parameters. Errors: RUN_NOT_FOUND, AGENT_NOT_FOUND, ATTEMPT_NOT_FOUND: what is no id names nothing.
 [[nodiscard]] Result<RunId> run_of(const Request& request);

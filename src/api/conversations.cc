@@ -80,17 +80,12 @@ Value conversation_view(const core::Task& task, const LiveAgents::Report& live) 
 Status show_conversation(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_run(context, answer, run, Permission::kRunRead,
-           [&context, answer, key = request.parameter("task")](const Cow<core::Run>& found) {
-             const Result<std::uint32_t> index = task_index(*found, key);
-             if (!index.ok()) {
-               answer->problem(index.error());
-               return;
-             }
-             const core::Task& task = found->tasks[*index];
-             const auto live = context.live_agents->find(task.fence);
-             answer->json(200, conversation_view(task, live.value_or(LiveAgents::Report())));
-           });
+  with_task(context, answer, run, request.parameter("task"), Permission::kRunRead,
+            [&context, answer](const core::Run& found, std::uint32_t index) {
+              const core::Task& task = found.tasks[index];
+              const auto live = context.live_agents->find(task.fence);
+              answer->json(200, conversation_view(task, live.value_or(LiveAgents::Report())));
+            });
   return {};
 }
 
@@ -187,10 +182,7 @@ Status exchange_with_worker(Context& context, Request& request, const DeferredPt
   context.services.engine.read([&context, answer, report, stale,
                                 fence = named->fence](const core::State& state) {
     const auto lease = state.leases.find(fence);
-    if (lease == state.leases.end() || lease->second.cancelled) {
-      answer->problem(stale);
-      return;
-    }
+    if (lease == state.leases.end() || lease->second.cancelled) return answer->problem(stale);
     const core::Task task = state.find_run(lease->second.run)->tasks[lease->second.task];
     render(context, answer,
            [&context, answer, task, report] { answer->json(200, news_for_worker(context, task, report)); });
@@ -207,20 +199,17 @@ void add_conversation_routes(Router& router, Context& context) {
       services.clock, services.gateway == nullptr
                           ? nullptr
                           : std::make_shared<AnswerFiles>(services.data_dir / "answers", services.data_keys));
-  add_route(router, context,
-            {Method::kGet, "/v1/questions", Permission::kRunRead, "List what agents ask", list_questions});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/tasks/{task}/answer", Permission::kApprovalDecide,
-             "Answer an agent's question", say_to_task<true>});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/tasks/{task}/tell", Permission::kRunControl,
-             "Tell an agent something, or take over from it", say_to_task<false>});
-  add_route(router, context,
-            {Method::kGet, "/v1/runs/{run}/tasks/{task}/conversation", Permission::kRunRead,
-             "Show what people and an agent said to each other", show_conversation});
-  add_route(router, context,
-            {Method::kPost, "/v1/work/conversation", Permission::kAgentWork,
-             "Fetch messages for a working agent", exchange_with_worker});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/questions", Permission::kRunRead, "List what agents ask", list_questions},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/answer", Permission::kApprovalDecide,
+       "Answer an agent's question", say_to_task<true>},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/tell", Permission::kRunControl,
+       "Tell an agent something, or take over from it", say_to_task<false>},
+      {Method::kGet, "/v1/runs/{run}/tasks/{task}/conversation", Permission::kRunRead,
+       "Show what people and an agent said to each other", show_conversation},
+      {Method::kPost, "/v1/work/conversation", Permission::kAgentWork, "Fetch messages for a working agent",
+       exchange_with_worker}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -30,10 +30,7 @@ Status list_dead(Context& context, Request& request, const DeferredPtr& answer) 
   filter.limit = limit + 1;
   transfer(context, answer, [answer, bus, filter, limit] {
     auto found = bus->dead_letters(filter);
-    if (!found.ok()) {
-      answer->problem(found.error());
-      return;
-    }
+    if (!found.ok()) return answer->problem(found.error());
     Value::List items;
     for (const queue::DeadLetterView& letter : *found) {
       if (items.size() == limit) break;
@@ -55,13 +52,10 @@ Status show_dead(Context& context, Request& request, const DeferredPtr& answer) 
   filter.numbers = {std::stoull(text)};
   transfer(context, answer, [answer, bus, filter, text] {
     auto found = bus->dead_letters(filter);
-    if (!found.ok()) {
-      answer->problem(found.error());
-    } else if (found->empty()) {
-      answer->problem(Error(Code::MessageNotFound, "there is no dead letter " + text));
-    } else {
-      answer->json(200, dead_letter_view(found->front()));
-    }
+    if (!found.ok()) return answer->problem(found.error());
+    if (found->empty())
+      return answer->problem(Error(Code::MessageNotFound, "there is no dead letter " + text));
+    answer->json(200, dead_letter_view(found->front()));
   });
   return {};
 }
@@ -97,15 +91,10 @@ Status change(Context& context, Request& request, const DeferredPtr& answer, boo
   EZ_TRY(read_choice(request, fields, filter));
   transfer(context, answer, [answer, bus, filter, redrive] {
     std::vector<std::uint64_t> numbers = bus->dead_numbers(filter);
-    if (numbers.empty() && !filter.numbers.empty()) {
-      answer->problem(Error(Code::MessageNotFound, "none of these dead letters is there"));
-      return;
-    }
+    if (numbers.empty() && !filter.numbers.empty())
+      return answer->problem(Error(Code::MessageNotFound, "none of these dead letters is there"));
     const auto done = [answer, redrive](const Result<std::uint64_t>& count) {
-      if (!count.ok()) {
-        answer->problem(count.error());
-        return;
-      }
+      if (!count.ok()) return answer->problem(count.error());
       answer->json(
           200,
           Value(Value::Map{{redrive ? "redriven" : "discarded", Value(static_cast<std::int64_t>(*count))}}));
@@ -130,17 +119,13 @@ Status discard(Context& context, Request& request, const DeferredPtr& answer) {
 }  // namespace
 
 void add_dead_letter_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/dead-letters", Permission::kRunRead, "List dead letters", list_dead});
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/dead-letters/{number}", Permission::kRunRead, "Show a dead letter", show_dead});
-  add_route(router, context,
-            {Method::kPost, "/v1/dead-letters/redrive", Permission::kRunControl,
-             "Give dead letters back to their group", redrive});
-  add_route(
-      router, context,
-      {Method::kPost, "/v1/dead-letters/discard", Permission::kRunControl, "Discard dead letters", discard});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/dead-letters", Permission::kRunRead, "List dead letters", list_dead},
+      {Method::kGet, "/v1/dead-letters/{number}", Permission::kRunRead, "Show a dead letter", show_dead},
+      {Method::kPost, "/v1/dead-letters/redrive", Permission::kRunControl,
+       "Give dead letters back to their group", redrive},
+      {Method::kPost, "/v1/dead-letters/discard", Permission::kRunControl, "Discard dead letters", discard}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

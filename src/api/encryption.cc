@@ -29,7 +29,8 @@ Status rotate_data_key(Context& context, Request&, const DeferredPtr& answer) {
   EZ_TRY(answer->record("key.rotate", "key/data"));
   transfer(context, answer, [answer, ring] {
     const auto rotated = ring->rotate();
-    rotated.ok() ? answer->json(200, encryption_view(ring)) : answer->problem(rotated.error());
+    if (!rotated.ok()) return answer->problem(rotated.error());
+    answer->json(200, encryption_view(ring));
   });
   return {};
 }

@@ -216,10 +216,7 @@ class RunFollower final : public Follower {
 void follow(Context& context, const DeferredPtr& answer, const Cow<core::Run>& run,
             std::optional<std::uint64_t> after) {
   const auto follower = std::make_shared<RunFollower>(context, run->id);
-  if (!follower->start(run, after)) {
-    answer->problem(overloaded("too many event streams are open"));
-    return;
-  }
+  if (!follower->start(run, after)) return answer->problem(overloaded("too many event streams are open"));
   if (follower->finished()) {
     follower->unsubscribe();
     answer->responder().empty(204);

@@ -37,17 +37,13 @@ Status export_run(Context& context, Request& request, const DeferredPtr& answer)
     transfer(context, answer, [answer, run] {
       const std::string record = core::encode_run(*run);
       const auto known = engine::look_at_record(record);
-      if (!known.ok()) {
-        answer->problem(known.error());
-        return;
-      }
+      if (!known.ok()) return answer->problem(known.error());
       const std::string packed = to_base64(storage::zstd_pack(record));
-      if (packed.size() > kMaxPackedText || record.size() > engine::kMaxImportedBytes) {
-        answer->problem(Error(Code::PayloadTooLarge, "the record of " + to_text(run->id) + " has " +
-                                                         std::to_string(record.size()) + " bytes, " +
-                                                         std::to_string(packed.size()) + " of them packed"));
-        return;
-      }
+      if (packed.size() > kMaxPackedText || record.size() > engine::kMaxImportedBytes)
+        return answer->problem(Error(Code::PayloadTooLarge, "the record of " + to_text(run->id) + " has " +
+                                                                std::to_string(record.size()) + " bytes, " +
+                                                                std::to_string(packed.size()) +
+                                                                " of them packed"));
       Value::List blobs;
       for (const std::string& sha256 : engine::blobs_of(*run)) blobs.emplace_back(sha256);
       answer->json(200, Value(Value::Map{{"run", Value(to_text(run->id))},
@@ -92,14 +88,12 @@ void answer_import(const DeferredPtr& answer, const Import& import, RunId run, b
 
 void answer_earlier(const DeferredPtr& answer, const Import& import, const Earlier& earlier) {
   // A finished run comes here as it is: what ended at another time is another history of the same run.
-  if (!import.about.live && earlier.finished_ms != import.about.finished_ms) {
-    answer->problem(
+  if (!import.about.live && earlier.finished_ms != import.about.finished_ms)
+    return answer->problem(
         Error(Code::ImportConflict,
               to_text(earlier.run) + " continues what the file has as finished; here it is " + earlier.state,
               "Import into another namespace, or let retention remove " + to_text(earlier.run) +
                   " once it is over."));
-    return;
-  }
   answer_import(answer, import, earlier.run, false);
 }
 
@@ -107,10 +101,7 @@ void propose_import(Context& context, const DeferredPtr& answer, const ImportPtr
   context.services.engine.read([&context, answer, import](const core::State& state) {
     auto command = engine::import_command(import->record, import->name_space, import->version,
                                           answer->principal(), state);
-    if (!command.ok()) {
-      answer->problem(command.error());
-      return;
-    }
+    if (!command.ok()) return answer->problem(command.error());
     const auto take = [&context, answer, import,
                        taken = std::make_shared<core::pb::Command>(std::move(*command))] {
       propose(context, answer, std::move(*taken), [answer, import](const core::Reply& reply) {
@@ -161,13 +152,9 @@ void find_earlier(Context& context, const DeferredPtr& answer, const ImportPtr& 
         }
         transfer(context, answer, [&context, answer, import, filter] {
           const auto earlier = find_in_history(context, filter);
-          if (!earlier.ok()) {
-            answer->problem(earlier.error());
-          } else if (*earlier) {
-            answer_earlier(answer, *import, **earlier);
-          } else {
-            propose_import(context, answer, import);
-          }
+          if (!earlier.ok()) return answer->problem(earlier.error());
+          if (*earlier) return answer_earlier(answer, *import, **earlier);
+          propose_import(context, answer, import);
         });
       });
 }
@@ -183,20 +170,11 @@ Status import_run(Context& context, Request& request, const DeferredPtr& answer)
   if (name_space == "*") return Error(Code::RequestInvalid, "namespace: one has to be named");
   transfer(context, answer, [&context, answer, text, version, name_space] {
     const auto packed = from_base64(*text);
-    if (!packed) {
-      answer->problem(Error(Code::RequestInvalid, "record: it is not base64"));
-      return;
-    }
+    if (!packed) return answer->problem(Error(Code::RequestInvalid, "record: it is not base64"));
     auto record = storage::zstd_unpack(*packed, engine::kMaxImportedBytes, Code::RequestInvalid);
-    if (!record.ok()) {
-      answer->problem(record.error().in("record"));
-      return;
-    }
+    if (!record.ok()) return answer->problem(record.error().in("record"));
     auto about = engine::look_at_record(*record);
-    if (!about.ok()) {
-      answer->problem(about.error());
-      return;
-    }
+    if (!about.ok()) return answer->problem(about.error());
     find_earlier(context, answer,
                  std::make_shared<const Import>(
                      Import{std::move(record).value(), std::move(about).value(), name_space, version}));
@@ -224,27 +202,20 @@ Status import_log(Context& context, Request& request, const DeferredPtr& answer)
              const std::uint32_t index = found->find(task);
              const bool imported =
                  orchestration::find_label(found->get_labels(), orchestration::kOriginLabel) != nullptr;
-             if (!core::is_terminal(found->state) || !imported) {
-               answer->problem(
+             if (!core::is_terminal(found->state) || !imported)
+               return answer->problem(
                    Error(Code::WrongState, to_text(found->id) + " is no finished run that was imported"));
-               return;
-             }
-             if (index == UINT32_MAX || attempt > found->tasks[index].attempt) {
-               answer->problem(Error(Code::AttemptNotFound, "run " + to_text(found->id) + " has no attempt " +
-                                                                std::to_string(attempt) + " of " + task));
-               return;
-             }
+             if (index == UINT32_MAX || attempt > found->tasks[index].attempt)
+               return answer->problem(
+                   Error(Code::AttemptNotFound, "run " + to_text(found->id) + " has no attempt " +
+                                                    std::to_string(attempt) + " of " + task));
              const storage::AttemptId id{found->id, task, attempt};
              transfer(context, answer, [&context, answer, id, offset, last, bytes] {
                const auto appended = context.services.logs.append(id, offset, **bytes);
-               const Status ended = appended.ok() && last ? context.services.logs.finish(id) : Status();
-               if (!appended.ok()) {
-                 answer->problem(appended.error());
-               } else if (!ended.ok()) {
-                 answer->problem(ended.error());
-               } else {
-                 answer->json(200, Value(Value::Map{{"size", number(appended->size)}}));
-               }
+               if (!appended.ok()) return answer->problem(appended.error());
+               const Status ended = last ? context.services.logs.finish(id) : Status();
+               if (!ended.ok()) return answer->problem(ended.error());
+               answer->json(200, Value(Value::Map{{"size", number(appended->size)}}));
              });
            });
   return {};
@@ -253,16 +224,13 @@ Status import_log(Context& context, Request& request, const DeferredPtr& answer)
 }  // namespace
 
 void add_export_routes(Router& router, Context& context) {
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/runs/{run}/export", Permission::kRunRead, "The whole record of a run", export_run});
-  add_route(router, context,
-            {Method::kPost, "/v1/imports", Permission::kAdminWrite, "Take over a run of another server",
-             import_run, kMaxPackedText + kSmallBody});
-  add_route(
-      router, context,
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/runs/{run}/export", Permission::kRunRead, "The whole record of a run", export_run},
+      {Method::kPost, "/v1/imports", Permission::kAdminWrite, "Take over a run of another server", import_run,
+       kMaxPackedText + kSmallBody},
       {Method::kPost, "/v1/imports/logs", Permission::kAdminWrite,
-       "Take over what an attempt of an imported run printed", import_log, kMaxPackedText + kSmallBody});
+       "Take over what an attempt of an imported run printed", import_log, kMaxPackedText + kSmallBody}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

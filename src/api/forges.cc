@@ -50,9 +50,8 @@ Status publish_ended_run(Context& context, const DeferredPtr& answer, const Cow<
   Value rules = run->definition().publish;
   for (const auto& [key, value] : given) rules.set(key, value);
   if (run->state != core::RunState::kSucceeded) rules.set("draft", true);
-  return team->publisher().publish_ended(run, rules, [answer](const Result<Value>& view) {
-    view.ok() ? answer->json(200, *view) : answer->problem(view.error());
-  });
+  return team->publisher().publish_ended(run, rules,
+                                         [answer](const Result<Value>& view) { answer->result(200, view); });
 }
 
 Status open_pull_requests(Context& context, Request& request, const DeferredPtr& answer) {

@@ -110,15 +110,13 @@ Status end_gateway_key(const Services& services, const GatewayKey& key) {
 }
 
 void add_gateway_key_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kPost, "/v1/gateway-keys", Permission::kSecretWrite,
-             "Generate a key of the model gateway", generate_gateway_key});
-  add_route(router, context,
-            {Method::kGet, "/v1/gateway-keys", Permission::kSecretList, "List keys of the model gateway",
-             list_gateway_keys});
-  add_route(router, context,
-            {Method::kDelete, "/v1/gateway-keys/{id}", Permission::kSecretWrite,
-             "Revoke a key of the model gateway", revoke_gateway_key});
+  const EndpointSpec endpoints[] = {{Method::kPost, "/v1/gateway-keys", Permission::kSecretWrite,
+                                     "Generate a key of the model gateway", generate_gateway_key},
+                                    {Method::kGet, "/v1/gateway-keys", Permission::kSecretList,
+                                     "List keys of the model gateway", list_gateway_keys},
+                                    {Method::kDelete, "/v1/gateway-keys/{id}", Permission::kSecretWrite,
+                                     "Revoke a key of the model gateway", revoke_gateway_key}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

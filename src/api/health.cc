@@ -74,18 +74,16 @@ void add_health_routes(Router& router, Context& context) {
   using security::Permission;
   constexpr std::uint64_t kGuardsBody = 512 * 1024;
   constexpr std::uint64_t kPoolsBody = 4 * 1024 * 1024;
-  add_route(router, context,
-            {Method::kGet, "/v1/health", Permission::kAdminRead,
-             "Show what is unwell and what is done about it", show_health});
-  add_route(router, context,
-            {Method::kPost, "/v1/health", Permission::kAgentWork,
-             "Report how a worker's calls to MCP servers fare", report_guards, kGuardsBody});
-  add_route(router, context,
-            {Method::kGet, "/v1/pools", Permission::kAdminRead,
-             "List pools of workers with their last decision", list_pools});
-  add_route(router, context,
-            {Method::kPost, "/v1/pools", Permission::kAgentWork,
-             "Report pools and learn how large they should be", report_pools, kPoolsBody});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/health", Permission::kAdminRead, "Show what is unwell and what is done about it",
+       show_health},
+      {Method::kPost, "/v1/health", Permission::kAgentWork, "Report how a worker's calls to MCP servers fare",
+       report_guards, kGuardsBody},
+      {Method::kGet, "/v1/pools", Permission::kAdminRead, "List pools of workers with their last decision",
+       list_pools},
+      {Method::kPost, "/v1/pools", Permission::kAgentWork, "Report pools and learn how large they should be",
+       report_pools, kPoolsBody}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -26,10 +26,8 @@ Status post_to_knowledge(Context& context, const DeferredPtr& answer, Background
   if (services == nullptr)
     return Error(Code::WrongState, "the knowledge graph is off",
                  "Write `enabled: true` into knowledge.yaml.");
-  const bool taken = (services->*threads).post([services, answer, work] {
-    const Result<Value> done = work(*services->service);
-    done.ok() ? answer->json(200, *done) : answer->problem(done.error());
-  });
+  const bool taken =
+      (services->*threads).post([services, answer, work] { answer->result(200, work(*services->service)); });
   return taken ? Status() : overloaded("too many requests wait for the knowledge graph");
 }
 
@@ -248,7 +246,7 @@ void add_knowledge_routes(Router& router, Context& context) {
        "Forget a lesson, a task or a repository", forget_knowledge},
       {Method::kPost, "/v1/work/knowledge", Permission::kAgentWork, "Get what helps an attempt",
        brief_attempt}};
-  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -157,10 +157,7 @@ void follow(Context& context, const DeferredPtr& answer, const Place& place, std
     }
   }
   const auto follower = std::make_shared<LogFollower>(context, place, offset);
-  if (!follower->follow_run()) {
-    answer->problem(overloaded("too many event streams are open"));
-    return;
-  }
+  if (!follower->follow_run()) return answer->problem(overloaded("too many event streams are open"));
   answer->responder().header("Cache-Control", "no-store");
   follower->open(std::move(answer->responder()));
 }
@@ -169,10 +166,7 @@ void read_text(Context& context, const DeferredPtr& answer, const Place& place, 
                std::size_t limit) {
   transfer(context, answer, [&context, answer, place, offset, limit] {
     auto chunk = context.services.logs.read(place.id, offset, limit);
-    if (!chunk.ok()) {
-      answer->problem(chunk.error());
-      return;
-    }
+    if (!chunk.ok()) return answer->problem(chunk.error());
     answer->responder()
         .header("Ez-Log-Size", std::to_string(chunk->state.size))
         .header("Ez-Log-Finished", place.over || chunk->state.finished ? "true" : "false")
@@ -233,11 +227,10 @@ Status append_log(Context& context, Request& request, const DeferredPtr& answer)
   const auto append = [&context, answer, id, fence, offset, bytes](const core::State& state) {
     const auto lease = state.leases.find(Fence{static_cast<std::uint64_t>(fence)});
     if (lease == state.leases.end() || lease->second.run != id.run || lease->second.task_key != id.task ||
-        lease->second.attempt != id.attempt) {
-      answer->problem(Error(Code::LeaseStale, "no live lease " + std::to_string(fence) + " is for attempt " +
-                                                  std::to_string(id.attempt) + " of that task"));
-      return;
-    }
+        lease->second.attempt != id.attempt)
+      return answer->problem(Error(Code::LeaseStale, "no live lease " + std::to_string(fence) +
+                                                         " is for attempt " + std::to_string(id.attempt) +
+                                                         " of that task"));
     // A final check writes into the log of an attempt that is over. For a task that was taken over from an
     // earlier run, that is the log of its first attempt here.
     const core::Run* owner = state.find_run(id.run);

@@ -18,21 +18,13 @@ void migrate(Context& context, const DeferredPtr& answer, const core::pb::Migrat
   context.services.engine.read([&context, answer, wanted, preview](const core::State& state) {
     const RunId id{wanted.run()};
     const core::Run* run = state.find_run(id);
-    if (run == nullptr) {
-      answer->problem(Error(Code::WrongState, to_text(id) + " is over"));
-      return;
-    }
-    if (wanted.from_version() != 0 && wanted.from_version() != run->workflow->version) {
-      answer->problem(Error(Code::WrongState, to_text(id) + " has version " +
-                                                  std::to_string(run->workflow->version) + ", not " +
-                                                  std::to_string(wanted.from_version())));
-      return;
-    }
+    if (run == nullptr) return answer->problem(Error(Code::WrongState, to_text(id) + " is over"));
+    if (wanted.from_version() != 0 && wanted.from_version() != run->workflow->version)
+      return answer->problem(Error(Code::WrongState, to_text(id) + " has version " +
+                                                         std::to_string(run->workflow->version) + ", not " +
+                                                         std::to_string(wanted.from_version())));
     const auto plan = core::plan_migration(state, *run, wanted.to_version(), true);
-    if (!plan.ok()) {
-      answer->problem(plan.error());
-      return;
-    }
+    if (!plan.ok()) return answer->problem(plan.error());
     Value view = core::migration_view(*run, *plan);
     view.set("preview", Value(preview));
     if (preview) {

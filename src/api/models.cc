@@ -161,19 +161,24 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
   });
 }
 
-void list_models(Context& context, const Request& request, Responder responder) {
+// Answers with what `text` says about the caller's account.
+void answer_of_account(Context& context, const Request& request, const std::shared_ptr<ModelClient>& client,
+                       const std::function<std::string(const models::AccountPtr&)>& text) {
   models::Ledger& ledger = context.services.gateway->ledger();
   const security::Principal& principal = *request.principal;
-  auto client = std::make_shared<ModelClient>(std::move(responder));
-  const auto answer = [&context, client](const models::AccountPtr& account) {
-    client->answer(200, {}, context.services.gateway->list_models(*account));
-  };
   if (!principal.lease.valid())
-    return answer(ledger.open_free(principal.id, std::string(request.name_space())));
-  ledger.open(principal.lease, [client, answer](Result<models::AccountPtr> opened) {
+    return client->answer(200, {}, text(ledger.open_free(principal.id, std::string(request.name_space()))));
+  ledger.open(principal.lease, [client, text](Result<models::AccountPtr> opened) {
     if (!opened.ok()) return models::Gateway::refuse(ModelEndpoint::kChat, opened.error(), *client);
-    answer(*opened);
+    client->answer(200, {}, text(*opened));
   });
+}
+
+void list_models(Context& context, const Request& request, Responder responder) {
+  answer_of_account(context, request, std::make_shared<ModelClient>(std::move(responder)),
+                    [&context](const models::AccountPtr& account) {
+                      return context.services.gateway->list_models(*account);
+                    });
 }
 
 // What the caller's calls came to: of a lease since it began, of anybody else since the server started.
@@ -193,21 +198,14 @@ std::string usage_text(const models::Ledger::Total& total) {
 
 void show_usage(Context& context, const Request& request, Responder responder) {
   models::Ledger& ledger = context.services.gateway->ledger();
-  const security::Principal& principal = *request.principal;
   auto client = std::make_shared<ModelClient>(std::move(responder));
   // A worker asks so before it starts a command-line agent.
   if (const std::string* model = request.query.find("model"); model != nullptr) {
     if (const auto served = context.services.gateway->config().resolve(*model); !served.ok())
       return models::Gateway::refuse(ModelEndpoint::kChat, served.error(), *client);
   }
-  const auto answer = [&ledger, client](const models::AccountPtr& account) {
-    client->answer(200, {}, usage_text(ledger.total(account)));
-  };
-  if (!principal.lease.valid())
-    return answer(ledger.open_free(principal.id, std::string(request.name_space())));
-  ledger.open(principal.lease, [client, answer](Result<models::AccountPtr> opened) {
-    if (!opened.ok()) return models::Gateway::refuse(ModelEndpoint::kChat, opened.error(), *client);
-    answer(*opened);
+  answer_of_account(context, request, client, [&ledger](const models::AccountPtr& account) {
+    return usage_text(ledger.total(account));
   });
 }
 

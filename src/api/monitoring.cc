@@ -25,12 +25,7 @@ Status with_telemetry(Context& context, const DeferredPtr& answer,
                  "See `enabled` in telemetry.yaml.");
   transfer(context, answer, [&context, answer, task = std::move(work)] {
     if (context.services.observer != nullptr) context.services.observer->catch_up();
-    const Result<Value> done = task(*context.services.telemetry_store);
-    if (done.ok()) {
-      answer->json(200, *done);
-    } else {
-      answer->problem(done.error());
-    }
+    answer->result(200, task(*context.services.telemetry_store));
   });
   return {};
 }
@@ -191,7 +186,7 @@ void add_monitoring_routes(Router& router, Context& context) {
       {Method::kPost, "/v1/work/log", Permission::kAgentWork, "Add a worker's own lines to the server's log",
        take_worker_log, kWorkerLogBodyBytes},
       {Method::kGet, "/v1/report", Permission::kRunRead, "Figures over finished runs", show_report}};
-  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -34,11 +34,9 @@ Status list_namespaces(Context& context, Request& request, const DeferredPtr& an
 void answer_namespace(Context& context, const DeferredPtr& answer, const std::string& name) {
   context.services.engine.read([answer, name](const core::State& state) {
     const auto found = state.namespace_ids.find(name);
-    if (found == state.namespace_ids.end()) {
-      answer->problem(Error(Code::NamespaceNotFound, "no namespace '" + name.substr(0, 64) + "'"));
-    } else {
-      answer->json(200, core::namespace_view(state.namespaces[found->second]));
-    }
+    if (found == state.namespace_ids.end())
+      return answer->problem(Error(Code::NamespaceNotFound, "no namespace '" + name.substr(0, 64) + "'"));
+    answer->json(200, core::namespace_view(state.namespaces[found->second]));
   });
 }
 
@@ -72,14 +70,12 @@ Status set_namespace(Context& context, Request& request, const DeferredPtr& answ
 }  // namespace
 
 void add_namespace_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/namespaces", Permission::kSelf, "List namespaces", list_namespaces});
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/namespaces/{name}", Permission::kRunRead, "Show a namespace", show_namespace});
-  add_route(router, context,
-            {Method::kPost, "/v1/namespaces/{name}", Permission::kAdminWrite,
-             "Set the share and the limit of a namespace", set_namespace});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/namespaces", Permission::kSelf, "List namespaces", list_namespaces},
+      {Method::kGet, "/v1/namespaces/{name}", Permission::kRunRead, "Show a namespace", show_namespace},
+      {Method::kPost, "/v1/namespaces/{name}", Permission::kAdminWrite,
+       "Set the share and the limit of a namespace", set_namespace}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

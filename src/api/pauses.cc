@@ -105,14 +105,13 @@ void add_held_by(Value& view, const core::PauseBoard& board, const core::Run& ru
 }
 
 void add_pause_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/pauses", Permission::kRunRead, "List what is paused", list_pauses});
-  add_route(router, context,
-            {Method::kPost, "/v1/pause", Permission::kRunControl,
-             "Pause a workflow, an agent type or a namespace", pause});
-  add_route(router, context,
-            {Method::kPost, "/v1/resume", Permission::kRunControl,
-             "Resume a workflow, an agent type or a namespace", resume});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/pauses", Permission::kRunRead, "List what is paused", list_pauses},
+      {Method::kPost, "/v1/pause", Permission::kRunControl, "Pause a workflow, an agent type or a namespace",
+       pause},
+      {Method::kPost, "/v1/resume", Permission::kRunControl,
+       "Resume a workflow, an agent type or a namespace", resume}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

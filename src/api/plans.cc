@@ -48,12 +48,7 @@ Status create_plan(Context& context, Request& request, const DeferredPtr& answer
   payer.agent = answer->principal();
   payer.name_space = request.name_space();
   const bool taken = context.plans->post([&context, answer, wanted, planner, payer] {
-    const Result<Value> view = plan_for(context.services, wanted, planner, payer);
-    if (view.ok()) {
-      answer->json(200, *view);
-    } else {
-      answer->problem(view.error());
-    }
+    answer->result(200, plan_for(context.services, wanted, planner, payer));
   });
   if (!taken) return overloaded("too many plans are being made");
   return {};

@@ -123,17 +123,11 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
 Status show_proof(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_run(context, answer, run, security::Permission::kRunRead,
-           [&context, answer](const Cow<core::Run>& found) {
-             transfer(context, answer, [&context, answer, found] {
-               const Result<Value> proof = signed_proof(context.services, *found);
-               if (proof.ok()) {
-                 answer->json(200, *proof);
-               } else {
-                 answer->problem(proof.error());
-               }
-             });
-           });
+  with_run(
+      context, answer, run, security::Permission::kRunRead, [&context, answer](const Cow<core::Run>& found) {
+        transfer(context, answer,
+                 [&context, answer, found] { answer->result(200, signed_proof(context.services, *found)); });
+      });
   return {};
 }
 

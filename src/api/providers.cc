@@ -115,10 +115,7 @@ Status take_prices(Context& context, Request& request, const DeferredPtr& answer
   transfer(context, answer, [gateway, answer, entries, older, table = std::move(request.body)] {
     models::PriceStore& store = *gateway->config().price_store;
     const Status taken = entries ? store.tell(table) : store.update(table, older);
-    if (!taken.ok()) {
-      answer->problem(taken.error());
-      return;
-    }
+    if (!taken.ok()) return answer->problem(taken.error());
     const auto prices = store.current();
     answer->json(200, Value(Value::Map{{"dated", Value(prices->dated())},
                                        {"models", Value(static_cast<std::int64_t>(prices->all().size()))}}));
@@ -129,17 +126,15 @@ Status take_prices(Context& context, Request& request, const DeferredPtr& answer
 }  // namespace
 
 void add_provider_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/providers", Permission::kMetricsRead,
-             "List the accounts at vendors of models, with their limits", list_providers});
-  add_route(router, context,
-            {Method::kPost, "/v1/providers/check", Permission::kMetricsRead,
-             "Compare models with their vendors' lists and prices", check_models});
-  add_route(router, context,
-            {Method::kGet, "/v1/prices", Permission::kMetricsRead, "Show what models cost", show_prices});
-  add_route(router, context,
-            {Method::kPost, "/v1/prices", Permission::kAdminWrite,
-             "Take a newer table of prices, or single ones", take_prices, models::kMaxPriceBytes});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/providers", Permission::kMetricsRead,
+       "List the accounts at vendors of models, with their limits", list_providers},
+      {Method::kPost, "/v1/providers/check", Permission::kMetricsRead,
+       "Compare models with their vendors' lists and prices", check_models},
+      {Method::kGet, "/v1/prices", Permission::kMetricsRead, "Show what models cost", show_prices},
+      {Method::kPost, "/v1/prices", Permission::kAdminWrite, "Take a newer table of prices, or single ones",
+       take_prices, models::kMaxPriceBytes}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

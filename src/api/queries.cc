@@ -45,12 +45,7 @@ Status ask(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
   with_run(context, answer, run, Permission::kRunRead,
            [answer, name = request.parameter("name")](const Cow<core::Run>& found) {
-             const Result<Value> value = answer_of(*found, name);
-             if (value.ok()) {
-               answer->json(200, *value);
-             } else {
-               answer->problem(value.error());
-             }
+             answer->result(200, answer_of(*found, name));
            });
   return {};
 }

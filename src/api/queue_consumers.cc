@@ -160,10 +160,7 @@ Status take(Context& context, Request& request, const DeferredPtr& answer) {
            [&context, answer, pattern, group, max, wait_ms, lease_ms,
             name_space = std::string(request.name_space())] {
              auto held = context.queue_consumers->borrow(pattern, group, lease_ms, name_space);
-             if (!held.ok()) {
-               answer->problem(held.error());
-               return;
-             }
+             if (!held.ok()) return answer->problem(held.error());
              // Not under its lock, because the answer may come inside the call; nothing is closed while
              // this thread works.
              (*held)->consumer->take(

@@ -73,11 +73,13 @@ Status migrate_queues(Context& context, Request& request, const DeferredPtr& ans
   transfer(context, answer, [answer, migration, wanted, preview] {
     if (preview) {
       const auto view = migration->preview(wanted);
-      view.ok() ? answer->json(200, migration_view(*view)) : answer->problem(view.error());
+      if (!view.ok()) return answer->problem(view.error());
+      answer->json(200, migration_view(*view));
       return;
     }
     const Status started = migration->start(wanted);
-    started.ok() ? answer->json(202, migration_view(migration->view())) : answer->problem(started.error());
+    if (!started.ok()) return answer->problem(started.error());
+    answer->json(202, migration_view(migration->view()));
   });
   return {};
 }
@@ -89,7 +91,8 @@ Status give_up_migration(Context& context, Request& request, const DeferredPtr& 
   EZ_TRY(fields.done());
   transfer(context, answer, [answer, migration] {
     const auto given_up = migration->give_up();
-    given_up.ok() ? answer->json(200, migration_view(migration->view())) : answer->problem(given_up.error());
+    if (!given_up.ok()) return answer->problem(given_up.error());
+    answer->json(200, migration_view(migration->view()));
   });
   return {};
 }
@@ -97,15 +100,13 @@ Status give_up_migration(Context& context, Request& request, const DeferredPtr& 
 }  // namespace
 
 void add_queue_migration_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/queue-migration", Permission::kAdminRead,
-             "Show the newest migration of queues", show_migration});
-  add_route(router, context,
-            {Method::kPost, "/v1/queue-migration", Permission::kAdminWrite,
-             "Move messages from one backend to another", migrate_queues});
-  add_route(router, context,
-            {Method::kPost, "/v1/queue-migration/give-up", Permission::kAdminWrite,
-             "Give up an unfinished migration of queues", give_up_migration});
+  const EndpointSpec endpoints[] = {{Method::kGet, "/v1/queue-migration", Permission::kAdminRead,
+                                     "Show the newest migration of queues", show_migration},
+                                    {Method::kPost, "/v1/queue-migration", Permission::kAdminWrite,
+                                     "Move messages from one backend to another", migrate_queues},
+                                    {Method::kPost, "/v1/queue-migration/give-up", Permission::kAdminWrite,
+                                     "Give up an unfinished migration of queues", give_up_migration}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

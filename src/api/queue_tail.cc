@@ -100,10 +100,7 @@ Status tail(Context& context, Request& request, const DeferredPtr& answer) {
   if (context.followers.load() >= kMaxTails) return overloaded("too many event streams are open");
   transfer(context, answer, [&context, answer, bus, pattern] {
     auto consumer = bus->subscribe_embedded({pattern, "", 1000, 60'000}, std::chrono::milliseconds(10'000));
-    if (!consumer.ok()) {
-      answer->problem(consumer.error());
-      return;
-    }
+    if (!consumer.ok()) return answer->problem(consumer.error());
     answer->responder().header("Cache-Control", "no-store");
     std::make_shared<QueueTail>(context, std::move(*consumer))->open(std::move(answer->responder()));
   });

@@ -37,11 +37,8 @@ Status list_queues(Context& context, Request& request, const DeferredPtr& answer
 void answer_topic(Context& context, const DeferredPtr& answer, const std::string& topic) {
   transfer(context, answer, [&context, answer, topic] {
     const auto found = topic_views(context, topic);
-    if (found.empty()) {
-      answer->problem(Error(Code::TopicNotFound, "there is no topic " + topic));
-    } else {
-      answer->json(200, found.begin()->second);
-    }
+    if (found.empty()) return answer->problem(Error(Code::TopicNotFound, "there is no topic " + topic));
+    answer->json(200, found.begin()->second);
   });
 }
 
@@ -80,10 +77,7 @@ Status publish(Context& context, Request& request, const DeferredPtr& answer) {
   }
   bus->publish(std::move(messages), [answer](const std::vector<Result<queue::Receipt>>& receipts) {
     // One message: its failure is the answer's.
-    if (receipts.size() == 1 && !receipts[0].ok()) {
-      answer->problem(receipts[0].error());
-      return;
-    }
+    if (receipts.size() == 1 && !receipts[0].ok()) return answer->problem(receipts[0].error());
     Value::List views;
     for (const auto& receipt : receipts) views.push_back(receipt_view(receipt));
     answer->json(200, Value(Value::Map{{"receipts", Value(std::move(views))}}));
@@ -98,10 +92,7 @@ Status peek(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const std::size_t limit, list_limit(request));
   transfer(context, answer, [answer, bus, topic, limit] {
     bus->peek(topic, limit, [answer](const Result<std::vector<queue::Delivery>>& found) {
-      if (!found.ok()) {
-        answer->problem(found.error());
-        return;
-      }
+      if (!found.ok()) return answer->problem(found.error());
       Value::List items;
       for (const queue::Delivery& delivery : *found) items.push_back(message_view(delivery));
       answer->list(items, "");
@@ -114,10 +105,7 @@ Status set_paused(Context& context, Request& request, const DeferredPtr& answer,
   EZ_ASSIGN(queue::EmbeddedBus* const bus, queue_of(context));
   EZ_ASSIGN(const std::string topic, topic_of(request));
   bus->pause(topic, on, [&context, answer, topic](const Result<bool>& done) {
-    if (!done.ok()) {
-      answer->problem(done.error());
-      return;
-    }
+    if (!done.ok()) return answer->problem(done.error());
     answer_topic(context, answer, topic);
   });
   return {};
@@ -142,10 +130,7 @@ Status purge(Context& context, Request& request, const DeferredPtr& answer) {
   }
   EZ_TRY(fields.done());
   bus->purge(topic, [answer](const Result<std::uint64_t>& removed) {
-    if (!removed.ok()) {
-      answer->problem(removed.error());
-      return;
-    }
+    if (!removed.ok()) return answer->problem(removed.error());
     answer->json(200, Value(Value::Map{{"removed", Value(static_cast<std::int64_t>(*removed))}}));
   });
   return {};
@@ -154,24 +139,19 @@ Status purge(Context& context, Request& request, const DeferredPtr& answer) {
 }  // namespace
 
 void add_queue_routes(Router& router, Context& context) {
-  add_route(router, context, {Method::kGet, "/v1/queues", Permission::kRunRead, "List topics", list_queues});
-  add_route(router, context,
-            {Method::kGet, "/v1/queues/{topic}", Permission::kRunRead, "Show a topic", show_queue});
-  add_route(router, context,
-            {Method::kPost, "/v1/queues/{topic}/messages", Permission::kRunStart, "Publish messages", publish,
-             kPublishBody});
-  add_route(router, context,
-            {Method::kGet, "/v1/queues/{topic}/messages", Permission::kRunRead, "Look at messages that wait",
-             peek});
-  add_route(router, context,
-            {Method::kPost, "/v1/queues/{topic}/pause", Permission::kRunControl,
-             "Pause deliveries of a topic", pause});
-  add_route(router, context,
-            {Method::kPost, "/v1/queues/{topic}/resume", Permission::kRunControl,
-             "Resume deliveries of a topic", resume});
-  add_route(router, context,
-            {Method::kPost, "/v1/queues/{topic}/purge", Permission::kRunControl,
-             "Remove all messages that wait", purge});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/queues", Permission::kRunRead, "List topics", list_queues},
+      {Method::kGet, "/v1/queues/{topic}", Permission::kRunRead, "Show a topic", show_queue},
+      {Method::kPost, "/v1/queues/{topic}/messages", Permission::kRunStart, "Publish messages", publish,
+       kPublishBody},
+      {Method::kGet, "/v1/queues/{topic}/messages", Permission::kRunRead, "Look at messages that wait", peek},
+      {Method::kPost, "/v1/queues/{topic}/pause", Permission::kRunControl, "Pause deliveries of a topic",
+       pause},
+      {Method::kPost, "/v1/queues/{topic}/resume", Permission::kRunControl, "Resume deliveries of a topic",
+       resume},
+      {Method::kPost, "/v1/queues/{topic}/purge", Permission::kRunControl, "Remove all messages that wait",
+       purge}};
+  add_endpoints(router, context, endpoints);
   add_queue_consumer_routes(router, context);
   add_queue_tail_routes(router, context);
   add_dead_letter_routes(router, context);

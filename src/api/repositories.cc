@@ -75,10 +75,8 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
 void post_repository_step(Context& context, RepositoryPool pool, const DeferredPtr& answer,
                           std::function<Status()> step) {
   RepositoryServices* services = context.services.repositories;
-  if (services == nullptr) {
-    answer->problem(Error(Code::WrongState, "that needs a server that runs", "Run `ez up`."));
-    return;
-  }
+  if (services == nullptr)
+    return answer->problem(Error(Code::WrongState, "that needs a server that runs", "Run `ez up`."));
   const bool taken = (services->*pool).post([services, answer, task = std::move(step)] {
     const Status done =
         services->stopping.cancelled() ? Error(Code::ShuttingDown, "the server stops") : task();
@@ -95,10 +93,7 @@ Status with_repository_lease(Context& context, const Request& request, const Def
   if (!key) return Error(Code::LeaseStale, "the header Ez-Lease-Key does not have the key of a lease");
   context.services.engine.read([&context, answer, pool, step, fence = key->fence](const core::State& state) {
     const auto lease = find_repository_lease(state, fence);
-    if (!lease.ok()) {
-      answer->problem(lease.error());
-      return;
-    }
+    if (!lease.ok()) return answer->problem(lease.error());
     const bool may_fetch = !lease->began && orchestration::is_mirrored(lease->run.repository);
     post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
                          [step, lease] { return step(*lease); });
@@ -388,7 +383,7 @@ void add_repository_routes(Router& router, Context& context) {
        "Bring a merge into each repository of its run", show_repository_parts},
       {Method::kGet, "/v1/runs/{run}/bundle", Permission::kRunRead,
        "Get the commits of a run as a git bundle", download_bundle}};
-  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

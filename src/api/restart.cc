@@ -1,6 +1,5 @@
 // A task of a live run, tried or done again.
 #include "api/task_control.h"
-#include "core/view.h"
 
 namespace ez::api {
 namespace {
@@ -50,29 +49,15 @@ Status retry_task(Context& context, Request& request, const DeferredPtr& answer)
   const std::string task = request.parameter("task");
   core::pb::Command command = command_for(run, task, mode, answer->principal(), comment);
   if (!agent.empty()) command.mutable_control_task()->set_agent(agent);
-  with_run(
-      context, answer, run, Permission::kRunControl,
-      [&context, answer, run, task, command](const Cow<core::Run>& found) {
-        const Result<std::uint32_t> index = task_index(*found, task);
-        if (!index.ok()) {
-          answer->problem(index.error());
-          return;
-        }
-        if (core::is_terminal(found->state)) {
-          answer->problem(Error(Code::WrongState, over_text(run, found->state),
-                                "Start a run that does this task again with `ez retry RUN TASK --redo`."));
-          return;
-        }
-        propose(context, answer, command, [&context, answer, run, task](const core::Reply&) {
-          with_run(context, answer, run, Permission::kRunControl, [answer, task](const Cow<core::Run>& now) {
-            const Result<std::uint32_t> at = task_index(*now, task);
-            if (at.ok()) {
-              answer->json(200, core::task_view(*now, *at));
-            } else {
-              answer->problem(at.error());
-            }
-          });
-        });
+  const auto done = [&context, answer, run, task](const core::Reply&) {
+    answer_task(context, answer, run, task, Permission::kRunControl);
+  };
+  with_task(
+      context, answer, run, task, Permission::kRunControl,
+      [&context, answer, command, done](const core::Run& found, std::uint32_t) {
+        if (!core::is_terminal(found.state)) return propose(context, answer, command, done);
+        answer->problem(Error(Code::WrongState, over_text(found.id, found.state),
+                              "Start a run that does this task again with `ez retry RUN TASK --redo`."));
       });
   return {};
 }

@@ -80,10 +80,8 @@ void finish(Context& context, const DeferredPtr& answer, const RunListRequest& r
       if (!request.is_older(run->created_ms, run->id) || !request.filter.matches(*run)) continue;
       page.emplace(std::pair(run->created_ms, run->id), core::run_summary(*run));
     }
-    if (const Status status = add_history(context, request, page); !status.ok()) {
-      answer->problem(status.error());
-      return;
-    }
+    if (const Status status = add_history(context, request, page); !status.ok())
+      return answer->problem(status.error());
   }
   Value::List items;
   std::string next;

@@ -83,10 +83,7 @@ void fetch_and_start(Context& context, const StartOutcome& started,
 
 StartOutcome answer_start(const DeferredPtr& answer) {
   return [answer](const Result<core::Reply>& reply) {
-    if (!reply.ok()) {
-      answer->problem(reply.error());
-      return;
-    }
+    if (!reply.ok()) return answer->problem(reply.error());
     answer->responder().header("Location", "/v1/runs/" + to_text(reply->run));
     answer->json(reply->created ? 201 : 200, started_json(*reply));
   };
@@ -255,10 +252,7 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
         }
         auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
                                    : engine::restart_command(*found, tasks, mode != "keep");
-        if (!start.ok()) {
-          answer->problem(start.error());
-          return;
-        }
+        if (!start.ok()) return answer->problem(start.error());
         if (const Status status = answer->permit(Permission::kRunStart, start->namespace_(),
                                                  security::Object{start->workflow(), answer->principal()});
             !status.ok()) {
@@ -306,26 +300,22 @@ Status list_artifacts(Context& context, Request& request, const DeferredPtr& ans
 
 void add_run_routes(Router& router, Context& context) {
   constexpr std::uint64_t kStartBody = 2 * kMaxInputsBytes;
-  add_route(router, context,
-            {Method::kPost, "/v1/runs", Permission::kRunStart, "Start a run", start_run, kStartBody,
-             BodyMode::kMemory, /*asks_again=*/true});
-  add_route(router, context, {Method::kGet, "/v1/runs", Permission::kRunRead, "List runs", list});
-  add_route(router, context, {Method::kGet, "/v1/runs/{run}", Permission::kRunRead, "Show a run", show_run});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/cancel", Permission::kRunControl, "Cancel a run",
-             control_run<ControlRun::CANCEL>});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/pause", Permission::kRunControl, "Pause a run",
-             control_run<ControlRun::PAUSE>});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/resume", Permission::kRunControl, "Resume a paused run",
-             control_run<ControlRun::RESUME>});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/retry", Permission::kRunControl,
-             "Retry the paused tasks of a live run, or take up a finished one", retry_run});
-  add_route(router, context,
-            {Method::kGet, "/v1/runs/{run}/artifacts", Permission::kRunRead, "List the artifacts of a run",
-             list_artifacts});
+  const EndpointSpec endpoints[] = {
+      {Method::kPost, "/v1/runs", Permission::kRunStart, "Start a run", start_run, kStartBody,
+       BodyMode::kMemory, /*asks_again=*/true},
+      {Method::kGet, "/v1/runs", Permission::kRunRead, "List runs", list},
+      {Method::kGet, "/v1/runs/{run}", Permission::kRunRead, "Show a run", show_run},
+      {Method::kPost, "/v1/runs/{run}/cancel", Permission::kRunControl, "Cancel a run",
+       control_run<ControlRun::CANCEL>},
+      {Method::kPost, "/v1/runs/{run}/pause", Permission::kRunControl, "Pause a run",
+       control_run<ControlRun::PAUSE>},
+      {Method::kPost, "/v1/runs/{run}/resume", Permission::kRunControl, "Resume a paused run",
+       control_run<ControlRun::RESUME>},
+      {Method::kPost, "/v1/runs/{run}/retry", Permission::kRunControl,
+       "Retry the paused tasks of a live run, or take up a finished one", retry_run},
+      {Method::kGet, "/v1/runs/{run}/artifacts", Permission::kRunRead, "List the artifacts of a run",
+       list_artifacts}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

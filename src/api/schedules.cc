@@ -56,10 +56,7 @@ void with_schedule(Context& context, const DeferredPtr& answer, const std::strin
   context.services.engine.read(
       [&context, answer, name_space, name, found = std::move(found)](const core::State& state) {
         const auto at = state.schedules.find(core::schedule_key(name_space, name));
-        if (at == state.schedules.end()) {
-          answer->problem(no_schedule(name));
-          return;
-        }
+        if (at == state.schedules.end()) return answer->problem(no_schedule(name));
         render(context, answer, [found, schedule = at->second] { found(schedule); });
       });
 }
@@ -172,16 +169,11 @@ Status set_schedule(Context& context, Request& request, const DeferredPtr& answe
   render(context, answer, [&context, answer, command, cadence, name, name_space, preview] {
     const core::pb::SetSchedule& wanted = command.set_schedule();
     const auto zone = context.services.engine.zones().find(wanted.zone());
-    if (!zone.ok()) {
-      answer->problem(zone.error());
-      return;
-    }
+    if (!zone.ok()) return answer->problem(zone.error());
     Value next = next_view(cadence, **zone, context.services.clock.now_ms());
-    if (next.as_list().empty()) {
-      answer->problem(Error(Code::InvalidArgument, "cron: '" + wanted.cadence() + "' never comes",
-                            "No day of the next ten years matches."));
-      return;
-    }
+    if (next.as_list().empty())
+      return answer->problem(Error(Code::InvalidArgument, "cron: '" + wanted.cadence() + "' never comes",
+                                   "No day of the next ten years matches."));
     if (preview) {
       answer->json(200, Value(Value::Map{{"name", Value(name)},
                                          {"cadence", Value(wanted.cadence())},
@@ -212,24 +204,29 @@ void take_over_if_orphaned(Context& context, const DeferredPtr& answer, const co
   if (!context.revocations->is_orphaned(schedule)) return resume();
   const Status allowed = answer->permit(Permission::kRunStart, schedule.name_space,
                                         security::Object{schedule.workflow, answer->principal()});
-  if (!allowed.ok()) {
-    answer->problem(allowed.error().in("who set this schedule is gone, so resuming makes it yours"));
-    return;
-  }
+  if (!allowed.ok())
+    return answer->problem(allowed.error().in("who set this schedule is gone, so resuming makes it yours"));
   propose_settings(context, answer, same_settings(schedule, answer->principal()),
                    [resume](const core::Reply&) { resume(); });
 }
 
-template <ControlSchedule::Action action>
-Status control_schedule(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_ASSIGN(const Value body, request.json_object());
-  Fields fields(body);
+core::pb::Command schedule_command(const Request& request, const DeferredPtr& answer,
+                                   ControlSchedule::Action action) {
   core::pb::Command command;
   ControlSchedule& control = *command.mutable_control_schedule();
   control.set_namespace_(std::string(request.name_space()));
   control.set_name(request.parameter("name"));
   control.set_action(action);
   control.set_principal(answer->principal());
+  return command;
+}
+
+template <ControlSchedule::Action action>
+Status control_schedule(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body);
+  core::pb::Command command = schedule_command(request, answer, action);
+  ControlSchedule& control = *command.mutable_control_schedule();
   control.set_comment(fields.text("comment", kMaxCommentBytes));
   EZ_TRY(fields.done());
   const std::string name = control.name();
@@ -251,13 +248,8 @@ Status control_schedule(Context& context, Request& request, const DeferredPtr& a
 }
 
 Status delete_schedule(Context& context, Request& request, const DeferredPtr& answer) {
-  core::pb::Command command;
-  ControlSchedule& control = *command.mutable_control_schedule();
-  control.set_namespace_(std::string(request.name_space()));
-  control.set_name(request.parameter("name"));
-  control.set_action(ControlSchedule::DELETE);
-  control.set_principal(answer->principal());
-  const std::string name = control.name();
+  core::pb::Command command = schedule_command(request, answer, ControlSchedule::DELETE);
+  const std::string name = request.parameter("name");
   propose(context, answer, std::move(command), [answer, name](const core::Reply&) {
     answer->json(200, Value(Value::Map{{"name", Value(name)}, {"deleted", Value(true)}}));
   });
@@ -267,13 +259,8 @@ Status delete_schedule(Context& context, Request& request, const DeferredPtr& an
 Status trigger_schedule(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
-  core::pb::Command command;
-  ControlSchedule& control = *command.mutable_control_schedule();
-  control.set_namespace_(std::string(request.name_space()));
-  control.set_name(request.parameter("name"));
-  control.set_action(ControlSchedule::TRIGGER);
-  control.set_principal(answer->principal());
-  control.set_idempotency_key(fields.line("idempotency_key", kMaxKeyBytes));
+  core::pb::Command command = schedule_command(request, answer, ControlSchedule::TRIGGER);
+  command.mutable_control_schedule()->set_idempotency_key(fields.line("idempotency_key", kMaxKeyBytes));
   EZ_TRY(fields.done());
   propose(context, answer, std::move(command), [answer](const core::Reply& reply) {
     answer->responder().header("Location", "/v1/runs/" + to_text(reply.run));
@@ -330,10 +317,7 @@ Status backfill_schedule(Context& context, Request& request, const DeferredPtr& 
   with_schedule(context, answer, std::string(request.name_space()), request.parameter("name"),
                 [&context, answer, wanted](const Cow<core::Schedule>& schedule) {
                   const auto ticks = find_ticks(context, *schedule, wanted);
-                  if (!ticks.ok()) {
-                    answer->problem(ticks.error());
-                    return;
-                  }
+                  if (!ticks.ok()) return answer->problem(ticks.error());
                   Value::List instants;
                   for (const std::int64_t tick : *ticks) instants.emplace_back(format_time(tick));
                   const bool at_once = wanted.at_once.value_or(schedule->overlap == core::Overlap::kAllow);
@@ -363,28 +347,22 @@ Status backfill_schedule(Context& context, Request& request, const DeferredPtr& 
 }  // namespace
 
 void add_schedule_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/schedules", Permission::kRunRead, "List schedules", list_schedules});
-  add_route(router, context,
-            {Method::kGet, "/v1/schedules/{name}", Permission::kRunRead, "Show a schedule", show_schedule});
-  add_route(router, context,
-            {Method::kPost, "/v1/schedules/{name}", Permission::kRunStart, "Make or change a schedule",
-             set_schedule, kSetBody});
-  add_route(router, context,
-            {Method::kDelete, "/v1/schedules/{name}", Permission::kRunControl, "Delete a schedule",
-             delete_schedule});
-  add_route(router, context,
-            {Method::kPost, "/v1/schedules/{name}/pause", Permission::kRunControl, "Pause a schedule",
-             control_schedule<ControlSchedule::PAUSE>});
-  add_route(router, context,
-            {Method::kPost, "/v1/schedules/{name}/resume", Permission::kRunControl, "Resume a schedule",
-             control_schedule<ControlSchedule::RESUME>});
-  add_route(router, context,
-            {Method::kPost, "/v1/schedules/{name}/trigger", Permission::kRunStart,
-             "Start a run of a schedule now", trigger_schedule});
-  add_route(router, context,
-            {Method::kPost, "/v1/schedules/{name}/backfill", Permission::kRunStart,
-             "Start the runs of a schedule for a time that has passed", backfill_schedule});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/schedules", Permission::kRunRead, "List schedules", list_schedules},
+      {Method::kGet, "/v1/schedules/{name}", Permission::kRunRead, "Show a schedule", show_schedule},
+      {Method::kPost, "/v1/schedules/{name}", Permission::kRunStart, "Make or change a schedule",
+       set_schedule, kSetBody},
+      {Method::kDelete, "/v1/schedules/{name}", Permission::kRunControl, "Delete a schedule",
+       delete_schedule},
+      {Method::kPost, "/v1/schedules/{name}/pause", Permission::kRunControl, "Pause a schedule",
+       control_schedule<ControlSchedule::PAUSE>},
+      {Method::kPost, "/v1/schedules/{name}/resume", Permission::kRunControl, "Resume a schedule",
+       control_schedule<ControlSchedule::RESUME>},
+      {Method::kPost, "/v1/schedules/{name}/trigger", Permission::kRunStart, "Start a run of a schedule now",
+       trigger_schedule},
+      {Method::kPost, "/v1/schedules/{name}/backfill", Permission::kRunStart,
+       "Start the runs of a schedule for a time that has passed", backfill_schedule}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

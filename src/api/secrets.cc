@@ -198,12 +198,7 @@ Status with_secrets(Context& context, const DeferredPtr& answer, std::function<R
   if (services == nullptr) return Error(Code::WrongState, "secrets need a server that runs", "Run `ez up`.");
   const bool taken = services->calls.post([services, answer, task = std::move(work), status] {
     if (services->stopping) return;
-    const Result<Value> done = task(*services->store);
-    if (done.ok()) {
-      answer->json(status, *done);
-    } else {
-      answer->problem(done.error());
-    }
+    answer->result(status, task(*services->store));
   });
   return taken ? Status() : overloaded("too many requests wait for secrets");
 }
@@ -230,7 +225,7 @@ void add_secret_routes(Router& router, Context& context) {
        use_transit<kTransitRewrap>},
       {Method::kPost, "/v1/transit/{name}/sign", Permission::kSecretWrite, "Sign with a key of Vault",
        use_transit<kTransitSign>}};
-  for (const EndpointSpec& endpoint : endpoints) add_route(router, context, endpoint);
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

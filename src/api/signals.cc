@@ -19,10 +19,8 @@ Status send_signal(Context& context, Request& request, const DeferredPtr& answer
   signal.set_principal(answer->principal());
   with_run(context, answer, run, Permission::kRunControl,
            [&context, answer, run, signal](const Cow<core::Run>& found) {
-             if (core::is_terminal(found->state)) {
-               answer->problem(Error(Code::WrongState, over_text(run, found->state)));
-               return;
-             }
+             if (core::is_terminal(found->state))
+               return answer->problem(Error(Code::WrongState, over_text(run, found->state)));
              core::pb::Command command;
              *command.mutable_send_signal() = signal;
              propose(context, answer, std::move(command),

@@ -11,6 +11,14 @@ namespace ez::api {
 // Errors: TASK_NOT_FOUND.
 [[nodiscard]] Result<std::uint32_t> task_index(const core::Run& run, const std::string& task);
 
+// As with_run(), and finds that task of the run.
+void with_task(Context& context, const DeferredPtr& answer, RunId run, const std::string& task,
+               security::Permission permission,
+               std::function<void(const core::Run&, std::uint32_t index)> found);
+// Answers with the task as it is now.
+void answer_task(Context& context, const DeferredPtr& answer, RunId run, const std::string& task,
+                 security::Permission permission);
+
 inline constexpr std::size_t kMaxRestartTasks = 1'000;
 // The member `mode`: keep, redo or nothing.
 [[nodiscard]] std::string read_restart_mode(Fields& fields);

@@ -42,29 +42,16 @@ Status list_tasks(Context& context, Request& request, const DeferredPtr& answer)
 
 Status show_task(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_run(context, answer, run, Permission::kRunRead,
-           [answer, task = request.parameter("task")](const Cow<core::Run>& found) {
-             const Result<std::uint32_t> index = task_index(*found, task);
-             if (!index.ok()) {
-               answer->problem(index.error());
-             } else {
-               answer->json(200, core::task_view(*found, *index));
-             }
-           });
+  answer_task(context, answer, run, request.parameter("task"), Permission::kRunRead);
   return {};
 }
 
 Status list_attempts(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_run(context, answer, run, Permission::kRunRead,
-           [answer, task = request.parameter("task")](const Cow<core::Run>& found) {
-             const Result<std::uint32_t> index = task_index(*found, task);
-             if (!index.ok()) {
-               answer->problem(index.error());
-             } else {
-               answer->list(core::attempts_view(*found, *index).as_list(), "");
-             }
-           });
+  with_task(context, answer, run, request.parameter("task"), Permission::kRunRead,
+            [answer](const core::Run& found, std::uint32_t index) {
+              answer->list(core::attempts_view(found, index).as_list(), "");
+            });
   return {};
 }
 
@@ -80,6 +67,15 @@ void record_decision(Context& context, const Deferred& answer, const core::Run& 
   (void)context.services.authorizer->audit().record(event);
 }
 
+Status check_control(const Deferred& answer, const core::Run& run, std::uint32_t index,
+                     ControlTask::Action action, Permission permission) {
+  if (core::is_terminal(run.state)) return Error(Code::WrongState, over_text(run.id, run.state));
+  const auto& approval = run.definition_of(run.tasks[index]).approval;
+  const bool decides = action == ControlTask::APPROVE || action == ControlTask::REJECT;
+  if (!decides || !approval || approval->role.empty()) return {};
+  return answer.permit(permission, run.workflow->namespace_name, object_of(run), approval->role);
+}
+
 template <ControlTask::Action action>
 Status control(Context& context, Request& request, const DeferredPtr& answer) {
   return control_task(context, request, answer, action, Permission::kRunControl);
@@ -93,6 +89,22 @@ Result<std::uint32_t> task_index(const core::Run& run, const std::string& task) 
   return Error(Code::TaskNotFound, "run " + to_text(run.id) + " has no task '" + task.substr(0, 128) + "'");
 }
 
+void with_task(Context& context, const DeferredPtr& answer, RunId run, const std::string& task,
+               Permission permission, std::function<void(const core::Run&, std::uint32_t)> found) {
+  with_run(context, answer, run, permission, [answer, task, found](const Cow<core::Run>& whole) {
+    const Result<std::uint32_t> index = task_index(*whole, task);
+    if (!index.ok()) return answer->problem(index.error());
+    found(*whole, *index);
+  });
+}
+
+void answer_task(Context& context, const DeferredPtr& answer, RunId run, const std::string& task,
+                 Permission permission) {
+  with_task(context, answer, run, task, permission, [answer](const core::Run& found, std::uint32_t index) {
+    answer->json(200, core::task_view(found, index));
+  });
+}
+
 Status control_task(Context& context, Request& request, const DeferredPtr& answer, ControlTask::Action action,
                     Permission permission) {
   EZ_ASSIGN(const RunId run, run_of(request));
@@ -101,63 +113,42 @@ Status control_task(Context& context, Request& request, const DeferredPtr& answe
   const std::string comment = fields.text("comment", kMaxCommentBytes);
   EZ_TRY(fields.done());
   const std::string task = request.parameter("task");
-  with_run(context, answer, run, permission,
-           [&context, answer, run, task, comment, action, permission](const Cow<core::Run>& found) {
-             const Result<std::uint32_t> index = task_index(*found, task);
-             const auto check = [&]() -> Status {
-               if (!index.ok()) return index.error();
-               if (core::is_terminal(found->state)) {
-                 return Error(Code::WrongState, over_text(run, found->state));
-               }
-               const auto& approval = found->definition_of(found->tasks[*index]).approval;
-               const bool decides = action == ControlTask::APPROVE || action == ControlTask::REJECT;
-               if (!decides || !approval || approval->role.empty()) return {};
-               return answer->permit(permission, found->workflow->namespace_name, object_of(*found),
-                                     approval->role);
-             };
-             if (const Status status = check(); !status.ok()) {
-               answer->problem(status.error());
-               return;
-             }
-             core::pb::Command command;
-             ControlTask& body_of = *command.mutable_control_task();
-             body_of.set_run(run.value);
-             body_of.set_task(task);
-             body_of.set_action(action);
-             body_of.set_principal(answer->principal());
-             body_of.set_comment(comment);
-             propose(context, answer, std::move(command),
-                     [&context, answer, run, task, action, permission](const core::Reply&) {
-                       with_run(context, answer, run, permission,
-                                [&context, answer, task, action](const Cow<core::Run>& now) {
-                                  record_decision(context, *answer, *now, task, action);
-                                  const Result<std::uint32_t> at = task_index(*now, task);
-                                  if (at.ok()) {
-                                    answer->json(200, core::task_view(*now, *at));
-                                  } else {
-                                    answer->problem(at.error());
-                                  }
-                                });
-                     });
-           });
+  core::pb::Command command;
+  ControlTask& control = *command.mutable_control_task();
+  control.set_run(run.value);
+  control.set_task(task);
+  control.set_action(action);
+  control.set_principal(answer->principal());
+  control.set_comment(comment);
+  const auto done = [&context, answer, run, task, action, permission](const core::Reply&) {
+    with_run(context, answer, run, permission, [&context, answer, task, action](const Cow<core::Run>& now) {
+      record_decision(context, *answer, *now, task, action);
+      const Result<std::uint32_t> at = task_index(*now, task);
+      if (!at.ok()) return answer->problem(at.error());
+      answer->json(200, core::task_view(*now, *at));
+    });
+  };
+  with_task(
+      context, answer, run, task, permission,
+      [&context, answer, command, action, permission, done](const core::Run& found, std::uint32_t index) {
+        const Status allowed = check_control(*answer, found, index, action, permission);
+        if (!allowed.ok()) return answer->problem(allowed.error());
+        propose(context, answer, command, done);
+      });
   return {};
 }
 
 void add_task_routes(Router& router, Context& context) {
-  constexpr std::string_view kTask = "/v1/runs/{run}/tasks/{task}";
-  const auto below = [&](std::string_view rest) { return std::string(kTask) + std::string(rest); };
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/runs/{run}/tasks", Permission::kRunRead, "List the tasks of a run", list_tasks});
-  add_route(router, context, {Method::kGet, kTask, Permission::kRunRead, "Show a task", show_task});
-  add_route(
-      router, context,
-      {Method::kGet, below("/attempts"), Permission::kRunRead, "List the attempts of a task", list_attempts});
-  add_route(router, context,
-            {Method::kPost, below("/retry"), Permission::kRunControl, "Retry a task", retry_task});
-  add_route(router, context,
-            {Method::kPost, below("/cancel"), Permission::kRunControl, "Cancel a task",
-             control<ControlTask::CANCEL>});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/runs/{run}/tasks", Permission::kRunRead, "List the tasks of a run", list_tasks},
+      {Method::kGet, "/v1/runs/{run}/tasks/{task}", Permission::kRunRead, "Show a task", show_task},
+      {Method::kGet, "/v1/runs/{run}/tasks/{task}/attempts", Permission::kRunRead,
+       "List the attempts of a task", list_attempts},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/retry", Permission::kRunControl, "Retry a task",
+       retry_task},
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/cancel", Permission::kRunControl, "Cancel a task",
+       control<ControlTask::CANCEL>}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -22,7 +22,7 @@ Status change_authority(Context& context, const DeferredPtr& answer, int status,
                         std::function<Result<Value>()> change) {
   transfer(context, answer, [&context, answer, status, run = std::move(change)] {
     const Result<Value> changed = run();
-    changed.ok() ? answer->json(status, *changed) : answer->problem(changed.error());
+    answer->result(status, changed);
     if (changed.ok() && status == 200) recheck_open_requests(context);  // a worker was revoked
   });
   return {};
@@ -120,17 +120,14 @@ Status renew_worker(Context& context, Request& request, const DeferredPtr& answe
 
 void add_tls_routes(Router& router, Context& context) {
   using security::Permission;
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/tls", Permission::kIdentityRead, "Show the authority and its workers", show_tls});
-  add_route(router, context,
-            {Method::kPost, "/v1/tls/workers", Permission::kIdentityWrite, "Invite a worker", invite_worker});
-  add_route(router, context,
-            {Method::kDelete, "/v1/tls/workers/{name}", Permission::kIdentityWrite, "Revoke a worker",
-             revoke_worker});
-  add_route(router, context,
-            {Method::kPost, "/v1/tls/renew", Permission::kAgentRegister, "Renew the certificate of a worker",
-             renew_worker});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/tls", Permission::kIdentityRead, "Show the authority and its workers", show_tls},
+      {Method::kPost, "/v1/tls/workers", Permission::kIdentityWrite, "Invite a worker", invite_worker},
+      {Method::kDelete, "/v1/tls/workers/{name}", Permission::kIdentityWrite, "Revoke a worker",
+       revoke_worker},
+      {Method::kPost, "/v1/tls/renew", Permission::kAgentRegister, "Renew the certificate of a worker",
+       renew_worker}};
+  add_endpoints(router, context, endpoints);
   Route join;
   join.method = Method::kPost;
   join.pattern = "/v1/join";

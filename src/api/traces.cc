@@ -74,10 +74,8 @@ Status receive_spans(Context& context, Request& request, const DeferredPtr& answ
     const auto found = state.leases.find(answer->caller().lease);
     const core::Run* run =
         found == state.leases.end() || found->second.cancelled ? nullptr : state.find_run(found->second.run);
-    if (run == nullptr) {
-      answer->problem(Error(Code::LeaseStale, "the attempt that this key was for is over"));
-      return;
-    }
+    if (run == nullptr)
+      return answer->problem(Error(Code::LeaseStale, "the attempt that this key was for is over"));
     const core::Lease& lease = found->second;
     upload->report = {Reported::Source::kAgent, lease.run, lease.task_key, lease.attempt, lease.merge,
                       lease.granted_ms,         {}};

@@ -117,17 +117,11 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
     return Error(Code::InvalidArgument, "topic: holds a slash; name the namespace with ?namespace=");
   }
   transfer(context, answer, [&context, answer, triggers, spec] {
-    if (const Status status = triggers->set(spec); !status.ok()) {
-      answer->problem(status.error());
-      return;
-    }
+    if (const Status status = triggers->set(spec); !status.ok()) return answer->problem(status.error());
     watch_forge(context, {spec.name_space, spec.name, spec.topic, spec.forge});
     const auto state = triggers->find(spec.name_space, spec.name);
-    if (state.ok()) {
-      answer->json(200, trigger_view(context, *state));
-    } else {
-      answer->problem(state.error());
-    }
+    if (!state.ok()) return answer->problem(state.error());
+    answer->json(200, trigger_view(context, *state));
   });
   return {};
 }
@@ -151,16 +145,14 @@ Status remove_trigger(Context& context, Request& request, const DeferredPtr& ans
 
 // A trigger starts runs on behalf of whoever made it.
 void add_trigger_routes(Router& router, Context& context) {
-  add_route(router, context,
-            {Method::kGet, "/v1/triggers", Permission::kRunRead, "List triggers", list_triggers});
-  add_route(router, context,
-            {Method::kGet, "/v1/triggers/{name}", Permission::kRunRead, "Show a trigger", show_trigger});
-  add_route(router, context,
-            {Method::kPost, "/v1/triggers/{name}", Permission::kWorkflowWrite, "Make or replace a trigger",
-             set_trigger});
-  add_route(router, context,
-            {Method::kPost, "/v1/triggers/{name}/remove", Permission::kWorkflowWrite, "Remove a trigger",
-             remove_trigger});
+  const EndpointSpec endpoints[] = {
+      {Method::kGet, "/v1/triggers", Permission::kRunRead, "List triggers", list_triggers},
+      {Method::kGet, "/v1/triggers/{name}", Permission::kRunRead, "Show a trigger", show_trigger},
+      {Method::kPost, "/v1/triggers/{name}", Permission::kWorkflowWrite, "Make or replace a trigger",
+       set_trigger},
+      {Method::kPost, "/v1/triggers/{name}/remove", Permission::kWorkflowWrite, "Remove a trigger",
+       remove_trigger}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api

@@ -50,15 +50,12 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
                const core::Run* live = state.find_run(run);
                const core::Run& seen = live == nullptr ? *found : *live;
                const Result<std::uint32_t> index = task_index(seen, task);
-               if (!index.ok()) {
-                 answer->problem(index.error());
-               } else {
-                 Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index));
-                 add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
-                 if (const auto* healer = context.services.healer)
-                   add_worker_reasons(view, healer->broken_workers());
-                 answer->json(200, view);
-               }
+               if (!index.ok()) return answer->problem(index.error());
+               Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index));
+               add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
+               if (const auto* healer = context.services.healer)
+                 add_worker_reasons(view, healer->broken_workers());
+               answer->json(200, view);
              });
            });
   return {};

@@ -123,7 +123,7 @@ void exchange_work(Context& context, const DeferredPtr& answer, WorkBody& read, 
         // What was accepted is so, whether the agent still listens or not.
         if (result.ok()) close_logs(context, endings, *result);
         if (!poll->answered()) return false;
-        if (!result.ok()) return answer->problem(result.error());
+        if (!result.ok()) return answer->responder().problem(result.error());
         const auto held = std::make_shared<engine::WorkAnswer>(std::move(result).value());
         return answer->responder().json_later(
             200, [&context, held, url] { return render_work(context, *held, url); });

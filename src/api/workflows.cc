@@ -189,13 +189,11 @@ Status show_workflow(Context& context, Request& request, const DeferredPtr& answ
   const std::string name_space(request.name_space());
   context.services.engine.read([&context, answer, name, name_space, version](const core::State& state) {
     const auto found = state.find_workflow(name_space, name, static_cast<std::uint32_t>(version));
-    if (!found) {
-      answer->problem(
+    if (!found)
+      return answer->problem(
           Error(Code::WorkflowNotFound, "no workflow " + name +
                                             (version == 0 ? "" : " version " + std::to_string(version)) +
                                             " in namespace " + name_space));
-      return;
-    }
     const auto newest = state.find_workflow(name_space, name, 0);
     render(context, answer, [answer, found, newest = newest->version] {
       Value view = core::workflow_view(*found, true);
@@ -211,17 +209,14 @@ Status show_workflow(Context& context, Request& request, const DeferredPtr& answ
 void add_workflow_routes(Router& router, Context& context) {
   // A source of kMaxSourceBytes as a JSON string. With its canonical form it must fit a command.
   constexpr std::uint64_t kSourceBody = orchestration::kMaxSourceBytes * 3 / 2;
-  add_route(router, context,
-            {Method::kPost, "/v1/workflows", Permission::kWorkflowWrite, "Register a workflow",
-             register_workflow, kSourceBody, BodyMode::kMemory, /*asks_again=*/true});
-  add_route(router, context,
-            {Method::kPost, "/v1/workflows/validate", Permission::kWorkflowRead,
-             "Check a workflow without registering it", validate_workflow, kSourceBody});
-  add_route(router, context,
-            {Method::kGet, "/v1/workflows", Permission::kWorkflowRead, "List workflows", list_workflows});
-  add_route(
-      router, context,
-      {Method::kGet, "/v1/workflows/{name}", Permission::kWorkflowRead, "Show a workflow", show_workflow});
+  const EndpointSpec endpoints[] = {
+      {Method::kPost, "/v1/workflows", Permission::kWorkflowWrite, "Register a workflow", register_workflow,
+       kSourceBody, BodyMode::kMemory, /*asks_again=*/true},
+      {Method::kPost, "/v1/workflows/validate", Permission::kWorkflowRead,
+       "Check a workflow without registering it", validate_workflow, kSourceBody},
+      {Method::kGet, "/v1/workflows", Permission::kWorkflowRead, "List workflows", list_workflows},
+      {Method::kGet, "/v1/workflows/{name}", Permission::kWorkflowRead, "Show a workflow", show_workflow}};
+  add_endpoints(router, context, endpoints);
 }
 
 }  // namespace ez::api
