@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "models/config/glob.h"
 #include "models/config/ready_made.h"
 #include "orchestration/file/definition.h"
@@ -64,10 +65,8 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
   for (const Value& reason : reasons->as_list()) {
     if (reason.string_or("kind", "") != "no_agent") continue;
     std::vector<std::string> capabilities;
-    if (const Value* list = reason.find("capabilities"); list != nullptr && list->is_list()) {
-      for (const Value& one : list->as_list()) {
-        if (one.is_string()) capabilities.emplace_back(one.as_string());
-      }
+    for (const Value& one : view_items(reason, "capabilities")) {
+      if (one.is_string()) capabilities.emplace_back(one.as_string());
     }
     return task + " waits: " + printable(reason.string_or("text", "")) + "\n  " +
            printable(serving_advice(std::string(reason.string_or("type", "exec")), capabilities, types));

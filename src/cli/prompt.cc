@@ -3,6 +3,8 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <iostream>
+
 #include "cli/saved_text.h"
 
 namespace ez::cli {
@@ -27,6 +29,13 @@ Result<std::string> prompt_line(std::ostream& err, const std::string& what) {
     return Error(Code::InvalidArgument, what + ": nothing was given",
                  "Type it at a terminal, or give it as a line of standard input.");
   return as_text(std::move(line));
+}
+
+bool prompt_yes(std::ostream& out, const std::string& question) {
+  out << question << " [y/N] " << std::flush;
+  std::string line;
+  std::getline(std::cin, line);
+  return line == "y" || line == "yes";
 }
 
 Result<std::string> prompt_secret(std::ostream& err, const std::string& what) {

@@ -10,6 +10,8 @@
 namespace ez::cli {
 
 [[nodiscard]] Result<std::string> prompt_line(std::ostream& err, const std::string& what);
+// Asks "question [y/N]". Anything but y or yes is no.
+[[nodiscard]] bool prompt_yes(std::ostream& out, const std::string& question);
 // What is typed is not shown.
 [[nodiscard]] Result<std::string> prompt_secret(std::ostream& err, const std::string& what);
 // A terminal is asked twice.

@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "orchestration/publishing.h"
 
 namespace ez::cli {
@@ -58,16 +59,12 @@ void RunPicture::take_run(const Value& view) {
   head = view.string_or("head", "");
   if (head.empty()) branch.clear();  // the first merge makes it
   error = error_text(view);
-  if (const Value* list = view.find("tasks"); list != nullptr && list->is_list()) {
-    for (const Value& task : list->as_list()) take_task(task);
-  }
+  for (const Value& task : view_items(view, "tasks")) take_task(task);
 }
 
 void RunPicture::take_costs(const Value& view) {
   model_calls = replayed_calls = 0;
-  const Value* items = view.find("items");
-  if (items == nullptr || !items->is_list()) return;
-  for (const Value& line : items->as_list()) {
+  for (const Value& line : view_items(view, "items")) {
     const std::int64_t calls = line.int_or("calls", 0);
     model_calls += calls;
     if (line.bool_or("replayed", false)) replayed_calls += calls;
@@ -101,14 +98,11 @@ void RunPicture::take_task(const Value& view) {
   if (const Value* requests = output ? output->find("requests") : nullptr; requests && requests->is_list()) {
     for (const Value& request : requests->as_list()) task->remarks.emplace_back(request.string_or("url", ""));
   }
-  if (const Value* list = view.find("remarks"); list != nullptr && list->is_list()) {
-    for (const Value& remark : list->as_list()) task->remarks.emplace_back(remark.string_or("text", ""));
-  }
+  for (const Value& remark : view_items(view, "remarks"))
+    task->remarks.emplace_back(remark.string_or("text", ""));
   task->artifacts.clear();
-  if (const Value* list = view.find("artifacts"); list != nullptr && list->is_list()) {
-    for (const Value& artifact : list->as_list())
-      task->artifacts.emplace_back(artifact.string_or("name", ""));
-  }
+  for (const Value& artifact : view_items(view, "artifacts"))
+    task->artifacts.emplace_back(artifact.string_or("name", ""));
 }
 
 TaskPicture* RunPicture::take_event(const ApiEvent& event) {

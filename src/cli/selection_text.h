@@ -9,7 +9,6 @@
 namespace ez::cli {
 
 // The list of that name; an empty one when there is none.
-[[nodiscard]] const Value::List& list_member(const Value& map, std::string_view key);
 [[nodiscard]] std::string decimal_text(double number, int decimals);
 
 // Of `selection` of a task: a table for each choice.

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/json.h"
 #include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/server_file.h"
@@ -149,6 +150,19 @@ Result<std::unique_ptr<Api>> Session::connect(const Endpoint& endpoint) const {
 Error needs_linux(std::string_view what) {
   return Error(Code::NeedsLinux,
                std::string(what) + " needs Linux; this ez has only the commands of a client");
+}
+
+int Session::print_json(const Value& value) {
+  out << to_json(value) << "\n";
+  return kExitOk;
+}
+
+int Session::print_items(const Value::List& items) { return print_json(Value::Map{{"items", items}}); }
+
+int Session::print_answer(const Arguments& arguments, const Value& answer, const std::string& text) {
+  if (arguments.has("json")) return print_json(answer);
+  out << text;
+  return kExitOk;
 }
 
 void Session::say_nothing_moves() {

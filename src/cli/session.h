@@ -46,6 +46,12 @@ class Session {
   // All requests are in the endpoint's namespace.
   [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Endpoint& endpoint) const;
 
+  // For --json: each writes one line and gives kExitOk.
+  int print_json(const Value& value);
+  int print_items(const Value::List& items);  // as {"items": […]}
+  // The answer with --json, otherwise the text.
+  int print_answer(const Arguments& arguments, const Value& answer, const std::string& text);
+
   // No server runs: connect() reads the data directory, and nothing in it moves.
   [[nodiscard]] bool reads_data() const { return reads_data_; }
   // Says on standard error that a live run stands still for that reason, once.

@@ -64,10 +64,8 @@ TopTable agents_table(const TopData& data) {
   table.nothing = "No agents. Start one with `ez agent`.";
   for (const Value& agent : data.agents) {
     std::string capabilities;
-    if (const Value* list = agent.find("capabilities"); list != nullptr && list->is_list()) {
-      for (const Value& one : list->as_list()) {
-        if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
-      }
+    for (const Value& one : view_items(agent, "capabilities")) {
+      if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
     }
     const std::string id(agent.string_or("id", ""));
     table.rows.push_back(

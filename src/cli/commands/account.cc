@@ -31,7 +31,7 @@ Result<int> post_account(Session& session, const Arguments& arguments, const std
         "This link sets the password, once and within 3 days, in a browser or with `ez login LINK`:\n\n  " +
         link + "\n\n";
   }
-  return print_identity_answer(session, arguments, view, text);
+  return session.print_answer(arguments, view, text);
 }
 
 Result<int> run_account_add(Session& session, const Arguments& arguments) {
@@ -49,8 +49,8 @@ Result<int> run_account_list(Session& session, const Arguments& arguments) {
     rows.push_back({shown_member(view, "name"), shown_member(view, "kind"), shown_member(view, "state"),
                     shown_members(view, "effective_roles", "-"), shown_members(view, "second_factors", "-")});
   }
-  return print_identity_answer(
-      session, arguments, Value::Map{{"items", accounts}},
+  return session.print_answer(
+      arguments, Value::Map{{"items", accounts}},
       accounts.empty() ? "No accounts yet: `ez account add` makes one.\n" : table_text(rows));
 }
 
@@ -71,15 +71,14 @@ Result<int> run_account_reset(Session& session, const Arguments& arguments) {
 Result<int> run_account_logout(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post(account_target(arguments) + "/signout", Value::Map{}));
-  return print_identity_answer(session, arguments, answer,
-                               arguments.text("NAME") + " is signed out everywhere\n");
+  return session.print_answer(arguments, answer, arguments.text("NAME") + " is signed out everywhere\n");
 }
 
 Result<int> run_account_remove(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove(account_target(arguments)));
-  return print_identity_answer(session, arguments, answer,
-                               "removed " + arguments.text("NAME") + "\n" + ended_text(answer, true));
+  return session.print_answer(arguments, answer,
+                              "removed " + arguments.text("NAME") + "\n" + ended_text(answer, true));
 }
 
 Result<int> run_account_password(Session& session, const Arguments& arguments) {
@@ -88,16 +87,15 @@ Result<int> run_account_password(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string wanted, prompt_new_password(session.err));
   EZ_ASSIGN(const Value answer,
             api->post("/v1/me/password", Value::Map{{"current", current}, {"password", wanted}}));
-  return print_identity_answer(session, arguments, answer,
-                               "The password is changed; your other sessions have ended.\n");
+  return session.print_answer(arguments, answer,
+                              "The password is changed; your other sessions have ended.\n");
 }
 
 Result<int> run_account_totp(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (arguments.has("remove")) {
     EZ_ASSIGN(const Value removed, api->remove("/v1/me/totp"));
-    return print_identity_answer(session, arguments, removed,
-                                 "The app and the recovery codes are removed.\n");
+    return session.print_answer(arguments, removed, "The app and the recovery codes are removed.\n");
   }
   EZ_ASSIGN(const Value offer, api->post("/v1/me/totp/options", Value::Map{}));
   session.err << "Give your authenticator app the key or the address:\n\n  " << shown_member(offer, "secret")
@@ -108,90 +106,74 @@ Result<int> run_account_totp(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Value answer, api->post("/v1/me/totp", body));
   std::string codes = shown_members(answer, "recovery_codes", "");
   std::replace(codes.begin(), codes.end(), ',', '\n');
-  return print_identity_answer(
-      session, arguments, answer,
-      "Keep these recovery codes; each stands in for the app once:\n\n" + codes + "\n");
+  return session.print_answer(
+      arguments, answer, "Keep these recovery codes; each stands in for the app once:\n\n" + codes + "\n");
 }
 
 }  // namespace
 
-Command account_add_command() {
-  return {"account add",
-          "Invite a person, or add a service",
-          "  ez account add ada --role admin\n  ez account add ci --service --role operator@team-a\n",
-          {kAccountRoles, {"--service", "", "a program, which has API keys and no password"}, kAccountJson},
-          {kAccountName},
-          true,
-          run_account_add};
-}
-
-Command account_list_command() {
-  return {"account list",
-          "List people and services with their roles",
-          "  ez account list\n",
-          {kAccountJson},
-          {},
-          true,
-          run_account_list};
-}
-
-Command account_set_command() {
-  return {"account set",
-          "Replace an account's roles, disable or enable it",
-          "  ez account set ada --role viewer --role maintainer@web\n  ez account set ada --disable\n",
-          {kAccountRoles,
-           {"--disable", "", "end its access and what came from it, pause its schedules"},
-           {"--enable", "", "let it in again"},
-           kAccountJson},
-          {kAccountName},
-          true,
-          run_account_set};
-}
-
-Command account_reset_command() {
-  return {"account reset",
-          "Forget a person's password and second factors, and invite them anew",
-          "  ez account reset ada\n",
-          {kAccountJson},
-          {kAccountName},
-          true,
-          run_account_reset};
-}
-
-Command account_logout_command() {
-  return {"account logout",
-          "End all sessions of a person",
-          "  ez account logout ada\n",
-          {kAccountJson},
-          {kAccountName},
-          true,
-          run_account_logout};
-}
-
-Command account_remove_command() {
-  return {"account remove",
-          "Remove an account, and end all that came from it",
-          "  ez account remove ci\n",
-          {kAccountJson},
-          {kAccountName},
-          true,
-          run_account_remove};
-}
-
-Command account_password_command() {
+std::vector<Command> account_commands() {
   return {
-      "account password",  "Change your own password", "  ez account password\n", {kAccountJson}, {}, true,
-      run_account_password};
-}
-
-Command account_totp_command() {
-  return {"account totp",
-          "Set up your own authenticator app, and get recovery codes",
-          "  ez account totp\n",
-          {{"--remove", "", "remove it instead"}, kAccountJson},
-          {},
-          true,
-          run_account_totp};
+      {"account add",
+       "Invite a person, or add a service",
+       "  ez account add ada --role admin\n  ez account add ci --service --role operator@team-a\n",
+       {kAccountRoles, {"--service", "", "a program, which has API keys and no password"}, kAccountJson},
+       {kAccountName},
+       true,
+       run_account_add},
+      {"account list",
+       "List people and services with their roles",
+       "  ez account list\n",
+       {kAccountJson},
+       {},
+       true,
+       run_account_list},
+      {"account set",
+       "Replace an account's roles, disable or enable it",
+       "  ez account set ada --role viewer --role maintainer@web\n  ez account set ada --disable\n",
+       {kAccountRoles,
+        {"--disable", "", "end its access and what came from it, pause its schedules"},
+        {"--enable", "", "let it in again"},
+        kAccountJson},
+       {kAccountName},
+       true,
+       run_account_set},
+      {"account reset",
+       "Forget a person's password and second factors, and invite them anew",
+       "  ez account reset ada\n",
+       {kAccountJson},
+       {kAccountName},
+       true,
+       run_account_reset},
+      {"account logout",
+       "End all sessions of a person",
+       "  ez account logout ada\n",
+       {kAccountJson},
+       {kAccountName},
+       true,
+       run_account_logout},
+      {"account remove",
+       "Remove an account, and end all that came from it",
+       "  ez account remove ci\n",
+       {kAccountJson},
+       {kAccountName},
+       true,
+       run_account_remove},
+      {"account password",
+       "Change your own password",
+       "  ez account password\n",
+       {kAccountJson},
+       {},
+       true,
+       run_account_password},
+      {"account totp",
+       "Set up your own authenticator app, and get recovery codes",
+       "  ez account totp\n",
+       {{"--remove", "", "remove it instead"}, kAccountJson},
+       {},
+       true,
+       run_account_totp},
+  };
 }
 
 }  // namespace ez::cli

@@ -1,7 +1,7 @@
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -13,19 +13,14 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (arguments.has("scores")) {
     EZ_ASSIGN(const Value scores, api->get("/v1/scores"));
-    session.out << (arguments.has("json") ? to_json(scores) + "\n" : scores_text(scores));
-    return kExitOk;
+    return session.print_answer(arguments, scores, scores_text(scores));
   }
   if (arguments.has("voters")) {
     EZ_ASSIGN(const Value voters, api->get("/v1/voters"));
-    session.out << (arguments.has("json") ? to_json(voters) + "\n" : voters_text(voters));
-    return kExitOk;
+    return session.print_answer(arguments, voters, voters_text(voters));
   }
   EZ_ASSIGN(const Value::List agents, list_all(*api, "/v1/agents", kMaxListedAgents));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(agents)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(agents);
   if (agents.empty()) {
     session.out << "No agents. Start one with `ez agent`.\n";
     return kExitOk;
@@ -34,10 +29,8 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
       {"AGENT", "NAME", "TYPE", "STATE", "RUNNING", "DONE", "FAILED", "CAPABILITIES"}};
   for (const Value& agent : agents) {
     std::string capabilities;
-    if (const Value* list = agent.find("capabilities"); list != nullptr && list->is_list()) {
-      for (const Value& one : list->as_list()) {
-        if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
-      }
+    for (const Value& one : view_items(agent, "capabilities")) {
+      if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
     }
     const Value* held = agent.find("held_by");
     rows.push_back(

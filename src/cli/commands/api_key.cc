@@ -29,7 +29,7 @@ Result<int> post_for_api_key(Session& session, const Arguments& arguments, const
   if (!arguments.has("json"))
     session.err << "A key of " << shown_member(view, "account") << " until "
                 << shown_member(view, "expires_at") << ", shown only now. Use it as EZ_TOKEN.\n";
-  return print_identity_answer(session, arguments, view, shown_member(view, "key") + "\n");
+  return session.print_answer(arguments, view, shown_member(view, "key") + "\n");
 }
 
 Result<int> run_api_key_create(Session& session, const Arguments& arguments) {
@@ -58,55 +58,48 @@ Result<int> run_api_key_list(Session& session, const Arguments& arguments) {
                     shown_member(view, "expires_at"), shown_members(view, "scopes", "*"),
                     shown_member(view, "label")});
   }
-  return print_identity_answer(
-      session, arguments, Value::Map{{"items", keys}},
+  return session.print_answer(
+      arguments, Value::Map{{"items", keys}},
       keys.empty() ? "No API keys yet: `ez key create` makes one.\n" : table_text(rows));
 }
 
 Result<int> run_api_key_revoke(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove("/v1/keys/" + encode(api_key_id(arguments))));
-  return print_identity_answer(session, arguments, answer,
-                               "revoked " + api_key_id(arguments) + "\n" + ended_text(answer, true));
+  return session.print_answer(arguments, answer,
+                              "revoked " + api_key_id(arguments) + "\n" + ended_text(answer, true));
 }
 
 }  // namespace
 
-Command key_create_command() {
-  return {"key create",
-          "Make an API key for an account",
-          "  ez key create ci --scope 'run.*' --ttl 30d\n",
-          {{"--scope", "PERMISSION", "it may do only this, of all that its account may", true},
-           {"--ttl", "DURATION", "how long it works (90d)"},
-           {"--label", "TEXT", "what it is for"},
-           kApiKeyJson},
-          {{"ACCOUNT", "as whom it acts"}},
-          true,
-          run_api_key_create};
-}
-
-Command key_list_command() {
-  return {"key list", "List API keys", "  ez key list\n", {kApiKeyJson}, {}, true, run_api_key_list};
-}
-
-Command key_rotate_command() {
-  return {"key rotate",
-          "Replace an API key; the old one works a while longer",
-          "  ez key rotate ezk_3f9a0c71b2de --overlap 1h\n",
-          {{"--overlap", "DURATION", "how long the old key goes on working (24h)"}, kApiKeyJson},
-          {kApiKeyId},
-          true,
-          run_api_key_rotate};
-}
-
-Command key_revoke_command() {
-  return {"key revoke",
-          "End an API key now, and all that came from it",
-          "  ez key revoke ezk_3f9a0c71b2de\n",
-          {kApiKeyJson},
-          {kApiKeyId},
-          true,
-          run_api_key_revoke};
+std::vector<Command> key_commands() {
+  return {
+      {"key create",
+       "Make an API key for an account",
+       "  ez key create ci --scope 'run.*' --ttl 30d\n",
+       {{"--scope", "PERMISSION", "it may do only this, of all that its account may", true},
+        {"--ttl", "DURATION", "how long it works (90d)"},
+        {"--label", "TEXT", "what it is for"},
+        kApiKeyJson},
+       {{"ACCOUNT", "as whom it acts"}},
+       true,
+       run_api_key_create},
+      {"key list", "List API keys", "  ez key list\n", {kApiKeyJson}, {}, true, run_api_key_list},
+      {"key rotate",
+       "Replace an API key; the old one works a while longer",
+       "  ez key rotate ezk_3f9a0c71b2de --overlap 1h\n",
+       {{"--overlap", "DURATION", "how long the old key goes on working (24h)"}, kApiKeyJson},
+       {kApiKeyId},
+       true,
+       run_api_key_rotate},
+      {"key revoke",
+       "End an API key now, and all that came from it",
+       "  ez key revoke ezk_3f9a0c71b2de\n",
+       {kApiKeyJson},
+       {kApiKeyId},
+       true,
+       run_api_key_revoke},
+  };
 }
 
 }  // namespace ez::cli

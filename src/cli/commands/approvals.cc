@@ -1,4 +1,3 @@
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/conflict_text.h"
 #include "cli/text.h"
@@ -16,10 +15,7 @@ Result<int> run_approvals(Session& session, const Arguments& arguments) {
       return item.string_or("owner", "") != owner;
     });
   }
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(waiting)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(waiting);
   if (waiting.empty()) session.out << "Nothing waits for a person.\n";
   for (const Value& item : waiting) {
     const std::string run(item.string_or("run", ""));

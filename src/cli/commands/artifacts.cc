@@ -70,10 +70,7 @@ Result<int> run_artifacts(Session& session, const Arguments& arguments) {
     }
     return kExitOk;
   }
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(artifacts)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(artifacts);
   std::vector<std::vector<std::string>> rows{{"TASK", "NAME", "SIZE", "SHA256"}};
   for (const Value& artifact : artifacts) {
     rows.push_back({printable(artifact.string_or("task", "")), printable(artifact.string_or("name", "")),

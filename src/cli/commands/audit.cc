@@ -7,6 +7,7 @@
 #include "cli/commands/commands.h"
 #include "cli/signals.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "security/audit/report.h"
 #include "security/audit/verify.h"
@@ -111,11 +112,9 @@ Result<int> audit_verify(Session& session, const Arguments& arguments) {
                 << "\nSigned checkpoint: " << printable(verdict.string_or("checkpoint", "")) << "\n";
     return kExitOk;
   }
-  if (const Value* findings = verdict.find("findings"); findings != nullptr && findings->is_list()) {
-    for (const Value& finding : findings->as_list()) {
-      session.out << printable(finding.string_or("file", "")) << ":" << finding.int_or("line", 0) << ": "
-                  << printable(finding.string_or("what", "")) << "\n";
-    }
+  for (const Value& finding : view_items(verdict, "findings")) {
+    session.out << printable(finding.string_or("file", "")) << ":" << finding.int_or("line", 0) << ": "
+                << printable(finding.string_or("what", "")) << "\n";
   }
   session.out.flush();
   return Error(Code::AuditDamaged, "the audit record is not as it was written");
@@ -162,64 +161,52 @@ std::vector<OptionSpec> with_audit_filters(std::vector<OptionSpec> options) {
 
 }  // namespace
 
-Command audit_tail_command() {
+std::vector<Command> audit_commands() {
   return {
-      "audit tail",
-      "Show the newest acts and refusals",
-      "  ez audit tail\n  ez audit tail -f --decision deny\n",
-      with_audit_filters({{"-n,--limit", "N", "so many (20)"}, {"-f,--follow", "", "and those that come"}}),
-      {},
-      true,
-      audit_tail};
-}
-
-Command audit_search_command() {
-  return {"audit search",
-          "Find acts and refusals",
-          "  ez audit search --principal user:ada --from 7d\n  ez audit search npm-token\n",
-          with_audit_filters({{"-n,--limit", "N", "the newest so many (1000)"},
-                              {"--from", "TIME", "since a day, a time, or so long ago (7d)"},
-                              {"--to", "TIME", "before that"},
-                              {"--request-id", "ID", "as an error or X-Request-Id names it"}}),
-          {{"TEXT", "anywhere in the record", false}},
-          true,
-          audit_search};
-}
-
-Command audit_verify_command() {
-  return {"audit verify",
-          "Check that no record was changed, removed or cut off",
-          "  ez audit verify\n  ez audit verify audit.jsonl --key audit.pub\n",
-          {{"--key", "FILE", "the server's public key, as PEM (DIR/audit.key)"},
-           {"--checkpoint", "N:HASH", "of an earlier check: the chain has to pass through it"},
-           {"--json", "", "as JSON"}},
-          {{"PATH", "an export or an audit folder, checked here; else the server's record", false}},
-          true,
-          audit_verify};
-}
-
-Command audit_export_command() {
-  return {"audit export",
-          "Save the whole record with its signatures, as JSON lines",
-          "  ez audit export -o audit.jsonl\n",
-          {{"-o,--output", "FILE", "where to (standard output)"}},
-          {},
-          true,
-          audit_export};
-}
-
-Command audit_report_command() {
-  return {
-      "audit report",
-      "Report who could, who did, and what failed in a period",
-      "  ez audit report --from 2026-10-01 --to 2027-01-01 -o q4.html\n  ez audit report --from 7d --json\n",
-      {{"--from", "TIME", "a day, a time, or so long ago (30 days before the end)"},
-       {"--to", "TIME", "the end, which is not included (now)"},
-       {"-o,--output", "FILE", "where to (standard output)"},
-       {"--json", "", "JSON instead of HTML"}},
-      {},
-      true,
-      write_audit_report};
+      {"audit tail",
+       "Show the newest acts and refusals",
+       "  ez audit tail\n  ez audit tail -f --decision deny\n",
+       with_audit_filters({{"-n,--limit", "N", "so many (20)"}, {"-f,--follow", "", "and those that come"}}),
+       {},
+       true,
+       audit_tail},
+      {"audit search",
+       "Find acts and refusals",
+       "  ez audit search --principal user:ada --from 7d\n  ez audit search npm-token\n",
+       with_audit_filters({{"-n,--limit", "N", "the newest so many (1000)"},
+                           {"--from", "TIME", "since a day, a time, or so long ago (7d)"},
+                           {"--to", "TIME", "before that"},
+                           {"--request-id", "ID", "as an error or X-Request-Id names it"}}),
+       {{"TEXT", "anywhere in the record", false}},
+       true,
+       audit_search},
+      {"audit verify",
+       "Check that no record was changed, removed or cut off",
+       "  ez audit verify\n  ez audit verify audit.jsonl --key audit.pub\n",
+       {{"--key", "FILE", "the server's public key, as PEM (DIR/audit.key)"},
+        {"--checkpoint", "N:HASH", "of an earlier check: the chain has to pass through it"},
+        {"--json", "", "as JSON"}},
+       {{"PATH", "an export or an audit folder, checked here; else the server's record", false}},
+       true,
+       audit_verify},
+      {"audit export",
+       "Save the whole record with its signatures, as JSON lines",
+       "  ez audit export -o audit.jsonl\n",
+       {{"-o,--output", "FILE", "where to (standard output)"}},
+       {},
+       true,
+       audit_export},
+      {"audit report",
+       "Report who could, who did, and what failed in a period",
+       "  ez audit report --from 2026-10-01 --to 2027-01-01 -o q4.html\n  ez audit report --from 7d --json\n",
+       {{"--from", "TIME", "a day, a time, or so long ago (30 days before the end)"},
+        {"--to", "TIME", "the end, which is not included (now)"},
+        {"-o,--output", "FILE", "where to (standard output)"},
+        {"--json", "", "JSON instead of HTML"}},
+       {},
+       true,
+       write_audit_report},
+  };
 }
 
 }  // namespace ez::cli

@@ -33,8 +33,7 @@ Result<int> auth_whoami(Session& session, const Arguments& arguments) {
   add("second factor", "second_factor_at");
   add("may in " + words_of_field(view, "namespace"), "permissions");
   add("with a second factor", "with_second_factor");
-  session.out << (arguments.has("json") ? to_json(view) + "\n" : table_text(rows));
-  return kExitOk;
+  return session.print_answer(arguments, view, table_text(rows));
 }
 
 Result<Value> account_named(Api& api, const std::string& name) {
@@ -127,54 +126,46 @@ Result<int> auth_reload(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command auth_whoami_command() {
-  return {"auth whoami",
-          "Say who you are to the server, and what you may",
-          "  ez auth whoami\n  ez auth whoami --namespace team-a\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          auth_whoami};
-}
-
-Command auth_why_command() {
+std::vector<Command> auth_commands() {
   return {
-      "auth why",
-      "Say which role or rule allows or denies something",
-      "  ez auth why run.start --namespace prod\n  ez auth why approval.decide --as ada --workflow deploy\n",
-      {{"--as", "ACCOUNT", "for that account instead of you"},
-       {"--role", "ROLE[@NS]", "for somebody with this role", true},
-       {"--group", "NAME", "for somebody in this group", true},
-       {"--workflow", "NAME", "about that workflow, or a run of it"},
-       {"--started-by", "PRINCIPAL", "about a run that they started"},
-       {"--address", "IP", "from there instead of here"},
-       {"--json", "", "as JSON"}},
-      {{"PERMISSION", "for example run.start"}},
-      true,
-      auth_why};
-}
-
-Command auth_check_command() {
-  return {"auth check",
-          "Try a policy against recorded requests before it is applied",
-          "  ez auth check security.yaml\n  ez auth check security.yaml --offline\n",
-          {{"--from", "TIME", "requests since a day, a time, or so long ago (30d)"},
-           {"--strict", "", "exit status 1 when a decision would change"},
-           {"--offline", "", "only look for mistakes; needs no server"},
-           {"--json", "", "as JSON"}},
-          {{"FILE", "a security.yaml"}},
-          true,
-          auth_check};
-}
-
-Command auth_reload_command() {
-  return {"auth reload",
-          "Put the policy of the server's security.yaml in force",
-          "  ez auth reload\n",
-          {{"--json", "", "the policy as JSON"}},
-          {},
-          true,
-          auth_reload};
+      {"auth whoami",
+       "Say who you are to the server, and what you may",
+       "  ez auth whoami\n  ez auth whoami --namespace team-a\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       auth_whoami},
+      {"auth why",
+       "Say which role or rule allows or denies something",
+       "  ez auth why run.start --namespace prod\n  ez auth why approval.decide --as ada --workflow deploy\n",
+       {{"--as", "ACCOUNT", "for that account instead of you"},
+        {"--role", "ROLE[@NS]", "for somebody with this role", true},
+        {"--group", "NAME", "for somebody in this group", true},
+        {"--workflow", "NAME", "about that workflow, or a run of it"},
+        {"--started-by", "PRINCIPAL", "about a run that they started"},
+        {"--address", "IP", "from there instead of here"},
+        {"--json", "", "as JSON"}},
+       {{"PERMISSION", "for example run.start"}},
+       true,
+       auth_why},
+      {"auth check",
+       "Try a policy against recorded requests before it is applied",
+       "  ez auth check security.yaml\n  ez auth check security.yaml --offline\n",
+       {{"--from", "TIME", "requests since a day, a time, or so long ago (30d)"},
+        {"--strict", "", "exit status 1 when a decision would change"},
+        {"--offline", "", "only look for mistakes; needs no server"},
+        {"--json", "", "as JSON"}},
+       {{"FILE", "a security.yaml"}},
+       true,
+       auth_check},
+      {"auth reload",
+       "Put the policy of the server's security.yaml in force",
+       "  ez auth reload\n",
+       {{"--json", "", "the policy as JSON"}},
+       {},
+       true,
+       auth_reload},
+  };
 }
 
 }  // namespace ez::cli

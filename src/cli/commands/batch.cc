@@ -1,14 +1,14 @@
 // batch: one action on every live run that a filter matches, with a preview first.
 #include <unistd.h>
 
-#include <iostream>
-
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/payload.h"
+#include "cli/prompt.h"
 #include "cli/run_filter.h"
 #include "cli/signals.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -34,9 +34,7 @@ void print_preview(Session& session, const std::string& action, const Value& vie
 }
 
 void print_failures(Session& session, const Value& view) {
-  const Value* failures = view.find("failures");
-  if (failures == nullptr || !failures->is_list()) return;
-  for (const Value& failure : failures->as_list()) {
+  for (const Value& failure : view_items(view, "failures")) {
     session.out << "  " << failure.string_or("run", "") << "  " << failure.string_or("code", "") << ": "
                 << printable(failure.string_or("message", "")) << "\n";
   }
@@ -45,11 +43,7 @@ void print_failures(Session& session, const Value& view) {
 bool agreed(Session& session, const Arguments& arguments) {
   if (arguments.has("yes")) return true;
   if (arguments.has("json") || ::isatty(STDIN_FILENO) == 0) return false;
-  session.out << "Do it? [y/N] ";
-  session.out.flush();
-  std::string line;
-  std::getline(std::cin, line);
-  return line == "y" || line == "yes";
+  return prompt_yes(session.out, "Do it?");
 }
 
 Result<Value> follow(Session& session, Api& api, Value view, bool quiet) {

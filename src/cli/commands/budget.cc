@@ -1,5 +1,4 @@
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "orchestration/file/text.h"
@@ -32,10 +31,7 @@ Result<int> run_budget(Session& session, const Arguments& arguments) {
   const std::string id = arguments.text("RUN");
   EZ_ASSIGN(const Value view,
             changes ? api->post(run_target(id, "/budget"), body) : api->get(run_target(id, "?tasks=false")));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   const Value* budget = view.find("budget_microusd");
   session.out << id << " is " << view.string_or("state", "unknown") << "; spent "
               << money_text(view.int_or("cost_microusd", 0));

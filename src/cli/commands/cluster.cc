@@ -74,34 +74,30 @@ Result<int> cluster_remove(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command cluster_status_command() {
-  return {"cluster status",
-          "List the members of the cluster, and who leads",
-          "  ez cluster status\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          cluster_status};
-}
-
-Command cluster_step_down_command() {
-  return {"cluster step-down",
-          "Let another member lead, and wait until it does",
-          "  ez cluster step-down\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          cluster_step_down};
-}
-
-Command cluster_remove_command() {
-  return {"cluster remove",
-          "Forget a member that has stopped for good",
-          "  ez cluster remove ez-3\n",
-          {{"--json", "", "as JSON"}},
-          {{"NAME", "the member"}},
-          true,
-          cluster_remove};
+std::vector<Command> cluster_commands() {
+  return {
+      {"cluster status",
+       "List the members of the cluster, and who leads",
+       "  ez cluster status\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       cluster_status},
+      {"cluster step-down",
+       "Let another member lead, and wait until it does",
+       "  ez cluster step-down\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       cluster_step_down},
+      {"cluster remove",
+       "Forget a member that has stopped for good",
+       "  ez cluster remove ez-3\n",
+       {{"--json", "", "as JSON"}},
+       {{"NAME", "the member"}},
+       true,
+       cluster_remove},
+  };
 }
 
 }  // namespace ez::cli

@@ -1,4 +1,4 @@
-// Every command, one file each.
+// Every command. A family such as `ez audit …` has one file and one function.
 #pragma once
 
 #include "cli/session.h"
@@ -30,15 +30,6 @@ namespace ez::cli {
 [[nodiscard]] Command attach_command();
 [[nodiscard]] Command approve_command();
 [[nodiscard]] Command reject_command();
-[[nodiscard]] Command auth_whoami_command();
-[[nodiscard]] Command auth_why_command();
-[[nodiscard]] Command auth_check_command();
-[[nodiscard]] Command auth_reload_command();
-[[nodiscard]] Command audit_tail_command();
-[[nodiscard]] Command audit_search_command();
-[[nodiscard]] Command audit_verify_command();
-[[nodiscard]] Command audit_export_command();
-[[nodiscard]] Command audit_report_command();
 [[nodiscard]] Command cancel_command();
 [[nodiscard]] Command pause_command();
 [[nodiscard]] Command resume_command();
@@ -46,8 +37,6 @@ namespace ez::cli {
 [[nodiscard]] Command budget_command();
 [[nodiscard]] Command cost_command();
 [[nodiscard]] Command compare_command();
-[[nodiscard]] Command select_replay_command();
-[[nodiscard]] Command select_export_command();
 [[nodiscard]] Command models_command();
 [[nodiscard]] Command prices_list_command();
 [[nodiscard]] Command prices_set_command();
@@ -75,11 +64,12 @@ namespace ez::cli {
 [[nodiscard]] Command export_command();
 [[nodiscard]] Command import_command();
 [[nodiscard]] Command artifacts_command();
+[[nodiscard]] Command login_command();
+[[nodiscard]] Command logout_command();
+[[nodiscard]] Command secrets_keygen_command();
 [[nodiscard]] Command mcp_login_command();
 [[nodiscard]] Command mcp_list_command();
 [[nodiscard]] Command mcp_logout_command();
-[[nodiscard]] Command namespace_list_command();
-[[nodiscard]] Command namespace_set_command();
 [[nodiscard]] Command migrate_command();
 [[nodiscard]] Command schedule_set_command();
 [[nodiscard]] Command schedule_list_command();
@@ -102,24 +92,6 @@ namespace ez::cli {
 [[nodiscard]] Command queue_bench_command();
 [[nodiscard]] Command pr_command();
 [[nodiscard]] Command import_actions_command();
-[[nodiscard]] Command trigger_list_command();
-[[nodiscard]] Command trigger_show_command();
-[[nodiscard]] Command trigger_set_command();
-[[nodiscard]] Command trigger_pause_command();
-[[nodiscard]] Command trigger_resume_command();
-[[nodiscard]] Command trigger_remove_command();
-[[nodiscard]] Command tls_status_command();
-[[nodiscard]] Command tls_invite_command();
-[[nodiscard]] Command tls_revoke_command();
-[[nodiscard]] Command cluster_status_command();
-[[nodiscard]] Command cluster_step_down_command();
-[[nodiscard]] Command cluster_remove_command();
-[[nodiscard]] Command encryption_status_command();
-[[nodiscard]] Command encryption_rotate_command();
-[[nodiscard]] Command dlq_list_command();
-[[nodiscard]] Command dlq_show_command();
-[[nodiscard]] Command dlq_redrive_command();
-[[nodiscard]] Command dlq_discard_command();
 [[nodiscard]] Command agent_command();
 [[nodiscard]] Command agents_command();
 [[nodiscard]] Command health_command();
@@ -136,5 +108,20 @@ namespace ez::cli {
 [[nodiscard]] Command bench_environment_command();
 [[nodiscard]] Command version_command();
 [[nodiscard]] Command completion_command();
+
+[[nodiscard]] std::vector<Command> auth_commands();
+[[nodiscard]] std::vector<Command> audit_commands();
+[[nodiscard]] std::vector<Command> account_commands();
+[[nodiscard]] std::vector<Command> key_commands();
+[[nodiscard]] std::vector<Command> knowledge_commands();
+[[nodiscard]] std::vector<Command> secrets_commands();
+[[nodiscard]] std::vector<Command> gateway_key_commands();
+[[nodiscard]] std::vector<Command> trigger_commands();
+[[nodiscard]] std::vector<Command> dlq_commands();
+[[nodiscard]] std::vector<Command> tls_commands();
+[[nodiscard]] std::vector<Command> cluster_commands();
+[[nodiscard]] std::vector<Command> encryption_commands();
+[[nodiscard]] std::vector<Command> namespace_commands();
+[[nodiscard]] std::vector<Command> select_commands();
 
 }  // namespace ez::cli

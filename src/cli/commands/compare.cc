@@ -16,6 +16,7 @@
 #include "cli/signals.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
+#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "orchestration/selection/intervals.h"
 #include "orchestration/selection/outcomes.h"
@@ -158,8 +159,8 @@ class Comparison {
     const Value* past = task.find("selection");
     if (past == nullptr) return false;
     std::string_view last;
-    for (const Value& choice : list_member(*past, "choices")) {
-      for (const Value& agent : list_member(choice, "agents")) last = agent.string_or("outcome", last);
+    for (const Value& choice : view_items(*past, "choices")) {
+      for (const Value& agent : view_items(choice, "agents")) last = agent.string_or("outcome", last);
     }
     return last == "unavailable";
   }
@@ -167,7 +168,7 @@ class Comparison {
   Result<bool> look_at(const Trial& trial) {
     EZ_ASSIGN(const Value run, api_.get(run_target(trial.run)));
     const std::string_view state = run.string_or("state", "");
-    const Value::List& tasks = list_member(run, "tasks");
+    const auto tasks = view_items(run, "tasks");
     const auto has = [&](std::string_view wanted) {
       return std::any_of(tasks.begin(), tasks.end(),
                          [&](const Value& task) { return task.string_or("state", "") == wanted; });

@@ -1,5 +1,4 @@
 // cancel: control of a live run.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/control_run.h"
 
@@ -14,12 +13,9 @@ Result<int> control_run(Session& session, const Arguments& arguments, const char
   const std::string rest = std::string("/") + verb;
   EZ_ASSIGN(const Value view,
             api->post(task.empty() ? run_target(run, rest) : task_target(run, task, rest), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else {
-    session.out << (task.empty() ? run : task + " of " + run) << " is now "
-                << view.string_or("state", "unknown") << ".\n";
-  }
+  if (arguments.has("json")) return session.print_json(view);
+  session.out << (task.empty() ? run : task + " of " + run) << " is now "
+              << view.string_or("state", "unknown") << ".\n";
   return kExitOk;
 }
 

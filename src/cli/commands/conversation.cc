@@ -15,10 +15,7 @@ Result<int> run_questions(Session& session, const Arguments& arguments) {
   std::erase_if(open, [&](const Value& item) {
     return arguments.has("owner") && item.string_or("owner", "") != arguments.text("owner");
   });
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", open}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(open);
   if (open.empty()) session.out << "No agent has a question.\n";
   for (const Value& item : open) {
     const std::string place =

@@ -1,8 +1,8 @@
 // cost: what a run cost and for what, or what all runs did.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -43,9 +43,7 @@ Result<int> run_forecast(Session& session, const Arguments& arguments) {
   if (!arguments.has("RUN")) return Error(Code::InvalidArgument, "--forecast needs a RUN");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "/forecast")));
-  session.out << (arguments.has("json") ? to_json(view) + "\n"
-                                        : forecast_basis_text(view) + forecast_text(view));
-  return kExitOk;
+  return session.print_answer(arguments, view, forecast_basis_text(view) + forecast_text(view));
 }
 
 Result<int> run_cost(Session& session, const Arguments& arguments) {
@@ -53,19 +51,14 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string id = arguments.text("RUN");
   EZ_ASSIGN(const Value view, api->get(id.empty() ? "/v1/costs" : run_target(id, "/costs")));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   std::vector<std::vector<std::string>> rows;
   if (id.empty()) {
     rows.push_back({"NAMESPACE", "MODEL", "KEY", "CALLS", "INPUT", "OUTPUT", "COST"});
   } else {
     rows.push_back({"TASK", "AGENT", "MODEL", "KEY", "CALLS", "INPUT", "OUTPUT", "COST"});
   }
-  if (const Value* items = view.find("items"); items != nullptr && items->is_list()) {
-    for (const Value& line : items->as_list()) rows.push_back(row_of(line, !id.empty()));
-  }
+  for (const Value& line : view_items(view, "items")) rows.push_back(row_of(line, !id.empty()));
   if (rows.size() > 1) session.out << table_text(rows);
   session.out << (id.empty() ? "All runs" : id) << " cost " << money_text(view.int_or("cost_microusd", 0));
   if (const Value* budget = view.find("budget_microusd"); budget != nullptr && budget->is_int()) {

@@ -1,5 +1,4 @@
 // approve and reject: a person's decision about a task.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 
@@ -13,12 +12,9 @@ Result<int> decide(Session& session, const Arguments& arguments, const char* ver
   const std::string task = arguments.text("TASK");
   EZ_ASSIGN(const Value view,
             api->post(task_target(arguments.text("RUN"), task, std::string("/") + verb), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else {
-    session.out << task << " of " << arguments.text("RUN") << " " << done << "; it is now "
-                << view.string_or("state", "unknown") << ".\n";
-  }
+  if (arguments.has("json")) return session.print_json(view);
+  session.out << task << " of " << arguments.text("RUN") << " " << done << "; it is now "
+              << view.string_or("state", "unknown") << ".\n";
   return kExitOk;
 }
 

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <thread>
 
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/queue.h"
 #include "cli/text.h"
@@ -27,10 +26,7 @@ std::string filter_query(const Arguments& arguments) {
 Result<int> list_dead_letters(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List letters, list_all(*api, filter_query(arguments), kMaxListedDeadLetters));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(letters)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(letters);
   std::vector<std::vector<std::string>> rows{
       {"NUMBER", "TOPIC", "GROUP", "ATTEMPTS", "DIED", "ID", "REASON"}};
   for (const Value& letter : letters) {
@@ -47,10 +43,7 @@ Result<int> list_dead_letters(Session& session, const Arguments& arguments) {
 Result<int> show(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value letter, api->get("/v1/dead-letters/" + encode(arguments.text("NUMBER"))));
-  if (arguments.has("json")) {
-    session.out << to_json(letter) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(letter);
   session.out << "dead letter " << letter.int_or("number", 0) << " of "
               << printable(letter.string_or("topic", "")) << ", group "
               << printable(letter.string_or("group", "")) << "\n"
@@ -109,11 +102,8 @@ Result<int> change(Session& session, const Arguments& arguments, const std::stri
     changed += answer.int_or(verb == "redrive" ? "redriven" : "discarded", 0);
   }
   const std::string done = verb == "redrive" ? "redriven" : "discarded";
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{done, Value(changed)}})) << "\n";
-  } else {
-    session.out << changed << " dead letters " << done << "\n";
-  }
+  if (arguments.has("json")) return session.print_json(Value::Map{{done, Value(changed)}});
+  session.out << changed << " dead letters " << done << "\n";
   return kExitOk;
 }
 
@@ -137,41 +127,39 @@ const OptionSpec kJson{"--json", "", "as JSON"};
 
 }  // namespace
 
-Command dlq_list_command() {
-  return {"dlq list", "List dead letters", "  ez dlq list --topic 'orders.#'\n", filters({kJson}), {},
-          true,       list_dead_letters};
-}
-
-Command dlq_show_command() {
-  return {"dlq show",
-          "Show a dead letter: its message, why it died, and what happened before",
-          "  ez dlq show 17\n",
-          {kJson},
-          {{"NUMBER", "its number"}},
-          true,
-          show};
-}
-
-Command dlq_redrive_command() {
-  return {"dlq redrive",
-          "Give dead letters back to the group where they died",
-          "  ez dlq redrive 17\n  ez dlq redrive --topic orders.new --rate 50\n",
-          filters({{"--all", "", "all of the namespace"},
-                   {"--rate", "N", "at most so many a second (0: at once)"},
-                   kJson}),
-          {{"NUMBER", "its number", false}},
-          true,
-          redrive};
-}
-
-Command dlq_discard_command() {
-  return {"dlq discard",
-          "Remove dead letters for good",
-          "  ez dlq discard 17\n  ez dlq discard --reason 'no such customer'\n",
-          filters({{"--all", "", "all of the namespace"}, kJson}),
-          {{"NUMBER", "its number", false}},
-          true,
-          discard};
+std::vector<Command> dlq_commands() {
+  return {
+      {"dlq list",
+       "List dead letters",
+       "  ez dlq list --topic 'orders.#'\n",
+       filters({kJson}),
+       {},
+       true,
+       list_dead_letters},
+      {"dlq show",
+       "Show a dead letter: its message, why it died, and what happened before",
+       "  ez dlq show 17\n",
+       {kJson},
+       {{"NUMBER", "its number"}},
+       true,
+       show},
+      {"dlq redrive",
+       "Give dead letters back to the group where they died",
+       "  ez dlq redrive 17\n  ez dlq redrive --topic orders.new --rate 50\n",
+       filters({{"--all", "", "all of the namespace"},
+                {"--rate", "N", "at most so many a second (0: at once)"},
+                kJson}),
+       {{"NUMBER", "its number", false}},
+       true,
+       redrive},
+      {"dlq discard",
+       "Remove dead letters for good",
+       "  ez dlq discard 17\n  ez dlq discard --reason 'no such customer'\n",
+       filters({{"--all", "", "all of the namespace"}, kJson}),
+       {{"NUMBER", "its number", false}},
+       true,
+       discard},
+  };
 }
 
 }  // namespace ez::cli

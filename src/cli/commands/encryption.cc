@@ -35,26 +35,25 @@ Result<int> encryption_rotate(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command encryption_status_command() {
-  return {"encryption status",
-          "List the keys that log, history and blobs are encrypted with",
-          "  ez encryption status\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          encryption_status,
-          WhenIdle::kStart};
-}
-
-Command encryption_rotate_command() {
-  return {"encryption rotate",
-          "Encrypt with a new key from now on",
-          "  ez encryption rotate\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          encryption_rotate,
-          WhenIdle::kStart};
+std::vector<Command> encryption_commands() {
+  return {
+      {"encryption status",
+       "List the keys that log, history and blobs are encrypted with",
+       "  ez encryption status\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       encryption_status,
+       WhenIdle::kStart},
+      {"encryption rotate",
+       "Encrypt with a new key from now on",
+       "  ez encryption rotate\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       encryption_rotate,
+       WhenIdle::kStart},
+  };
 }
 
 }  // namespace ez::cli

@@ -6,7 +6,6 @@
 
 #include "base/base64.h"
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/export_file.h"
 #include "cli/export_settings.h"
@@ -24,22 +23,21 @@ class Exporter {
   Exporter(Api& api, ExportWriter& writer, bool logs) : api_(api), writer_(writer), logs_(logs) {}
 
   Status add_run(const std::string& id) {
-    auto run = api_.get(run_target(id, "/export"));
-    if (!run.ok()) return run.error();
-    Value line = *run;
+    EZ_ASSIGN(const Value run, api_.get(run_target(id, "/export")));
+    Value line = run;
     line.set("kind", Value("run"));
     EZ_TRY(writer_.add(line));
     ++runs;
-    if (run->bool_or("live", false)) ++live;
-    versions_.insert({std::string(run->string_or("namespace", "default")),
-                      std::string(run->string_or("workflow", "")), run->int_or("version", 0)});
-    if (const Value* blobs = run->find("blobs"); blobs != nullptr && blobs->is_list()) {
+    if (run.bool_or("live", false)) ++live;
+    versions_.insert({std::string(run.string_or("namespace", "default")),
+                      std::string(run.string_or("workflow", "")), run.int_or("version", 0)});
+    if (const Value* blobs = run.find("blobs"); blobs != nullptr && blobs->is_list()) {
       for (const Value& blob : blobs->as_list()) note_blob(blob);
     }
-    const Value* attempts = run->find("attempts");
-    if (!logs_ || run->bool_or("live", false) || attempts == nullptr || !attempts->is_list()) return {};
+    const Value* attempts = run.find("attempts");
+    if (!logs_ || run.bool_or("live", false) || attempts == nullptr || !attempts->is_list()) return {};
     for (const Value& attempt : attempts->as_list())
-      EZ_TRY(add_log(*run, attempt.string_or("task", ""), attempt.int_or("attempt", 0)));
+      EZ_TRY(add_log(run, attempt.string_or("task", ""), attempt.int_or("attempt", 0)));
     return {};
   }
 
@@ -200,18 +198,15 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
   EZ_TRY(exporter.add_blobs());
   EZ_TRY(writer->finish());
   const auto count = [](std::size_t number) { return Value(static_cast<std::int64_t>(number)); };
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{
-                       {"file", Value(path)},
-                       {"runs", count(exporter.runs)},
-                       {"live", count(exporter.live)},
-                       {"workflows", count(exporter.workflows())},
-                       {"settings", count(settings.size())},
-                       {"blobs", count(exporter.blobs())},
-                       {"missing", Value(Value::List(exporter.missing.begin(), exporter.missing.end()))}}))
-                << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json"))
+    return session.print_json(
+        Value::Map{{"file", Value(path)},
+                   {"runs", count(exporter.runs)},
+                   {"live", count(exporter.live)},
+                   {"workflows", count(exporter.workflows())},
+                   {"settings", count(settings.size())},
+                   {"blobs", count(exporter.blobs())},
+                   {"missing", Value(Value::List(exporter.missing.begin(), exporter.missing.end()))}});
   // What went into a stream may be read from standard output.
   (writer->file().is_regular() ? session.out : session.err)
       << path << ": " << exporter.runs << " runs (" << exporter.live << " live), " << exporter.workflows()

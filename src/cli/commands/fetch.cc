@@ -87,11 +87,9 @@ Result<int> fetch_run(Session& session, const Arguments& arguments) {
   const std::string branch(view.string_or("branch", "")), into = arguments.text("into", branch);
   EZ_TRY(fetch_from_bundle(git, bundle.path(), branch, into));
   EZ_ASSIGN(const std::string head, git.commit_of("refs/heads/" + into));
-  if (arguments.has("json")) {
-    session.out << to_json(Value::Map{{"run", run}, {"branch", into}, {"head", head}}) << "\n";
-  } else {
-    session.out << "branch " << printable(into) << " at " << head.substr(0, 12) << "\n";
-  }
+  if (arguments.has("json"))
+    return session.print_json(Value::Map{{"run", run}, {"branch", into}, {"head", head}});
+  session.out << "branch " << printable(into) << " at " << head.substr(0, 12) << "\n";
   return kExitOk;
 }
 

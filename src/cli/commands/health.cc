@@ -58,10 +58,7 @@ Result<int> explain_scale(Session& session, const Arguments& arguments, const st
   }
   if (pools.empty() && !name.empty())
     return Error(Code::InvalidArgument, "there is no pool " + name, "`ez why scale` shows all.");
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", pools}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(pools);
   if (pools.empty())
     session.out << "Nothing is scaled: agents.yaml has no `autoscaling`, and no operator reports.\n";
   for (const Value& pool : pools) {

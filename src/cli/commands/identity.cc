@@ -1,7 +1,7 @@
 #include "cli/commands/identity.h"
 
-#include "base/json.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -18,22 +18,14 @@ std::string ended_item_text(const Value& item) {
 
 }  // namespace
 
-int print_identity_answer(Session& session, const Arguments& arguments, const Value& answer,
-                          const std::string& text) {
-  session.out << (arguments.has("json") ? to_json(answer) + "\n" : text);
-  return kExitOk;
-}
-
 std::string shown_member(const Value& view, std::string_view key) {
   return printable(view.string_or(key, ""));
 }
 
 std::string shown_members(const Value& view, std::string_view key, std::string_view if_empty) {
   std::string text;
-  if (const Value* items = view.find(key); items != nullptr && items->is_list()) {
-    for (const Value& item : items->as_list()) {
-      if (item.is_string()) text += (text.empty() ? "" : ",") + item.as_string();
-    }
+  for (const Value& item : view_items(view, key)) {
+    if (item.is_string()) text += (text.empty() ? "" : ",") + item.as_string();
   }
   return printable(text.empty() ? if_empty : text);
 }
@@ -43,10 +35,10 @@ std::string ended_text(const Value& answer, bool for_good) {
   if (ended == nullptr) return "";
   std::string text;
   const auto add = [&](std::string_view key, const std::string& what, const std::string& way_on) {
-    const Value* items = ended->find(key);
-    if (items == nullptr || !items->is_list() || items->as_list().empty()) return;
+    const auto items = view_items(*ended, key);
+    if (items.empty()) return;
     std::string names;
-    for (const Value& item : items->as_list()) names += (names.empty() ? "" : ", ") + ended_item_text(item);
+    for (const Value& item : items) names += (names.empty() ? "" : ", ") + ended_item_text(item);
     text += "  " + what + ": " + printable(names) + "\n    " + way_on + "\n";
   };
   add("api_keys", for_good ? "API keys revoked" : "API keys refused until it is enabled",

@@ -118,8 +118,7 @@ class Importer {
           files != nullptr && files->is_list() && !files->as_list().empty()) {
         body.set("files", *files);
       }
-      const auto again = api_.post("/v1/workflows?namespace=" + encode(name.first), with_name(body, name));
-      if (!again.ok()) return again.error();
+      EZ_TRY(api_.post("/v1/workflows?namespace=" + encode(name.first), with_name(body, name)));
     }
     return {};
   }

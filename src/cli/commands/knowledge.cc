@@ -1,6 +1,4 @@
 // ez knowledge list, show, add, edit, forget, export, import and query.
-#include "cli/commands/knowledge.h"
-
 #include <algorithm>
 #include <filesystem>
 
@@ -10,6 +8,7 @@
 #include "base/output_file.h"
 #include "base/utf8.h"
 #include "cli/agents_md.h"
+#include "cli/commands/commands.h"
 #include "cli/first_use.h"
 #include "cli/repository.h"
 #include "cli/saved_text.h"
@@ -38,12 +37,6 @@ Result<std::string> repository_argument(const Arguments& arguments) {
   if (top.empty())
     return Error(Code::InvalidArgument, given + " is in no git repository", "Name one with --repository.");
   return top;
-}
-
-int print_knowledge(Session& session, const Arguments& arguments, const Value& answer,
-                    const std::string& text) {
-  session.out << (arguments.has("json") ? to_json(answer) + "\n" : text);
-  return kExitOk;
 }
 
 std::string graph_cell(const Value* value) {
@@ -89,7 +82,7 @@ Result<int> list_knowledge(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(Value::List items, list_all(*api, target, static_cast<std::size_t>(limit)));
   if (!arguments.has("search")) sort_by_rank(items);
   if (std::ssize(items) == limit) session.err << "There may be more: --limit.\n";
-  return print_knowledge(session, arguments, Value::Map{{"items", items}}, knowledge_table(kind, items));
+  return session.print_answer(arguments, Value::Map{{"items", items}}, knowledge_table(kind, items));
 }
 
 Result<int> show_knowledge(Session& session, const Arguments& arguments) {
@@ -104,7 +97,7 @@ Result<int> show_knowledge(Session& session, const Arguments& arguments) {
     if (found == nullptr && solution != nullptr) found = solution->find(name);
     if (found != nullptr && *found != "") rows.push_back({name, graph_cell(found)});
   }
-  return print_knowledge(session, arguments, item, table_text(rows));
+  return session.print_answer(arguments, item, table_text(rows));
 }
 
 Result<int> send_lessons(Session& session, const Arguments& arguments,
@@ -121,8 +114,8 @@ Result<int> send_lessons(Session& session, const Arguments& arguments,
       Value::Map{{"repository", repository}, {"texts", Value::List(texts.begin(), texts.end())}};
   EZ_ASSIGN(const Value answer, api->post("/v1/knowledge/lessons", body));
   const auto items = view_items(answer, "items");
-  return print_knowledge(session, arguments, answer,
-                         knowledge_table("lessons", Value::List(items.begin(), items.end())));
+  return session.print_answer(arguments, answer,
+                              knowledge_table("lessons", Value::List(items.begin(), items.end())));
 }
 
 Result<int> add_lesson(Session& session, const Arguments& arguments) {
@@ -185,8 +178,8 @@ Result<int> export_lessons(Session& session, const Arguments& arguments) {
     EZ_TRY(output->write(*after));
     EZ_TRY(output->finish());
   }
-  return print_knowledge(
-      session, arguments, Value::Map{{"items", items}},
+  return session.print_answer(
+      arguments, Value::Map{{"items", items}},
       file.empty() ? *after : "Wrote " + printable(file) + ". Read it before you commit it.\n");
 }
 
@@ -194,7 +187,7 @@ Result<int> edit_lesson(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value lesson, api->post("/v1/knowledge/lessons/" + encode(arguments.text("ID")),
                                           Value::Map{{"text", printable(arguments.text("TEXT"))}}));
-  return print_knowledge(session, arguments, lesson, knowledge_table("lessons", Value::List(1, lesson)));
+  return session.print_answer(arguments, lesson, knowledge_table("lessons", Value::List(1, lesson)));
 }
 
 Result<int> forget_knowledge(Session& session, const Arguments& arguments) {
@@ -207,8 +200,7 @@ Result<int> forget_knowledge(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post("/v1/knowledge/forget", body));
-  return print_knowledge(session, arguments, answer,
-                         graph_cell(answer.find("forgotten")) + " is forgotten.\n");
+  return session.print_answer(arguments, answer, graph_cell(answer.find("forgotten")) + " is forgotten.\n");
 }
 
 Result<Value> cypher_request(const Arguments& arguments) {
@@ -248,105 +240,86 @@ Result<int> query_knowledge(Session& session, const Arguments& arguments) {
     if (row.is_list()) add_row(row.as_list());
   }
   if (table.bool_or("truncated", false)) session.err << "There are more rows than --limit or 2 MB allow.\n";
-  return print_knowledge(session, arguments, table, rows[0].empty() ? "Done.\n" : table_text(rows));
+  return session.print_answer(arguments, table, rows[0].empty() ? "Done.\n" : table_text(rows));
 }
 
 }  // namespace
 
-Command knowledge_list_command() {
-  return {"knowledge list",
-          "List lessons, or the tasks or repositories of the graph",
-          "  ez knowledge list --repository .\n  ez knowledge list tasks --search 'time zone'\n",
-          {{"--repository", "REPO", "only of this folder or address"},
-           {"--search", "WORDS", "those with any of these words, the best first"},
-           {"--limit", "N", "at most so many (default 1000)"},
-           kKnowledgeJson},
-          {{"KIND", "lessons (default), tasks or repositories", false}},
-          true,
-          list_knowledge,
-          WhenIdle::kStart};
-}
-
-Command knowledge_show_command() {
-  return {"knowledge show",
-          "Show a lesson with its evidence, or a task with its solution",
-          "  ez knowledge show l3f2a9c01b7de\n  ez knowledge show r12/fix\n",
-          {kKnowledgeJson},
-          {{"ID", "of a lesson, or RUN/TASK"}},
-          true,
-          show_knowledge,
-          WhenIdle::kStart};
-}
-
-Command knowledge_add_command() {
-  return {"knowledge add",
-          "Add a lesson for the agents of a repository",
-          "  ez knowledge add 'Run make generate after changing a .proto file.'\n",
-          {kLessonRepository, kKnowledgeJson},
-          {{"TEXT", "at most 1000 bytes"}},
-          true,
-          add_lesson,
-          WhenIdle::kStart};
-}
-
-Command knowledge_edit_command() {
-  return {"knowledge edit",
-          "Replace the text of a lesson",
-          "  ez knowledge edit l3f2a9c01b7de 'Tests need TZ=UTC.'\n",
-          {kKnowledgeJson},
-          {{"ID", "of the lesson"}, {"TEXT", "at most 1000 bytes"}},
-          true,
-          edit_lesson,
-          WhenIdle::kStart};
-}
-
-Command knowledge_forget_command() {
-  return {"knowledge forget",
-          "Delete a lesson, a task, or all that is known of a repository",
-          "  ez knowledge forget l3f2a9c01b7de\n  ez knowledge forget --repository .\n",
-          {{"--repository", "REPO", "all of this folder or address"}, kKnowledgeJson},
-          {{"ID", "of a lesson, or RUN/TASK", false}},
-          true,
-          forget_knowledge,
-          WhenIdle::kStart};
-}
-
-Command knowledge_export_command() {
-  return {"knowledge export",
-          "Write the lessons of a repository into an AGENTS.md",
-          "  ez knowledge export AGENTS.md\n",
-          {kLessonRepository, {"--all", "", "also lessons of agents that are not confirmed"}, kKnowledgeJson},
-          {{"FILE", "its other text is kept (default: standard output)", false}},
-          true,
-          export_lessons,
-          WhenIdle::kStart};
-}
-
-Command knowledge_import_command() {
-  return {"knowledge import",
-          "Make a lesson of each item and paragraph of an AGENTS.md",
-          "  ez knowledge import AGENTS.md\n",
-          {kLessonRepository, kKnowledgeJson},
-          {{"FILE", "Markdown, or what export --json printed"}},
-          true,
-          import_lessons,
-          WhenIdle::kStart};
-}
-
-Command knowledge_query_command() {
-  return {"knowledge query",
-          "Ask the knowledge graph in Cypher",
-          "  ez knowledge query 'MATCH (a:Agent)-[:SOLVED]->(t) RETURN a.id, count(t)'\n",
-          {{"--param", "NAME=VALUE", "a parameter: JSON, or else a text", true},
-           {"--limit", "N", "at most so many rows (default 1000)"},
-           {"--timeout", "TIME", "cut it off after that (default 5s, at most 30s)"},
-           {"--native", "", "all of Neo4j's Cypher, over all namespaces; for admins"},
-           {"--write", "", "like --native, and it may write"},
-           kKnowledgeJson},
-          {{"CYPHER", "the query, or @FILE"}},
-          true,
-          query_knowledge,
-          WhenIdle::kStart};
+std::vector<Command> knowledge_commands() {
+  return {
+      {"knowledge list",
+       "List lessons, or the tasks or repositories of the graph",
+       "  ez knowledge list --repository .\n  ez knowledge list tasks --search 'time zone'\n",
+       {{"--repository", "REPO", "only of this folder or address"},
+        {"--search", "WORDS", "those with any of these words, the best first"},
+        {"--limit", "N", "at most so many (default 1000)"},
+        kKnowledgeJson},
+       {{"KIND", "lessons (default), tasks or repositories", false}},
+       true,
+       list_knowledge,
+       WhenIdle::kStart},
+      {"knowledge show",
+       "Show a lesson with its evidence, or a task with its solution",
+       "  ez knowledge show l3f2a9c01b7de\n  ez knowledge show r12/fix\n",
+       {kKnowledgeJson},
+       {{"ID", "of a lesson, or RUN/TASK"}},
+       true,
+       show_knowledge,
+       WhenIdle::kStart},
+      {"knowledge add",
+       "Add a lesson for the agents of a repository",
+       "  ez knowledge add 'Run make generate after changing a .proto file.'\n",
+       {kLessonRepository, kKnowledgeJson},
+       {{"TEXT", "at most 1000 bytes"}},
+       true,
+       add_lesson,
+       WhenIdle::kStart},
+      {"knowledge edit",
+       "Replace the text of a lesson",
+       "  ez knowledge edit l3f2a9c01b7de 'Tests need TZ=UTC.'\n",
+       {kKnowledgeJson},
+       {{"ID", "of the lesson"}, {"TEXT", "at most 1000 bytes"}},
+       true,
+       edit_lesson,
+       WhenIdle::kStart},
+      {"knowledge forget",
+       "Delete a lesson, a task, or all that is known of a repository",
+       "  ez knowledge forget l3f2a9c01b7de\n  ez knowledge forget --repository .\n",
+       {{"--repository", "REPO", "all of this folder or address"}, kKnowledgeJson},
+       {{"ID", "of a lesson, or RUN/TASK", false}},
+       true,
+       forget_knowledge,
+       WhenIdle::kStart},
+      {"knowledge export",
+       "Write the lessons of a repository into an AGENTS.md",
+       "  ez knowledge export AGENTS.md\n",
+       {kLessonRepository, {"--all", "", "also lessons of agents that are not confirmed"}, kKnowledgeJson},
+       {{"FILE", "its other text is kept (default: standard output)", false}},
+       true,
+       export_lessons,
+       WhenIdle::kStart},
+      {"knowledge import",
+       "Make a lesson of each item and paragraph of an AGENTS.md",
+       "  ez knowledge import AGENTS.md\n",
+       {kLessonRepository, kKnowledgeJson},
+       {{"FILE", "Markdown, or what export --json printed"}},
+       true,
+       import_lessons,
+       WhenIdle::kStart},
+      {"knowledge query",
+       "Ask the knowledge graph in Cypher",
+       "  ez knowledge query 'MATCH (a:Agent)-[:SOLVED]->(t) RETURN a.id, count(t)'\n",
+       {{"--param", "NAME=VALUE", "a parameter: JSON, or else a text", true},
+        {"--limit", "N", "at most so many rows (default 1000)"},
+        {"--timeout", "TIME", "cut it off after that (default 5s, at most 30s)"},
+        {"--native", "", "all of Neo4j's Cypher, over all namespaces; for admins"},
+        {"--write", "", "like --native, and it may write"},
+        kKnowledgeJson},
+       {{"CYPHER", "the query, or @FILE"}},
+       true,
+       query_knowledge,
+       WhenIdle::kStart},
+  };
 }
 
 }  // namespace ez::cli

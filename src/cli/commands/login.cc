@@ -78,8 +78,8 @@ Result<bool> show_code_in_session(Session& session, const Arguments& arguments) 
     return false;
   EZ_ASSIGN(const std::string code, prompt_line(session.err, "Code of your app, or a recovery code"));
   EZ_TRY((*api)->post("/v1/me/mfa/code", Value::Map{{"code", code}}));
-  print_identity_answer(session, arguments, Value::Map{{"principal", me->string_or("principal", "")}},
-                        "Second factor accepted.\n");
+  session.print_answer(arguments, Value::Map{{"principal", me->string_or("principal", "")}},
+                       "Second factor accepted.\n");
   return true;
 }
 
@@ -114,8 +114,8 @@ Result<int> run_login(Session& session, const Arguments& given) {
   login.take_tokens(*answer);
   EZ_TRY(save_login(data, login));
   const std::string principal = shown_member(*answer, "principal");
-  return print_identity_answer(
-      session, arguments, Value::Map{{"principal", principal}, {"server", login.url}},
+  return session.print_answer(
+      arguments, Value::Map{{"principal", principal}, {"server", login.url}},
       "Signed in as " + principal + ". Commands go to " + login.url + " until `ez logout`.\n");
 }
 
@@ -142,8 +142,8 @@ Result<int> run_logout(Session& session, const Arguments& arguments) {
       ended.error().code() != Code::SignInFailed)
     session.err << "The server was not told, so the session lasts there until it expires: "
                 << ended.error().message() << "\n";
-  return print_identity_answer(session, arguments, Value::Map{{"ended", ended.ok()}},
-                               arguments.has("everywhere") ? "Signed out everywhere.\n" : "Signed out.\n");
+  return session.print_answer(arguments, Value::Map{{"ended", ended.ok()}},
+                              arguments.has("everywhere") ? "Signed out everywhere.\n" : "Signed out.\n");
 }
 
 }  // namespace

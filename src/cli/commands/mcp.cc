@@ -1,7 +1,6 @@
 // mcp login, mcp list, mcp logout: who is signed in at MCP servers, on this machine.
 #include "agents/mcp/mcp_login.h"
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 
@@ -51,12 +50,9 @@ Result<int> list_sign_ins(Session& session, const Arguments& arguments) {
                                      {"renews", renews},
                                      {"expires_at", until.empty() ? Value() : Value(until)}}));
   }
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(std::move(items))}})) << "\n";
-  } else {
-    session.out << (all.empty() ? std::string("Nobody is signed in at an MCP server: `ez mcp login URL`.\n")
-                                : table_text(rows));
-  }
+  if (arguments.has("json")) return session.print_items(items);
+  session.out << (all.empty() ? std::string("Nobody is signed in at an MCP server: `ez mcp login URL`.\n")
+                              : table_text(rows));
   return kExitOk;
 }
 

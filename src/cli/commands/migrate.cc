@@ -2,6 +2,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -9,12 +10,12 @@ namespace {
 constexpr std::size_t kMaxListedRuns = 100'000;
 
 std::string ids(const Value& view, std::string_view key) {
-  const Value* list = view.find(key);
-  if (list == nullptr || !list->is_list() || list->as_list().empty()) return "";
+  const auto list = view_items(view, key);
+  if (list.empty()) return "";
   std::string out = ", " + std::string(key);
-  for (std::size_t i = 0; i < list->as_list().size(); ++i) {
-    if (i == 10) return out + " and " + std::to_string(list->as_list().size() - i) + " more";
-    out += " " + printable(list->as_list()[i].as_string());
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (i == 10) return out + " and " + std::to_string(list.size() - i) + " more";
+    out += " " + printable(list[i].as_string());
   }
   return out;
 }

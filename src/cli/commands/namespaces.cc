@@ -1,5 +1,4 @@
 // namespace list, namespace set: who gets how much of the agents.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 
@@ -16,10 +15,7 @@ std::string limit_text(const Value& view) {
 Result<int> list_namespaces(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List namespaces, list_all(*api, "/v1/namespaces", kMaxListedNamespaces));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(namespaces)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(namespaces);
   std::vector<std::vector<std::string>> rows{
       {"NAMESPACE", "WEIGHT", "LIMIT", "RUNS", "READY", "RUNNING", "STATE"}};
   for (const Value& view : namespaces) {
@@ -49,37 +45,33 @@ Result<int> set(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->post("/v1/namespaces/" + encode(arguments.text("NAME")), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else {
-    session.out << view.string_or("name", "") << ": weight " << view.int_or("weight", 1) << ", limit "
-                << limit_text(view) << "\n";
-  }
+  if (arguments.has("json")) return session.print_json(view);
+  session.out << view.string_or("name", "") << ": weight " << view.int_or("weight", 1) << ", limit "
+              << limit_text(view) << "\n";
   return kExitOk;
 }
 
 }  // namespace
 
-Command namespace_list_command() {
-  return {"namespace list",
-          "List namespaces with their shares and what they have to do",
-          "  ez namespace list\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          list_namespaces};
-}
-
-Command namespace_set_command() {
-  return {"namespace set",
-          "Set a namespace's share of the agents, or its limit",
-          "  ez namespace set team-a --weight 3\n  ez namespace set nightly --max-running 10\n",
-          {{"--weight", "N", "its share against the others' weights, 1 to 1000 (1 unless set)"},
-           {"--max-running", "N", "tasks that run at the same time; 0: no limit"},
-           {"--json", "", "as JSON"}},
-          {{"NAME", "the namespace; it need not exist yet"}},
-          true,
-          set};
+std::vector<Command> namespace_commands() {
+  return {
+      {"namespace list",
+       "List namespaces with their shares and what they have to do",
+       "  ez namespace list\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       list_namespaces},
+      {"namespace set",
+       "Set a namespace's share of the agents, or its limit",
+       "  ez namespace set team-a --weight 3\n  ez namespace set nightly --max-running 10\n",
+       {{"--weight", "N", "its share against the others' weights, 1 to 1000 (1 unless set)"},
+        {"--max-running", "N", "tasks that run at the same time; 0: no limit"},
+        {"--json", "", "as JSON"}},
+       {{"NAME", "the namespace; it need not exist yet"}},
+       true,
+       set},
+  };
 }
 
 }  // namespace ez::cli

@@ -1,5 +1,4 @@
 // pause, resume: of a run, a workflow, an agent type, a namespace.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/control_run.h"
 
@@ -35,10 +34,7 @@ Result<int> set(Session& session, const Arguments& arguments, const char* verb) 
   if (arguments.has("comment")) body.set("comment", Value(arguments.text("comment")));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post(std::string("/v1/") + verb, body));
-  if (arguments.has("json")) {
-    session.out << to_json(answer) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(answer);
   const std::string kind(answer.string_or("kind", ""));
   session.out << (kind == "agent_type" ? "agent type" : kind) << " " << answer.string_or("name", "")
               << (answer.bool_or("paused", false) ? " is paused: what runs is left to finish.\n"

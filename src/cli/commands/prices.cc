@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "models/price_store.h"
 #include "models/upstream/fetch.h"
 #include "orchestration/file/text.h"
@@ -49,14 +50,9 @@ Result<int> list_prices(Session& session, const Arguments& arguments) {
     EZ_ASSIGN(const auto store, store_of(arguments, false));
     table = store->current()->to_value();
   }
-  if (arguments.has("json")) {
-    session.out << to_json(table) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(table);
   std::vector<std::vector<std::string>> rows{{"MODEL", "INPUT", "FROM CACHE", "OUTPUT", "DATED"}};
-  const Value* models = table.find("models");
-  for (std::size_t i = 0; models != nullptr && models->is_list() && i < models->as_list().size(); ++i) {
-    const Value& price = models->as_list()[i];
+  for (const Value& price : view_items(table, "models")) {
     rows.push_back(
         {printable(price.string_or("provider", "")) + "/" + printable(price.string_or("model", "")),
          rate_text(price, "input"), rate_text(price, "cache_read"), rate_text(price, "output"),

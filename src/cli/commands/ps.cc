@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/agent_advice.h"
 #include "cli/commands/commands.h"
 #include "cli/run_filter.h"
@@ -65,10 +64,7 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   if (!arguments.has("all") && !arguments.has("state") && !finished)
     target += std::string(target == "/v1/runs" ? "?" : "&") + "state=live";
   EZ_ASSIGN(const Value::List runs, list_all(*api, target, static_cast<std::size_t>(most)));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(runs)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(runs);
   if (runs.empty()) {
     session.out << (arguments.has("all") ? "No runs.\n"
                                          : "No live runs; `ez ps --all` lists finished ones too.\n");

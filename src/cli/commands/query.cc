@@ -2,6 +2,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -13,11 +14,9 @@ Result<int> list_queries(Session& session, Api& api, const std::string& run, boo
     return kExitOk;
   }
   std::vector<std::vector<std::string>> rows{{"QUERY", "EXPRESSION"}};
-  if (const Value* items = view.find("items"); items != nullptr && items->is_list()) {
-    for (const Value& item : items->as_list()) {
-      rows.push_back(
-          {printable(item.string_or("name", "")), clipped(printable(item.string_or("expression", "")), 100)});
-    }
+  for (const Value& item : view_items(view, "items")) {
+    rows.push_back(
+        {printable(item.string_or("name", "")), clipped(printable(item.string_or("expression", "")), 100)});
   }
   if (rows.size() == 1) {
     session.out << "The workflow of " << run << " has no queries.\n";
@@ -32,10 +31,7 @@ Result<int> run_query(Session& session, const Arguments& arguments) {
   const std::string id = arguments.text("RUN");
   if (!arguments.has("NAME")) return list_queries(session, *api, id, arguments.has("json"));
   EZ_ASSIGN(const Value view, api->get(run_target(id, "/queries/" + encode(arguments.text("NAME")))));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   const Value* value = view.find("value");
   const bool text = value != nullptr && value->is_string();
   session.out << (text ? printable(value->as_string()) : value == nullptr ? "null" : to_json(*value)) << "\n";

@@ -43,10 +43,7 @@ Result<int> list_topics(Session& session, const Arguments& arguments) {
   const std::string pattern = arguments.text("PATTERN", "#");
   EZ_ASSIGN(const Value::List topics,
             list_all(*api, "/v1/queues?pattern=" + encode(pattern), kMaxListedTopics));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(topics)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(topics);
   std::vector<std::vector<std::string>> rows{
       {"TOPIC", "READY", "DELAYED", "OUT", "DEAD", "BYTES", "PUBLISHED", "GROUPS", "STATE"}};
   for (const Value& topic : topics) {
@@ -69,12 +66,9 @@ Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string target = queue_target(arguments.text("TOPIC"), on ? "pause" : "resume");
   EZ_ASSIGN(const Value view, api->post(target, Value(Value::Map{})));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else {
-    session.out << printable(view.string_or("topic", "")) << (on ? " is paused; " : " goes on; ")
-                << view.int_or("ready", 0) << " messages wait\n";
-  }
+  if (arguments.has("json")) return session.print_json(view);
+  session.out << printable(view.string_or("topic", "")) << (on ? " is paused; " : " goes on; ")
+              << view.int_or("ready", 0) << " messages wait\n";
   return kExitOk;
 }
 
@@ -95,11 +89,8 @@ Result<int> purge(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer,
             api->post(queue_target(topic, "purge"), Value(Value::Map{{"confirm", Value(topic)}})));
-  if (arguments.has("json")) {
-    session.out << to_json(answer) << "\n";
-  } else {
-    session.out << answer.int_or("removed", 0) << " messages removed from " << printable(topic) << "\n";
-  }
+  if (arguments.has("json")) return session.print_json(answer);
+  session.out << answer.int_or("removed", 0) << " messages removed from " << printable(topic) << "\n";
   return kExitOk;
 }
 

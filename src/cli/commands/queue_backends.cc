@@ -1,5 +1,4 @@
 // queue backends.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/queue.h"
 #include "cli/text.h"
@@ -16,10 +15,7 @@ Result<int> queue_backends(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t limit, arguments.number("switches", 10, 0, 100));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get("/v1/queue-backends"));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   std::vector<std::vector<std::string>> rows{
       {"BACKEND", "KIND", "STATE", "ROUND TRIP", "SENT", "RETURNED", "FROM OTHERS", "ADDRESS", "PROBLEM"}};
   for (const Value& one : view.find("backends")->as_list()) {

@@ -11,7 +11,6 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "log/disk_posix.h"
 #include "log/local_log.h"
@@ -214,13 +213,9 @@ Result<int> bench(Session& session, const Arguments& arguments) {
   }
   const std::string url = arguments.text("backend");
   EZ_ASSIGN(const Value result, url.empty() ? bench_embedded(arguments, plan) : bench_broker(url, plan));
-  if (arguments.has("json")) {
-    session.out << to_json(result) << "\n";
-  } else {
-    session.out << plan.messages << " messages of " << plan.bytes
-                << " bytes: " << result.int_or("in_per_s", 0) << " a second in, "
-                << result.int_or("out_per_s", 0) << " a second out\n";
-  }
+  if (arguments.has("json")) return session.print_json(result);
+  session.out << plan.messages << " messages of " << plan.bytes << " bytes: " << result.int_or("in_per_s", 0)
+              << " a second in, " << result.int_or("out_per_s", 0) << " a second out\n";
   return kExitOk;
 }
 

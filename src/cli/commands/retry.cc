@@ -1,4 +1,3 @@
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/run_picture.h"
 
@@ -47,9 +46,8 @@ Result<int> run_retry(Session& session, const Arguments& arguments) {
   if (arguments.has("from")) body.set("checkpoint", Value(arguments.text("from")));
   EZ_ASSIGN(const std::string where, target(*api, arguments, body));
   EZ_ASSIGN(const Value view, api->post(where, body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else if (const std::string started(view.string_or("run", "")); !started.empty()) {
+  if (arguments.has("json")) return session.print_json(view);
+  if (const std::string started(view.string_or("run", "")); !started.empty()) {
     session.out << started << " takes up " << of << ". `ez follow " << started << "` follows it.\n";
   } else if (!task.empty()) {
     session.out << task << " of " << of << " is tried again; it is now " << view.string_or("state", "unknown")

@@ -4,7 +4,6 @@
 
 #include "agents/workspace/undo_run.h"
 #include "base/ids.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
@@ -100,11 +99,8 @@ Result<int> rollback(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const agents::UndoRequest request, undo_request(*api, arguments));
   EZ_ASSIGN(const agents::UndoResult result, agents::undo_run(request));
-  if (arguments.has("json")) {
-    session.out << to_json(undo_value(request, result)) << "\n";
-  } else {
-    print_undone(session, request, result);
-  }
+  if (arguments.has("json")) return session.print_json(undo_value(request, result));
+  print_undone(session, request, result);
   return kExitOk;
 }
 

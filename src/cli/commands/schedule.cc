@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -11,18 +12,14 @@ namespace {
 constexpr std::size_t kMaxListedSchedules = 10'000;
 
 std::string first_next(const Value& view) {
-  const Value* next = view.find("next");
-  if (next == nullptr || !next->is_list() || next->as_list().empty()) return "-";
-  return printable(next->as_list()[0].as_string());
+  const auto next = view_items(view, "next");
+  return next.empty() ? "-" : printable(next[0].as_string());
 }
 
 Result<int> list_schedules(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List schedules, list_all(*api, "/v1/schedules", kMaxListedSchedules));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(schedules)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(schedules);
   std::vector<std::vector<std::string>> rows{
       {"SCHEDULE", "WORKFLOW", "WHEN", "ZONE", "STATE", "NEXT", "RUNS"}};
   for (const Value& view : schedules) {
@@ -39,8 +36,7 @@ Result<int> list_schedules(Session& session, const Arguments& arguments) {
 Result<int> show(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(schedule_target(arguments)));
-  session.out << (arguments.has("json") ? to_json(view) + "\n" : schedule_text(view));
-  return kExitOk;
+  return session.print_answer(arguments, view, schedule_text(view));
 }
 
 Result<int> set_paused(Session& session, const Arguments& arguments, const char* verb) {
@@ -48,12 +44,9 @@ Result<int> set_paused(Session& session, const Arguments& arguments, const char*
   if (arguments.has("comment")) body.set("comment", Value(arguments.text("comment")));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->post(schedule_target(arguments, verb), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else {
-    session.out << view.string_or("name", "") << ": " << view.string_or("state", "") << ", next "
-                << first_next(view) << "\n";
-  }
+  if (arguments.has("json")) return session.print_json(view);
+  session.out << view.string_or("name", "") << ": " << view.string_or("state", "") << ", next "
+              << first_next(view) << "\n";
   return kExitOk;
 }
 
@@ -69,22 +62,17 @@ Result<int> trigger(Session& session, const Arguments& arguments) {
   if (arguments.has("idempotency-key")) body.set("idempotency_key", Value(arguments.text("idempotency-key")));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post(schedule_target(arguments, "/trigger"), body));
-  if (arguments.has("json")) {
-    session.out << to_json(answer) << "\n";
-  } else {
-    session.out << "run " << answer.string_or("run", "")
-                << (answer.bool_or("created", true) ? "" : "  (started earlier with this key)") << "\n";
-  }
+  if (arguments.has("json")) return session.print_json(answer);
+  session.out << "run " << answer.string_or("run", "")
+              << (answer.bool_or("created", true) ? "" : "  (started earlier with this key)") << "\n";
   return kExitOk;
 }
 
 Result<int> erase(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove(schedule_target(arguments)));
-  session.out << (arguments.has("json")
-                      ? to_json(answer) + "\n"
-                      : std::string(answer.string_or("name", "")) + " is gone; its runs stay.\n");
-  return kExitOk;
+  return session.print_answer(arguments, answer,
+                              std::string(answer.string_or("name", "")) + " is gone; its runs stay.\n");
 }
 
 Command control(std::string_view path, std::string_view summary, std::string_view examples,
@@ -103,9 +91,7 @@ std::string schedule_target(const Arguments& arguments, std::string_view rest) {
 
 std::string next_text(const Value& view) {
   std::string out;
-  const Value* next = view.find("next");
-  if (next == nullptr || !next->is_list()) return out;
-  for (const Value& instant : next->as_list()) out += "  " + printable(instant.as_string()) + "\n";
+  for (const Value& instant : view_items(view, "next")) out += "  " + printable(instant.as_string()) + "\n";
   return out;
 }
 
@@ -131,10 +117,10 @@ std::string schedule_text(const Value& view) {
          std::to_string(view.int_or("skipped", 0)) + " skipped, " + std::to_string(view.int_or("missed", 0)) +
          " missed, " + std::to_string(view.int_or("failed", 0)) + " failed to start\n";
   if (const std::string next = next_text(view); !next.empty()) out += "next\n" + next;
-  const Value* events = view.find("events");
-  if (events == nullptr || !events->is_list() || events->as_list().empty()) return out;
+  const auto events = view_items(view, "events");
+  if (events.empty()) return out;
   std::vector<std::vector<std::string>> rows{{"INSTANT", "CAUSE", "OUTCOME", "RUN", ""}};
-  for (const Value& event : events->as_list()) {
+  for (const Value& event : events) {
     rows.push_back({std::string(event.string_or("instant", "")), std::string(event.string_or("cause", "")),
                     std::string(event.string_or("outcome", "")), std::string(event.string_or("run", "")),
                     printable(event.string_or("text", ""))});

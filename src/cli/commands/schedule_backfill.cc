@@ -2,11 +2,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <iostream>
 
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/schedule.h"
+#include "cli/prompt.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -32,11 +32,7 @@ void print_preview(Session& session, const Value& view) {
 bool agreed(Session& session, const Arguments& arguments) {
   if (arguments.has("yes")) return true;
   if (arguments.has("json") || arguments.has("preview") || ::isatty(STDIN_FILENO) == 0) return false;
-  session.out << "Start them? [y/N] ";
-  session.out.flush();
-  std::string line;
-  std::getline(std::cin, line);
-  return line == "y" || line == "yes";
+  return prompt_yes(session.out, "Start them?");
 }
 
 Result<int> run_schedule_backfill(Session& session, const Arguments& arguments) {

@@ -1,5 +1,4 @@
 // schedule set: makes a schedule, or changes the one of that name.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/schedule.h"
 #include "cli/text.h"
@@ -56,9 +55,8 @@ Result<int> run_schedule_set(Session& session, const Arguments& arguments) {
   body.set("inputs", std::move(inputs));
   if (arguments.has("preview")) body.set("preview", Value(true));
   EZ_ASSIGN(const Value view, api->post(schedule_target(arguments), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-  } else if (arguments.has("preview")) {
+  if (arguments.has("json")) return session.print_json(view);
+  if (arguments.has("preview")) {
     session.out << "Nothing was set; it would tick at\n" << next_text(view);
   } else {
     session.out << schedule_text(view);

@@ -1,6 +1,4 @@
 // ez secrets set, list, show, rotate, remove, rekey and transit.
-#include "cli/commands/secrets.h"
-
 #include <unistd.h>
 
 #include <iostream>
@@ -8,6 +6,7 @@
 #include "base/base64.h"
 #include "base/input_file.h"
 #include "base/json.h"
+#include "cli/commands/commands.h"
 #include "cli/first_use.h"
 #include "cli/prompt.h"
 #include "cli/saved_text.h"
@@ -73,48 +72,42 @@ std::string secrets_table(const Value::List& items) {
   return table_text(rows);
 }
 
-int print_secret_answer(Session& session, const Arguments& arguments, const Value& answer,
-                        const std::string& text) {
-  session.out << (arguments.has("json") ? to_json(answer) + "\n" : text);
-  return kExitOk;
-}
-
 template <bool rotates>
 Result<int> write_secret(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Value body, read_secret_value(session, arguments));
   if (!rotates) EZ_TRY(create_data_directory(session, arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post(secret_target(arguments) + (rotates ? "/rotate" : ""), body));
-  return print_secret_answer(
-      session, arguments, answer,
+  return session.print_answer(
+      arguments, answer,
       arguments.text("NAME") + " is set (version " + std::to_string(answer.int_or("version", 0)) + ").\n");
 }
 
 Result<int> list_secrets(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List items, list_all(*api, "/v1/secrets", kMaxListedSecrets));
-  return print_secret_answer(
-      session, arguments, Value::Map{{"items", items}},
+  return session.print_answer(
+      arguments, Value::Map{{"items", items}},
       items.empty() ? "No secrets. `ez secrets set NAME` adds one.\n" : secrets_table(items));
 }
 
 Result<int> show_secret(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get(secret_target(arguments)));
-  return print_secret_answer(session, arguments, answer, secrets_table(Value::List(1, answer)));
+  return session.print_answer(arguments, answer, secrets_table(Value::List(1, answer)));
 }
 
 Result<int> remove_secret(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->remove(secret_target(arguments)));
-  return print_secret_answer(session, arguments, answer, arguments.text("NAME") + " is removed.\n");
+  return session.print_answer(arguments, answer, arguments.text("NAME") + " is removed.\n");
 }
 
 Result<int> rekey_secrets(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post("/v1/secret-store/rekey", Value::Map{}));
-  return print_secret_answer(
-      session, arguments, answer,
+  return session.print_answer(
+      arguments, answer,
       "The store is sealed with key " + std::to_string(answer.int_or("key_version", 0)) + ".\n");
 }
 
@@ -135,82 +128,71 @@ Result<int> use_transit_key(Session& session, const Arguments& arguments) {
       operation == "decrypt"
           ? from_base64(answer.string_or("plaintext", "")).value_or("")
           : printable(answer.string_or("ciphertext", answer.string_or("signature", ""))) + "\n";
-  return print_secret_answer(session, arguments, answer, text);
+  return session.print_answer(arguments, answer, text);
 }
 
 }  // namespace
 
-Command secrets_set_command() {
-  return {"secrets set",
-          "Set a secret: typed, piped in, or from a file",
-          "  ez secrets set npm-token\n  ez secrets set deploy-key --from-file id_ed25519\n",
-          {kSecretFile, kSecretRandom, kSecretJson},
-          {kSecretName},
-          true,
-          write_secret<false>,
-          WhenIdle::kStart};
-}
-
-Command secrets_list_command() {
-  return {"secrets list",
-          "List the secrets of a namespace",
-          "  ez secrets list\n",
-          {kSecretJson},
-          {},
-          true,
-          list_secrets,
-          WhenIdle::kStart};
-}
-
-Command secrets_show_command() {
-  return {"secrets show",
-          "Show source, version and time of a secret, never its value",
-          "  ez secrets show npm-token\n",
-          {kSecretJson},
-          {kSecretName},
-          true,
-          show_secret,
-          WhenIdle::kStart};
-}
-
-Command secrets_rotate_command() {
-  return {"secrets rotate",
-          "Replace the value of a secret for attempts to come",
-          "  ez secrets rotate npm-token\n  ez secrets rotate cookie-key --random\n",
-          {kSecretFile, kSecretRandom, kSecretJson},
-          {kSecretName},
-          true,
-          write_secret<true>,
-          WhenIdle::kStart};
-}
-
-Command secrets_remove_command() {
-  return {"secrets remove", "Remove a secret", "  ez secrets remove npm-token\n",
-          {kSecretJson},    {kSecretName},     true,
-          remove_secret,    WhenIdle::kStart};
-}
-
-Command secrets_rekey_command() {
-  return {"secrets rekey",
-          "Seal the store with a new key, under the present master key",
-          "  ez secrets rekey\n",
-          {kSecretJson},
-          {},
-          true,
-          rekey_secrets,
-          WhenIdle::kStart};
-}
-
-Command secrets_transit_command() {
+std::vector<Command> secrets_commands() {
   return {
-      "secrets transit",
-      "Encrypt, decrypt, rewrap or sign with a key that stays in Vault",
-      "  ez secrets transit sign releases --from-file SHA256SUMS\n",
-      {kSecretFile, kSecretJson},
-      {{"OPERATION", "encrypt, decrypt, rewrap or sign"}, {"KEY", "one of secrets.transit in security.yaml"}},
-      true,
-      use_transit_key,
-      WhenIdle::kStart};
+      {"secrets set",
+       "Set a secret: typed, piped in, or from a file",
+       "  ez secrets set npm-token\n  ez secrets set deploy-key --from-file id_ed25519\n",
+       {kSecretFile, kSecretRandom, kSecretJson},
+       {kSecretName},
+       true,
+       write_secret<false>,
+       WhenIdle::kStart},
+      {"secrets list",
+       "List the secrets of a namespace",
+       "  ez secrets list\n",
+       {kSecretJson},
+       {},
+       true,
+       list_secrets,
+       WhenIdle::kStart},
+      {"secrets show",
+       "Show source, version and time of a secret, never its value",
+       "  ez secrets show npm-token\n",
+       {kSecretJson},
+       {kSecretName},
+       true,
+       show_secret,
+       WhenIdle::kStart},
+      {"secrets rotate",
+       "Replace the value of a secret for attempts to come",
+       "  ez secrets rotate npm-token\n  ez secrets rotate cookie-key --random\n",
+       {kSecretFile, kSecretRandom, kSecretJson},
+       {kSecretName},
+       true,
+       write_secret<true>,
+       WhenIdle::kStart},
+      {"secrets remove",
+       "Remove a secret",
+       "  ez secrets remove npm-token\n",
+       {kSecretJson},
+       {kSecretName},
+       true,
+       remove_secret,
+       WhenIdle::kStart},
+      {"secrets rekey",
+       "Seal the store with a new key, under the present master key",
+       "  ez secrets rekey\n",
+       {kSecretJson},
+       {},
+       true,
+       rekey_secrets,
+       WhenIdle::kStart},
+      {"secrets transit",
+       "Encrypt, decrypt, rewrap or sign with a key that stays in Vault",
+       "  ez secrets transit sign releases --from-file SHA256SUMS\n",
+       {kSecretFile, kSecretJson},
+       {{"OPERATION", "encrypt, decrypt, rewrap or sign"},
+        {"KEY", "one of secrets.transit in security.yaml"}},
+       true,
+       use_transit_key,
+       WhenIdle::kStart},
+  };
 }
 
 }  // namespace ez::cli

@@ -1,7 +1,8 @@
 // ez secrets generate, keys and revoke: keys of the model gateway.
 #include "base/json.h"
-#include "cli/commands/secrets.h"
+#include "cli/commands/commands.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "orchestration/file/text.h"
 
 namespace ez::cli {
@@ -29,10 +30,7 @@ Result<int> generate_gateway_key(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Endpoint endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value key, api->post("/v1/gateway-keys", body));
-  if (arguments.has("json")) {
-    session.out << to_json(key) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(key);
   session.out << printable(key.string_or("key", "")) << "\n";
   session.err << "Key " << printable(key.string_or("id", "")) << " may spend "
               << money_text(key.int_or("budget_microusd", 0)) << " at " << endpoint.url << " until "
@@ -43,16 +41,14 @@ Result<int> generate_gateway_key(Session& session, const Arguments& arguments) {
 Result<int> list_gateway_keys(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/gateway-keys"));
-  const Value* items = answer.find("items");
-  const Value::List keys = items != nullptr && items->is_list() ? items->as_list() : Value::List();
+  const auto keys = view_items(answer, "items");
   std::vector<std::vector<std::string>> rows{{"ID", "PROVIDER", "USED", "BUDGET", "EXPIRES", "BY"}};
   for (const Value& key : keys) {
     const auto cell = [&key](std::string_view name) { return printable(key.string_or(name, "")); };
     rows.push_back({cell("id"), cell("provider"), money_text(key.int_or("used_microusd", 0)),
                     money_text(key.int_or("budget_microusd", 0)), cell("expires_at"), cell("created_by")});
   }
-  session.out << (arguments.has("json") ? to_json(answer) + "\n" : table_text(rows));
-  return kExitOk;
+  return session.print_answer(arguments, answer, table_text(rows));
 }
 
 Result<int> revoke_gateway_key(Session& session, const Arguments& arguments) {
@@ -64,40 +60,36 @@ Result<int> revoke_gateway_key(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command secrets_generate_command() {
-  return {"secrets generate",
-          "Make an expiring key of the model gateway with its own budget",
-          "  ez secrets generate openai --ttl 1h\n"
-          "  ez secrets generate anthropic --budget 20 --models 'claude-haiku-*'\n",
-          {{"--ttl", "DURATION", "how long it lives, at most 90d (1h)"},
-           {"--budget", "USD", "what it may spend (5)"},
-           {"--models", "A,B", "patterns of the models that it may call (all)", true},
-           {"--json", "", "as JSON"}},
-          {{"PROVIDER", "the only provider that it may call"}},
-          true,
-          generate_gateway_key};
-}
-
-Command secrets_keys_command() {
-  return {"secrets keys",
-          "List the generated keys of the model gateway",
-          "  ez secrets keys\n",
-          {{"--json", "", "as JSON"}},
-          {},
-          true,
-          list_gateway_keys,
-          WhenIdle::kStart};
-}
-
-Command secrets_revoke_command() {
-  return {"secrets revoke",
-          "End a generated key of the model gateway",
-          "  ez secrets revoke 3f9a0c41d2b7\n",
-          {{"--json", "", "as JSON"}},
-          {{"ID", "as `ez secrets keys` lists it"}},
-          true,
-          revoke_gateway_key,
-          WhenIdle::kStart};
+std::vector<Command> gateway_key_commands() {
+  return {
+      {"secrets generate",
+       "Make an expiring key of the model gateway with its own budget",
+       "  ez secrets generate openai --ttl 1h\n"
+       "  ez secrets generate anthropic --budget 20 --models 'claude-haiku-*'\n",
+       {{"--ttl", "DURATION", "how long it lives, at most 90d (1h)"},
+        {"--budget", "USD", "what it may spend (5)"},
+        {"--models", "A,B", "patterns of the models that it may call (all)", true},
+        {"--json", "", "as JSON"}},
+       {{"PROVIDER", "the only provider that it may call"}},
+       true,
+       generate_gateway_key},
+      {"secrets keys",
+       "List the generated keys of the model gateway",
+       "  ez secrets keys\n",
+       {{"--json", "", "as JSON"}},
+       {},
+       true,
+       list_gateway_keys,
+       WhenIdle::kStart},
+      {"secrets revoke",
+       "End a generated key of the model gateway",
+       "  ez secrets revoke 3f9a0c41d2b7\n",
+       {{"--json", "", "as JSON"}},
+       {{"ID", "as `ez secrets keys` lists it"}},
+       true,
+       revoke_gateway_key,
+       WhenIdle::kStart},
+  };
 }
 
 }  // namespace ez::cli

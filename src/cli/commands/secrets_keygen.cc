@@ -3,7 +3,7 @@
 
 #include "base/json.h"
 #include "base/output_file.h"
-#include "cli/commands/secrets.h"
+#include "cli/commands/commands.h"
 #include "security/crypto/private_file.h"
 #include "security/jose/jwk.h"
 

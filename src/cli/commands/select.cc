@@ -5,11 +5,11 @@
 
 #include "base/ascii.h"
 #include "base/input_file.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/run_terms.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "orchestration/selection/replay.h"
 
@@ -105,11 +105,8 @@ Result<int> run_select_replay(Session& session, const Arguments& arguments) {
   const std::string_view start = arguments.has("ratings") ? "the given ratings"
                                  : arguments.has("cold")  ? "nothing"
                                                           : "the other half of the tasks";
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"policies", std::move(policies)}, {"starts_from", start}}))
-                << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json"))
+    return session.print_json(Value::Map{{"policies", std::move(policies)}, {"starts_from", start}});
   session.out << table_text(rows) << options.tasks << " tasks in " << options.orders
               << " orders; the policy starts from " << start << ".\n";
   return kExitOk;
@@ -118,8 +115,8 @@ Result<int> run_select_replay(Session& session, const Arguments& arguments) {
 // The first verdict on each agent that worked at it alone.
 void export_outcomes(const std::string& name, const Value& past, std::ostream& out) {
   std::set<std::string_view> seen;
-  for (const Value& choice : list_member(past, "choices")) {
-    const Value::List& agents = list_member(choice, "agents");
+  for (const Value& choice : view_items(past, "choices")) {
+    const auto agents = view_items(choice, "agents");
     if (agents.empty() || (agents.size() > 1 && agents[1].bool_or("chosen", false))) continue;
     const std::string_view agent = agents[0].string_or("agent", "");
     const std::string_view outcome = agents[0].string_or("outcome", "");
@@ -137,7 +134,7 @@ Result<int> run_select_export(Session& session, const Arguments& arguments) {
   for (const Value& listed : runs) {
     const std::string id(listed.string_or("id", ""));
     EZ_ASSIGN(const Value run, api->get(run_target(id)));
-    for (const Value& task : list_member(run, "tasks")) {
+    for (const Value& task : view_items(run, "tasks")) {
       const Value* past = task.find("selection");
       if (past != nullptr && past->string_or("check", "") != "none")
         export_outcomes(id + "/" + std::string(task.string_or("id", "")), *past, session.out);
@@ -148,35 +145,34 @@ Result<int> run_select_export(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command select_replay_command() {
-  return {"select replay",
-          "Play the choice of agents on a table of outcomes, beside each single agent",
-          "  ez select replay outcomes.csv --check red --worth 20\n"
-          "  ez select replay outcomes.csv --budget 5 --tasks 50 --json\n",
-          {{"--check", "KIND", "perfect (default), or red or green: what it is on the untouched tree"},
-           {"--worth", "USD", "of a right result (default 5)"},
-           {"--agents", "NAMES", "only these, with commas between; the beginning of a name is enough", true},
-           {"--budget", "USD", "for all tasks together"},
-           {"--tasks", "N", "only the first N of each order"},
-           {"--seed", "N", "of the first order (default 1)"},
-           {"--orders", "N", "how many orders of the tasks are played (default 20)"},
-           {"--ratings", "FILE", "start from these: CSV with agent, solves (0 to 1), input_price_usd"},
-           {"--cold", "", "start from nothing, instead of from the other half of the tasks"},
-           {"--json", "", "as JSON"}},
-          {{"FILE", "CSV with the columns instance_id, agent, resolved (0 or 1), cost_usd"}},
-          false,
-          run_select_replay};
-}
-
-Command select_export_command() {
-  return {"select export",
-          "Print what chosen agents passed and cost, as a table for `ez select replay`",
-          "  ez select export --runs 200\n",
-          {{"--runs", "N", "of the newest N runs (default 1000)"}},
-          {},
-          true,
-          run_select_export,
-          WhenIdle::kRead};
+std::vector<Command> select_commands() {
+  return {
+      {"select replay",
+       "Play the choice of agents on a table of outcomes, beside each single agent",
+       "  ez select replay outcomes.csv --check red --worth 20\n"
+       "  ez select replay outcomes.csv --budget 5 --tasks 50 --json\n",
+       {{"--check", "KIND", "perfect (default), or red or green: what it is on the untouched tree"},
+        {"--worth", "USD", "of a right result (default 5)"},
+        {"--agents", "NAMES", "only these, with commas between; the beginning of a name is enough", true},
+        {"--budget", "USD", "for all tasks together"},
+        {"--tasks", "N", "only the first N of each order"},
+        {"--seed", "N", "of the first order (default 1)"},
+        {"--orders", "N", "how many orders of the tasks are played (default 20)"},
+        {"--ratings", "FILE", "start from these: CSV with agent, solves (0 to 1), input_price_usd"},
+        {"--cold", "", "start from nothing, instead of from the other half of the tasks"},
+        {"--json", "", "as JSON"}},
+       {{"FILE", "CSV with the columns instance_id, agent, resolved (0 or 1), cost_usd"}},
+       false,
+       run_select_replay},
+      {"select export",
+       "Print what chosen agents passed and cost, as a table for `ez select replay`",
+       "  ez select export --runs 200\n",
+       {{"--runs", "N", "of the newest N runs (default 1000)"}},
+       {},
+       true,
+       run_select_export,
+       WhenIdle::kRead},
+  };
 }
 
 }  // namespace ez::cli

@@ -15,9 +15,7 @@ constexpr std::size_t kMaxChildren = 20;  // that are named
 
 // What does not merge, and what resolvers did about it.
 void print_conflicts(Session& session, const Value& view) {
-  const Value* tasks = view.find("tasks");
-  if (tasks == nullptr || !tasks->is_list()) return;
-  for (const Value& task : tasks->as_list()) {
+  for (const Value& task : view_items(view, "tasks")) {
     const std::string text = conflict_text(task, "  ");
     if (text.empty()) continue;
     const bool open = task.string_or("state", "") == "conflict";
@@ -29,9 +27,7 @@ void print_conflicts(Session& session, const Value& view) {
 
 // Whom the workflow names for a decision that is due.
 void print_owners(Session& session, const Value& view) {
-  const Value* tasks = view.find("tasks");
-  if (tasks == nullptr || !tasks->is_list()) return;
-  for (const Value& task : tasks->as_list()) {
+  for (const Value& task : view_items(view, "tasks")) {
     const std::string owner = printable(task.string_or("owner", ""));
     if (!owner.empty() && task.find("message") != nullptr)
       session.out << "asked  " << owner << ", about " << printable(task.string_or("id", "")) << "\n";
@@ -72,10 +68,7 @@ void print_family(Session& session, const Value& view) {
 Result<int> run_show(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"))));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   RunPicture picture;
   picture.take_run(view);
   FrameLimits limits;
@@ -112,12 +105,9 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
                 << " of " << (tasks != nullptr && tasks->is_list() ? tasks->as_list().size() : 0)
                 << " compensations begun\n";
   }
-  if (const Value* moves = view.find("migrations"); moves != nullptr && moves->is_list()) {
-    for (const Value& move : moves->as_list()) {
-      session.out << "moved  from version " << move.int_or("from", 0) << " to " << move.int_or("to", 0)
-                  << " by " << printable(move.string_or("by", "")) << ", " << move.string_or("at", "")
-                  << "\n";
-    }
+  for (const Value& move : view_items(view, "migrations")) {
+    session.out << "moved  from version " << move.int_or("from", 0) << " to " << move.int_or("to", 0)
+                << " by " << printable(move.string_or("by", "")) << ", " << move.string_or("at", "") << "\n";
   }
   if (!is_over(picture.state)) session.say_nothing_moves();
   if (!session.reads_data()) {

@@ -1,5 +1,4 @@
 // ez signal: tells a run that something happened that one of its tasks waits for.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/payload.h"
 #include "cli/text.h"
@@ -18,10 +17,7 @@ Result<int> run_signal(Session& session, const Arguments& arguments) {
   const std::string id = arguments.text("RUN");
   const std::string name = arguments.text("NAME");
   EZ_ASSIGN(const Value view, api->post(run_target(id, "/signals/" + encode(name)), body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   const std::string task(view.string_or("task", ""));
   if (view.bool_or("repeated", false)) {
     session.out << id << " has this signal already.\n";

@@ -80,10 +80,7 @@ Result<int> show_alerts(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_TRY(change_silences(*api, arguments));
   EZ_ASSIGN(const Value view, api->get("/v1/alerts"));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   print_alert_table(session.out, view);
   std::vector<std::vector<std::string>> rows{{"SILENCE", "OF", "UNTIL", "BY", "COMMENT"}};
   for (const Value& silence : view_items(view, "silences")) {

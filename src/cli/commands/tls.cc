@@ -24,8 +24,7 @@ std::string tls_text(const Value& view) {
 Result<int> tls_status(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get("/v1/tls"));
-  session.out << (arguments.has("json") ? to_json(view) + "\n" : tls_text(view));
-  return kExitOk;
+  return session.print_answer(arguments, view, tls_text(view));
 }
 
 Result<int> tls_invite(Session& session, const Arguments& arguments) {
@@ -35,10 +34,7 @@ Result<int> tls_invite(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const Value body(Value::Map{{"name", arguments.text("NAME")}, {"ttl_s", *ttl_ms / 1000}});
   EZ_ASSIGN(const Value view, api->post("/v1/tls/workers", body));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   session.err << "This token works once, until " << printable(view.string_or("expires_at", ""))
               << ": ez agent --server https://HOST:PORT --name " << arguments.text("NAME")
               << " --join TOKEN\n";
@@ -55,34 +51,30 @@ Result<int> tls_revoke(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
-Command tls_status_command() {
-  return {"tls status",
-          "List the workers that have joined or are invited",
-          "  ez tls status\n",
-          {{"--json", "", "as JSON, with the certificate of the authority"}},
-          {},
-          true,
-          tls_status};
-}
-
-Command tls_invite_command() {
-  return {"tls invite",
-          "Make a token with which one worker joins",
-          "  ez tls invite linux-1\n  ez tls invite linux-2 --ttl 10m\n",
-          {{"--ttl", "DURATION", "how long the token can be used (1h)"}, {"--json", "", "as JSON"}},
-          {{"NAME", "the worker"}},
-          true,
-          tls_invite};
-}
-
-Command tls_revoke_command() {
-  return {"tls revoke",
-          "End the certificates and tokens of a worker",
-          "  ez tls revoke linux-1\n",
-          {{"--json", "", "as JSON"}},
-          {{"NAME", "the worker"}},
-          true,
-          tls_revoke};
+std::vector<Command> tls_commands() {
+  return {
+      {"tls status",
+       "List the workers that have joined or are invited",
+       "  ez tls status\n",
+       {{"--json", "", "as JSON, with the certificate of the authority"}},
+       {},
+       true,
+       tls_status},
+      {"tls invite",
+       "Make a token with which one worker joins",
+       "  ez tls invite linux-1\n  ez tls invite linux-2 --ttl 10m\n",
+       {{"--ttl", "DURATION", "how long the token can be used (1h)"}, {"--json", "", "as JSON"}},
+       {{"NAME", "the worker"}},
+       true,
+       tls_invite},
+      {"tls revoke",
+       "End the certificates and tokens of a worker",
+       "  ez tls revoke linux-1\n",
+       {{"--json", "", "as JSON"}},
+       {{"NAME", "the worker"}},
+       true,
+       tls_revoke},
+  };
 }
 
 }  // namespace ez::cli

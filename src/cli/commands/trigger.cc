@@ -12,10 +12,7 @@ Result<int> list_triggers(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/triggers"));
   const Value::List& triggers = answer.find("items")->as_list();
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(triggers)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(triggers);
   std::vector<std::vector<std::string>> rows{
       {"TRIGGER", "TOPIC", "WORKFLOW", "STARTED", "REPEATED", "SKIPPED", "FAILED", "STATE", "LAST ERROR"}};
   for (const Value& trigger : triggers) {
@@ -150,68 +147,55 @@ const OperandSpec kName{"NAME", "the trigger"};
 
 }  // namespace
 
-Command trigger_list_command() {
-  return {"trigger list", "List triggers", "  ez trigger list\n", {kJson}, {}, true, list_triggers};
-}
-
-Command trigger_show_command() {
-  return {"trigger show", "Show a trigger", "  ez trigger show orders\n", {kJson}, {kName}, true, show};
-}
-
-Command trigger_set_command() {
+std::vector<Command> trigger_commands() {
   return {
-      "trigger set",
-      "Make or replace a trigger: messages, issues or pushes start runs of a workflow",
-      "  ez trigger set orders --topic orders.new --workflow ship --input 'order=${{ message.payload.id }}'\n"
-      "  ez trigger set large --topic 'orders.#' --workflow check --when 'message.payload.total > 1000'\n"
-      "  ez trigger set bugs --repository https://github.com/org/app --label ez --workflow fix\n",
-      {{"--topic", "PATTERN", "the topic or pattern"},
-       {"--repository", "ADDRESS", "instead: a repository on a forge, with one of the next four"},
-       {"--label", "NAME", "an issue gets this label"},
-       {"--assignee", "LOGIN", "an issue is assigned to this account"},
-       {"--push", "", "the branch has moved"},
-       {"--cron", "CRON", "at these times (UTC), with the commit of the branch"},
-       {"--branch", "NAME", "of --push and --cron (the default branch)"},
-       {"--allow", "LOGIN", "who may start runs by issues (all who may write); several times", true},
-       {"--workflow", "NAME", "the workflow whose runs are started"},
-       {"--version", "N", "of the workflow (0: the newest)"},
-       {"--input", "NAME=TEXT", "an input of the run, with ${{ message… }}; several times", true},
-       {"--when", "EXPRESSION", "only for messages for which it is true"},
-       {"--paused", "", "make it, but let messages wait"},
-       kJson},
-      {kName},
-      true,
-      set};
-}
-
-Command trigger_pause_command() {
-  return {"trigger pause",
-          "Let the messages of a trigger wait",
-          "  ez trigger pause orders\n",
-          {kJson},
-          {kName},
-          true,
-          pause};
-}
-
-Command trigger_resume_command() {
-  return {"trigger resume",
-          "Let a trigger go on",
-          "  ez trigger resume orders\n",
-          {kJson},
-          {kName},
-          true,
-          resume};
-}
-
-Command trigger_remove_command() {
-  return {"trigger remove",
-          "Remove a trigger, and what waits for it",
-          "  ez trigger remove orders\n",
-          {},
-          {kName},
-          true,
-          remove};
+      {"trigger list", "List triggers", "  ez trigger list\n", {kJson}, {}, true, list_triggers},
+      {"trigger show", "Show a trigger", "  ez trigger show orders\n", {kJson}, {kName}, true, show},
+      {"trigger set",
+       "Make or replace a trigger: messages, issues or pushes start runs of a workflow",
+       "  ez trigger set orders --topic orders.new --workflow ship --input 'order=${{ message.payload.id "
+       "}}'\n"
+       "  ez trigger set large --topic 'orders.#' --workflow check --when 'message.payload.total > 1000'\n"
+       "  ez trigger set bugs --repository https://github.com/org/app --label ez --workflow fix\n",
+       {{"--topic", "PATTERN", "the topic or pattern"},
+        {"--repository", "ADDRESS", "instead: a repository on a forge, with one of the next four"},
+        {"--label", "NAME", "an issue gets this label"},
+        {"--assignee", "LOGIN", "an issue is assigned to this account"},
+        {"--push", "", "the branch has moved"},
+        {"--cron", "CRON", "at these times (UTC), with the commit of the branch"},
+        {"--branch", "NAME", "of --push and --cron (the default branch)"},
+        {"--allow", "LOGIN", "who may start runs by issues (all who may write); several times", true},
+        {"--workflow", "NAME", "the workflow whose runs are started"},
+        {"--version", "N", "of the workflow (0: the newest)"},
+        {"--input", "NAME=TEXT", "an input of the run, with ${{ message… }}; several times", true},
+        {"--when", "EXPRESSION", "only for messages for which it is true"},
+        {"--paused", "", "make it, but let messages wait"},
+        kJson},
+       {kName},
+       true,
+       set},
+      {"trigger pause",
+       "Let the messages of a trigger wait",
+       "  ez trigger pause orders\n",
+       {kJson},
+       {kName},
+       true,
+       pause},
+      {"trigger resume",
+       "Let a trigger go on",
+       "  ez trigger resume orders\n",
+       {kJson},
+       {kName},
+       true,
+       resume},
+      {"trigger remove",
+       "Remove a trigger, and what waits for it",
+       "  ez trigger remove orders\n",
+       {},
+       {kName},
+       true,
+       remove},
+  };
 }
 
 }  // namespace ez::cli

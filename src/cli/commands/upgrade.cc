@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "log/disk_posix.h"
@@ -77,10 +76,6 @@ std::string upgrade_text(const std::string& data, const storage::UpgradePlan& pl
   return head + table_text(rows);
 }
 
-void print_either(Session& session, const Arguments& arguments, const Value& view, const std::string& text) {
-  session.out << (arguments.has("json") ? to_json(view) + "\n" : text);
-}
-
 Result<int> check_upgrade(Session& session, const Arguments& arguments, const std::string& data) {
   EZ_ASSIGN(const auto plan, storage::plan_upgrade(data, {session.ports.version, session.ports.formats}));
   EZ_TRY(verify_data_logs(data));
@@ -96,7 +91,7 @@ Result<int> check_upgrade(Session& session, const Arguments& arguments, const st
   Value view = upgrade_view(plan);
   view.set("snapshot_bytes", static_cast<std::int64_t>(needed));
   view.set("free_bytes", static_cast<std::int64_t>(room));
-  print_either(session, arguments, view, text);
+  session.print_answer(arguments, view, text);
   return needed > room ? kExitNegative : kExitOk;
 }
 
@@ -109,7 +104,7 @@ Result<int> discard_data_snapshots(Session& session, const Arguments& arguments,
     names.emplace_back(snapshot.name);
     text += "Removed the snapshot " + snapshot.name + ".\n";
   }
-  print_either(session, arguments, Value::Map{{"removed", Value(std::move(names))}}, text);
+  session.print_answer(arguments, Value::Map{{"removed", Value(std::move(names))}}, text);
   return kExitOk;
 }
 
@@ -129,8 +124,8 @@ Result<int> run_upgrade(Session& session, const Arguments& arguments) {
   }
   Value view = upgrade_view(plan);
   view.set("snapshot", snapshot.empty() ? Value() : Value(snapshot));
-  print_either(
-      session, arguments, view,
+  session.print_answer(
+      arguments, view,
       upgrade_text(data, plan) +
           (snapshot.empty() ? "" : "Took the snapshot " + snapshot + "; `ez downgrade` goes back to it.\n"));
   return kExitOk;
@@ -147,8 +142,8 @@ Result<int> show_data_snapshots(Session& session, const Arguments& arguments, co
                                   {"version", version.empty() ? Value() : Value(version)}});
     rows.push_back({snapshot.name, snapshot.taken_at, storage::writer_text(snapshot.format)});
   }
-  print_either(session, arguments, Value::Map{{"items", Value(std::move(items))}},
-               snapshots.empty() ? "There is no snapshot.\n" : table_text(rows));
+  session.print_answer(arguments, Value::Map{{"items", Value(std::move(items))}},
+                       snapshots.empty() ? "There is no snapshot.\n" : table_text(rows));
   return kExitOk;
 }
 
@@ -189,10 +184,10 @@ Result<int> run_downgrade(Session& session, const Arguments& arguments) {
     EZ_ASSIGN(kept, storage::take_data_snapshot(data, storage::kBeforeDowngrade, system_clock().now_ms()));
   }
   EZ_TRY(storage::restore_data_snapshot(data, target.name));
-  print_either(session, arguments,
-               Value::Map{{"restored", Value(target.name)}, {"kept", kept.empty() ? Value() : Value(kept)}},
-               data + " is " + state + ". Start that ez now.\n" +
-                   (kept.empty() ? "" : "To undo this: ez downgrade --to " + kept + " --yes\n"));
+  session.print_answer(
+      arguments, Value::Map{{"restored", Value(target.name)}, {"kept", kept.empty() ? Value() : Value(kept)}},
+      data + " is " + state + ". Start that ez now.\n" +
+          (kept.empty() ? "" : "To undo this: ez downgrade --to " + kept + " --yes\n"));
   return kExitOk;
 }
 
@@ -216,11 +211,12 @@ Result<int> run_recover(Session& session, const Arguments& arguments) {
   text += losses.empty() ? "Nothing is lost in " + data + ".\n"
           : apply        ? "`ez up` starts with what is there.\n"
                          : "Nothing was changed. Restore a whole backup, or accept this loss with --yes.\n";
-  print_either(session, arguments,
-               Value::Map{{"whole", done},
-                          {"losses", std::move(losses)},
-                          {"set_aside", recovery.set_aside.empty() ? Value() : Value(recovery.set_aside)}},
-               text);
+  session.print_answer(
+      arguments,
+      Value::Map{{"whole", done},
+                 {"losses", std::move(losses)},
+                 {"set_aside", recovery.set_aside.empty() ? Value() : Value(recovery.set_aside)}},
+      text);
   return done ? kExitOk : kExitNegative;
 }
 

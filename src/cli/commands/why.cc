@@ -1,9 +1,9 @@
 // ez why: why a task waits, who has it, or why it ended as it did.
-#include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/health.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -13,17 +13,12 @@ Result<int> run_why(Session& session, const Arguments& arguments) {
   if (!arguments.has("TASK")) return Error(Code::InvalidArgument, "TASK is required", "See `ez why --help`.");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(task_target(arguments.text("RUN"), arguments.text("TASK"), "/why")));
-  if (arguments.has("json")) {
-    session.out << to_json(view) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_json(view);
   session.out << view.string_or("run", "") << "/" << printable(view.string_or("task", "")) << " is "
               << view.string_or("state", "") << ".\n";
-  if (const Value* reasons = view.find("reasons"); reasons != nullptr && reasons->is_list()) {
-    for (const Value& reason : reasons->as_list())
-      session.out << "- " << printable(reason.string_or("text", "")) << "\n";
-  }
-  for (const Value& reason : list_member(view, "reasons")) {
+  for (const Value& reason : view_items(view, "reasons"))
+    session.out << "- " << printable(reason.string_or("text", "")) << "\n";
+  for (const Value& reason : view_items(view, "reasons")) {
     if (const Value* choices = reason.find("selection")) session.out << choices_text(*choices);
   }
   return kExitOk;

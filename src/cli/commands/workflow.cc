@@ -34,12 +34,9 @@ Result<int> register_file(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(
       const Value answer,
       register_workflow(*api, file, Session::name_space(arguments, file.parsed.workflow->namespace_name)));
-  if (arguments.has("json")) {
-    session.out << to_json(answer) << "\n";
-  } else {
-    session.out << answer.string_or("name", "") << " version " << answer.int_or("version", 0)
-                << (answer.bool_or("created", true) ? " registered\n" : " was registered already\n");
-  }
+  if (arguments.has("json")) return session.print_json(answer);
+  session.out << answer.string_or("name", "") << " version " << answer.int_or("version", 0)
+              << (answer.bool_or("created", true) ? " registered\n" : " was registered already\n");
   return kExitOk;
 }
 
@@ -47,10 +44,7 @@ Result<int> list_workflows(Session& session, const Arguments& arguments) {
   constexpr std::size_t kMost = 10'000;
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List workflows, list_all(*api, "/v1/workflows", kMost));
-  if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{{"items", Value(workflows)}})) << "\n";
-    return kExitOk;
-  }
+  if (arguments.has("json")) return session.print_items(workflows);
   std::vector<std::vector<std::string>> rows{{"WORKFLOW", "VERSION", "TASKS", "DESCRIPTION"}};
   for (const Value& workflow : workflows) {
     rows.push_back({printable(workflow.string_or("name", "")), std::to_string(workflow.int_or("version", 0)),
