@@ -1,8 +1,6 @@
 #include "queue/broker/broker_bus.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -87,6 +85,15 @@ class BrokerBus final : public Bus, public Inventory {
     EZ_TRY(control_->keep_rules(session, *rules, group));
     return control_->make_topics(session, topics);
   }
+  // Runs `job(session, answer)` on the control thread, perhaps more than once, and gives `done` the answer.
+  template <typename T, typename Job>
+  void ask(milliseconds wait, Callback<T> done, Job job) {
+    auto answer = std::make_shared<T>();
+    control_->submit([answer, job](ControlSession& session) -> Status { return job(session, *answer); }, wait,
+                     [answer, done = std::move(done)](const Status& status) {
+                       status.ok() ? done(std::move(*answer)) : done(status.error());
+                     });
+  }
   // The queues of a topic after a look at the registry as it is now.
   Result<std::vector<TopicQueue>> find_queues(ControlSession& session, const std::string& topic);
   Result<TopicCounts> count(ControlSession& session, const std::string& topic);
@@ -149,18 +156,12 @@ Result<std::unique_ptr<Consumer>> BrokerBus::subscribe(SubscribeOptions options,
   GroupName group{options.pattern, options.group};
   const bool broadcast = options.group.empty();
   if (broadcast) {
-    std::array<char, 24> text{};
-    std::snprintf(text.data(), text.size(), "~%016llx",
-                  static_cast<unsigned long long>(system_random().next()));
-    group.group = text.data();
+    group.group = "~" + random_digits();
     control_->own_broadcast(group);
   }
   const Status made = control_->run(
       [&](ControlSession& session) -> Status {
-        if (broadcast) {
-          auto alive = session.keep_alive({group}, {});
-          if (!alive.ok()) return alive.error();
-        }
+        if (broadcast) EZ_TRY(session.keep_alive({group}, {}));
         if (!broadcast) EZ_TRY(keep_rules(session, group));
         EZ_TRY(control_->make_group(session, group));
         if (options.make_topic && !is_wild(group.pattern)) {
@@ -271,17 +272,11 @@ void BrokerBus::set_reader_rules(std::vector<ReaderRule> rules) {
 
 void BrokerBus::drop_group(std::string pattern, std::string group, Callback<bool> done) {
   const GroupName name{std::move(pattern), std::move(group)};
-  auto there = std::make_shared<bool>(false);
-  control_->submit(
-      [this, name, there](ControlSession& session) -> Status {
-        EZ_ASSIGN(const bool dropped, control_->drop_group(session, name));
-        *there = *there || dropped;
-        return {};
-      },
-      patience(),
-      [there, done = std::move(done)](const Status& status) {
-        status.ok() ? done(*there) : done(status.error());
-      });
+  ask(patience(), std::move(done), [this, name](ControlSession& session, bool& there) -> Status {
+    EZ_ASSIGN(const bool dropped, control_->drop_group(session, name));
+    there = there || dropped;
+    return {};
+  });
 }
 
 Result<std::vector<TopicQueue>> BrokerBus::find_queues(ControlSession& session, const std::string& topic) {
@@ -296,59 +291,48 @@ Result<std::vector<TopicQueue>> BrokerBus::find_queues(ControlSession& session, 
 }
 
 void BrokerBus::peek(std::string topic, std::size_t max, Callback<std::vector<Delivery>> done) {
-  auto found = std::make_shared<std::vector<Delivery>>();
   const std::size_t most = std::min<std::size_t>(max, 1000);
-  control_->submit(
-      [this, topic, most, found](ControlSession& session) -> Status {
+  ask(patience(), std::move(done),
+      [this, topic, most](ControlSession& session, std::vector<Delivery>& found) -> Status {
         EZ_ASSIGN(const std::vector<TopicQueue> queues, find_queues(session, topic));
         // Of the oldest group: what its readers here hold, then what lies at the broker.
         const auto name = queues.front().reader;
         std::set<std::string> held;
-        found->clear();
+        found.clear();
         for (const auto& reader : readers()) {
           if (!name || reader->group() != *name) continue;
           reader->absorb();
-          *found = reader->idle(topic, most);
+          found = reader->idle(topic, most);
           if (session.counts_fetched()) held = reader->ids(topic);
         }
         // A broker that shows what is fetched too shows what is held here once more.
         EZ_ASSIGN(std::vector<Entry> entries,
-                  session.peek(queues.front(), most - found->size() + held.size()));
+                  session.peek(queues.front(), most - found.size() + held.size()));
         std::ranges::stable_sort(entries, {}, [](const Entry& entry) { return entry.published_ms; });
         for (Entry& entry : entries) {
-          if (found->size() >= most || held.contains(entry.message.id)) continue;
-          found->push_back({std::move(entry.message), {}, 1, entry.published_ms});
+          if (found.size() >= most || held.contains(entry.message.id)) continue;
+          found.push_back({std::move(entry.message), {}, 1, entry.published_ms});
         }
         return {};
-      },
-      patience(),
-      [found, done = std::move(done)](const Status& status) {
-        status.ok() ? done(std::move(*found)) : done(status.error());
       });
 }
 
 void BrokerBus::purge(std::string topic, Callback<std::uint64_t> done) {
-  auto removed = std::make_shared<std::uint64_t>(0);
-  control_->submit(
-      [this, topic, removed](ControlSession& session) -> Status {
-        EZ_ASSIGN(const std::vector<TopicQueue> queues, find_queues(session, topic));
-        EZ_ASSIGN(const std::uint64_t at_broker, session.purge(topic, queues));
-        *removed += at_broker;
-        for (const auto& reader : readers()) {
-          if (!reader->reads(topic)) continue;
-          // What the broker had sent before its queues were purged.
-          if (!session.counts_fetched()) reader->absorb();
-          const Held held = reader->held(topic);
-          const std::uint64_t here = reader->purge(topic);
-          *removed += session.counts_fetched() ? 0 : here;
-          if (session.counts_fetched()) *removed -= std::min<std::uint64_t>(*removed, held.out);
-        }
-        return {};
-      },
-      patience(),
-      [removed, done = std::move(done)](const Status& status) {
-        status.ok() ? done(*removed) : done(status.error());
-      });
+  ask(patience(), std::move(done), [this, topic](ControlSession& session, std::uint64_t& removed) -> Status {
+    EZ_ASSIGN(const std::vector<TopicQueue> queues, find_queues(session, topic));
+    EZ_ASSIGN(const std::uint64_t at_broker, session.purge(topic, queues));
+    removed += at_broker;
+    for (const auto& reader : readers()) {
+      if (!reader->reads(topic)) continue;
+      // What the broker had sent before its queues were purged.
+      if (!session.counts_fetched()) reader->absorb();
+      const Held held = reader->held(topic);
+      const std::uint64_t here = reader->purge(topic);
+      removed += session.counts_fetched() ? 0 : here;
+      if (session.counts_fetched()) removed -= std::min<std::uint64_t>(removed, held.out);
+    }
+    return {};
+  });
 }
 
 Result<TopicCounts> BrokerBus::count(ControlSession& session, const std::string& topic) {
@@ -380,39 +364,28 @@ Result<TopicCounts> BrokerBus::count(ControlSession& session, const std::string&
 }
 
 void BrokerBus::counts(std::string pattern, Callback<std::vector<TopicCounts>> done) {
-  auto found = std::make_shared<std::vector<TopicCounts>>();
-  control_->submit(
-      [this, pattern, found](ControlSession& session) -> Status {
+  ask(patience(), std::move(done),
+      [this, pattern](ControlSession& session, std::vector<TopicCounts>& found) -> Status {
         EZ_TRY(check_pattern(pattern));
         EZ_TRY(control_->sync(session));
-        found->clear();
+        found.clear();
         const auto topics =
             control_->with_registry([&](const Registry& registry) { return registry.topics(pattern); });
         for (const std::string& topic : topics) {
           EZ_ASSIGN(TopicCounts one, count(session, topic));
-          found->push_back(std::move(one));
+          found.push_back(std::move(one));
         }
         return {};
-      },
-      patience(),
-      [found, done = std::move(done)](const Status& status) {
-        status.ok() ? done(std::move(*found)) : done(status.error());
       });
 }
 
 void BrokerBus::check_health(milliseconds wait, Callback<std::int64_t> done) {
-  auto taken = std::make_shared<std::int64_t>(0);
-  control_->submit(
-      [taken](ControlSession& session) -> Status {
-        const std::int64_t began = system_clock().monotonic_us();
-        EZ_TRY(session.round_trip());
-        *taken = std::max<std::int64_t>(1, system_clock().monotonic_us() - began);
-        return {};
-      },
-      wait,
-      [taken, done = std::move(done)](const Status& status) {
-        status.ok() ? done(*taken) : done(status.error());
-      });
+  ask(wait, std::move(done), [](ControlSession& session, std::int64_t& taken) -> Status {
+    const std::int64_t began = system_clock().monotonic_us();
+    EZ_TRY(session.round_trip());
+    taken = std::max<std::int64_t>(1, system_clock().monotonic_us() - began);
+    return {};
+  });
 }
 
 // ---- the inventory ----

@@ -154,8 +154,7 @@ void Control::tick() {
     EZ_ASSIGN(std::vector<GroupName> gone, session.keep_alive(mine, known));
     if (!hearing_.heard(now_us(), system_clock().now_ms())) gone.clear();
     for (const GroupName& group : gone) {
-      auto dropped = drop_group(session, group);
-      if (!dropped.ok()) return dropped.error();
+      EZ_TRY(drop_group(session, group));
     }
     return {};
   });

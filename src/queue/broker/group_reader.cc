@@ -1,13 +1,10 @@
 #include "queue/broker/group_reader.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <limits>
 
 #include "base/check.h"
 #include "base/clock.h"
-#include "base/random.h"
 #include "base/thread_name.h"
 #include "telemetry/log.h"
 
@@ -26,13 +23,6 @@ std::int64_t now_ms() { return system_clock().monotonic_us() / 1000; }
 
 Error stale() {
   return Error(Code::LeaseStale, "the lease of the delivery has ended or it was settled before");
-}
-
-std::string random_name() {
-  std::array<char, 24> text{};
-  std::snprintf(text.data(), text.size(), "r%016llx",
-                static_cast<unsigned long long>(system_random().next()));
-  return text.data();
 }
 
 void run(std::vector<std::function<void()>>& calls) {
@@ -437,7 +427,7 @@ void GroupReader::loop() {
 }
 
 void GroupReader::connect(Calls& calls) {
-  member_ = random_name();
+  member_ = "r" + random_digits();
   auto opened = driver_.open_reader(group_, member_, former_);
   std::lock_guard lock(mutex_);
   if (opened.ok()) {

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdio>
+
+#include "base/random.h"
 
 namespace ez::queue::broker {
 
@@ -34,8 +37,7 @@ std::string address_text(const std::string& host, const std::string& port) {
 Status check_options(const BrokerOptions& options) {
   if (options.addresses.empty()) return Error(Code::InvalidArgument, "the broker has no address");
   for (const std::string& address : options.addresses) {
-    auto parsed = parse_address(address);
-    if (!parsed.ok()) return parsed.error();
+    EZ_TRY(parse_address(address));
   }
   const bool good_prefix = !options.prefix.empty() && options.prefix.size() <= 16 &&
                            std::ranges::all_of(options.prefix, [](char c) {
@@ -54,6 +56,12 @@ Status check_options(const BrokerOptions& options) {
     return Error(Code::InvalidArgument, "a timeout of the broker is not positive");
   }
   return {};
+}
+
+std::string random_digits() {
+  char text[17];
+  std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(system_random().next()));
+  return text;
 }
 
 }  // namespace ez::queue::broker

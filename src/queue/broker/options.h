@@ -36,4 +36,7 @@ struct Address {
 [[nodiscard]] Result<Address> parse_address(const std::string& text);
 [[nodiscard]] std::string address_text(const std::string& host, const std::string& port);  // its inverse
 
+// Sixteen random hexadecimal digits, for names that no other handle has.
+[[nodiscard]] std::string random_digits();
+
 }  // namespace ez::queue::broker

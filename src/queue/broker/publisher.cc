@@ -1,11 +1,8 @@
 #include "queue/broker/publisher.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 
 #include "base/clock.h"
-#include "base/random.h"
 #include "base/thread_name.h"
 #include "queue/now.h"
 
@@ -20,13 +17,6 @@ constexpr std::size_t kMaxPublishBytes = 16U << 20;
 constexpr std::size_t kTopicsRemembered = 20'000;
 constexpr std::int64_t kMaxPauseMs = 500;
 
-std::string random_prefix() {
-  std::array<char, 24> text{};
-  std::snprintf(text.data(), text.size(), "m%016llx-",
-                static_cast<unsigned long long>(system_random().next()));
-  return text.data();
-}
-
 }  // namespace
 
 Publisher::Publisher(Driver& driver, Control& control, const BrokerOptions& options)
@@ -34,7 +24,7 @@ Publisher::Publisher(Driver& driver, Control& control, const BrokerOptions& opti
       control_(control),
       options_(options),
       resend_(driver.capabilities().duplicate_ids > 0),
-      id_prefix_(random_prefix()),
+      id_prefix_("m" + random_digits() + "-"),
       thread_([this] { loop(); }) {}
 
 Publisher::~Publisher() {

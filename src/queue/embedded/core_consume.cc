@@ -74,8 +74,7 @@ Result<std::unique_ptr<EmbeddedConsumer>> Core::subscribe_embedded(SubscribeOpti
   if (!known) {
     RecordWriter writer(clock_.now_ms());
     writer.group(options.pattern, options.group, !broadcast);
-    auto made = propose_and_wait(writer.take(), wait);
-    if (!made.ok()) return made.error();
+    EZ_TRY(propose_and_wait(writer.take(), wait));
   }
   std::lock_guard lock(mutex_);
   auto held = std::make_unique<ConsumerState>();

@@ -60,8 +60,7 @@ Status Core::look(const std::string& topic, bool removing, const Each& each) {
       shown.published_ms = delivery->published_ms;
       shown.due_ms = one.due_ms;
       shown.mark = std::to_string(one.place.topic) + "." + std::to_string(one.place.sequence);
-      auto ignored = each(shown);
-      if (!ignored.ok()) return ignored.error();
+      EZ_TRY(each(shown));
     }
   }
 }

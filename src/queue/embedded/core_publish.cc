@@ -24,6 +24,13 @@ std::uint64_t bytes_of(const Message& message) {
   return bytes;
 }
 
+auto giving_count(Callback<std::uint64_t> done) {
+  return [done = std::move(done)](const Result<Applied>& applied) {
+    if (!applied.ok()) return done(applied.error());
+    done(applied->count);
+  };
+}
+
 }  // namespace
 
 Status Core::room_for(const std::string& name, std::uint64_t messages, std::uint64_t bytes) {
@@ -187,10 +194,7 @@ void Core::purge(std::string topic, Callback<std::uint64_t> done) {
     done(unknown_topic(topic));
     return;
   }
-  propose(writer.take(), false, [done = std::move(done)](const Result<Applied>& applied) {
-    if (!applied.ok()) return done(applied.error());
-    done(applied->count);
-  });
+  propose(writer.take(), false, giving_count(std::move(done)));
 }
 
 void Core::pause(std::string topic, bool on, Callback<bool> done) {
@@ -348,20 +352,14 @@ void Core::redrive(std::vector<std::uint64_t> numbers, Callback<std::uint64_t> d
   std::sort(numbers.begin(), numbers.end());
   RecordWriter writer(clock_.now_ms());
   writer.redrive(numbers);
-  propose(writer.take(), false, [done = std::move(done)](const Result<Applied>& applied) {
-    if (!applied.ok()) return done(applied.error());
-    done(applied->count);
-  });
+  propose(writer.take(), false, giving_count(std::move(done)));
 }
 
 void Core::discard(std::vector<std::uint64_t> numbers, Callback<std::uint64_t> done) {
   std::sort(numbers.begin(), numbers.end());
   RecordWriter writer(clock_.now_ms());
   writer.discard(numbers);
-  propose(writer.take(), false, [done = std::move(done)](const Result<Applied>& applied) {
-    if (!applied.ok()) return done(applied.error());
-    done(applied->count);
-  });
+  propose(writer.take(), false, giving_count(std::move(done)));
 }
 
 void Core::set(std::string key, std::string value, Callback<bool> done) {

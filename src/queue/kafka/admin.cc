@@ -200,8 +200,7 @@ Status Client::make_topics(const std::vector<TopicSettings>& all) {
   for (const TopicSettings& settings : all) {
     EZ_ASSIGN(const int count, partitions(settings.name));
     if (count > 0) continue;
-    auto made = make_topic(settings);
-    if (!made.ok()) return made.error();
+    EZ_TRY(make_topic(settings));
   }
   return {};
 }

@@ -291,8 +291,7 @@ Status Link::Impl::connect(const RabbitOptions& options, const std::string& addr
   if (opened != AMQP_STATUS_OK) {
     // librabbitmq does not say what was wrong with a handshake; one of our own does.
     if (common.tls) {
-      auto tried = broker::Stream::connect(common, parsed);
-      if (!tried.ok()) return tried.error();
+      EZ_TRY(broker::Stream::connect(common, parsed));
     }
     return library_error(opened);
   }
@@ -377,12 +376,6 @@ Status Link::bind(const std::string& queue, const std::string& exchange, const s
 Status Link::delete_queue(const std::string& name) {
   impl_->arm();
   ::amqp_queue_delete(impl_->state, kChannel, bytes_of(name), 0, 0);
-  return impl_->check_last();
-}
-
-Status Link::delete_exchange(const std::string& name) {
-  impl_->arm();
-  ::amqp_exchange_delete(impl_->state, kChannel, bytes_of(name), 0);
   return impl_->check_last();
 }
 

@@ -63,7 +63,6 @@ class Link {
   [[nodiscard]] Status declare_lasting(const std::string& name, bool quorum, const Table& arguments);
   [[nodiscard]] Status bind(const std::string& queue, const std::string& exchange, const std::string& key);
   [[nodiscard]] Status delete_queue(const std::string& name);
-  [[nodiscard]] Status delete_exchange(const std::string& name);
   // TOPIC_NOT_FOUND when there is no such queue; the link then needs reopen_channel().
   [[nodiscard]] Result<std::uint64_t> count(const std::string& queue);
   // How many consumers it has; otherwise as count().

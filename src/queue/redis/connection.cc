@@ -96,8 +96,7 @@ Result<std::unique_ptr<Connection>> Connection::open(const broker::BrokerOptions
     Words words{"AUTH"};
     if (!options.user.empty()) words.push_back(options.user);
     words.push_back(options.password);
-    auto answer = connection->ask(words);
-    if (!answer.ok()) return answer.error();
+    EZ_TRY(connection->ask(words));
   }
   auto pong = connection->ask({"PING"});
   if (!pong.ok()) return pong.error();

@@ -135,20 +135,17 @@ Result<std::vector<QueueCounts>> RedisControl::counts(const std::string&,
 
 Status RedisControl::round_trip() {
   const std::string stamp = std::to_string(system_clock().monotonic_us());
-  auto written = nodes_.ask(kRegistryTag, {"SET", health_, stamp, "PX", "60000"});
-  if (!written.ok()) return written.error();
-  auto read = nodes_.ask(kRegistryTag, {"GET", health_});
-  if (!read.ok()) return read.error();
+  EZ_TRY(nodes_.ask(kRegistryTag, {"SET", health_, stamp, "PX", "60000"}));
+  EZ_ASSIGN(const Reply read, nodes_.ask(kRegistryTag, {"GET", health_}));
   // Another handle may have written meanwhile; that it can be read is what counts.
-  if (read->text.empty()) return Error(Code::QueueUnreachable, "Redis lost what it had just taken");
+  if (read.text.empty()) return Error(Code::QueueUnreachable, "Redis lost what it had just taken");
   return {};
 }
 
 Result<std::vector<GroupName>> RedisControl::keep_alive(const std::vector<GroupName>& mine,
                                                         const std::vector<GroupName>& known) {
   for (const GroupName& group : mine) {
-    auto reply = nodes_.ask(kRegistryTag, {"SET", alive_key(group), "1", "EX", "30"});
-    if (!reply.ok()) return reply.error();
+    EZ_TRY(nodes_.ask(kRegistryTag, {"SET", alive_key(group), "1", "EX", "30"}));
   }
   std::vector<GroupName> gone;
   for (const GroupName& group : known) {

@@ -205,8 +205,7 @@ Status RedisPublish::forget(const Chunk& chunk, const std::vector<std::string_vi
     const std::string key = chunk.base + window;
     Words words{"SREM", key};
     words.insert(words.end(), ids.begin(), ids.end());
-    auto done = by->ask(words);
-    if (!done.ok()) return done.error();
+    EZ_TRY(by->ask(words));
   }
   return {};
 }

@@ -110,8 +110,7 @@ Status RedisRead::set_sources(const std::vector<TopicQueue>& sources) {
       return Error(Code::QueueUnreachable, "the topic " + source.topic + " has come back");
     }
     for (const std::string& member : former_) {
-      auto left = nodes_.ask(source.topic, {"EVAL", kLeaveScript, "1", source.base, source.queue, member});
-      if (!left.ok()) return left.error();
+      EZ_TRY(nodes_.ask(source.topic, {"EVAL", kLeaveScript, "1", source.base, source.queue, member}));
     }
     const std::string channel = source.base + "wake";
     by_channel_[channel] = i;

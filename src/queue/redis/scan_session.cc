@@ -108,8 +108,7 @@ Status RedisScan::look_delayed(const std::string& topic, bool removing, const In
     if (!gone.empty()) {
       Words words{"EVAL", kForgetDelayedScript, "1", base};
       words.insert(words.end(), gone.begin(), gone.end());
-      auto done = nodes_.ask(topic, words);
-      if (!done.ok()) return done.error();
+      EZ_TRY(nodes_.ask(topic, words));
     }
     if (reply.list.size() < kScanPage) return {};
     from += reply.list.size() - gone.size() / 2;
@@ -145,8 +144,7 @@ Status RedisScan::look_lane(const TopicQueue& queue, int lane, bool removing, co
       const std::string bytes_text = std::to_string(bytes);
       Words words{"EVAL", kForgetScript, "1", base, number, lane_text, bytes_text};
       words.insert(words.end(), gone.begin(), gone.end());
-      auto done = nodes_.ask(queue.topic, words);
-      if (!done.ok()) return done.error();
+      EZ_TRY(nodes_.ask(queue.topic, words));
     }
     if (reply.list.size() < kScanPage) return {};
   }
