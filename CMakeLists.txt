@@ -9,7 +9,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+add_compile_options(-fPIE)  # libraries too: they are all linked into programs
 
 set(EZ_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address,undefined' or 'thread'")
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
@@ -27,8 +27,8 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Assertions of the house (EZ_CHECK) stay on in every build; NDEBUG only silences third-party ones.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG")
-# Without this GCC inlines no function of position-independent code that has a name outside of its file.
-add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-fno-semantic-interposition>)
+# GCC collects its garbage from 128 MB on, and finds little in a unit of ours.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 # Not optimised: that halves the build, and the unit tests take a minute longer only.
 set(CMAKE_CXX_FLAGS_SANITIZE "-O0 -g1 -fno-omit-frame-pointer")
 
@@ -38,7 +38,8 @@ set(CMAKE_CXX_FLAGS_QUICK "-O0 -g0")
 find_program(CCACHE ccache)
 if(CCACHE)
   # Clones and worktrees share what is compiled, and a miss does not run the preprocessor twice.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+      CCACHE_PCH_EXTSUM=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 find_program(MOLD mold)
 if(MOLD AND NOT APPLE)
@@ -97,6 +98,7 @@ if(EZ_TESTS)
   enable_testing()
 endif()
 
+include(cmake/EzCost.cmake)
 include(cmake/EzSbom.cmake)
 foreach(module base expression protocol orchestration core fleet telemetry security log storage http queue environments
                identity secrets models agents engine planning cluster messaging observability knowledge rehearsal
@@ -105,10 +107,10 @@ foreach(module base expression protocol orchestration core fleet telemetry secur
     add_subdirectory(src/${module})
   endif()
 endforeach()
-# Every request passes through these, and they are small: more inlining pays here, and costs the build little.
-foreach(module base protocol http)
-  target_compile_options(ez_${module} PRIVATE $<$<CONFIG:RelWithDebInfo>:-O3>)
-endforeach()
+# The linker keeps the first copy of an inline function or template that it meets: that must be a fully optimised one.
+get_property(hot_objects GLOBAL PROPERTY EZ_HOT_OBJECTS)
+target_sources(ez PRIVATE ${hot_objects})
+ez_level(ez hot)
 if(EZ_TESTS)
   foreach(dir tests bench)
     if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt")

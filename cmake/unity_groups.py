@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
 """Writes the units of a program: unity_groups.py ROOT DIRECTORY FILE...
 
-A unit is a file in DIRECTORY that includes several FILEs by their place below ROOT. Two files share a unit when they
-are no larger together than LIMIT and define no name twice in their anonymous namespaces. The reading of names is
-coarse on purpose: a name too many only makes the units smaller. Prints, separated by semicolons, what has to be
-compiled: the units, and the files that stay alone.
+A unit is a file in DIRECTORY that includes several FILEs by their place below ROOT. There is a unit for each SIZE bytes
+of source. A file's name chooses its unit, so that an edit or a new file leaves the others where they are, and ccache
+finds them. A file that would define a name twice in the unit's anonymous namespaces goes to another one. The reading
+of names is coarse on purpose: a name too many only makes the units smaller. Prints, separated by semicolons, what has
+to be compiled: the units, and the files that stay alone.
 """
 import re
 import sys
+import zlib
 from pathlib import Path
 
-LIMIT = 250_000  # bytes of source
+SIZE = 350_000
 REPEATABLE = {"using Steady = std::chrono::steady_clock;"}  # an alias may be declared again as the same
 OPENS = re.compile(r"namespace \{")
 CLOSES = re.compile(r"\}  // namespace$")
@@ -35,17 +37,19 @@ def private_names(text: str) -> set[str]:
 
 
 def group(files: list[Path]) -> list[list[Path]]:
-    groups: list[tuple[int, set[str], list[Path]]] = []
+    count = 1 + sum(file.stat().st_size for file in files) // SIZE
+    groups: list[tuple[set[str], list[Path]]] = [(set(), []) for _ in range(count)]
     for file in sorted(files):
-        text = file.read_text(encoding="utf-8")
-        names = private_names(text)
-        for index, (size, taken, members) in enumerate(groups):
-            if size + len(text) <= LIMIT and not names & taken:
-                groups[index] = (size + len(text), taken | names, [*members, file])
+        names = private_names(file.read_text(encoding="utf-8"))
+        first = zlib.crc32(file.name.encode()) % count
+        for taken, members in groups[first:count] + groups[:first] + groups[count:]:
+            if not names & taken:
+                taken.update(names)
+                members.append(file)
                 break
         else:
-            groups.append((len(text), names, [file]))
-    return [members for _, _, members in groups]
+            groups.append((names, [file]))
+    return [members for _, members in groups if members]
 
 
 def write_if_changed(path: Path, text: str) -> None:

@@ -1,9 +1,9 @@
 #include "core/view.h"
 
+#include "core/view_number.h"
+
 namespace ez::core {
 namespace {
-
-Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); }
 
 void put_sum(Value& line, const CostSum& sum) {
   line.set("calls", number(sum.calls));

@@ -2,12 +2,11 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "core/view_number.h"
 #include "orchestration/file/definition.h"
 
 namespace ez::core {
 namespace {
-
-Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); }
 
 std::string_view state_of(const Schedule& schedule) {
   if (schedule.paused) return "paused";

@@ -9,13 +9,13 @@
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
+#include "core/view_number.h"
 #include "orchestration/file/schema.h"
 
 namespace ez::core {
 namespace {
 
 Value time_view(std::int64_t unix_ms) { return unix_ms == 0 ? Value() : Value(format_time(unix_ms)); }
-Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); }
 
 // Each that the schema declares; null where the task has none.
 Value with_plain_texts(Value view, const orchestration::Task& definition) {

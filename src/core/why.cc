@@ -9,6 +9,7 @@
 #include "core/held_work.h"
 #include "core/ready.h"
 #include "core/selection.h"
+#include "core/view_number.h"
 #include "core/why_agents.h"
 #include "orchestration/publishing.h"
 
@@ -16,7 +17,6 @@ namespace ez::core {
 namespace {
 
 Value text(std::string value) { return Value(std::move(value)); }
-Value number(std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); }
 
 class Why {
  public:

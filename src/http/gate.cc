@@ -13,7 +13,7 @@
 namespace ez::http {
 namespace {
 
-std::string shown(std::string_view text) { return "'" + std::string(text.substr(0, 128)) + "'"; }
+std::string in_quotes(std::string_view text) { return "'" + std::string(text.substr(0, 128)) + "'"; }
 
 bool is_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -85,7 +85,7 @@ Status Gate::check_host(std::string_view authority) const {
     if (same_name(name, host)) return {};
   }
   return Error(Code::HostRefused,
-               "the request is addressed to " + shown(authority) + ", which is no name of this server");
+               "the request is addressed to " + in_quotes(authority) + ", which is no name of this server");
 }
 
 Status Gate::check_origin(const Request& request, std::string_view authority) const {
@@ -100,7 +100,7 @@ Status Gate::check_origin(const Request& request, std::string_view authority) co
       if (same_name(allowed, *origin)) return {};
     }
   }
-  return Error(Code::OriginRefused, "pages of " + shown(*origin) + " may not call this server");
+  return Error(Code::OriginRefused, "pages of " + in_quotes(*origin) + " may not call this server");
 }
 
 Status Gate::identify(Request& request, const Route& route, std::string_view authority) const {

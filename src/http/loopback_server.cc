@@ -14,7 +14,7 @@ namespace ez::http {
 namespace {
 
 constexpr std::uint64_t kMaxBody = 4 * 1024 * 1024;
-constexpr std::size_t kMaxWaiting = 64;  // calls; more are refused
+constexpr std::size_t kMaxWaitingCalls = 64;  // calls; more are refused
 
 }  // namespace
 
@@ -62,7 +62,7 @@ struct LoopbackServer::Impl {
     call.query = request.query.all();
     call.body = std::move(request.body);
     const std::lock_guard lock(mutex);
-    if (stopping || waiting.size() >= kMaxWaiting) {
+    if (stopping || waiting.size() >= kMaxWaitingCalls) {
       responder.problem(Error(Code::ServerBusy, "too many calls wait"));
       return;
     }

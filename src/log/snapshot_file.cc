@@ -15,9 +15,9 @@ using format::get_u64;
 using format::put_u32;
 using format::put_u64;
 
-constexpr std::string_view kMagic = "EZLOGSNP";
+constexpr std::string_view kSnapshotMagic = "EZLOGSNP";
 constexpr std::size_t kHeaderBytes = 64;
-constexpr std::size_t kHeaderCrcAt = 60;
+constexpr std::size_t kSnapshotCrcAt = 60;
 constexpr std::size_t kChunkHeaderBytes = 8;
 constexpr std::size_t kEndBytes = 24;
 constexpr std::size_t kMaxChunkBytes = 16 * 1024 * 1024;
@@ -32,11 +32,11 @@ struct Header {
 };
 
 std::string encode(const Header& header) {
-  std::string out(kMagic);
+  std::string out(kSnapshotMagic);
   put_u32(out, format::kVersion);
   put_u32(out, 0);
   for (const std::uint64_t value : {header.log_id, header.index, header.epoch}) put_u64(out, value);
-  out.resize(kHeaderCrcAt);
+  out.resize(kSnapshotCrcAt);
   put_u32(out, crc32c(0, out));
   return out;
 }
@@ -57,8 +57,8 @@ class Reader final : public SnapshotReader {
     std::string bytes(kHeaderBytes, '\0');
     EZ_ASSIGN(const std::size_t count, file_->pread(0, bytes));
     if (count < kHeaderBytes) return damaged(count, "the file is shorter than its header");
-    if (!bytes.starts_with(kMagic)) return damaged(0, "it does not begin with EZLOGSNP");
-    if (crc32c(0, std::string_view(bytes).substr(0, kHeaderCrcAt)) != get_u32(bytes, kHeaderCrcAt)) {
+    if (!bytes.starts_with(kSnapshotMagic)) return damaged(0, "it does not begin with EZLOGSNP");
+    if (crc32c(0, std::string_view(bytes).substr(0, kSnapshotCrcAt)) != get_u32(bytes, kSnapshotCrcAt)) {
       return damaged(0, "the checksum of the header does not fit");
     }
     if (get_u32(bytes, 8) > format::kVersion) {

@@ -36,7 +36,7 @@ void describe_output(Io& io, Message& result) {
 }
 
 template <typename Io, typename Artifacts>
-void describe_artifacts(Io& io, Artifacts& artifacts) {
+void describe_result_artifacts(Io& io, Artifacts& artifacts) {
   io.list("artifacts", artifacts, kMaxArtifacts, [](auto& each, auto& artifact) {
     each.text("name", artifact.name, Unset::kWritten);
     if constexpr (Io::kReads) {
@@ -74,7 +74,7 @@ void describe_question(Io& io, Asked& question) {
 }
 
 template <typename Io, typename Message>
-void describe_resolver(Io& io, Message& result) {
+void describe_resolver_result(Io& io, Message& result) {
   io.object("resolver", !result.resolver_type.empty(), [&](auto& resolver) {
     resolver.need_line("agent_type", result.resolver_type, kMaxTypeBytes);
     resolver.list("tries", result.resolver_tries, kMaxResolverTries, [](auto& each, auto& one) {
@@ -106,7 +106,7 @@ void describe(Io& io, Message& result) {
   });
   io.flag("final", result.final, Unset::kLeftOut);
   io.number("exit_code", result.exit_code, INT32_MIN, INT32_MAX);
-  describe_artifacts(io, result.artifacts);
+  describe_result_artifacts(io, result.artifacts);
   describe_remarks(io, result.remarks);
   io.value("knowledge", result.knowledge);
   if constexpr (Io::kReads) {
@@ -119,7 +119,7 @@ void describe(Io& io, Message& result) {
     if (!result.evidence.is_null() && !is_evidence(result.evidence))
       io.fail("evidence", "must be an object of at most 16 KiB and 8 levels");
   }
-  if (result.kind == WorkKind::kMerge) describe_resolver(io, result);
+  if (result.kind == WorkKind::kMerge) describe_resolver_result(io, result);
   io.line("branch", result.branch, kMaxRefBytes);
   io.object_name("commit", result.commit);
   io.object_name("base", result.base);

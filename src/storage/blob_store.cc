@@ -14,8 +14,8 @@
 namespace ez::storage {
 namespace {
 
-constexpr int kSchemaVersion = 1;
-constexpr char kSchema[] = R"sql(
+constexpr int kBlobSchemaVersion = 1;
+constexpr char kBlobSchema[] = R"sql(
   CREATE TABLE refs(owner TEXT NOT NULL, sha256 TEXT NOT NULL, PRIMARY KEY(owner, sha256))
     STRICT, WITHOUT ROWID;
   CREATE INDEX refs_by_blob ON refs(sha256);
@@ -76,7 +76,7 @@ Status scan(BlobStore::State& state) {
 
 Status open_references(BlobStore::State& state, const std::string& path) {
   EZ_ASSIGN(state.references, Database::open(path, Database::Mode::kReadWrite, Code::BlobReferencesFailed));
-  EZ_TRY(state.references->ensure_schema(kSchemaVersion, kSchema));
+  EZ_TRY(state.references->ensure_schema(kBlobSchemaVersion, kBlobSchema));
   EZ_ASSIGN(state.insert_ref, state.references->prepare("INSERT OR IGNORE INTO refs VALUES(?,?)"));
   // By it an older copy of the file is told from the present one.
   EZ_ASSIGN(state.count_revision,

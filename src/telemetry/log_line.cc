@@ -62,7 +62,7 @@ std::string cut(const Redactor& redactor, std::string_view text, std::size_t lim
 }
 
 template <typename T>
-void append_number(std::string& out, T value) {
+void append_field_number(std::string& out, T value) {
   char text[40];
   out.append(text, std::to_chars(text, text + sizeof text, value).ptr);
 }
@@ -161,11 +161,11 @@ class Line {
     } else if (const auto* truth = std::get_if<bool>(&value)) {
       piece += *truth ? "true" : "false";
     } else if (const auto* whole = std::get_if<std::int64_t>(&value)) {
-      append_number(piece, *whole);
+      append_field_number(piece, *whole);
     } else if (const auto* positive = std::get_if<std::uint64_t>(&value)) {
-      append_number(piece, *positive);
+      append_field_number(piece, *positive);
     } else if (const double real = std::get<double>(value); std::isfinite(real)) {
-      append_number(piece, real);
+      append_field_number(piece, real);
     } else {
       append_text(piece, std::isnan(real) ? "NaN" : real > 0 ? "Infinity" : "-Infinity");
     }

@@ -3,8 +3,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 ez_unity(units broker_tests ${sources})
 add_executable(broker_tests ${units})
 ez_use_modules(broker_tests queue base telemetry log)
-# Its templates compile long and run for moments: the backends under test keep their optimisation.
-target_compile_options(broker_tests PRIVATE $<$<CONFIG:RelWithDebInfo>:-O0;-g0>)
+ez_level(broker_tests test)  # its templates compile long and run for moments
 target_link_libraries(broker_tests PRIVATE GTest::gmock GTest::gtest)
 foreach(broker redis rabbitmq kafka)
   add_test(NAME broker_tests_${broker} COMMAND broker_tests --broker=${broker}

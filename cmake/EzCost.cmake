@@ -1,0 +1,118 @@
+# What the compiler spends its time on (docs/adr/0170-optimise-the-hot-path-only.md).
+#
+# The release build optimises fully only the sources named here: those that run for every task, message or model call,
+# or that loop over much data. All others mostly wait for I/O and get -Og, which compiles in half the time.
+# An entry is a glob below src/; its last part matches in all subfolders.
+set(EZ_HOT
+  base/*.cc expression/*.cc protocol/*.cc core/*.cc telemetry/*.cc log/*.cc storage/*.cc http/*.cc engine/*.cc
+  security/*.cc
+  orchestration/dag.cc orchestration/graph.cc orchestration/rank.cc orchestration/labels.cc orchestration/vote.cc
+  orchestration/selection/*.cc orchestration/inputs.cc orchestration/definition.cc orchestration/check_rules.cc
+  orchestration/conversation_rules.cc source_tree.cc source_yaml.cc tree_builder.cc
+  queue/embedded/*.cc queue/message.cc queue/topic.cc queue/manager_bus.cc
+  models/gateway/answer.cc models/gateway/call.cc models/gateway/gateway.cc models/gateway/gatherer.cc
+  models/gateway/plan.cc models/ledger/*.cc models/stream_*.cc models/edit_object.cc models/glob.cc
+  cluster/log/*.cc cluster/relay/*.cc
+  observability/observer.cc observability/run_*.cc observability/tracer.cc observability/otlp_writer.cc
+  knowledge/follower.cc knowledge/similarity/*.cc
+  api/api.cc api/context.cc api/follower.cc api/http_metrics.cc api/long_poll.cc api/permit.cc api/run_starts.cc
+  api/runs.cc api/timers.cc api/work.cc api/work_request.cc
+  encrypted_log.cc flow_load.cc load_client.cc)
+# Exceptions inside the entries above.
+set(EZ_NOT_HOT
+  core/*view.cc core/why*.cc
+  security/jose/*.cc security/tls/*.cc security/report*.cc security/read_policy.cc security/trial.cc
+  security/security_file.cc)
+# Every request passes through these modules, and they are small: more inlining pays here, and costs the build little.
+set(EZ_HOTTEST base protocol http)
+
+# The compiler's options for each level, in the release build.
+set(EZ_LEVEL_cold -Og -g0)  # a backtrace still names every function, since few are inlined
+set(EZ_LEVEL_hot -O2)
+set(EZ_LEVEL_hottest -O3)
+set(EZ_LEVEL_test -O0 -g0)  # unit tests run under the sanitizers; here they only have to be built quickly
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # These warnings rely on what the optimiser proves, and guess when it proves little.
+  list(APPEND EZ_LEVEL_cold -Wno-maybe-uninitialized)
+  foreach(warning uninitialized array-bounds stringop-overflow stringop-overread stringop-truncation format-overflow
+                  format-truncation free-nonheap-object nonnull)
+    list(APPEND EZ_LEVEL_cold -Wno-error=${warning})
+  endforeach()
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 12)
+    list(APPEND EZ_LEVEL_cold -Wno-error=dangling-pointer -Wno-error=use-after-free)
+  endif()
+endif()
+
+# Parsed once for each level instead of once for each unit. Headers of the tree do not belong here.
+set(EZ_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque>
+  <filesystem> <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view>
+  <thread> <unordered_map> <variant> <vector>)
+
+# Sets `out` to the files of the entries. An entry that matches nothing is an error: a renamed file would lose its speed.
+function(ez_sources_matching out)
+  set(all)
+  foreach(entry ${ARGN})
+    file(GLOB_RECURSE found ${CMAKE_SOURCE_DIR}/src/${entry})
+    if(NOT found)
+      message(FATAL_ERROR "cmake/EzCost.cmake: no source matches ${entry}; correct or remove that entry")
+    endif()
+    list(APPEND all ${found})
+  endforeach()
+  set(${out} ${all} PARENT_SCOPE)
+endfunction()
+
+# Stays empty in the other kinds of build, which compile all sources alike.
+set(EZ_HOT_SOURCES)
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+  ez_sources_matching(EZ_HOT_SOURCES ${EZ_HOT})
+  ez_sources_matching(ez_exceptions ${EZ_NOT_HOT})
+  list(REMOVE_ITEM EZ_HOT_SOURCES ${ez_exceptions})
+endif()
+
+# Defines the target `name`, which precompiles the headers given after the compiler's `options`.
+function(ez_precompiled name options)
+  file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
+  target_compile_options(${name} PRIVATE ${options})
+  target_link_libraries(${name} PRIVATE Threads::Threads)
+  target_precompile_headers(${name} PRIVATE ${ARGN})
+  # The result holds the path of the clone and differs each time, so ccache does not store it, and hashes this text in
+  # its place. The headers inside it are still among the dependencies of each unit.
+  set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "")
+  foreach(suffix gch pch)
+    file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.${suffix}.sum CONTENT "${ARGN}\n")
+  endforeach()
+endfunction()
+
+# Without units nothing is precompiled, so that such a build shows a forgotten include.
+if(EZ_UNITY)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # Only beside -MD, which compile_commands.json leaves out: GCC 12 crashes on this option alone.
+    string(APPEND CMAKE_DEPFILE_FLAGS_CXX " -fpch-deps")
+    add_compile_options(-Wno-error=invalid-pch)  # GCC then reads the headers themselves
+  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    # CMake also names the header itself, in a form in which ccache does not take the clone's path out.
+    set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
+  endif()
+  if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+    foreach(level cold hot hottest)
+      ez_precompiled(headers_${level} "${EZ_LEVEL_${level}}" ${EZ_STANDARD_HEADERS})
+    endforeach()
+  else()
+    ez_precompiled(headers_cold "" ${EZ_STANDARD_HEADERS})
+  endif()
+  if(EZ_TESTS)
+    ez_precompiled(headers_test "$<$<CONFIG:RelWithDebInfo>:${EZ_LEVEL_test}>" ${EZ_STANDARD_HEADERS} <gmock/gmock.h>)
+    target_link_libraries(headers_test PRIVATE GTest::gmock)
+  endif()
+endif()
+
+# ez_level(<target> cold|hot|hottest|test): how much the target is optimised, and the precompiled headers that fit.
+function(ez_level target level)
+  target_compile_options(${target} PRIVATE "$<$<CONFIG:RelWithDebInfo>:${EZ_LEVEL_${level}}>")
+  if(TARGET headers_${level})
+    target_precompile_headers(${target} REUSE_FROM headers_${level})
+  elseif(TARGET headers_cold)
+    target_precompile_headers(${target} REUSE_FROM headers_cold)
+  endif()
+endfunction()
