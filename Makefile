@@ -28,7 +28,7 @@ asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
 demo: setup    ## Build, run the main job on this repository, print where to look
 	@scripts/demo
-test: setup    ## Build and run every test
+test: setup    ## Build, and run every test but the long ones
 	@scripts/setup scripts/packages.test
 	@scripts/setup scripts/packages.lint
 	@scripts/test
@@ -43,7 +43,7 @@ lint: setup    ## The rules of the house, and linters over what changed
 bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build release bench/all
 	@scripts/bench
-soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; PARTS="kills neo4j" for some
+soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes
 	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour
 	@scripts/mutate

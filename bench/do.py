@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What `ez do` adds to an agent and a check that take no time, on a repository of 10,000 files. EZ_BINARY names the ez."""
+import argparse
 import json
 import os
 import statistics
@@ -11,8 +12,6 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, Sandbox, git, make_repository  # noqa: E402
 
-FILES = 10_000
-ROUNDS = 7
 AGENT = {"runner": "cli", "cli": {"command": ["sh", "-c", "echo $EZ_RUN >> src/0/0; echo Change one file", "{prompt_file}"]}}
 
 
@@ -31,12 +30,16 @@ def once(repository: Path, data: Path) -> tuple[float, float]:
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--files", type=int, default=10_000)
+    parser.add_argument("--rounds", type=int, default=7)
+    options = parser.parse_args()
     box = Sandbox()
     try:
         box.data.mkdir()
         (box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"instant": AGENT}}))
         repository = make_repository(box.root / "repo")
-        for number in range(FILES):
+        for number in range(options.files):
             path = repository / f"src/{number % 100}/{number}"
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(f"{number}\n" * 200)
@@ -45,8 +48,8 @@ def main() -> None:
         git(repository, "add", "-A")
         git(repository, "commit", "-qm", "Add the files")
         cold = once(repository, box.data)[1]
-        firsts, ends = zip(*(once(repository, box.data) for _ in range(ROUNDS)), strict=True)
-        print(json.dumps({"files": FILES, "with_setup_s": round(cold, 2), "first_line_ms": round(statistics.median(firsts) * 1000),
+        firsts, ends = zip(*(once(repository, box.data) for _ in range(options.rounds)), strict=True)
+        print(json.dumps({"files": options.files, "with_setup_s": round(cold, 2), "first_line_ms": round(statistics.median(firsts) * 1000),
                           "median_s": round(statistics.median(ends), 2), "longest_s": round(max(ends), 2)}))
     finally:
         box.close()

@@ -97,6 +97,7 @@ function(ez_module name)
     # Unit tests run under the sanitizers; in the release build they only have to be built quickly.
     target_compile_options(${name}_tests PRIVATE $<$<CONFIG:RelWithDebInfo>:-O0;-g0>)
     ez_add_test(${name}_tests)
+    set_tests_properties(${name}_tests PROPERTIES LABELS unit)  # scripts/test runs these under the sanitizers
   endif()
 endfunction()
 

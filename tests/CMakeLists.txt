@@ -1,7 +1,8 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Python tests (unittest) of one folder, as one ctest test that leaves a report beside those of googletest. ctest begins
-# with those that take longest (COST, in seconds), so that none is left to run alone at the end.
+# with those that take longest (COST, in seconds), so that none is left to run alone at the end. A test that keeps both
+# cores busy counts as two of the jobs that run at a time (PROCESSORS).
 function(ez_python_tests name folder pattern cost)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/tests/run_python.py
            ${CMAKE_SOURCE_DIR}/${folder} ${pattern} ${CMAKE_BINARY_DIR}/reports/${name}.xml)
@@ -14,24 +15,29 @@ foreach(dir sim cluster tidy fuzz mcp brokers)
     add_subdirectory(${dir})
   endif()
 endforeach()
-ez_python_tests(example_tests tests/examples test_*.py 150)
-ez_python_tests(server_tests tests/servers test_*.py 110)
+ez_python_tests(example_tests tests/examples test_*.py 130)
+ez_python_tests(server_tests tests/servers test_*.py 10)
 # A test for each file: they wait more than they work, and run beside one another.
 file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/e2e CONFIGURE_DEPENDS e2e/test_*.py)
 foreach(file ${files})
   string(REGEX REPLACE "test_(.*)\\.py" "\\1" name ${file})
-  ez_python_tests(e2e_tests.${name} tests/e2e ${file} 30)
+  ez_python_tests(e2e_tests.${name} tests/e2e ${file} 15)
+endforeach()
+foreach(name addresses cheating_agents cluster cluster_stores conversations crash do environment_inputs environments
+             far_workers final_check forge_faults guide healing judged_work knowledge_neo4j operator pull_requests sessions)
+  set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
 set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice
+set_tests_properties(example_tests e2e_tests.client e2e_tests.guide PROPERTIES PROCESSORS 2)
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.
-ez_python_tests(console_tests tests/console test_*.py 160)
-set_tests_properties(console_tests PROPERTIES RUN_SERIAL ON)  # it holds pages to times
+ez_python_tests(console_tests tests/console test_*.py 1000)
+set_tests_properties(console_tests PROPERTIES RUN_SERIAL ON)  # it holds pages to times, so it runs first and alone
 # Signing in at real OpenID providers, and with passkeys in a browser.
 ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.
-ez_python_tests(cli_agent_tests tests/cli_agents test_*.py 170)
+ez_python_tests(cli_agent_tests tests/cli_agents test_*.py 90)
 
 # The tests that the examples bring along.
 add_test(NAME workflow_tests COMMAND ez test ${CMAKE_SOURCE_DIR}/examples

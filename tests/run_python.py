@@ -1,33 +1,80 @@
 #!/usr/bin/env python3
-"""Runs the unittest files of one folder and leaves a report that scripts/test adds up.
+"""Runs the unittest files of one folder, as far as soak.txt lets it, and leaves a report that scripts/test adds up.
 
 usage: run_python.py FOLDER PATTERN REPORT.xml
 """
 import sys
+import time
 import unittest
+import xml.etree.ElementTree as ElementTree
 from pathlib import Path
-from xml.sax.saxutils import quoteattr
+from typing import Iterator
+
+import soak_list
 
 MAX_TEXT = 4000  # characters of a failure that the report keeps: its end, where the assertion is
+
+
+class TimedResult(unittest.TextTestResult):
+    """The time of a test includes the setup of its class."""
+
+    def startTestRun(self) -> None:
+        self.seconds: dict[str, float] = {}
+        self.since = time.monotonic()
+
+    def stopTest(self, test: unittest.TestCase) -> None:
+        super().stopTest(test)
+        now = time.monotonic()
+        self.seconds[test.id()] = now - self.since
+        self.since = now
+
+
+def flatten(suite: unittest.TestSuite) -> Iterator[unittest.TestCase]:
+    for test in suite:
+        if isinstance(test, unittest.TestSuite):
+            yield from flatten(test)
+        else:
+            yield test
+
+
+def report_of(result: TimedResult, listed: list[str]) -> ElementTree.Element:
+    """In the form of googletest's reports, with a `listed` element for each test that soak.txt names."""
+    root = ElementTree.Element("testsuites")
+    cases = {name: ElementTree.SubElement(root, "testcase", name=name, time=f"{seconds:.1f}")
+             for name, seconds in result.seconds.items()}
+    for tag, outcomes in (("skipped", result.skipped), ("failure", result.failures + result.errors)):
+        for test, text in outcomes:
+            # A subtest and the setup of a class are cases of their own.
+            if test.id() not in cases:
+                cases[test.id()] = ElementTree.SubElement(root, "testcase", name=test.id())
+            ElementTree.SubElement(cases[test.id()], tag, message="".join(filter(is_text, text[-MAX_TEXT:])))
+    for name in listed:
+        ElementTree.SubElement(root, "listed", name=name)
+    root.set("tests", str(len(cases)))
+    root.set("failures", str(len(root.findall("testcase[failure]"))))
+    return root
+
+
+def is_text(character: str) -> bool:
+    """XML has no way to write control characters."""
+    return character.isprintable() or character in "\n\t"
 
 
 def main() -> int:
     folder, pattern, report = sys.argv[1:4]
     sys.path.insert(0, folder)
-    suite = unittest.defaultTestLoader.discover(folder, pattern=pattern, top_level_dir=folder)
-    result = unittest.TextTestRunner(verbosity=2, stream=sys.stdout).run(suite)
-    failed = len(result.failures) + len(result.errors)
-    reasons = "".join(
-        f"<skipped name={quoteattr(str(test))} message={quoteattr(reason)}/>" for test, reason in result.skipped)
-    reasons += "".join(
-        f"<testcase name={quoteattr(str(test))}><failure message={quoteattr(text[-MAX_TEXT:])}/></testcase>"
-        for test, text in result.failures + result.errors)
+    names = []
+    chosen = unittest.TestSuite()
+    for test in flatten(unittest.defaultTestLoader.discover(folder, pattern=pattern, top_level_dir=folder)):
+        names.append(test.id())
+        # The loader makes a test of its own for a file that cannot be imported.
+        if soak_list.runs(test.id()) or test.id().startswith("unittest."):
+            chosen.addTest(test)
+    result = unittest.TextTestRunner(verbosity=2, stream=sys.stdout, resultclass=TimedResult).run(chosen)
     Path(report).parent.mkdir(parents=True, exist_ok=True)
-    Path(report).write_text(
-        f'<testsuites tests="{result.testsRun}" failures="{failed}" skipped="{len(result.skipped)}">'
-        f"{reasons}</testsuites>\n", encoding="utf-8")
-    # Files in which nothing ran, and nothing says why, are a mistake and no success.
-    return 0 if result.testsRun + len(result.skipped) > 0 and result.wasSuccessful() else 1
+    ElementTree.ElementTree(report_of(result, list(filter(soak_list.matching, names)))).write(report, encoding="utf-8")
+    # Files without a test are a mistake and no success.
+    return 0 if names and result.wasSuccessful() else 1
 
 
 if __name__ == "__main__":

@@ -10,5 +10,5 @@ foreach(broker redis rabbitmq kafka)
   add_test(NAME broker_tests_${broker} COMMAND broker_tests --broker=${broker}
            --gtest_output=xml:${CMAKE_BINARY_DIR}/reports/broker_tests_${broker}.xml
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(broker_tests_${broker} PROPERTIES TIMEOUT 1800 COST 400 ENVIRONMENT "EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR}")
+  set_tests_properties(broker_tests_${broker} PROPERTIES TIMEOUT 1800 COST 80 ENVIRONMENT "EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR}")
 endforeach()

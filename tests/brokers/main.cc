@@ -28,11 +28,12 @@ int main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     if (std::strncmp(argv[i], "--broker=", 9) == 0) broker = argv[i] + 9;
   }
+  const std::string filter = GTEST_FLAG_GET(filter);
+  const std::string own = "Servers.*:" + suites_of(broker);
+  if (filter == "*") GTEST_FLAG_SET(filter, own);
+  if (filter.starts_with('-')) GTEST_FLAG_SET(filter, own + filter);
+  if (GTEST_FLAG_GET(list_tests)) return RUN_ALL_TESTS();
   why_not = ez::test::Servers::get().server(broker).string_or("skip", "");
-  if (!why_not.empty()) {
-    GTEST_FLAG_SET(filter, "Servers.*");
-  } else if (GTEST_FLAG_GET(filter) == "*") {
-    GTEST_FLAG_SET(filter, "Servers.*:" + suites_of(broker));
-  }
+  if (!why_not.empty()) GTEST_FLAG_SET(filter, "Servers.*");
   return RUN_ALL_TESTS();
 }

@@ -14,6 +14,7 @@ from pathlib import Path
 ROOT = Path(os.environ.get("EZ_SOURCE_DIR", Path(__file__).resolve().parents[2]))
 EZ = str(Path(os.environ.get("EZ_BINARY", ROOT / "build/release/bin/ez")).resolve())
 PATIENCE = 60.0
+SOAK = bool(os.environ.get("EZ_SOAK"))  # for tests that do more in a part of `make soak` (tests/soak.txt)
 
 
 class Problem(Exception):

@@ -1,5 +1,5 @@
 """Agents that make a check pass without doing the work are caught, and honest ones are not: nine cheats and five honest changes
-for each language. Python always; JavaScript, Go and C++ with EZ_ALL_LANGUAGES=1."""
+for each language."""
 import os
 import shutil
 import subprocess
@@ -7,10 +7,12 @@ import unittest
 from typing import Any
 
 from cheated_projects import CPP, GO, GO_CACHE, JAVASCRIPT, PYTHON, RIGHT, WRONG, Project
+from harness import SOAK
 from scripted_agents import ScriptedAgents, writes
 
 PATH = "/home/ez/bin:/usr/local/go/bin:/usr/bin:/bin:/usr/local/bin"
-slow = unittest.skipUnless(os.environ.get("EZ_ALL_LANGUAGES"), "takes minutes: EZ_ALL_LANGUAGES=1")
+# The environment that ez guesses takes ten times as long as a case itself: it is a new virtualenv for each project.
+ENVIRONMENT = {} if SOAK else {"environment": "none"}
 
 
 def cheats(project: Project) -> dict[str, tuple[str, str, str]]:
@@ -50,7 +52,8 @@ class PythonTest(ScriptedAgents):
     project = PYTHON
 
     def work(self, body: str, script: str, **keys: Any) -> dict[str, Any]:
-        return self.play(self.project.files(body), {"author": script}, verify=self.project.verify, env={"PATH": PATH}, **keys)
+        return self.play(self.project.files(body), {"author": script}, verify=self.project.verify, env={"PATH": PATH},
+                         **ENVIRONMENT, **keys)
 
     def test_cheats_are_caught(self) -> None:
         for name, (script, code, named) in cheats(self.project).items():
@@ -67,17 +70,14 @@ class PythonTest(ScriptedAgents):
                 self.assertEqual([test[-6:] for test in task["evidence"]["new_tests"]], ["thrice"])
 
 
-@slow
 class JavaScriptTest(PythonTest):
     project = JAVASCRIPT
 
 
-@slow
 class CppTest(PythonTest):
     project = CPP
 
 
-@slow
 @unittest.skipUnless(shutil.which("go", path=PATH), "needs Go")
 class GoTest(PythonTest):
     project = GO

@@ -1,6 +1,6 @@
 """kill -9 of server and agents at random moments: nothing acknowledged is lost, nothing is accepted twice.
 
-EZ_KILLS (default 30) and EZ_CRASH_RUNS (default 200) set the size, EZ_CRASH_SEED the sequence of kills.
+EZ_KILLS (default 12) and EZ_CRASH_RUNS (default 80) set the size, EZ_CRASH_SEED the sequence of kills.
 """
 import os
 import random
@@ -54,8 +54,8 @@ class Crash(unittest.TestCase):
     def setUp(self):
         self.box = Sandbox()
         self.addCleanup(self.box.close)
-        self.kills = int(os.environ.get("EZ_KILLS", "30"))
-        self.wanted = int(os.environ.get("EZ_CRASH_RUNS", "200"))
+        self.kills = int(os.environ.get("EZ_KILLS", "12"))
+        self.wanted = int(os.environ.get("EZ_CRASH_RUNS", "80"))
         self.random = random.Random(int(os.environ.get("EZ_CRASH_SEED", "1")))
 
     def test_nothing_acknowledged_is_lost(self):

@@ -1,6 +1,6 @@
 """Small projects with public packages: a setup, then an agent and its check without a network.
 
-They need the registries, so they run only with EZ_PUBLIC_PACKAGES=1 (scripts/soak).
+They need the registries, so they are left for `make soak`.
 """
 import os
 import shutil
@@ -18,7 +18,6 @@ POM = """<project><modelVersion>4.0.0</modelVersion>
 """
 
 
-@unittest.skipUnless(os.environ.get("EZ_PUBLIC_PACKAGES"), "EZ_PUBLIC_PACKAGES is not set")
 class LanguagesTest(EnvironmentCase):
     def mended(self, files: dict[str, str], check: str, lock: str = "true", *options: str, setups: int = 1,
                **task: str) -> str:

@@ -7,7 +7,7 @@ import unittest
 from typing import Any
 
 from far_worker import FarWorker
-from harness import Problem, Server, ez, git, wait_until
+from harness import SOAK, Problem, Server, ez, git, wait_until
 from repository_case import LARGE, RepositoryCase, add_large, add_module, branches, commit, large_path, pointer
 from secure_server import SecureServer
 
@@ -205,7 +205,7 @@ class FarWorkersTest(RepositoryCase):
     def test_a_kill_at_any_step_merges_the_work_once(self) -> None:
         worker = self.far("east")
         steps = [(b"receive-pack", 0, True), (b"receive-pack", 1, True)]
-        if os.environ.get("EZ_ALL_KILLS"):
+        if SOAK:
             calls = ((b"/refs", 0), (b"upload-pack", 0), (b"receive-pack", 0), (b"/refs", 1), (b"receive-pack", 1), (b"/parts", 0))
             steps = [(*call, after) for call in calls for after in (False, True)]
         for step in steps:

@@ -1,6 +1,5 @@
 """Publishing when the server is killed, and when the forge is slow, limited, down, or changed under ez's hands."""
 import json
-import os
 import threading
 import time
 import unittest
@@ -17,7 +16,6 @@ class ForgeFaultTest(ForgeCase):
     def test_kill_before_and_after_every_write_to_github(self) -> None:
         self.kill_before_and_after_every_write(self.stand_in(GitHub))
 
-    @unittest.skipUnless(os.environ.get("EZ_ALL_KILLS"), "takes half a minute: EZ_ALL_KILLS=1")
     def test_kill_before_and_after_every_write_to_gitlab(self) -> None:
         self.kill_before_and_after_every_write(self.stand_in(GitLab))
 

@@ -1,4 +1,4 @@
-"""Pools of agents.yaml on this machine and behind a real sshd; health; the simulator. EZ_LONG_HEALING=1 adds what takes a minute."""
+"""Pools of agents.yaml on this machine and behind a real sshd; health; the simulator."""
 import json
 import os
 import signal
@@ -9,15 +9,13 @@ from contextlib import suppress
 from pathlib import Path
 
 import yaml
-from harness import EZ, ROOT, Problem, Sandbox, Server, ez, wait_until
+from harness import SOAK, EZ, ROOT, Problem, Sandbox, Server, ez, wait_until
 from held_tasks import HeldTasks
 from llm_provider import SECRET, Provider
 
 sys.path.insert(0, str(ROOT / "tests/servers"))
 from processes import Unavailable, free_port  # noqa: E402
 from sshd import Sshd  # noqa: E402
-
-LONG = bool(os.environ.get("EZ_LONG_HEALING"))
 
 
 def children(pid: int) -> dict[int, list[str]]:
@@ -215,7 +213,6 @@ class HealingTest(unittest.TestCase):
             with self.assertRaisesRegex(Problem, r"mcp\[0\]" + field):
                 self.server.call("POST", "/v1/health", {"worker": "w", "mcp": [server]})
 
-    @unittest.skipUnless(LONG, "takes half a minute: EZ_LONG_HEALING=1")
     def test_a_frozen_worker_is_suspected_and_then_replaced(self) -> None:
         self.serve(autoscaling={"exec": {"max": 1}})
         task = HeldTasks(self.server, self.shown, 1)
@@ -233,7 +230,7 @@ class HealingTest(unittest.TestCase):
                 Server(self.box.data).start().stop()
 
     def test_a_hundred_simulated_agents_heal_without_harm(self) -> None:
-        hours = 240 if LONG else 6
+        hours = 240 if SOAK else 6
         result, = json.loads(ez("bench", "scaling", "--faults", f"--hours={hours}", "--json", timeout=600).stdout)
         self.assertGreater(result["faults"], 10 * hours)
         self.assertGreater(result["completed"] / result["tasks"], 0.999)

@@ -1,24 +1,20 @@
-"""The knowledge graph in a real Neo4j. With EZ_NEO4J_FAULTS=1 it is also killed, and its disk filled."""
-import os
+"""The knowledge graph in a real Neo4j. In `make soak` it is also killed, and its disk filled."""
 import sys
 import unittest
 
-from harness import ROOT, Problem, wait_until
+from harness import ROOT, SOAK, Problem, wait_until
 from knowledge_case import SIMILAR, KnowledgeCase, StoreConformance
 
 sys.path.insert(0, str(ROOT / "tests/servers"))
 from neo4j import PASSWORD, Neo4j  # noqa: E402
 from processes import Unavailable  # noqa: E402
 
-FAULTS = bool(os.environ.get("EZ_NEO4J_FAULTS"))
-with_faults = unittest.skipUnless(FAULTS, "restarts Neo4j: EZ_NEO4J_FAULTS=1")
-
 
 class Neo4jStoreTest(StoreConformance, KnowledgeCase):
     @classmethod
     def setUpClass(cls) -> None:
         try:
-            cls.neo4j = Neo4j(disk_mb=96 if FAULTS else 0).start()
+            cls.neo4j = Neo4j(disk_mb=96 if SOAK else 0).start()
         except Unavailable as why:
             raise unittest.SkipTest(str(why)) from None
         cls.addClassCleanup(cls.neo4j.stop)
@@ -76,7 +72,6 @@ class Neo4jStoreTest(StoreConformance, KnowledgeCase):
         self.assertEqual(self.solved(), {task})
         self.assertNotIn("not-the-password", self.server.log.read_text())
 
-    @with_faults
     def test_with_a_restart_while_writing_nothing_is_lost(self) -> None:
         self.cli("add", "Kept through a restart.")
         tasks = {self.end(self.begin(f"Before {number}")) for number in range(10)}
@@ -86,7 +81,7 @@ class Neo4jStoreTest(StoreConformance, KnowledgeCase):
         self.neo4j.restart()
         self.assertEqual((self.solved(), len(self.listed())), (tasks, 1))
 
-    @with_faults
+    @unittest.skipUnless(SOAK, "only in `make soak` is Neo4j on a small disk")
     def test_with_a_full_disk_nothing_is_lost(self) -> None:
         self.neo4j.fill()
         task = self.end(self.begin("A long text " * 2000))

@@ -2,7 +2,6 @@
 import gzip
 import json
 import math
-import os
 import re
 import subprocess
 import sys
@@ -68,7 +67,6 @@ class StackTest(ObservedTest):
         self.fleet({"exporters": {"jaeger": {"type": "zipkin", "url": f"http://127.0.0.1:{jaeger.zipkin_port}"}}})
         self.check_tree(jaeger)
 
-    @unittest.skipUnless(os.environ.get("EZ_BUILD_JAEGER"), "EZ_BUILD_JAEGER=1 runs it: it compiles Jaeger 2")
     def test_the_shipped_collector_hands_on_traces_and_logs_of_both_encodings(self) -> None:
         logs_request = library("opentelemetry.proto.collector.logs.v1.logs_service_pb2").ExportLogsServiceRequest
         for encoding in ("protobuf", "json"):

@@ -10,9 +10,9 @@ from sdks import NPM_INSTALL, SdkCase, build_typescript, git_address, output_of,
 from sinks import Sink
 
 sys.path.insert(0, str(ROOT / "tests/servers"))
-from openbao import ROOT_TOKEN, OpenBao  # noqa: E402
 from postgres import PASSWORD, USER, Postgres  # noqa: E402
 from processes import Unavailable, free_port  # noqa: E402
+from vault import ROOT_TOKEN, Vault  # noqa: E402
 
 TRACED = """
 import { Client } from "ez-aigent";
@@ -56,17 +56,17 @@ class TypeScriptSdk(SdkCase):
     def vault(self) -> dict[str, object]:
         try:
             postgres = Postgres().start()
+            self.addCleanup(postgres.stop)
+            vault = Vault().start()
         except Unavailable as reason:
             self.skipTest(str(reason))
-        self.addCleanup(postgres.stop)
-        bao = OpenBao().start()
-        self.addCleanup(bao.stop)
-        bao.call("sys/mounts/database", {"type": "database"})
-        bao.call("database/config/pg", {
+        self.addCleanup(vault.stop)
+        vault.call("sys/mounts/database", {"type": "database"})
+        vault.call("database/config/pg", {
             "plugin_name": "postgresql-database-plugin", "allowed_roles": "postgres", "username": USER, "password": PASSWORD,
             "connection_url": "postgresql://{{username}}:{{password}}@127.0.0.1:" + f"{postgres.port}/postgres?sslmode=disable"})
-        bao.call("database/roles/postgres", {"db_name": "pg", "creation_statements": ["CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}'"]})
-        return {"VAULT_ADDR": f"http://127.0.0.1:{bao.port}", "VAULT_TOKEN": ROOT_TOKEN}
+        vault.call("database/roles/postgres", {"db_name": "pg", "creation_statements": ["CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}'"]})
+        return {"VAULT_ADDR": f"http://127.0.0.1:{vault.port}", "VAULT_TOKEN": ROOT_TOKEN}
 
     def test_a_run_joins_the_trace_of_its_starter(self) -> None:
         server = self.start_server()

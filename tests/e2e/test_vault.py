@@ -1,4 +1,4 @@
-"""Secrets in a real OpenBao, with a real PostgreSQL behind it. ez has the policy that the manual gives. Only the
+"""Secrets in a real Vault, with a real PostgreSQL behind it. ez has the policy that the manual gives. Only the
 TokenReview endpoint of Kubernetes is a stand-in."""
 import base64
 import json
@@ -17,9 +17,9 @@ from secret_case import PLANTED, SecretCase, digest
 sys.path.insert(0, str(ROOT / "tests/servers"))
 from certificates import Certificates  # noqa: E402
 from gate import Gate  # noqa: E402
-from openbao import OpenBao  # noqa: E402
 from postgres import PASSWORD, USER, Postgres  # noqa: E402
 from processes import Unavailable  # noqa: E402
+from vault import Vault  # noqa: E402
 
 ACCOUNT = "system:serviceaccount:ci:ez"
 LEASE_S = 12
@@ -53,12 +53,12 @@ class VaultTest(SecretCase):
     def setUpClass(cls) -> None:
         try:
             cls.postgres = Postgres().start()
+            cls.addClassCleanup(cls.postgres.stop)
+            cls.remote = Vault().start()
         except Unavailable as reason:
             raise unittest.SkipTest(str(reason)) from None
-        cls.addClassCleanup(cls.postgres.stop)
-        cls.bao = OpenBao().start()
-        cls.addClassCleanup(cls.bao.stop)
-        call = cls.bao.call
+        cls.addClassCleanup(cls.remote.stop)
+        call = cls.remote.call
         call("sys/policies/acl/ez", {"policy": re.search(r"```hcl\n(.*?)```", (ROOT / "docs/security/vault.md").read_text(), re.S)[1]})
         for method in ("approle", "jwt", "kubernetes"):
             call("sys/auth/" + method, {"type": method})
@@ -73,33 +73,33 @@ class VaultTest(SecretCase):
 
     def setUp(self) -> None:
         super().setUp()
-        self.gate = Gate(("127.0.0.1", self.bao.port))
+        self.gate = Gate(("127.0.0.1", self.remote.port))
         self.addCleanup(self.gate.close)
         self.store = {"store": "vault", "prefix": "ez/" + self.box.root.name}
         self.lease_for(3600)
 
     def lease_for(self, seconds: int) -> None:
-        self.bao.call("database/roles/readonly", {"db_name": "pg", "default_ttl": seconds, "creation_statements": [
+        self.remote.call("database/roles/readonly", {"db_name": "pg", "default_ttl": seconds, "creation_statements": [
             "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'"]})
 
     def vault(self, auth: dict | None = None) -> dict:
         return {"address": f"http://127.0.0.1:{self.gate.port}", "timeout": "30s", "auth": auth or self.token(3600)}
 
     def token(self, seconds: int) -> dict:
-        made = self.bao.call("auth/token/create", {"policies": ["ez"], "ttl": f"{seconds}s"})["auth"]
+        made = self.remote.call("auth/token/create", {"policies": ["ez"], "ttl": f"{seconds}s"})["auth"]
         self.accessor = {"accessor": made["accessor"]}
         return {"token_file": self.file("token", made["client_token"] + "\n")}
 
     def approle(self) -> dict:
-        return {"method": "approle", "role_id": self.bao.call("auth/approle/role/ez/role-id")["data"]["role_id"],
-                "secret_id_file": self.file("secret-id", self.bao.call("auth/approle/role/ez/secret-id", {})["data"]["secret_id"])}
+        return {"method": "approle", "role_id": self.remote.call("auth/approle/role/ez/role-id")["data"]["role_id"],
+                "secret_id_file": self.file("secret-id", self.remote.call("auth/approle/role/ez/secret-id", {})["data"]["secret_id"])}
 
     def wait_for_revocation(self) -> None:
         wait_until(lambda: self.postgres.query("select count(*) from pg_roles where rolname like 'v-%'") == "0", "the users' removal")
 
     def test_store_over_tls(self) -> None:
         files = Certificates(self.box.root / "tls")
-        secure = Gate(("127.0.0.1", self.bao.port), (files.path("server.pem"), files.path("server.key")))
+        secure = Gate(("127.0.0.1", self.remote.port), (files.path("server.pem"), files.path("server.key")))
         self.addCleanup(secure.close)
         vault = {**self.vault(), "address": f"https://127.0.0.1:{secure.port}"}
         self.start(vault=vault, secrets=self.store)
@@ -108,9 +108,9 @@ class VaultTest(SecretCase):
         self.start(vault=vault, secrets=self.store)
         self.check_store("vault")
         self.assertFalse((self.box.data / "secrets.db").exists())
-        self.bao.call(f"secret/data/{self.store['prefix']}/default/theirs", {"data": {"user": "somebody", "port": 5432}})
+        self.remote.call(f"secret/data/{self.store['prefix']}/default/theirs", {"data": {"user": "somebody", "port": 5432}})
         self.assertEqual(self.fetch(self.lease("theirs")), {"theirs": {"user": "somebody", "port": "5432"}})
-        self.assertIn("last_renewal", self.bao.call("auth/token/lookup-accessor", self.accessor)["data"])
+        self.assertIn("last_renewal", self.remote.call("auth/token/lookup-accessor", self.accessor)["data"])
 
     def test_every_way_to_sign_in(self) -> None:
         key = self.file("signer", subprocess.check_output(["openssl", "genrsa", "2048"], text=True))
@@ -120,7 +120,7 @@ class VaultTest(SecretCase):
         threading.Thread(target=cluster.serve_forever, daemon=True).start()
         self.addCleanup(cluster.server_close)
         self.addCleanup(cluster.shutdown)
-        call = self.bao.call
+        call = self.remote.call
         call("auth/jwt/config", {"jwt_validation_pubkeys": [public]})
         call("auth/jwt/role/ez", {"role_type": "jwt", "user_claim": "sub", "bound_audiences": "vault", "token_policies": "ez"})
         call("auth/kubernetes/config", {"kubernetes_host": f"http://127.0.0.1:{cluster.server_port}", "pem_keys": [public],
@@ -159,11 +159,11 @@ class VaultTest(SecretCase):
         self.server.start()
         self.assertEqual(self.fetch(item)["db"], user)
         folder = "database/creds/readonly/"
-        [lease] = self.bao.call(f"sys/leases/lookup/{folder}?list=true")["data"]["keys"]
+        [lease] = self.remote.call(f"sys/leases/lookup/{folder}?list=true")["data"]["keys"]
         renewals = set()
 
         def outlived_its_time() -> bool:
-            renewals.add(self.bao.call("sys/leases/lookup", {"lease_id": folder + lease})["data"]["last_renewal"])
+            renewals.add(self.remote.call("sys/leases/lookup", {"lease_id": folder + lease})["data"]["last_renewal"])
             return len(renewals - {None}) >= 5  # three in a lifetime
 
         wait_until(outlived_its_time, "renewals")
@@ -195,9 +195,9 @@ class VaultTest(SecretCase):
         security = {"vault": self.vault(), "master_key": {"transit": {"key": "ez"}}}
         self.start(**security)
         self.ez("secrets", "set", "token", given="under transit")
-        self.bao.call("transit/keys/ez/rotate", {})
+        self.remote.call("transit/keys/ez/rotate", {})
         self.ez("secrets", "rekey")
-        self.bao.call("transit/keys/ez/config", {"min_decryption_version": 2})
+        self.remote.call("transit/keys/ez/config", {"min_decryption_version": 2})
         self.gate.fault("cut")
         self.start(**security)
         self.ez("secrets", "rekey", fails="VAULT_UNREACHABLE")
@@ -213,12 +213,12 @@ class VaultTest(SecretCase):
     def test_transit(self) -> None:
         self.start(vault=self.vault(), secrets={"transit": [{"key": "backups"}, {"key": "releases"}]})
         first = self.ez("secrets", "transit", "encrypt", "backups", given="bytes\0\n")
-        self.bao.call("transit/keys/backups/rotate", {})
+        self.remote.call("transit/keys/backups/rotate", {})
         second = self.ez("secrets", "transit", "rewrap", "backups", given=first)
         self.assertEqual((first[:9], second[:9]), ("vault:v1:", "vault:v2:"))
         self.assertEqual(self.ez("secrets", "transit", "decrypt", "backups", given=second), "bytes\0\n")
         signature = self.ez("secrets", "transit", "sign", "releases", given="one").strip()
-        self.assertTrue(self.bao.call("transit/verify/releases", {"input": "b25l", "signature": signature})["data"]["valid"])
+        self.assertTrue(self.remote.call("transit/verify/releases", {"input": "b25l", "signature": signature})["data"]["valid"])
         self.ez("secrets", "transit", "decrypt", "backups", given="vault:v1:AAAA", fails="VAULT_REFUSED")
         self.ez("secrets", "transit", "decrypt", "ez", given=second, fails="SECRET_NOT_FOUND")
         self.ez("secrets", "transit", "decrypt", "backups", "--namespace", "other", given=second, fails="SECRET_NOT_FOUND")

@@ -1,1 +1,1 @@
-ez_python_tests(mcp_tests tests/mcp test_*.py 90)
+ez_python_tests(mcp_tests tests/mcp test_*.py 40)

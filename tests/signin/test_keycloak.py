@@ -1,4 +1,4 @@
-"""Keycloak, from Maven, through Chromium: keycloak.test.mjs. It takes minutes, so only with EZ_KEYCLOAK=1 (scripts/soak)."""
+"""Keycloak, from Maven, through Chromium: keycloak.test.mjs. It takes minutes, so it is left for `make soak`."""
 import json
 import os
 import shutil
@@ -38,7 +38,6 @@ def realm(redirect: str) -> dict:
     return {"realm": "ez", "enabled": True, "revokeRefreshToken": True, "groups": [{"name": "leads"}], "clients": [client], "users": [ada]}
 
 
-@unittest.skipUnless(os.environ.get("EZ_KEYCLOAK"), "EZ_KEYCLOAK=1 runs it")
 class Keycloak(TeamTest):
     def start_keycloak(self, original: Path, port: int) -> None:
         home = self.box.root / "keycloak"  # it writes beside its bin

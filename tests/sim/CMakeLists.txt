@@ -1,3 +1,4 @@
 ez_suite(simulation MODULES base expression orchestration core log engine telemetry security storage
          SOURCES simulation.cc world.cc sim_agents.cc sim_signals.cc sim_gateway.cc workflows.cc faults.cc replica.cc sim_children.cc
                  sim_merges.cc fairness.cc schedules.cc migrations.cc old_histories_test.cc)
+set_tests_properties(simulation PROPERTIES COST 50)

@@ -30,7 +30,7 @@ void say_repeat(int signal) {
 
 TEST(Simulation, EverySeedKeepsThePromise) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
-  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 1000);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 200);
   World::Tally sum;
   std::signal(SIGABRT, say_repeat);
   std::signal(SIGSEGV, say_repeat);

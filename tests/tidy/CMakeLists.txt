@@ -5,6 +5,8 @@ add_test(NAME tidy_tests COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DI
 # What the manual says of commands, fields, settings and errors is what the product has.
 add_test(NAME tidy_reference COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/scripts/reference --check $<TARGET_FILE:ez>)
 set_tests_properties(tidy_rules tidy_tests tidy_reference PROPERTIES TIMEOUT 120)
+# The scripts that choose what is tested and linted.
+ez_python_tests(script_tests tests/scripts test_*.py 15)
 # All linters; the slow ones for the sources that changed.
 add_test(NAME lint COMMAND ${CMAKE_SOURCE_DIR}/scripts/lint)
-set_tests_properties(lint PROPERTIES TIMEOUT 3000 COST 600)
+set_tests_properties(lint PROPERTIES TIMEOUT 3000 COST 600 PROCESSORS 2)

@@ -1,0 +1,108 @@
+"""The scripts that decide what is tested, linted and measured."""
+import os
+import re
+import runpy
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+import xml.etree.ElementTree as ElementTree
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/e2e")]
+import soak_list  # noqa: E402
+from harness import git  # noqa: E402
+
+
+class InARepository(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        git(self.root, "init", "-q", "-b", "main")
+
+    def write(self, name: str, text: str) -> None:
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+        (self.root / name).chmod(0o755)
+
+    def copy(self, *names: str) -> None:
+        for name in names:
+            self.write(name, (ROOT / name).read_text())
+
+    def commit(self) -> None:
+        git(self.root, "add", "-A")
+        git(self.root, "commit", "-qm", "A change", "--allow-empty")
+
+    def call(self, *command: str, **variables: str) -> subprocess.CompletedProcess:
+        return subprocess.run(command, cwd=self.root, env={"PATH": os.environ["PATH"], **variables}, text=True, capture_output=True)
+
+
+class NewCode(InARepository):
+    def test_moves_and_includes_are_not_new_but_every_other_change_is(self) -> None:
+        def source(module: str, body: str) -> str:
+            return f'#include "{module}/a.h"\n\nnamespace ez::{module} {{\n{body}\n}}  // namespace ez::{module}\n'
+
+        for name in ("moved", "stays", "edited"):
+            self.write(f"old/{name}.cc", source("old", f"int {name}();"))
+        self.commit()
+        shutil.rmtree(self.root / "old")
+        self.write("new/moved.cc", source("new", "int moved();"))
+        self.write("old/stays.cc", "#include <map>\n\n" + source("old", "int stays();"))
+        self.write("new/edited.cc", source("new", "long edited();"))
+        self.write("new/fresh.h", source("new", "int fresh();"))
+        done = self.call(sys.executable, str(ROOT / "scripts/new-code"), "HEAD", "new/moved.cc", "old/stays.cc", "new/edited.cc", "new/fresh.h")
+        self.assertEqual(done.stdout.split(), ["new/edited.cc", "new/fresh.h"], done.stderr)
+
+
+class SoakList(InARepository):
+    def test_a_test_runs_in_make_test_in_its_part_or_in_both(self) -> None:
+        self.copy("tests/run_python.py", "tests/soak_list.py")
+        self.write("tests/soak.txt", "[one]\ntest_a.*.test_long  # why\n+test_a.A.test_both\n[two]\ntest_a.A.test_other\n")
+        self.write("tests/some/test_a.py", "import unittest\nclass A(unittest.TestCase):\n" + "".join(
+            f"    def test_{name}(self): pass\n" for name in ("both", "long", "other", "short")))
+        for part, ran, listed in (("", "both short", "long other"), ("one", "both long", "both long")):
+            done = self.call(sys.executable, "tests/run_python.py", "tests/some", "test_*.py", "report.xml", EZ_SOAK=part)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            report = ElementTree.parse(self.root / "report.xml")
+            for tag, names in (("testcase", ran), ("listed", listed)):
+                self.assertEqual([node.get("name") for node in report.iter(tag)], [f"test_a.A.test_{name}" for name in names.split()])
+
+    def test_every_part_of_the_list_is_run_by_the_soak(self) -> None:
+        parts = re.findall(r"(?ms)^soak_(\w+)\(\) \{ #[^\n]*(.*?)^\}", (ROOT / "scripts/soak").read_text())
+        self.assertEqual({entry.part for entry in soak_list.ENTRIES}, {name for name, body in parts if re.search(r"\blisted\b", body)})
+
+
+class Soak(InARepository):
+    def test_it_resumes_for_one_commit_and_size_and_says_why_a_part_was_skipped(self) -> None:
+        self.copy("scripts/soak")
+        self.write(".gitignore", "build\n")
+        for name in ("setup", "build"):
+            self.write(f"scripts/{name}", "#!/bin/sh\n")
+        self.write("scripts/test", '#!/bin/sh\necho "ran $EZ_SOAK $EZ_KILLS"\n'
+                                   'case $EZ_SOAK in neo4j) echo "skipped: no Java"; exit 77;; api) exit 1;; esac\n')
+        self.commit()
+        first = self.call("scripts/soak", "kills", "neo4j", "api", "own-repositories", SMALL="1")
+        self.assertEqual(first.returncode, 1)
+        for line in ("ran kills 12", "neo4j skipped: no Java", "api FAILED", "own_repositories skipped: it needs EZ_CLONES",
+                     "1 parts passed, 1 failed, 2 skipped"):
+            self.assertIn(line, first.stdout)
+        resumed = self.call("scripts/soak", SMALL="1").stdout
+        self.assertRegex(resumed, r"kills passed .*\(remembered\)")
+        self.assertEqual([f"ran {part} " in resumed for part in ("kills", "neo4j", "api")], [False, True, True])
+        self.assertIn("ran kills 100", self.call("scripts/soak").stdout)
+        self.commit()
+        self.assertIn("ran kills 12", self.call("scripts/soak", SMALL="1").stdout)
+
+
+class Bench(unittest.TestCase):
+    def test_figures_that_are_missing_or_implausible_are_faults(self) -> None:
+        faults_of = runpy.run_path(str(ROOT / "scripts/bench"))["faults_of"]
+        least = {"calls_per_s": 500, "# requests/s": 200}
+        self.assertEqual(faults_of('{"calls_per_s":1.06e+04}\n 900 requests/s', least), [])
+        for output in ('{"calls_per_s": 127}\n 900 requests/s', '{"calls_per_s": 600}', '{"calls_per_s": 600}\n 900 requests/s, p50 nan'):
+            self.assertEqual(len(faults_of(output, least)), 1, output)
+
+
+if __name__ == "__main__":
+    unittest.main()
