@@ -24,10 +24,11 @@ foreach(file ${files})
   ez_python_tests(e2e_tests.${name} tests/e2e ${file} 15)
 endforeach()
 foreach(name addresses cheating_agents cluster cluster_stores conversations crash do environment_inputs environments
-             far_workers final_check forge_faults guide healing judged_work knowledge_neo4j operator pull_requests sessions)
+             far_workers final_check forge_faults healing judged_work knowledge_neo4j operator pull_requests sessions)
   set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
 set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice
+set_tests_properties(e2e_tests.guide PROPERTIES COST 120)  # before the single jobs, which would never leave it two places
 set_tests_properties(example_tests e2e_tests.client e2e_tests.guide PROPERTIES PROCESSORS 2)
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
