@@ -126,6 +126,7 @@ function(ez_module name)
     target_link_libraries(${name}_tests PRIVATE GTest::gmock GTest::gtest_main ${M_TEST_LIBS})
     ez_level(${name}_tests test)
     ez_add_test(${name}_tests)
+    set_tests_properties(${name}_tests PROPERTIES LABELS unit)  # scripts/test runs these under the sanitizers
   endif()
 endfunction()
 
