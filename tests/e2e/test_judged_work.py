@@ -69,9 +69,11 @@ class ProtectedTest(ScriptedAgents):
         self.assert_stopped(self.play({"Makefile": "test:\n\tfalse\n"}, {"author": "touch test"}, verify="make test"),
                             "REVIEW_NEEDED", "files: test")
 
-    def test_red_green_needs_a_test_that_fails_without_the_work(self) -> None:
+    def test_red_green_without_a_red_test_waits_for_a_person(self) -> None:
         for script, named in ((FIX, "add a test"), (FIX + "echo true > tests/test_idle.sh", "test_idle.sh")):
-            self.assert_stopped(self.play(GREEN, {"author": script}, verify=VERIFY, proof="red-green"), "CHECK_REFUSED", named)
+            self.assert_stopped(self.play(GREEN, {"author": script}, verify=VERIFY, proof="red-green"), "REVIEW_NEEDED", named)
+        self.ez("approve", self.run_id, self.task)
+        self.assert_merged(self.settled())
 
     def test_a_flaky_check_is_named_and_proves_nothing(self) -> None:
         luck = self.scripts / "luck"

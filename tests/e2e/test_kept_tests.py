@@ -52,6 +52,29 @@ class WorkTest(ScriptedAgents):
         self.assert_merged(task)
         self.assertIn("renamed or regrouped tests: cart.py::test_two", self.ez("show", self.run_id))
 
+    def test_a_test_that_becomes_a_row_still_runs_as_it_was(self) -> None:
+        table = "    def test_all(self):\n        for prices, wanted in [([2], 2), ([2, 3], 5)]%s:\n            self.assertEqual(total(prices), wanted)\n"
+        self.assert_merged(self.work(CART, {"cart.py": CODE + CLASS + table % ""}))
+        self.assert_stopped(self.work(CART, {"cart.py": BROKEN + CLASS + table % "[:1]"}), "REVIEW_NEEDED", "protected files: cart.py")
+
+    def test_tests_follow_code_that_is_renamed_on_request(self) -> None:
+        before = {"cart.py": CODE, "test_cart.py": "from cart import total\n" + CLASS + ONE + TWO}
+        after = {name: text.replace("total", "amount") for name, text in before.items()}
+        verify, asked = "python3 -B -m unittest", "Call it amount."
+        self.assert_merged(self.work(before, after, verify, prompt=asked))
+        self.assertIn("total to amount", self.ez("show", self.run_id))
+        self.assert_stopped(self.work(before, after, verify), "REVIEW_NEEDED", "test_cart.py")
+        bent = {"cart.py": after["cart.py"].replace("sum", "max"), "test_cart.py": after["test_cart.py"].replace("= 5", "= 3")}
+        self.assert_stopped(self.work(before, bent, verify, prompt=asked), "REVIEW_NEEDED", "test_cart.py")
+
+    def test_a_person_sees_only_the_lines_in_question(self) -> None:
+        others = "".join(case(f"of_{n}", [n], n) for n in range(4))
+        head = "from cart import total\n" + CLASS
+        task = self.work({"cart.py": CODE, "test_cart.py": head + TWO + others},
+                         {"test_cart.py": head + TWO.replace("assertEqual", "assertLessEqual") + others + EMPTY}, "python3 -B -m unittest")
+        self.assertIn("+        self.assertLessEqual", task["conflict"])
+        self.assertNotIn("test_empty", task["conflict"])
+
     def test_an_example_is_a_test_where_doctests_run(self) -> None:
         before, after = ({"cart.py": code, "guide.rst": f">>> from cart import total\n>>> total([2, 3])\n{wanted}\n"}
                          for code, wanted in ((CODE, 5), (BROKEN, 3)))

@@ -142,6 +142,16 @@ bool drop_module_name(std::string& out) {
   return true;
 }
 
+// Formatters differ on `(x) => y` and `x => y`.
+void drop_arrow_brackets(std::string& out) {
+  if (!out.ends_with(')')) return;
+  std::size_t begin = out.size() - 1;
+  while (begin > 0 && is_word_byte(out[begin - 1])) --begin;
+  if (begin == 0 || begin == out.size() - 1 || out[begin - 1] != '(') return;
+  out.pop_back();
+  out.erase(begin - 1, 1);
+}
+
 }  // namespace
 
 bool is_word_byte(char c) {
@@ -247,7 +257,10 @@ std::size_t CodeText::statement_end(TextSpan span) const {
     if (depth == 0 && (c == ';' || closes_bracket(c) || (c == '{' && last == ')'))) return at;
     if (depth == 0 && c == '\n' && last != '\\') {
       const std::size_t next = code_.find_first_not_of(kBlanks, at);
-      if (next >= span.end || (code_[next] != '.' && code_[next] != '<')) return at;
+      if (next >= span.end) return at;
+      const bool at_operator = has_braces(language_) &&
+                               (contains("+?:&|", {&last, 1}) || contains("+?:&|", code().substr(next, 1)));
+      if (code_[next] != '.' && code_[next] != '<' && !at_operator) return at;
       at = next - 1;
     }
     depth += opens_bracket(c) ? 1 : closes_bracket(c) ? -1 : 0;
@@ -264,6 +277,7 @@ std::string CodeText::without_layout(TextSpan span) const {
     const char c = plain_[at];
     if (code_[at] == '"') {
       indented = c == '\n' || c == '\r' || (indented && is_blank_byte(c));
+      if (c == '\\' && contains("\"'", std::string_view(plain_).substr(at + 1, 1))) continue;
       if (!indented || c == '\n') out += c == '\'' || c == '`' ? '"' : c;
     } else if (is_blank_byte(c) || c == ';' || c == '\\') {
       apart = true;
@@ -273,6 +287,7 @@ std::string CodeText::without_layout(TextSpan span) const {
       ++at;
     } else {
       if (closes_bracket(c) && out.ends_with(',')) out.pop_back();
+      if (language_ == Language::kJavaScript && code().substr(at).starts_with("=>")) drop_arrow_brackets(out);
       if (apart && is_word_byte(c) && !out.empty() && is_word_byte(out.back())) out += ' ';
       out += c;
     }
@@ -282,12 +297,46 @@ std::string CodeText::without_layout(TextSpan span) const {
   return out;
 }
 
+std::size_t CodeText::find_outside_brackets(TextSpan span, std::string_view part) const {
+  std::size_t at = span.begin;
+  while (at < span.end && !code().substr(at).starts_with(part))
+    at = opens_bracket(code_[at]) ? bracket_end(at) : at + 1;
+  return std::min(at, span.end);
+}
+
+TextSpan CodeText::unwrapped(TextSpan span) const {
+  const std::size_t open = code_.find_first_not_of(kBlanks, span.begin);
+  if (open >= span.end || code_[open] != '(') return span;
+  const std::size_t end = bracket_end(open);
+  if (end > span.end || end <= open + 2 || code_.find_first_not_of(kBlanks, end) < span.end) return span;
+  const TextSpan inside{open + 1, end - 1};
+  const bool is_tuple = find_outside_brackets(inside, ",") < inside.end;
+  const bool is_generator = find_outside_brackets(inside, " for ") < inside.end;
+  return is_tuple || is_generator ? span : inside;
+}
+
+std::string CodeText::python_assertion(TextSpan condition) const {
+  static const RE2 kBindsLoosely(R"(\b(?:or|and|not|if|in|is|lambda)\b|[=<>])");
+  condition.end = find_outside_brackets(condition, ",");
+  condition = unwrapped(condition);
+  const std::size_t right = std::min(find_outside_brackets(condition, "==") + 2, condition.end);
+  TextSpan expected = unwrapped({right, condition.end});
+  if (RE2::PartialMatch(re2_text(code().substr(right, condition.end - right)), kBindsLoosely))
+    expected = {right, condition.end};
+  return "assert " + without_layout({condition.begin, right}) + without_layout(expected);
+}
+
 std::vector<Statement> CodeText::statements(TextSpan span) const {
   static const RE2 kImport(R"(\s*(?:import|from|(?:pub )?use|using|package|extern crate|#\s*include)\s|)"
                            R"([^;]{0,200}=\s*require\("+\))");
+  static const RE2 kOfPython(R"(assert\b)");
+  static const RE2 kFailsInGo(R"(t\.(?:Error|Fatal))");
+  static const RE2 kGuard(R"([\s}]*(?:else )?if\b(?:(.*);)?(.*)\{\s*)");
   std::vector<Statement> out;
+  TextSpan previous;  // the last part that has any code
   const auto add = [&](TextSpan part, bool asserts) {
     std::string text = without_layout(part);
+    if (!text.empty()) previous = part;
     // Brackets at its ends belong to the lines around it.
     if (!asserts) {
       text.erase(0, text.find_first_not_of("{}()],"));
@@ -295,6 +344,30 @@ std::vector<Statement> CodeText::statements(TextSpan span) const {
     }
     if (std::ranges::any_of(text, [](char c) { return is_word_byte(c) || c == '"'; }))
       out.push_back({std::move(text), asserts});
+  };
+  const auto add_assertion = [&](TextSpan part) {
+    const re2::StringPiece all = re2_text(code().substr(part.begin, part.end - part.begin));
+    const auto begins_with = [&](const RE2& pattern) {
+      return pattern.Match(all, 0, all.size(), RE2::ANCHOR_START, nullptr, 0);
+    };
+    const auto span_of = [&](re2::StringPiece piece) {
+      const auto begin = static_cast<std::size_t>(piece.data() - code_.data());
+      return TextSpan{begin, begin + piece.size()};
+    };
+    re2::StringPiece setup, condition;
+    if (language_ == Language::kPython && begins_with(kOfPython)) {
+      out.push_back({python_assertion({part.begin + std::string_view("assert").size(), part.end}), true});
+    } else if (language_ == Language::kGo && begins_with(kFailsInGo) && !out.empty() &&
+               RE2::FullMatch(re2_text(code().substr(previous.begin, previous.end - previous.begin)), kGuard,
+                              &setup, &condition)) {
+      // What Go asserts is the condition; the call only words the failure.
+      out.pop_back();
+      if (!setup.empty()) add(span_of(setup), false);
+      out.push_back({"fails if " + without_layout(span_of(condition)), true});
+      previous = part;
+    } else {
+      add(part, true);
+    }
   };
   std::size_t end = span.begin;
   for (std::size_t at = span.begin; at < span.end;) {
@@ -307,7 +380,7 @@ std::vector<Statement> CodeText::statements(TextSpan span) const {
       const auto begin = static_cast<std::size_t>(found.data() - code_.data());
       add({at, begin}, false);
       at = std::max(begin + 1, statement_end({begin, span.end}));
-      add({begin, at}, true);
+      add_assertion({begin, at});
     } else {
       add({at, end}, false);
       at = end + 1;

@@ -46,6 +46,12 @@ class CodeText {
 
  private:
   [[nodiscard]] std::size_t statement_end(TextSpan span) const;
+  // `span.end` when it is not there.
+  [[nodiscard]] std::size_t find_outside_brackets(TextSpan span, std::string_view part) const;
+  // Without the parentheses that a formatter puts around a long expression of Python.
+  [[nodiscard]] TextSpan unwrapped(TextSpan span) const;
+  // Of what follows `assert`, without its message.
+  [[nodiscard]] std::string python_assertion(TextSpan condition) const;
 
   Language language_;
   std::string code_;

@@ -167,7 +167,18 @@ class Examiner {
     const auto is_guarded = [&](const WorkFile& file) {
       return file.guarded && !retired_files_.contains(file.path);
     };
-    EZ_ASSIGN(const std::string commit, changes_.without(is_guarded));
+    const NewNames& names = changes_.new_names();
+    const bool renames = !names.empty() && asks_for_renames(attempt_.item().prompt, names) &&
+                         with_new_names(attempt_.item().verify, names) == attempt_.item().verify;
+    const auto without = [&](const WorkChanges::Filter& which) {
+      return renames ? changes_.renamed_without(which) : changes_.without(which);
+    };
+    if (renames) {
+      std::vector<std::string> pairs;
+      for (const auto& [was, now] : names) pairs.push_back(std::string(was).append(" to ").append(now));
+      out_.remarks.push_back({"code_renamed", "it renamed code, in the tests too: " + name_list(pairs), {}});
+    }
+    EZ_ASSIGN(const std::string commit, without(is_guarded));
     if (commit == changes_.work()) return {};
     EZ_ASSIGN(CheckRun ran, run_protected(commit));
     if (ran.passed()) return {};
@@ -176,7 +187,7 @@ class Examiner {
     const std::vector<std::string> withheld = changes_.paths(is_withheld);
     if (withheld.empty()) return {};
     if (withheld != changes_.paths(is_guarded)) {
-      EZ_ASSIGN(const std::string with_needed, changes_.without(is_withheld));
+      EZ_ASSIGN(const std::string with_needed, without(is_withheld));
       EZ_ASSIGN(ran, run_protected(with_needed));
       if (ran.passed()) return {};
     }
@@ -204,12 +215,12 @@ class Examiner {
   }
 
   // Tests inside a source cannot always be tried without the work, and removing something needs no new test.
-  void lacks_red_test(const std::string& refusal) {
+  void lacks_red_test(const std::string& reason) {
     if (tests_.added_in_source) {
       out_.doubts.push_back("its tests inside source files were not seen to fail without the work" +
                             (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
     } else if (tests_.deleted.empty()) {
-      out_.failure = Error(Code::CheckRefused, refusal);
+      out_.doubts.push_back(reason);
     }
   }
 
@@ -294,7 +305,11 @@ class Examiner {
       return is_remarkable(file) || (needs_changes_ && is_worth_showing(file)) ||
              tests_.moved_into.contains(file.path) || (!stubs.empty() && file.role == FileRole::kSource);
     };
-    EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes));
+    // A line that is added can also disable a test, or make the check pass.
+    const auto only_loses = [&](const WorkFile& file) {
+      return file.role == FileRole::kTest && tests_.skipped.empty() && !needs_changes_;
+    };
+    EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes, only_loses));
     out_.details = diff + out_.details;
     return {};
   }

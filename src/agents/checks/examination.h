@@ -19,7 +19,7 @@
 namespace ez::agents::checks {
 
 struct Examination {
-  std::optional<Error> failure;     // VERIFY_FAILED, CHECK_REFUSED: the author has to mend it
+  std::optional<Error> failure;     // VERIFY_FAILED: the author has to fix it
   std::vector<std::string> doubts;  // a reviewer or a person has to decide
   std::string details;              // of either: what a check printed, diffs
   CheckRun work;

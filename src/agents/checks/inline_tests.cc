@@ -4,6 +4,7 @@
 #include <set>
 
 #include "agents/checks/check_text.h"
+#include "agents/checks/rewritten_tests.h"
 #include "base/ascii.h"
 
 namespace ez::agents::checks {
@@ -31,13 +32,16 @@ std::string with_regions(const TestFile& file, const Fill& fill) {
   return out.append(text_in(file, {copied, file.text.size()}));
 }
 
-// By key, the regions of `file` without the cases that `other` has neither by name nor by body.
-std::map<std::string_view, std::string> shared_parts(const TestFile& file, const TestFile& other) {
+// By key, the regions of `file` without the cases that `other` has neither by name nor by body, nor in
+// `rewritten`.
+std::map<std::string_view, std::string> shared_parts(const TestFile& file, const TestFile& other,
+                                                     RewrittenTests rewritten) {
   std::set<std::string> known;
   for (const TestCase& test : other.outline.cases) known.insert({test.name, test.body()});
   std::multimap<std::string_view, TextSpan> left_out;
   for (const TestCase& test : file.outline.cases) {
-    if (test.kind == TestKind::kCase && !known.contains(test.name) && !known.contains(test.body()))
+    if (test.kind == TestKind::kCase && !known.contains(test.name) && !known.contains(test.body()) &&
+        rewritten.rewrite_of(test) == Rewrite::kLoses)
       left_out.emplace(test.region, test.span);
   }
   std::map<std::string_view, std::string> out;
@@ -63,8 +67,14 @@ std::vector<std::string_view> filled_lines(std::string_view text) {
 }  // namespace
 
 EarlierTests with_earlier_tests(const TestFile& before, const TestFile& after) {
-  const auto earlier = shared_parts(before, after);
-  const auto later = shared_parts(after, before);
+  std::set<std::string> bodies;
+  for (const TestCase& test : before.outline.cases) bodies.insert(test.body());
+  RewrittenTests rewritten(after);
+  for (const TestCase& test : after.outline.cases) {
+    if (test.kind == TestKind::kCase && !bodies.contains(test.body())) rewritten.add(test, nullptr);
+  }
+  const auto earlier = shared_parts(before, after, std::move(rewritten));
+  const auto later = shared_parts(after, before, RewrittenTests(before));
   bool changed = false;
   std::string text = with_regions(after, [&](const TestRegion& region) -> std::string_view {
     const auto found = earlier.find(region.key);

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "agents/checks/check_text.h"
 #include "agents/re2_text.h"
@@ -11,6 +12,7 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxRetiredNames = 100;
+constexpr std::size_t kMaxRenameTrials = 100'000;
 
 std::set<std::string> all_matches(std::string_view text, const RE2& pattern) {
   std::set<std::string> out;
@@ -65,10 +67,30 @@ bool keeps_other_tests(const TestFile& before, const TestFile& after, const Test
   return kept == after.outline.cases.size();
 }
 
+std::set<std::string> words_in(std::string_view text) {
+  static const RE2 kWord(R"((\w+))");
+  return all_matches(text, kWord);
+}
+
+std::set<std::string> all_statements(const TestFiles& files) {
+  std::set<std::string> out;
+  for (const TestFile& file : files) {
+    for (const TestCase& test : file.outline.cases) {
+      for (const Statement& statement : test.statements) out.insert(statement.text);
+    }
+  }
+  return out;
+}
+
+std::set<std::string> only_in(const std::set<std::string>& these, const std::set<std::string>& others) {
+  std::set<std::string> out;
+  std::ranges::set_difference(these, others, std::inserter(out, out.end()));
+  return out;
+}
+
 }  // namespace
 
 RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, const TestChanges& changes) {
-  static const RE2 kWord(R"((\w+))");
   if (changes.deleted.empty() || !changes.skipped.empty() || !changes.weakened.empty()) return {};
   const std::set<std::string> earlier = defined_names(before), later = defined_names(after);
   if (!std::ranges::includes(earlier, later)) return {};
@@ -80,7 +102,7 @@ RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, cons
       if (matches.contains(&test) || !deleted.contains(PlacedTest{&before[i], &test}.title())) continue;
       std::string text;
       for (const Statement& statement : test.statements) text += statement.text + "\n";
-      std::set<std::string> gone = all_matches(text, kWord);
+      std::set<std::string> gone = words_in(text);
       std::erase_if(gone,
                     [&](const std::string& name) { return !earlier.contains(name) || later.contains(name); });
       if (gone.empty()) return {};
@@ -95,6 +117,55 @@ RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, cons
 bool asks_for_removal(std::string_view task) {
   static const RE2 kRemoves(R"((?i)\b(?:remov|delet|drop|revert|retire|get rid of))");
   return RE2::PartialMatch(re2_text(task), kRemoves);
+}
+
+NewNames follow_renames(TestFiles& before, const TestFiles& after) {
+  const std::set<std::string> earlier = defined_names(before), later = defined_names(after);
+  const std::set<std::string> gone = only_in(earlier, later);
+  std::set<std::string> unused = only_in(later, earlier);
+  if (gone.empty() || unused.empty()) return {};
+  const std::set<std::string> old_statements = all_statements(before), statements = all_statements(after);
+  const std::set<std::string> written = only_in(statements, old_statements);
+  NewNames names;
+  std::size_t trials = 0;
+  for (const std::string& lost : only_in(old_statements, statements)) {
+    for (const std::string& word : words_in(lost)) {
+      if (!gone.contains(word) || names.contains(word)) continue;
+      const std::string text = with_new_names(lost, names);
+      const auto name = std::ranges::find_if(unused, [&](const std::string& one) {
+        return ++trials < kMaxRenameTrials && written.contains(with_new_names(text, {{word, one}}));
+      });
+      if (name != unused.end()) names.emplace(word, std::move(unused.extract(name).value()));
+    }
+  }
+  if (names.empty()) return names;
+  for (TestFile& file : before) {
+    for (TestCase& test : file.outline.cases) {
+      for (Statement& statement : test.statements) {
+        std::string text = with_new_names(statement.text, names);
+        if (written.contains(text)) statement.text = std::move(text);
+      }
+    }
+  }
+  return names;
+}
+
+std::string with_new_names(std::string_view text, const NewNames& names) {
+  std::string out;
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end) {
+    for (end = at + 1; is_word_byte(text[at]) && end < text.size() && is_word_byte(text[end]);) ++end;
+    const std::string word(text.substr(at, end - at));
+    const auto found = names.find(word);
+    out += found == names.end() ? word : found->second;
+  }
+  return out;
+}
+
+bool asks_for_renames(std::string_view task, const NewNames& names) {
+  static const RE2 kRenames(R"((?i)\brenam)");
+  const std::set<std::string> words = words_in(task);
+  return RE2::PartialMatch(re2_text(task), kRenames) ||
+         std::ranges::all_of(names, [&](const auto& name) { return words.contains(name.second); });
 }
 
 }  // namespace ez::agents::checks

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agents/checks/check_text.h"
+#include "agents/checks/rewritten_tests.h"
 #include "agents/re2_text.h"
 
 namespace ez::agents::checks {
@@ -52,25 +53,6 @@ bool has_new_mark(const TestCase& was, const TestCase& now) {
   return !std::ranges::includes(was.marks, now.marks);
 }
 
-// Its constants, comparisons and the names that it calls: what a table of cases has to keep of a test.
-std::set<std::string> marks_of_meaning(const TestCase& test) {
-  static const RE2 kToken(
-      R"re(("[^"\n]*"|\b\d[\d.]*|\w+!?\(|[=!]=+|\b(?:[Tt]rue|[Ff]alse|None|null|not)\b))re");
-  std::set<std::string> out;
-  for (const Statement& statement : test.statements) {
-    re2::StringPiece rest = re2_text(statement.text);
-    for (std::string token; RE2::FindAndConsume(&rest, kToken, &token);) out.insert(token);
-  }
-  for (const char* head : {"def(", "fn(", "func(", "function(", "void(", "it(", "test("}) out.erase(head);
-  return out;
-}
-
-bool is_table(const TestCase& test, std::string_view body) {
-  static const RE2 kTable(
-      R"(parametrize\(|subTest\(|\.each\b|ParameterizedTest|InlineData|TestCase\(|#\[(?:test_)?case\b)");
-  return has_assertion(test.statements) && RE2::PartialMatch(re2_text(body), kTable);
-}
-
 // A program without cases is one test.
 bool is_test_program(const TestFile& file) {
   static const RE2 kProgram(
@@ -91,8 +73,10 @@ class TestComparison {
       for (const Statement& statement : now.test->statements) --fewer_[statement.text];
       const auto origin = origins_.find(now.test);
       std::string body = now.test->body();
-      if (now.test->kind == TestKind::kCase && (origin == origins_.end() || origin->second->body() != body))
-        written_.emplace_back(now.test, std::move(body));
+      const TestCase* was = origin == origins_.end() ? nullptr : origin->second;
+      if (now.test->kind != TestKind::kCase || (was != nullptr && was->body() == body)) continue;
+      written_.emplace_back(now.test, std::move(body));
+      rewritten_.try_emplace(now.file, *now.file).first->second.add(*now.test, was);
     }
   }
 
@@ -147,18 +131,24 @@ class TestComparison {
   }
 
   // The check of the protected tree still runs the test as it was.
-  bool has_become_a_row(const TestCase& was, const TestFile& later) {
-    if (was.kind != TestKind::kCase || !has_assertion(was.statements) || ++searched_ > kMaxRegrouped)
-      return false;
-    const std::set<std::string> wanted = marks_of_meaning(was);
-    const auto has_row = [&](const auto& other) {
-      const TestCase& table = *other.first;
-      return is_table(table, other.second) && !has_new_mark(was, table) &&
-             count_branches(table.statements) <= count_branches(was.statements) &&
-             std::ranges::any_of(later.outline.cases, [&](const TestCase& one) { return &one == &table; }) &&
-             std::ranges::includes(marks_of_meaning(table), wanted);
-    };
-    return !wanted.empty() && !is_table(was, was.body()) && std::ranges::any_of(written_, has_row);
+  Rewrite rewrite_of(const TestCase& was, const TestFile& later) {
+    const auto found = rewritten_.find(&later);
+    return found == rewritten_.end() ? Rewrite::kLoses : found->second.rewrite_of(was);
+  }
+
+  // Whether a new test has most of its statements.
+  bool has_successor(const TestCase& was, const TestFile& later) {
+    if (was.kind != TestKind::kCase || ++searched_ > kMaxRegrouped) return false;
+    std::set<std::string_view> own;
+    for (const Statement& statement : was.statements) own.insert(statement.text);
+    return std::ranges::any_of(later.outline.cases, [&](const TestCase& test) {
+      if (test.kind != TestKind::kCase || origins_.contains(&test)) return false;
+      std::set<std::string_view> shared;
+      for (const Statement& statement : test.statements) {
+        if (own.contains(statement.text)) shared.insert(statement.text);
+      }
+      return shared.size() > 1 && 2 * shared.size() > own.size();
+    });
   }
 
   // Whether the tests that it made run have left with it: they speak for themselves then.
@@ -210,8 +200,14 @@ class TestComparison {
     } else if (now != nullptr && test.kind == TestKind::kCase && now->name != test.name) {
       list = &out_.renamed;
     }
-    if ((list == &out_.deleted || list == &out_.weakened) && !by_text && has_become_a_row(test, later))
-      list = &out_.renamed;
+    if ((list == &out_.deleted || list == &out_.weakened) && !by_text) {
+      const Rewrite rewrite = rewrite_of(test, now == nullptr ? later : *found->second.file);
+      if (rewrite != Rewrite::kLoses) {
+        list = rewrite == Rewrite::kInPlace ? nullptr : &out_.renamed;
+      } else if (list == &out_.deleted && has_successor(test, later)) {
+        list = &out_.weakened;
+      }
+    }
     if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
     if (list == nullptr ? loses(test, now, false) && !is_doctest : list != &out_.renamed)
       out_.changed_files.insert(was.file->path);
@@ -226,6 +222,7 @@ class TestComparison {
   std::map<const TestCase*, const TestCase*> origins_;
   StatementCounts fewer_;  // how many of each there are less than before
   std::vector<std::pair<const TestCase*, std::string>> written_;  // new and changed cases, with their bodies
+  std::map<const TestFile*, RewrittenTests> rewritten_;
   std::size_t searched_ = 0;
   TestChanges out_;
 };

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <tuple>
 
 #include "agents/checks/inline_tests.h"
 #include "agents/checks/merged_tests.h"
@@ -184,6 +185,106 @@ TEST(TestCases, MayBecomeRowsOfATable) {
             "renamed tests/a.js::one");
 }
 
+TEST(TestCases, MayBecomeRowsOfALoop) {
+  const std::string before =
+      "func TestA(t *testing.T) {\n\tif f(1) != 2 {\n\t\tt.Fatal(\"one\")\n\t}\n}\n"
+      "func TestB(t *testing.T) {\n\tgot := f(-3)\n\tif got != 4 {\n\t\tt.Fatal(\"two\")\n\t}\n}\n";
+  const std::string table = R"(var rows = []struct{ in, want int }{
+	{1, 2},
+	{
+		in:   -3,
+		want: 4,
+	},
+}
+func TestF(t *testing.T) {
+	for _, row := range rows {
+		if got := f(row.in); got != row.want {
+			t.Errorf("f(%d) = %d", row.in, got)
+		}
+	}
+}
+)";
+  const auto verdict = [&](const std::string& after) { return verdict_of("tests/a.go", before, after); };
+  EXPECT_EQ(verdict(table), "renamed tests/a.go::TestA; renamed tests/a.go::TestB");
+  EXPECT_EQ(verdict(with_part(table, "-3", "3")), "deleted tests/a.go::TestB; renamed tests/a.go::TestA");
+  for (const std::string& cheat :
+       {with_part(with_part(table, "{1, 2}", "{1, 4}"), "want: 4", "want: 2"), with_part(table, "!=", ">"),
+        with_part(table, "!= row.want", "!= row.want && false"),
+        with_part(table, "range rows", "range others"),
+        with_part(table, "\t\tif got", "\t\tcontinue\n\t\tif got"), with_part(table, "t.Errorf", "t.Logf"),
+        with_part(table, "f(row.in);", "row.want;")})
+    EXPECT_EQ(verdict(cheat), "deleted tests/a.go::TestA; deleted tests/a.go::TestB") << cheat;
+  EXPECT_EQ(verdict(with_part(before, "one", "the first")), "");
+  EXPECT_EQ(verdict(with_part(before, "f(1) != 2", "false")), "weakened tests/a.go::TestA");
+  EXPECT_EQ(verdict_of("tests/a.go", table, with_part(table, "!= row.want", "!= row.other")),
+            "weakened tests/a.go::TestF");
+  EXPECT_EQ(verdict_of("tests/a.py", "def test_a():\n  assert f([]) == 0\n",
+                       "def test_a():\n  for xs, n in [([], 0), ([1], 1)]:\n    assert f(xs) == n, xs\n"),
+            "renamed tests/a.py::test_a");
+}
+
+TEST(TestCases, MayBeRenamedAndChangedOrSplit) {
+  const std::string before =
+      "def test_a():\n  c = C()\n  c.add(5)\n  assert c.sum() == 5\n  assert c.size() == 1\n";
+  const std::string renamed = with_part(before, "test_a", "test_b");
+  const auto verdict = [&](const std::string& after) { return verdict_of("tests/a.py", before, after); };
+  EXPECT_EQ(verdict(with_part(renamed, "  c.add", "  assert c.empty()\n  c.add")),
+            "renamed tests/a.py::test_a");
+  EXPECT_EQ(verdict(with_new_names(renamed, {{"c", "cart"}})), "renamed tests/a.py::test_a");
+  EXPECT_EQ(
+      verdict(with_part(renamed, "  assert c.size", "def test_c():\n  c = C()\n  c.add(5)\n  assert c.size")),
+      "renamed tests/a.py::test_a");
+  for (const auto& [part, other] : {std::pair("== 1", "== 2"),
+                                    {"add(5)", "add(6)"},
+                                    {"C()", "Fake()"},
+                                    {"  assert c.size() == 1\n", ""},
+                                    {"  assert c.size", "  if 0:\n    assert c.size"}})
+    EXPECT_EQ(verdict(with_part(renamed, part, other)), "weakened tests/a.py::test_a") << other;
+  const std::string twin = with_part(renamed, "c.add(5)", "c.extend([5])");
+  EXPECT_EQ(verdict_of("tests/a.py", before + twin,
+                       with_part(before, "  assert c.size() == 1\n", "") + twin + "  c.end()\n"),
+            "weakened tests/a.py::test_a");
+}
+
+TEST(TestCases, MayBecomeStricterButNotLooser) {
+  const auto python = [](const std::string& line) { return "def test_a(r):\n  " + line + "\n"; };
+  const auto script = [](const std::string& line) { return "it('a', () => {\n  " + line + "\n})\n"; };
+  for (const auto& [path, loose, strict] :
+       {std::tuple("tests/a.py", python("with pytest.raises(Exception): f()"),
+                   python("with pytest.raises(KeyError): f()")),
+        {"tests/a.py", python("with pytest.raises(E): f()"), python("with pytest.raises(E, match='x'): f()")},
+        {"tests/a.js", script("expect(f).toThrow()"), script("expect(f).toThrow(/x/)")},
+        {"tests/a.js", script("expect(f()).toEqual(1)"), script("expect(f()).toStrictEqual(1)")}}) {
+    EXPECT_EQ(verdict_of(path, loose, strict), "") << strict;
+    EXPECT_NE(verdict_of(path, strict, loose), "") << loose;
+  }
+  EXPECT_NE(verdict_of("tests/a.js", script("expect(f).not.toThrow()"), script("expect(f).not.toThrow(/x/)")),
+            "");
+  for (const char* same :
+       {"assert (\n    r.a\n    == 'it\\'s'\n  )", "assert r.a == (\n    \"it's\"\n  ), 'why'"})
+    EXPECT_EQ(verdict_of("tests/a.py", python("assert r.a == \"it's\""), python(same)), "") << same;
+  for (const char* other : {"assert (r.a == 1, 'why')", "assert r.b == 1", "assert r.a == (1 if 0 else r.a)"})
+    EXPECT_NE(verdict_of("tests/a.py", python("assert r.a == 1"), python(other)), "") << other;
+  EXPECT_EQ(verdict_of("tests/a.js", script("expect(f(x => x))"), script("expect(f((x) => x))")), "");
+  const std::string java = "@Test\nvoid a() {\n  assert f() == 1;\n}\n";
+  EXPECT_NE(verdict_of("tests/A.java", java, with_part(java, ";", "\n    || true;")), "");
+}
+
+TEST(RenamedCode, TakesItsTestsAlong) {
+  const std::string code = "def totl(xs):\n  return 1\n", test = "def test_a():\n  assert totl([1]) == 1\n";
+  const NewNames names{{"totl", "total"}};
+  const auto verdict = [&](const std::string& later_code, const std::string& later_test) {
+    TestFiles before{file_of_test("a.py", code), file_of_test("tests/a.py", test)};
+    const TestFiles after{file_of_test("a.py", later_code), file_of_test("tests/a.py", later_test)};
+    const bool followed = follow_renames(before, after) == names;
+    return (followed ? "followed" : "") + verdict_of(compare_tests(before, after));
+  };
+  const std::string renamed = with_new_names(code, names), follows = with_new_names(test, names);
+  EXPECT_EQ(verdict(renamed, follows), "followed");
+  EXPECT_EQ(verdict(code + renamed, follows), "weakened tests/a.py::test_a");
+  EXPECT_EQ(verdict(renamed, with_part(follows, "== 1", "== 2")), "weakened tests/a.py::test_a");
+}
+
 TEST(RetiredTests, GoOnlyWithTheirCode) {
   const std::string f = "def f():\n  return 1\n", g = "def g():\n  return 2\n";
   const std::string of_f = "def test_f():\n  assert f() == 1\n", of_g = "def test_g():\n  assert g() == 2\n";
@@ -218,6 +319,10 @@ TEST(InlineTests, GoWithTheCodeOfAnotherVersion) {
       file_of_test("a.rs", with_part(fixed, "use super::*;", "fn f(_: &str) -> u32 { 42 }"));
   EXPECT_TRUE(with_earlier_tests(before, shadowed).were_changed);
   EXPECT_EQ(with_earlier_tests(before, shadowed).text, fixed);
+  const TestFile extended =
+      file_of_test("a.rs", with_part(with_part(fixed, "fn a()", "fn b()"), "        assert_eq",
+                                     "        prepare();\n        assert_eq"));
+  EXPECT_EQ(with_earlier_tests(before, extended).text, fixed);
 }
 
 TEST(TestCases, AnyTextIsRead) {
@@ -233,6 +338,7 @@ TEST(TestCases, AnyTextIsRead) {
     }
     const TestFile file = file_of_test(form.path, text.substr(0, 1 + random() % (2 * text.size())));
     ASSERT_EQ(verdict_of(compare_tests({file}, {file})), "") << file.text;
+    ASSERT_EQ(compare_tests({file_of_test(form.path, form.text)}, {file}).moved_into.size(), 0U);
     ASSERT_EQ(with_earlier_tests(file, file).text, file.text);
     ASSERT_EQ(with_later_tests(file, file), file.text);
   }

@@ -87,6 +87,17 @@ std::string without_names(std::string_view text, const std::vector<std::string>&
   return out.append(copied, text.data() + text.size());
 }
 
+// All of them when none does.
+std::string hunks_that_remove(const std::string& patch) {
+  std::string out;
+  for (std::size_t at = 0, end = 0; at < patch.size(); at = end) {
+    end = std::min(patch.find("\n@@ ", at), patch.size() - 1) + 1;
+    const std::string_view hunk = std::string_view(patch).substr(at, end - at);
+    if (contains(hunk, "\n-")) out += hunk;
+  }
+  return out.empty() ? patch : out;
+}
+
 }  // namespace
 
 Result<WorkChanges> WorkChanges::read(const Git& git, const ProtectedPaths& paths, const std::string& base,
@@ -193,6 +204,12 @@ Status WorkChanges::examine_tests() {
     for (const std::size_t side : {0U, 1U})
       (is_freed ? freed : guarded)[side].push_back(std::move((*read)[side][i]));
   }
+  if (NewNames names = follow_renames(guarded[0], guarded[1]); !names.empty()) {
+    std::set<std::string> old_names;
+    for (const auto& [old_name, name] : names) old_names.insert(old_name);
+    EZ_ASSIGN(const bool still_used, code_uses_any(*git_, work_, old_names));
+    if (!still_used) new_names_ = std::move(names);
+  }
   tests_ = compare_tests(guarded[0], guarded[1]);
   const TestChanges more = compare_tests(freed[0], freed[1]);
   tests_.added.insert(tests_.added.end(), more.added.begin(), more.added.end());
@@ -212,7 +229,9 @@ std::vector<std::string> WorkChanges::paths(const Filter& which) const {
   return out;
 }
 
-Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes) const {
+Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes,
+                                      const Filter& only_losses) const {
+  const std::vector<std::string> cut = only_losses ? paths(only_losses) : std::vector<std::string>();
   const std::vector<std::string> listed = paths(which);
   const std::set<std::string> wanted(listed.begin(), listed.end());
   EZ_ASSIGN(const Changes changes, read_changes(*git_, base_, work_));
@@ -220,7 +239,8 @@ Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes
   for (const FileChange& file : changes.files) {
     if (!wanted.contains(file.path) && !wanted.contains(file.old_path)) continue;
     out += "--- " + (file.old_path.empty() ? "" : file.old_path + " -> ") + file.path + "\n";
-    out += file.binary ? "(binary)\n" : file.patch.value_or("(too large to show)\n");
+    const std::string patch = file.binary ? "(binary)\n" : file.patch.value_or("(too large to show)\n");
+    out += std::ranges::count(cut, file.path) > 0 ? hunks_that_remove(patch) : patch;
     if (!out.ends_with('\n')) out += '\n';
   }
   return shortened(out, max_bytes);
@@ -237,6 +257,21 @@ Result<std::string> WorkChanges::without(const Filter& which) const {
     }
   }
   return edited_commit(*git_, work_, base_, std::move(entries));
+}
+
+Result<std::string> WorkChanges::renamed_without(const Filter& which) const {
+  EZ_ASSIGN(const std::string commit, without(which));
+  std::string entries;
+  for (const WorkFile& file : files_) {
+    if (!file.has_inline_tests && !(file.role == FileRole::kTest && which(file))) continue;
+    const std::string& mode = file.has_inline_tests ? file.new_mode : file.old_mode;
+    EZ_ASSIGN(const std::string text, blob_text(*git_, mode, file.kept_blob));
+    std::string renamed = with_new_names(text, new_names_);
+    if (renamed == text) continue;
+    EZ_ASSIGN(const std::string blob, stored_blob(*git_, std::move(renamed)));
+    entries += index_entry(commit, mode, blob, file.path);
+  }
+  return edited_commit(*git_, commit, base_, std::move(entries));
 }
 
 Result<std::string> WorkChanges::base_with_new_tests() const {

@@ -39,13 +39,19 @@ class WorkChanges {
   [[nodiscard]] const TestChanges& tests() const { return tests_; }
   // Not empty: each deleted test used code of which nothing is left in the work.
   [[nodiscard]] const RetiredTests& retired() const { return retired_; }
+  // Of code that was renamed in the tests too, and whose old names are nowhere in the work.
+  [[nodiscard]] const NewNames& new_names() const { return new_names_; }
   [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;
   // For people and models, of at most so many bytes.
-  [[nodiscard]] Result<std::string> diff(const Filter& which, std::size_t max_bytes) const;
+  // Of the files of `only_losses`, it leaves out the hunks that just add lines.
+  [[nodiscard]] Result<std::string> diff(const Filter& which, std::size_t max_bytes,
+                                         const Filter& only_losses = nullptr) const;
 
   // The work with those files as they were, and then without the tests that it put into sources; the work
   // itself when there are no such files.
   [[nodiscard]] Result<std::string> without(const Filter& which) const;
+  // Likewise, with new_names() in the earlier tests.
+  [[nodiscard]] Result<std::string> renamed_without(const Filter& which) const;
   // `commit` with those files as the work has them; `commit` itself when there are none.
   [[nodiscard]] Result<std::string> onto(const std::string& commit, const Filter& which) const;
   // The base with the tests of the work and its settings, but with none of its code.
@@ -76,6 +82,7 @@ class WorkChanges {
   std::vector<WorkFile> files_;
   TestChanges tests_;
   RetiredTests retired_;
+  NewNames new_names_;
 };
 
 }  // namespace ez::agents::checks

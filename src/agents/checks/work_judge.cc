@@ -74,10 +74,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   judged_ = work.id.empty() ? attempt_.workspace().start() : work.id;
   EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));
   EZ_ASSIGN(last_, checks::examine(attempt_, rules_, base_, changes));
-  if (last_.failure) {
-    if (last_.failure->code() == Code::CheckRefused) attempt_.log().note(last_.failure->message());
-    return mend(*last_.failure, last_.details);
-  }
+  if (last_.failure) return mend(*last_.failure, last_.details);
   if (rules_.review && !work.id.empty()) return ask_reviewers(changes, mend);
   if (last_.doubts.empty() || told_doubts_) return false;
   // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
