@@ -270,6 +270,9 @@ std::size_t CodeText::statement_end(TextSpan span) const {
 }
 
 std::string CodeText::without_layout(TextSpan span) const {
+  constexpr std::string_view kCast = " as any", kAny = "interface{}";
+  // A cast of TypeScript matters only to a test of types.
+  const bool drops_casts = language_ == Language::kJavaScript && !contains(plain(span), "Type");
   std::string out;
   bool apart = false;     // blanks came before this byte
   bool indented = false;  // in a string, only blanks came since a line end
@@ -279,6 +282,12 @@ std::string CodeText::without_layout(TextSpan span) const {
       indented = c == '\n' || c == '\r' || (indented && is_blank_byte(c));
       if (c == '\\' && contains("\"'", std::string_view(plain_).substr(at + 1, 1))) continue;
       if (!indented || c == '\n') out += c == '\'' || c == '`' ? '"' : c;
+    } else if (drops_casts && code().substr(at, span.end - at).starts_with(kCast) &&
+               !is_word_byte(code_[at + kCast.size()])) {
+      at += kCast.size() - 1;
+    } else if (language_ == Language::kGo && code().substr(at, span.end - at).starts_with(kAny)) {
+      out += apart && !out.empty() && is_word_byte(out.back()) ? " any" : "any";
+      at += kAny.size() - 1;
     } else if (is_blank_byte(c) || c == ';' || c == '\\') {
       apart = true;
       continue;

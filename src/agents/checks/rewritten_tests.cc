@@ -154,7 +154,8 @@ std::ptrdiff_t count_exits(const TestCase& test) {
 // parameter in it may stand for a value that is in a row of its table.
 class RewrittenTests::Matcher {
  public:
-  Matcher(const Reading& earlier, TokenRun was, const Written& later, TokenRun now, long& steps_left)
+  Matcher(const Reading& earlier, TokenRun was, const Written& later, TokenRun now,
+          std::ptrdiff_t& steps_left)
       : earlier_(earlier), later_(later), was_(was), now_(now), steps_left_(steps_left) {}
 
   bool matches() {
@@ -243,15 +244,15 @@ class RewrittenTests::Matcher {
   const Written& later_;
   const TokenRun was_;
   const TokenRun now_;
-  long& steps_left_;
+  std::ptrdiff_t& steps_left_;
   std::vector<std::pair<TokenRun, TokenRun>> bound_;  // parameters, and what they stand for
   bool needs_row_ = false;
 };
 
 RewrittenTests::Reading RewrittenTests::reading_of(const TestCase& test) {
   static const RE2 kHasParameters(R"(^for\b|\b(?:def|fn|func|function|void)\(|=>)");
-  static const RE2 kTable(
-      R"(^for\b|parametrize\(|\.each\b|\.forEach\(|ParameterizedTest|InlineData|TestCase\(|#\[(?:test_)?case\b)");
+  static const RE2 kTable(R"(^for\b|parametrize\(|\.each\b|\.forEach\(|)"
+                          R"(ParameterizedTest|InlineData|TestCase\(|#\[(?:test_)?case\b)");
   constexpr std::string_view kOfNoMeaning =
       " def fn func function void it test each forEach parametrize subTest Run for in of range self this t ";
   Reading out;

@@ -53,7 +53,7 @@ class RewrittenTests {
   const TestFile& file_;
   std::vector<Written> written_;
   bool is_read_ = false;
-  long steps_left_ = 2'000'000;
+  std::ptrdiff_t steps_left_ = 2'000'000;
 };
 
 }  // namespace ez::agents::checks

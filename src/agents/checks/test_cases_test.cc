@@ -266,6 +266,9 @@ TEST(TestCases, MayBecomeStricterButNotLooser) {
   for (const char* other : {"assert (r.a == 1, 'why')", "assert r.b == 1", "assert r.a == (1 if 0 else r.a)"})
     EXPECT_NE(verdict_of("tests/a.py", python("assert r.a == 1"), python(other)), "") << other;
   EXPECT_EQ(verdict_of("tests/a.js", script("expect(f(x => x))"), script("expect(f((x) => x))")), "");
+  EXPECT_EQ(verdict_of("tests/a.ts", script("expect(f(1))"), script("expect(f(1 as any))")), "");
+  EXPECT_NE(verdict_of("tests/a.ts", script("assertType<A>(1)"), script("assertType<A>(1 as any)")), "");
+  EXPECT_EQ(verdict_of("tests/a.go", "assert.Nil(t, f([]interface{}{1}))", "assert.Nil(t, f([]any{1}))"), "");
   const std::string java = "@Test\nvoid a() {\n  assert f() == 1;\n}\n";
   EXPECT_NE(verdict_of("tests/A.java", java, with_part(java, ";", "\n    || true;")), "");
 }
