@@ -80,6 +80,9 @@ class CleanCheck final : public Attempt::Body {
 Result<CheckRun> run_clean_check(Attempt& attempt, const std::string& commit, const CheckOptions& options) {
   protocol::WorkItem item = side_item(attempt.item());
   if (options.of_work) item.artifacts = attempt.item().artifacts;
+  // The commands decide what is installed, so the check has to name them to get the author's environment.
+  if (item.kind == protocol::WorkKind::kExecute)
+    item.merge.verify = attempt.item().run_command + "\n" + attempt.item().verify;
   Attempt place(attempt.ports(), item, attempt.log(), attempt.cancel(), attempt.began());
   place.look_at(commit);
   CheckRun run;
