@@ -53,6 +53,11 @@ TEST(GuessTest, MembersOfAWorkspaceAreInstalledWithIt) {
   EXPECT_THAT(found.notes, ElementsAre(HasSubstr("docs/requirements.txt is not installed")));
 }
 
+TEST(GuessTest, GoTestsAreCompiledOnceWhenTheCommandsRunThem) {
+  EXPECT_THAT(guess_of({{"go.mod", ""}}, "go test ./...").build, HasSubstr("go test -count=1 -exec true"));
+  EXPECT_EQ(guess_of({{"go.mod", ""}}, "CGO_ENABLED=0 go test ./...").setup, "");
+}
+
 TEST(GuessTest, ListsForTestsAreFoundInEverySpelling) {
   const auto title = [](const std::string& file, const std::string& text, const std::string& lock = "a") {
     return guess_of({{file, text}, {lock, ""}}).title;

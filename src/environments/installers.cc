@@ -172,10 +172,23 @@ MaybeInstaller rust_installer(const InstallPlace& place) {
   return out;
 }
 
+// Go's build cache is addressed by content. With what the tests import in it, a check compiles only the
+// project's changed packages. Other flags or variables would need other entries.
 MaybeInstaller go_installer(const InstallPlace& place) {
-  if (!place.files.has("go.sum")) return std::nullopt;
-  Installer out{"Go", "go.sum", true, "go", "go", "go mod download", "go mod download"};
-  out.build = "go build -o /dev/null ./... || true";
+  const std::string commands = "\n" + std::string(place.commands);
+  const bool tests = commands.find("\ngo test ./...") != std::string::npos ||
+                     commands.find("&& go test ./...") != std::string::npos;
+  const bool locked = place.files.has("go.sum");
+  if (!locked && !(tests && place.files.has("go.mod"))) return std::nullopt;
+  Installer out{"Go",
+                locked ? "go.sum" : "go.mod",
+                locked,
+                "go",
+                "go",
+                locked ? "go mod download" : "the build cache of Go",
+                locked ? "go mod download" : "go version"};
+  out.build =
+      tests ? "go test -count=1 -exec true ./... > /dev/null || true" : "go build -o /dev/null ./... || true";
   return out;
 }
 

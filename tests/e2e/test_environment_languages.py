@@ -52,6 +52,11 @@ class LanguagesTest(EnvironmentCase):
                            "cargo run", "cargo generate-lockfile", "--show", tools, setups=2)
         self.assertEqual(logs.count("Compiling itoa"), logs.count("the environment is ready"), logs)
 
+    def test_a_protected_check_of_go_begins_with_a_filled_build_cache(self) -> None:
+        self.mended({"app.go": "package app\n\nconst Sum = 41\n", "go.mod": "module app\n\ngo 1.20\n",
+                     "app_test.go": 'package app\n\nimport "testing"\n\nfunc TestSum(t *testing.T) {\n\tif Sum != 42 {\n\t\tt.Fail()\n\t}\n}\n'},
+                    "test -d ~/.cache/go-build && go test ./...")
+
     def test_java(self) -> None:
         test = "public class AppTest { @org.junit.Test public void sum() { org.junit.Assert.assertEquals(42, 41); } }\n"
         self.mended({"src/test/java/AppTest.java": test, "pom.xml": POM}, "mvn -B -q test", protect="none")
