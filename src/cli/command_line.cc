@@ -110,12 +110,23 @@ Result<Arguments> collect(const Bound& bound) {
   return arguments;
 }
 
+// A hint may list its ways out on indented lines, which cannot pass for lines of their own.
+std::string printable_hint(std::string_view hint) {
+  constexpr std::string_view kItem = "\n    ";
+  std::string out;
+  for (std::size_t end = hint.find(kItem); end != std::string_view::npos; end = hint.find(kItem)) {
+    out += printable(hint.substr(0, end)) + std::string(kItem);
+    hint.remove_prefix(end + kItem.size());
+  }
+  return out + printable(hint);
+}
+
 int print_error(Session& session, const Error& error, bool json) {
   if (json) {
     session.out << to_json(problem_of(error)) << "\n";
   } else {
     session.err << "ez: " << error.name() << ": " << printable(error.message()) << "\n";
-    if (!error.hint().empty()) session.err << "hint: " << printable(error.hint()) << "\n";
+    if (!error.hint().empty()) session.err << "hint: " << printable_hint(error.hint()) << "\n";
   }
   session.out.flush();
   session.err.flush();

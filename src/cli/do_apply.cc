@@ -2,17 +2,21 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "agents/sandbox/process.h"
 #include "base/ascii.h"
 #include "base/split.h"
 #include "cli/text.h"
+#include "forge/settings.h"
+#include "security/crypto/private_file.h"
 
 namespace ez::cli {
 namespace {
 
 constexpr std::chrono::minutes kHookPatience{30};  // a pre-commit hook may run the tests
+constexpr int kMaxMergeChecks = 3;
 
 Result<std::string> own_git(const std::string& repository, const std::vector<std::string>& arguments,
                             const std::string& input = "") {
@@ -28,6 +32,48 @@ Result<std::string> own_git(const std::string& repository, const std::vector<std
   if (ended.succeeded()) return std::move(ended.out);
   return Error(Code::GitFailed,
                "git " + arguments[0] + ": " + clipped(printable(strip(ended.err + ended.out)), 600));
+}
+
+Result<std::string> own_git_line(const std::string& repository, const std::vector<std::string>& arguments) {
+  EZ_ASSIGN(const std::string out, own_git(repository, arguments));
+  return std::string(strip(out));
+}
+
+bool is_ancestor_in(const std::string& repository, const std::string& older, const std::string& newer) {
+  return own_git(repository, {"merge-base", "--is-ancestor", older, newer}).ok();
+}
+
+// The person's commit now, if it continues the one at which the run began.
+Result<std::string> continued_head(const Applying& began) {
+  Applying now = began;
+  EZ_TRY(prepare_applying(now));
+  if (now.ref != began.ref)
+    return Error(Code::RepositoryInvalid, "--apply: you have switched branches meanwhile");
+  if (!is_ancestor_in(began.repository, began.commit, now.commit))
+    return Error(Code::RepositoryInvalid,
+                 "--apply: the commit on which the work is based has left your branch");
+  return now.commit;
+}
+
+// The tree of the person's branch with the work, once it has passed the check.
+Result<std::string> checked_merge_tree(const Applying& applying, const std::string& ref,
+                                       const CommitCheck& check) {
+  const std::string& repository = applying.repository;
+  EZ_ASSIGN(std::string head, continued_head(applying));
+  if (is_ancestor_in(repository, head, ref)) return own_git_line(repository, {"rev-parse", ref + "^{tree}"});
+  for (int round = 0; round < kMaxMergeChecks; ++round) {
+    auto tree = own_git_line(repository, {"merge-tree", "--write-tree", head, ref});
+    if (!tree.ok())
+      return Error(Code::RepositoryInvalid, "--apply: the work conflicts with your new commits");
+    EZ_ASSIGN(const std::string merge,
+              own_git_line(repository, {"commit-tree", "--no-gpg-sign", "-p", head, "-p", ref, "-m",
+                                        "Merge " + ref + " to check it", *tree}));
+    EZ_TRY(check(merge));
+    EZ_ASSIGN(std::string now, continued_head(applying));
+    if (now == head) return tree;
+    head = std::move(now);
+  }
+  return Error(Code::RepositoryInvalid, "--apply: your branch has moved during each check");
 }
 
 // The messages of the work, oldest first, without the trailers that name run and task.
@@ -55,37 +101,62 @@ Status prepare_applying(Applying& applying) {
     return Error(Code::RepositoryInvalid, "--squash: git does not know who commits",
                  "Set user.name and user.email with `git config`.");
   }
-  EZ_ASSIGN(applying.position, own_git(repository, {"rev-parse", "HEAD", "--symbolic-full-name", "HEAD"}));
+  EZ_ASSIGN(applying.commit, own_git_line(repository, {"rev-parse", "HEAD"}));
+  EZ_ASSIGN(applying.ref, own_git_line(repository, {"rev-parse", "--symbolic-full-name", "HEAD"}));
   return {};
 }
 
-Status apply_branch(const Applying& applying, const std::string& branch) {
+Status apply_branch(const Applying& applying, const std::string& branch, const CommitCheck& check) {
   const std::string& repository = applying.repository;
   const std::string ref = "refs/heads/" + branch;
-  std::string message;
+  std::string message;  // of the commit that is still to be made
   const auto merge = [&]() -> Status {
-    Applying now = applying;
-    EZ_TRY(prepare_applying(now));
-    if (now.position != applying.position) {
-      return Error(Code::RepositoryInvalid,
-                   "--apply: you have committed or switched branches meanwhile, and the work was not checked "
-                   "with that");
+    EZ_ASSIGN(const std::string checked, checked_merge_tree(applying, ref, check));
+    const bool forward = !applying.squash && is_ancestor_in(repository, "HEAD", ref);
+    EZ_ASSIGN(const std::string present, own_git_line(repository, {"rev-parse", "HEAD^{tree}"}));
+    if (!forward && present == checked) return {};
+    if (applying.squash) {
+      EZ_ASSIGN(message, squashed_message(repository, ref));
+    } else if (!forward) {
+      message = "Merge branch '" + branch + "'\n";
     }
-    EZ_ASSIGN(message, squashed_message(repository, ref));
-    EZ_TRY(own_git(repository, {"merge", "--ff-only", "--no-autostash",
+    EZ_TRY(own_git(repository, {"merge", forward ? "--ff-only" : "--ff", "--no-commit", "--no-autostash",
                                 applying.squash ? "--squash" : "--no-squash", ref}));
-    return {};
+    EZ_ASSIGN(const std::string staged, own_git_line(repository, {"write-tree"}));
+    if (forward || staged == checked) return {};
+    EZ_TRY(own_git(repository, {"reset", "--quiet", "--merge"}));
+    return Error(Code::RepositoryInvalid,
+                 "--apply: your git merges into other files than those that were checked");
   };
   if (const Status merged = merge(); !merged.ok())
     return Error(merged.error().code(), merged.error().message(),
                  "Nothing was applied; `git merge " + branch + "` takes it over.");
-  if (!applying.squash) return {};
+  if (message.empty()) return {};
   const auto made =
       own_git(repository, {"commit", "--quiet", applying.signoff ? "--signoff" : "--no-signoff", "--file=-"},
               message);
   return made.ok()
              ? Status()
              : Error(Code::GitFailed, made.error().message(), "The work is staged; `git commit` commits it.");
+}
+
+Status prepare_pull_request(const std::string& repository, const std::string& data) {
+  const auto origin = own_git_line(repository, {"config", "--get", "remote.origin.url"});
+  if (!origin.ok()) {
+    return Error(Code::ForgeUnknown, "--pr: this repository has no remote named origin",
+                 "Add it with `git remote add origin ADDRESS`, or leave --pr out.");
+  }
+  if (data.empty()) return {};
+  const std::string file = data + "/forges.yaml";
+  EZ_ASSIGN(const auto forges, forge::load_forges(security::is_absent(file) ? "" : file, true));
+  const auto has_origin = [&](const auto& one) { return !forge::repository_on(one, *origin).empty(); };
+  if (std::ranges::any_of(forges, has_origin)) return {};
+  // What stands before an @ may be a password.
+  return Error(
+      Code::ForgeUnknown,
+      "--pr: no forge is set up for " + clipped(printable(origin->substr(origin->rfind('@') + 1)), 200),
+      "Export GH_TOKEN (`gh auth token` prints one), GITLAB_TOKEN or CODEBERG_TOKEN, or name the forge in " +
+          file + ".");
 }
 
 }  // namespace ez::cli

@@ -1,7 +1,8 @@
-// `ez do --apply`: the person's branch gets the run's work, by their own git with their settings and hooks.
-// Only ever as a fast-forward, so the result is the very tree that was checked.
+// Where the work of `ez do` goes. With --apply the person's branch gets it, by their own git with their
+// settings and hooks, and only ever as a tree that has passed the check.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "base/result.h"
@@ -12,15 +13,23 @@ struct Applying {
   std::string repository;
   bool squash = false;   // one commit, with the messages of the run's work
   bool signoff = false;  // with Signed-off-by
-  std::string position;  // the person's commit and branch when the run began
+  std::string commit;    // the person's, when the run began
+  std::string ref;       // of their branch then; "HEAD" when they were on none
 };
 
 // Before anything is spent: notes the position, and looks whether the commit could be made.
 // REPOSITORY_INVALID with the way out.
 [[nodiscard]] Status prepare_applying(Applying& applying);
 
-// REPOSITORY_INVALID when the position has changed; GIT_FAILED with git's words. The hint says where the work
-// is.
-[[nodiscard]] Status apply_branch(const Applying& applying, const std::string& branch);
+// When the person has committed meanwhile, `check` gets a merge commit of both that is on no branch yet.
+// Errors: those of `check`; REPOSITORY_INVALID for another branch, rewritten commits or a conflict;
+// GIT_FAILED with git's words. The hint says where the work is.
+using CommitCheck = std::function<Status(const std::string& commit)>;
+[[nodiscard]] Status apply_branch(const Applying& applying, const std::string& branch,
+                                  const CommitCheck& check);
+
+// Before anything is spent on --pr. `data`: of the server that will be started; empty when one runs, whose
+// forges are not known here. FORGE_UNKNOWN with the way out.
+[[nodiscard]] Status prepare_pull_request(const std::string& repository, const std::string& data);
 
 }  // namespace ez::cli

@@ -1,5 +1,7 @@
 #include "cli/do_ending.h"
 
+#include <utility>
+
 #include "base/ascii.h"
 #include "base/split.h"
 #include "cli/do_workflow.h"
@@ -9,6 +11,7 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "orchestration/publishing.h"
 
 namespace ez::cli {
 namespace {
@@ -79,7 +82,10 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
     facts = size + "; " + facts;
   }
   if (run.state != "succeeded") {
-    if (red_before) out += "  " + check + " failed before the change, too; --verify names other tests.\n";
+    const TaskPicture* opening = run.find(orchestration::kOpenTask);
+    const bool only_unpublished = opening != nullptr && opening->state == "paused";
+    if (red_before && !only_unpublished)
+      out += "  " + check + " failed before the change, too; --verify names other tests.\n";
     if (stopped.empty() && !run.error.empty()) out += "  " + printable(run.error) + "\n";
     out +=
         "  Run " + run.id + (is_over(run.state) ? " " + run.state : " waits for you") + "; " + facts + ".\n";
@@ -90,11 +96,16 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
                                                  : "Checked: " + check + " passes";
     out += state_mark(run.state, limits) + " " + verdict + "; " + facts + ".\n";
   }
+  std::string pull_requests;
+  if (TaskPicture* opened = run.find(orchestration::kOpenTask); opened && opened->state == "succeeded") {
+    for (const std::string& remark : std::exchange(opened->remarks, {}))
+      pull_requests += "\n  " + printable(remark) + "\n";
+  }
   for (TaskPicture& task : run.tasks) {  // `true` stood in for the check
     if (verify.empty())
       std::erase_if(task.remarks, [](const std::string& text) { return text.starts_with("its check"); });
   }
-  out += remarks_text(run);
+  out += remarks_text(run) + pull_requests;
   if (says_merge && !run.head.empty()) out += "\n  git merge " + printable(run.branch) + "\n";
   return out;
 }

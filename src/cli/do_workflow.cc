@@ -118,4 +118,14 @@ std::string do_workflow_text(const DoWorkflow& about) {
   return out;
 }
 
+std::string do_check_workflow_text(const DoWorkflow& about) {
+  return "name: do-check\ninputs:\n  repo: {type: git}\n  commit: {type: string}\n"
+         "repository: ${{ inputs.repo }}\nbase: ${{ inputs.commit }}\n" +
+         environment_lines(about.project) +
+         "defaults: {on_failure: fail, retry: {max_attempts: 1}}\n"
+         "tasks:\n  - id: check\n    workspace: read\n    run: bash -eo pipefail -c \"$CHECK\"\n"
+         "    env:\n      CHECK: " +
+         literal_template(about.verify) + "\n";
+}
+
 }  // namespace ez::cli

@@ -24,5 +24,7 @@ struct DoWorkflow {
 
 // As YAML; the repository is its only input. No text of a sentence is taken for a template.
 [[nodiscard]] std::string do_workflow_text(const DoWorkflow& about);
+// The check alone, on the input `commit` of the repository.
+[[nodiscard]] std::string do_check_workflow_text(const DoWorkflow& about);
 
 }  // namespace ez::cli

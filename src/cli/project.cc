@@ -23,7 +23,8 @@ class Look {
 
   Project look(bool is_top) {
     Project found = by_language();
-    if (is_top && (found.known_by.empty() || found.known_by.find('*') != std::string::npos)) {
+    if (is_top && (found.test.empty() || found.known_by.find('*') != std::string::npos ||
+                   (found.known_by == ".csproj" && !has_at_top(".csproj") && !has_at_top(".sln")))) {
       if (Project parts = of_parts(); !parts.test.empty()) found = std::move(parts);
     }
     // A Makefile with such a target says how this project wants to be tested, whatever it is written in.
@@ -105,26 +106,42 @@ class Look {
     return found;
   }
 
-  // The tests of the projects in its folders, such as frontend/ and backend/.
-  [[nodiscard]] Project of_parts() const {
-    std::vector<std::string> names;
+  [[nodiscard]] bool has_at_top(std::string_view end) const {
+    return std::ranges::any_of(files("", end), [](const fs::path& file) { return !file.has_parent_path(); });
+  }
+
+  // The folders with a manifest in `below`, which is empty or ends with a slash.
+  void find_parts(const std::string& below, int depth, std::vector<std::string>& out) const {
     std::error_code failed;
-    for (fs::directory_iterator at(folder_, failed), last; !failed && at != last; at.increment(failed)) {
-      const std::string name = at->path().filename().string();
-      if (environments::is_project_folder(name + "/") && at->is_directory(failed)) names.push_back(name);
-      failed.clear();
+    for (fs::directory_iterator at(folder_ + "/" + below, failed), last; !failed && at != last;
+         at.increment(failed)) {
+      const std::string name = below + at->path().filename().string();
+      std::error_code inner;
+      if (!environments::is_project_folder(name + "/") || !at->is_directory(inner)) continue;
+      const std::string manifest =
+          Look(folder_ + "/" + name)
+              .first({"package.json", "Cargo.toml", "go.mod", "pyproject.toml", "setup.py",
+                      "requirements.txt", "pom.xml", "build.gradle", "build.gradle.kts"});
+      if (!manifest.empty())
+        out.push_back(name);
+      else if (depth > 1)
+        find_parts(name + "/", depth - 1, out);
     }
+  }
+
+  // The tests of the projects in its folders, such as backend/ and apps/web/.
+  [[nodiscard]] Project of_parts() const {
+    // Beside Python tests of the top itself, a project further down is a tool.
+    const bool has_own_tests = std::ranges::any_of(files("test_", ".py"), [](const fs::path& file) {
+      return !file.has_parent_path() || *file.begin() == "tests" || *file.begin() == "test";
+    });
+    std::vector<std::string> names;
+    find_parts("", has_own_tests ? 1 : environments::kGuessDepth, names);
     std::ranges::sort(names);
     Project out;
     for (const std::string& name : names) {
-      Look inner(folder_ + "/" + name);
-      if (out.test.size() == kMaxParts ||
-          inner
-              .first({"package.json", "Cargo.toml", "go.mod", "pyproject.toml", "setup.py",
-                      "requirements.txt", "pom.xml", "build.gradle", "build.gradle.kts"})
-              .empty())
-        continue;
-      const Project part = inner.look(false);
+      if (out.test.size() == kMaxParts) break;
+      const Project part = Look(folder_ + "/" + name).look(false);
       if (part.test.empty() || !part.setup.empty()) continue;
       out.test.push_back("(cd './" + name + "' && " + part.verify + ")");
       out.verify += (out.verify.empty() ? "" : " && ") + out.test.back();

@@ -1,10 +1,8 @@
 """`ez do`: from a sentence to a checked branch, with no file and no running server."""
 import json
-import signal
-import subprocess
 import unittest
 
-from harness import EZ, Sandbox, ez, git, make_repository
+from harness import Sandbox, ez, git, make_repository
 
 # The agent does what follows "by: " in its sentence.
 AGENT = {"runner": "cli", "limits": {"checks": 0}, "cli": {"command": [
@@ -28,13 +26,14 @@ class DoTest(unittest.TestCase):
 
     def commit(self, files):
         for name, text in files.items():
+            (self.repository / name).parent.mkdir(parents=True, exist_ok=True)
             (self.repository / name).write_text(text)
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "Change the project")
 
-    def ez(self, *arguments, status=0):
+    def ez(self, *arguments, status=0, **variables):
         done = ez(*arguments, data=self.box.data, cwd=self.repository,
-                  env={"HOME": str(self.box.root / "home"), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, "")})
+                  env={"HOME": str(self.box.root / "home"), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, ""), **variables})
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
@@ -61,15 +60,70 @@ class DoTest(unittest.TestCase):
         self.assertIn("VERIFY_FAILED", said)
         self.assertEqual(git(self.repository, "rev-parse", "HEAD"), head)
 
-    def test_nothing_is_applied_to_a_branch_that_has_moved_meanwhile(self):
-        with subprocess.Popen([EZ, "do", "One by: touch a", "--apply", "--data", self.box.data], cwd=self.repository, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-            self.assertIn("check", process.stdout.readline())
-            process.send_signal(signal.SIGSTOP)
-            git(self.repository, "switch", "-qc", "other")
-            process.send_signal(signal.SIGCONT)
-            self.assertIn("Nothing was applied; `git merge ez/r1`", process.stdout.read())
+    def apply_after(self, meanwhile, sentence, option="--apply", status=0):
+        """The person's commands run after the work has been checked, when `ez do` looks at their branch again."""
+        folder = self.box.root / "bin"
+        folder.mkdir(exist_ok=True)
+        (folder / "meanwhile").write_text(meanwhile)
+        (folder / "git").write_text(f"""#!/bin/sh
+if [ "$*" = 'diff --cached --quiet' ] && [ . -ef {self.repository} ] && [ -f {folder}/meanwhile ] && /usr/bin/git rev-parse -q --verify ez/r1 > /dev/null; then
+  PATH=/usr/bin:/bin sh -e {folder}/meanwhile; rm {folder}/meanwhile
+fi
+exec /usr/bin/git "$@"
+""")
+        (folder / "git").chmod(0o755)
+        return self.ez("do", sentence, option, status=status, PATH=f"{folder}:/usr/bin:/bin")
+
+    def test_work_is_checked_with_new_commits_of_the_person_and_then_merged(self):
+        said = self.apply_after("touch mine; git add mine; git commit -qm Mine; echo draft >> README.md", "One by: touch a")
+        self.assertRegex(said, "(?s)checked together with them.*run r2.*It is merged into your branch")
+        self.assertEqual(git(self.repository, "log", "--first-parent", "-2", "--format=%s"), "Merge branch 'ez/r1'\nMine\n")
+        self.assertEqual(git(self.repository, "ls-tree", "--name-only", "HEAD", "a", "mine"), "a\nmine\n")
+        self.assertEqual(git(self.repository, "status", "--short"), " M README.md\n")
+
+    def test_work_is_squashed_on_top_of_new_commits(self):
+        self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", "--squash")
+        self.assertEqual(git(self.repository, "log", "-2", "--format=%s", "--name-only").split(), "Round totals once a Mine mine".split())
+
+    def assert_not_applied(self, said, reason):
+        self.assertRegex(said, f"(?s){reason}.*Nothing was applied; `git merge ez/r1`")
         self.assertFalse((self.repository / "a").exists())
+        self.assertEqual(git(self.repository, "status", "--short"), "")
+
+    def test_work_that_fails_together_with_new_commits_is_not_applied(self):
+        said = self.apply_after("echo 'import os; assert not os.path.exists(\"a\")' >> shop.py; git commit -qam Mine", "One by: touch a", status=1)
+        self.assert_not_applied(said, "does not pass with your new commits; `ez logs r2 check`")
+
+    def test_work_that_conflicts_with_new_commits_is_not_applied(self):
+        said = self.apply_after("echo mine > README.md; git commit -qam Mine", "One by: touch a; echo one > README.md", status=2)
+        self.assert_not_applied(said, "conflicts with your new commits")
+
+    def test_nothing_is_applied_to_another_branch(self):
+        self.assert_not_applied(self.apply_after("git switch -qc other", "One by: touch a", status=2), "switched branches")
+
+    def test_a_commit_that_the_person_has_dropped_does_not_come_back(self):
+        self.assert_not_applied(self.apply_after("git reset -q --hard HEAD^", "One by: touch a", status=2), "has left your branch")
+
+    def test_projects_in_subfolders_are_all_checked(self):
+        git(self.repository, "rm", "-q", "shop.py", "test_shop.py")
+        self.commit({"package.json": "{}", **{f"{folder}/{name}": text for folder in ("backend", "services/pay")
+                                             for name, text in {**PROJECT, "pyproject.toml": "[tool.ruff]\n"}.items()}})
+        said = self.ez("do", "Break it by: echo TOTAL = 2 > services/pay/shop.py", status=1)
+        self.assertRegex(said, r"(?s)^check +\(cd './backend' && .*\(cd './services/pay' && .*VERIFY_FAILED")
+
+    def test_gemini_cli_is_taken_once_the_person_has_signed_in(self):
+        (self.box.data / "agents.yaml").unlink()
+        home = self.box.root / "home"
+        (home / ".local/bin").mkdir(parents=True)
+        (home / ".local/bin/gemini").write_text("""#!/bin/sh
+grep -q refresh_token ~/.gemini/oauth_creds.json && touch a && echo '{"type": "result", "status": "success"}'
+""")
+        (home / ".local/bin/gemini").chmod(0o755)
+        path = f"{home}/.local/bin:/usr/bin:/bin"
+        self.assertIn("nobody is signed in to gemini", self.ez("do", "Add a", status=3, PATH=path))
+        (home / ".gemini").mkdir()
+        (home / ".gemini/oauth_creds.json").write_text('{"refresh_token": "of-this-test"}')
+        self.assertRegex(self.ez("do", "Add a", PATH=path), "(?s)gemini-cli-subscription .*with your sign-in.*Checked: .*1 file changed")
 
     def test_no_agent_starts_when_the_check_cannot(self):
         self.commit({"needs.py": "import not_installed\n"})
@@ -107,10 +161,11 @@ class DoTest(unittest.TestCase):
     def test_mistakes_are_named_before_anything_starts(self):
         self.assertIn("Put the sentence in quotes", self.ez("do", "fix", "the", "totals", status=2))
         self.assertIn("no agent type is named nobody", self.ez("do", "Fix it", "--agent", "nobody", status=1))
+        self.assertIn("no remote named origin", self.ez("do", "Fix it", "--pr", status=2))
         (self.box.data / "agents.yaml").unlink()
         done = ez("do", "Fix it", data=self.box.data, cwd=self.repository,
                   env={"HOME": str(self.box.root), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, "")})
-        self.assertRegex(done.stderr, r"(?s)no agent was found.*there is no API key.*npm install.*ANTHROPIC_API_KEY")
+        self.assertRegex(done.stderr, r"(?s)no agent was found.*there is no API key.*\n    Codex +npm install.*ANTHROPIC_API_KEY")
         self.assertFalse((self.box.data / "log").exists())
 
 

@@ -1,5 +1,6 @@
 """From an issue to a merged request on a real Gitea. Nothing is polled: its webhooks move everything."""
 import base64
+import json
 import shutil
 import subprocess
 import unittest
@@ -7,7 +8,7 @@ import unittest
 from forge_case import ForgeCase, script, work
 from git_host import GitHost
 from gitea import Gitea
-from harness import git
+from harness import ez, git
 from repository_case import commit, pointer
 
 CI = b"{name: ci, on: [pull_request], jobs: {test: {runs-on: here, steps: [{run: make}]}}}"
@@ -85,6 +86,31 @@ class GiteaTest(ForgeCase):
             self.start([script("one")], branch="nightly", publish={"pull_request": {"title": "Work of ${{ run.id }}", "draft": True}})
             self.succeeds()
         self.assertEqual([(one["title"], one["draft"]) for one in forge.call("GET", "~/pulls")], [("WIP: Work of r2", True)])
+
+    def test_ez_do_opens_a_pull_request_from_a_clone_without_a_running_server(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        clone = self.box.root / "clone"
+        git(self.box.root, "clone", "-q", str(self.box.root / "gitea/data/gitea-repositories/ada/app.git"), str(clone))
+        git(clone, "remote", "set-url", "origin", forge.address + ".git")
+        agent = {"runner": "cli", "cli": {"command": ["sh", "-c", "echo one > one.txt; echo Add one", "{prompt}"]}}
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": agent}}))
+        self.addCleanup(ez, "down", data=self.box.data)
+
+        def do(status: int) -> str:
+            done = ez("do", "One is missing", "--verify", "test -f one.txt", "--pr", data=self.box.data, cwd=clone)
+            self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+            return done.stdout + done.stderr
+
+        self.assertIn("no forge is set up for " + forge.address, do(2))
+        self.assertFalse((self.box.data / "log").exists())
+        (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"main": self.settings(forge)}}))
+        said = do(0)
+        [request] = forge.call("GET", "~/pulls")
+        self.assertEqual((request["title"], request["base"]["ref"]), ("One is missing", "main"))
+        self.assertEqual([one["filename"] for one in forge.call("GET", "~/pulls/1/files")], ["one.txt"])
+        self.assertIn(f"\n\n  {request['html_url']}\n", said)
 
     @unittest.skipUnless(shutil.which("git-lfs"), "needs git-lfs")
     def test_large_files_go_to_the_forge_whatever_the_clone_has_checked_out(self) -> None:

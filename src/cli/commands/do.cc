@@ -1,6 +1,7 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
 #include <algorithm>
 #include <cmath>
+#include <sstream>
 
 #include "base/ascii.h"
 #include "base/output_file.h"
@@ -67,6 +68,35 @@ Status save_workflow(const std::string& path, const DoWorkflow& about) {
   return file->finish();
 }
 
+MadeRun made_run_of(const std::string& path, std::string source) {
+  MadeRun made;
+  made.file.path = path;
+  made.file.source = std::move(source);
+  made.file.parsed = orchestration::parse_workflow(made.file.source);
+  return made;
+}
+
+// A second run, on the server of the first.
+Status check_merge_commit(Session& session, const Arguments& given, const DoWorkflow& about,
+                          const std::string& top, const std::string& commit) {
+  std::ostringstream unprinted;  // --json prints one run
+  Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
+  inner.out << "\nYour branch has new commits, so the work is checked together with them." << std::endl;
+  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json"});
+  arguments.add("follow", "");
+  arguments.add("input", "repo=" + top);
+  arguments.add("input", "commit=" + commit);
+  MadeRun made = made_run_of("ez do", do_check_workflow_text(about));
+  made.sum_up = [](Api& api, const std::string& run) -> Result<int> {
+    EZ_ASSIGN(const Value view, api.get(run_target(run)));
+    if (view.string_or("state", "") == "succeeded") return kExitOk;
+    return Error(Code::VerifyFailed, "--apply: the check does not pass with your new commits; `ez logs " +
+                                         run + " check` says why");
+  };
+  EZ_ASSIGN(const int status, run_made(inner, arguments, made));
+  return status == kExitOk ? Status() : Error(Code::CallCancelled, "--apply: the check was interrupted");
+}
+
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
                    const DoWorkflow& about, const std::optional<Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
@@ -78,7 +108,10 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
     session.out << text << std::flush;
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
-  EZ_TRY(apply_branch(*apply, std::string(view.string_or("branch", ""))));
+  const auto check = [&](const std::string& commit) {
+    return check_merge_commit(session, arguments, about, apply->repository, commit);
+  };
+  EZ_TRY(apply_branch(*apply, std::string(view.string_or("branch", "")), check));
   if (!arguments.has("json"))
     session.out << "  It is " << (apply->squash ? "committed on" : "merged into") << " your branch.\n";
   return kExitOk;
@@ -93,7 +126,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_ASSIGN(const std::string top, repository_here());
   std::optional<Applying> apply;
   if (given.has("apply") || given.has("squash") || given.has("signoff"))
-    apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), ""};
+    apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), "", ""};
   if (apply && (about.pull_request || given.has("with-changes")))
     return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
   if (apply) EZ_TRY(prepare_applying(*apply));
@@ -116,6 +149,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   if (endpoint.ok()) {
     EZ_ASSIGN(server, session.connect(*endpoint));
   }
+  if (about.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   say("agent", agent.text);
   about.agent_type = agent.type;
@@ -128,10 +162,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   if (!server) {
     for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
   }
-  MadeRun made;
-  made.file.path = given.text("save", "ez do");
-  made.file.source = do_workflow_text(about);
-  made.file.parsed = orchestration::parse_workflow(made.file.source);
+  MadeRun made = made_run_of(given.text("save", "ez do"), do_workflow_text(about));
   made.sum_up = [&](Api& api, const std::string& run) {
     return sum_up(session, given, api, run, about, apply);
   };
