@@ -50,7 +50,10 @@ Status check_in(Workplace& place, const std::string& verify, const CheckOptions&
 }  // namespace
 
 Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, const CheckOptions& options) {
-  const protocol::WorkItem item = side_item(job.item);
+  protocol::WorkItem item = side_item(job.item);
+  // The task's commands decide what is installed, and the check needs the author's environment.
+  item.run_command = job.item.run_command;
+  item.verify = job.item.verify;
   CheckRun run;
   const auto look = [&](Workplace& place) -> Status {
     TimedStep step("verify", item.agent_type);

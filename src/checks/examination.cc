@@ -163,8 +163,8 @@ class Examiner {
       return file.guarded && !retired_files_.contains(file.path);
     };
     const NewNames& names = changes_.new_names();
-    const bool renames = !names.empty() && asks_for_renames(attempt_.item().prompt, names) &&
-                         with_new_names(attempt_.item().verify, names) == attempt_.item().verify;
+    const bool renames = !names.empty() && asks_for_renames(place_.item().prompt, names) &&
+                         with_new_names(place_.item().verify, names) == place_.item().verify;
     const auto without = [&](const WorkChanges::Filter& which) {
       return renames ? changes_.renamed_without(which) : changes_.without(which);
     };
