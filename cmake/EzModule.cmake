@@ -126,6 +126,7 @@ function(ez_module name)
     target_link_libraries(${name}_tests PRIVATE GTest::gmock GTest::gtest_main ${M_TEST_LIBS})
     ez_level(${name}_tests test)
     ez_add_test(${name}_tests)
+    add_dependencies(unit_tests ${name}_tests)
     set_tests_properties(${name}_tests PROPERTIES LABELS unit)  # scripts/test runs these under the sanitizers
   endif()
 endfunction()
@@ -153,7 +154,6 @@ add_custom_target(unit_tests)
 
 # Registers a googletest program with ctest; scripts/test sums the XML reports that each run leaves behind.
 function(ez_add_test target)
-  add_dependencies(unit_tests ${target})
   add_test(NAME ${target} COMMAND ${target}
            --gtest_output=xml:${CMAKE_BINARY_DIR}/reports/${target}.xml
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
