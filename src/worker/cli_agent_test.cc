@@ -201,7 +201,7 @@ TEST_F(CliAgentTest, WhatCannotBeStarted) {
   EXPECT_EQ(no_gateway.error_code, "GATEWAY_MISSING");
   EXPECT_TRUE(no_gateway.final);
   protocol::WorkItem unknown = work();
-  unknown.agent_type = "claude";  // known, but no program
+  unknown.agent_type = "nobody";
   EXPECT_EQ(play(unknown).error_code, "AGENT_TYPE_UNKNOWN");
 }
 

@@ -216,9 +216,9 @@ TEST_F(LlmAgentTest, MergesAreNotItsWork) {
   protocol::WorkItem merge = item();
   merge.kind = protocol::WorkKind::kMerge;
   merge.merge = {"ez/r1.tasks/t.1", std::string(40, 'a'), "ez/r1", "Merge t", ""};
-  const protocol::TaskResult refused = run(merge, std::vector<std::string>{finish()});
-  EXPECT_EQ(refused.error_code, "REQUEST_INVALID") << refused.error_message;
-  EXPECT_TRUE(refused.final);
+  ScriptedModel model(std::vector<std::string>{finish()});
+  EXPECT_EQ(run(merge, model).error_code, "GIT_FAILED");  // there is no such commit
+  EXPECT_TRUE(model.requests().empty());
 }
 
 }  // namespace

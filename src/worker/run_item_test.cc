@@ -197,7 +197,7 @@ TEST_F(RunItemTest, TimeAndLimitsHaveNames) {
   EXPECT_EQ(run(loud).error_code, "OUTPUT_LIMIT");
   protocol::WorkItem other = item("t", "true", "none");
   other.agent_type = "claude";
-  EXPECT_EQ(run(other).error_code, "REQUEST_INVALID");
+  EXPECT_EQ(run(other).error_code, "AGENT_TYPE_UNKNOWN");
 }
 
 TEST_F(RunItemTest, CancelKeepsTheWorkAndSaysCancelled) {
