@@ -93,8 +93,13 @@ def check_out(clone: Path, commit: str, work: Path) -> None:
             git(work, "-c", "protocol.file.allow=always", "submodule", "update", "-q", "--init", "--", path)
 
 
+def is_manifest(path: Path) -> bool:
+    """C libraries have a package.json too, for clib; it has no scripts."""
+    return path.exists() and (path.name != "package.json" or b'"scripts"' in path.read_bytes())
+
+
 def projects_in(folder: Path, depth: int = 2) -> list[tuple[Path, str]]:
-    if name := next((name for name in BY_HAND if (folder / name).exists()), None):
+    if name := next((name for name in BY_HAND if is_manifest(folder / name)), None):
         return [(folder, BY_HAND[name])]
     inner = [one for one in sorted(folder.glob("[!.]*")) if depth and one.is_dir()]
     return [project for one in inner for project in projects_in(one, depth - 1)]
