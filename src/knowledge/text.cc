@@ -45,12 +45,6 @@ std::string without_secrets(std::string_view text) {
   return without_credentials(telemetry::process_logger().redactor().redact(text, 16 * 1024));
 }
 
-const Value::List& list_at(const Value& map, std::string_view name) {
-  static const Value::List none;
-  const Value* found = map.find(name);
-  return found != nullptr && found->is_list() ? found->as_list() : none;
-}
-
 std::vector<std::string> texts_at(const Value& map, std::string_view name, std::size_t most) {
   std::vector<std::string> texts;
   for (const Value& item : list_at(map, name)) {

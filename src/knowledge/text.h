@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/value.h"
+#include "base/value_members.h"
 
 namespace ez::knowledge {
 
@@ -15,8 +15,7 @@ namespace ez::knowledge {
 // Its first 16 KiB without the secrets that this process knows, and without what has the shape of one.
 [[nodiscard]] std::string without_secrets(std::string_view text);
 
-// The list of that name in a map, and the first texts of it; empty when there is none.
-[[nodiscard]] const Value::List& list_at(const Value& map, std::string_view name);
+// The first texts of the list of that name in a map; empty when there is none.
 [[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view name,
                                                 std::size_t most = SIZE_MAX);
 

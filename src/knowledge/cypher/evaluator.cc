@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kMaxQueryBytes = 128 << 20;
 
-Result<Value> member_at(const Value& whole, const Value& key) {
+Result<Value> subscript_of(const Value& whole, const Value& key) {
   if (whole.is_null() || key.is_null()) return Value();
   if (whole.is_map() && key.is_string()) {
     const Value* found = properties_of(whole).find(key.as_string());
@@ -88,7 +88,7 @@ Value Evaluator::value_of(const Expr& expr, Row& row) {
   if (!status_.ok()) return {};
   if (expr.kind == Expr::kConstant) return expr.value;
   if (expr.kind == Expr::kVariable || expr.kind == Expr::kAggregate) return row[expr.slot];
-  if (expr.kind == Expr::kProperty) return take(member_at(value_of(expr.operands[0], row), expr.name));
+  if (expr.kind == Expr::kProperty) return take(subscript_of(value_of(expr.operands[0], row), expr.name));
   if (expr.kind == Expr::kEach) return each(expr, row);
   if (expr.kind == Expr::kCase) {
     for (std::size_t i = 0; i + 1 < expr.operands.size(); i += 2) {
@@ -120,7 +120,7 @@ Value Evaluator::combine(const Expr& expr, Value::List operands) {
       return map;
     }
     case Expr::kIndex:
-      return take(member_at(operands[0], operands[1]));
+      return take(subscript_of(operands[0], operands[1]));
     case Expr::kSlice:
       return take(slice_of(operands[0], operands[1], operands[2]));
     case Expr::kUnary:
