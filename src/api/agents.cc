@@ -35,6 +35,7 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
     agent.add_keep_fences(static_cast<std::uint64_t>(fence.as_int()));
   }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
+  agent.set_merges(fields.flag("merges", false));
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());

@@ -8,6 +8,7 @@
 #include "base/fields.h"
 #include "base/future.h"
 #include "base/sha256.h"
+#include "core/merge_line.h"
 #include "git/mirror/bare.h"
 #include "git/mirror/bundle.h"
 #include "git/mirror/own_folders.h"
@@ -65,8 +66,16 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
     out.work.merge_commit = run->final_check->commit;
   } else if (lease.merge) {
     const core::TaskDetail& detail = task.get();
-    out.work.merge_branch = detail.branch;
     out.work.merge_commit = detail.commit.empty() ? "refs/heads/" + detail.branch : detail.commit;
+    const core::Candidate candidate = core::candidate_of(state, lease);
+    if (candidate.own.empty()) out.work.merge_branches.push_back({out.run.origin.run, detail.branch});
+    for (const core::QueuedChange change : candidate.ahead)
+      out.work.queued_commits.push_back(core::task_of(state, change).get().commit);
+    for (const core::QueuedChange change : candidate.own) {
+      const core::TaskDetail& queued = core::task_of(state, change).get();
+      out.work.queued_commits.push_back(queued.commit);
+      out.work.merge_branches.push_back({to_text(change.run), queued.branch});
+    }
   }
   return out;
 }

@@ -9,6 +9,7 @@
 #include "api/own_worker.h"
 #include "api/traces.h"
 #include "api/work_request.h"
+#include "engine/merge_items.h"
 #include "engine/work_item.h"
 #include "engine/work_result.h"
 #include "healing/healer.h"
@@ -46,6 +47,7 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   if (gateway) models = {gateway_url, context.services.lease_keys->make(task.lease.run, task.lease.fence)};
   protocol::WorkItem item;
   EZ_TRY(engine::fill_work_item(item, *task.run, task.lease, gateway ? &models : nullptr, task.ancestors));
+  EZ_TRY(engine::add_merge_queue(item, {task.run, task.lease.task, task.ancestors}, task.candidate));
   if (gateway && context.services.gateway->config().cassette_mode != models::CassetteMode::kOff)
     fit_to_cassette(item);
   std::string out;

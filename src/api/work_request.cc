@@ -30,6 +30,8 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
                                blobs));
     if (!spans.is_null()) out.steps.push_back({result.attempt, result.merge, spans});
     if (result.ends) out.endings.push_back({Fence{result.report.fence()}, std::move(result.attempt)});
+    for (storage::AttemptId& landed : result.landed)
+      out.endings.push_back({Fence{result.report.fence()}, std::move(landed)});
     out.request.results.push_back(std::move(result.report));
   }
   if (!out.request.results.empty()) out.wait_ms = std::min(out.wait_ms, kResultWaitMs);

@@ -92,6 +92,14 @@ bool is_remote_type(const config::AgentOptions& options, const std::string& type
                      [&](const std::string& one) { return one.starts_with(type + "="); });
 }
 
+// One of the process's workers takes the merges: the cores are the same for all. Empty: none can run a check.
+std::string merging_type(const config::AgentOptions& options) {
+  if (std::ranges::count(options.types, "exec") != 0) return "exec";
+  const auto local = std::ranges::find_if(
+      options.types, [&](const std::string& type) { return !is_remote_type(options, type); });
+  return local == options.types.end() ? "" : *local;
+}
+
 // A worker of one agent type among several in this process; the first keeps the process's name.
 agents::Worker::Options settings_of(const config::AgentOptions& options, const std::string& type,
                                     const orchestration::AgentTypes& types) {
@@ -99,6 +107,7 @@ agents::Worker::Options settings_of(const config::AgentOptions& options, const s
   settings.registration.name = type == options.types[0] ? options.name : options.name + "-" + type;
   settings.registration.type = type;
   settings.registration.bids = is_remote_type(options, type);
+  settings.registration.merges = type == merging_type(options);
   settings.registration.capabilities = options.capabilities;
   if (const orchestration::AgentType* known = types.find(type)) {
     settings.registration.models = known->models;

@@ -356,8 +356,8 @@ Status keeps_tests(const TestChanges& tests) {
   return text.empty() ? Status() : Status(Error(Code::CheckRefused, text));
 }
 
-Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged) {
-  EZ_ASSIGN(const TestChanges lost, tests_lost_in(*merged.git(), protected_paths_of(item), merged.start()));
+Status merge_keeps_tests(const protocol::WorkItem& item, const Git& git, const std::string& merge) {
+  EZ_ASSIGN(const TestChanges lost, tests_lost_in(git, protected_paths_of(item), merge));
   std::string text;
   for (const auto& [what, names] : {std::pair("deletes tests: ", &lost.deleted),
                                     {"skips tests: ", &lost.skipped},
@@ -366,9 +366,9 @@ Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged
   }
   if (text.empty()) return {};
   // The commit stays in the cache of a worker elsewhere, out of a person's reach.
-  const bool reachable = !merged.git()->is_cache() && !item.merge.branch.empty();
+  const bool reachable = !git.is_cache() && !item.merge.branch.empty();
   return Error(Code::VerifyFailed, text,
-               reachable ? "To accept that: git branch -f " + item.merge.branch + " " + merged.start() +
+               reachable ? "To accept that: git branch -f " + item.merge.branch + " " + merge +
                                " && ez approve " + item.run + " " + item.task
                          : std::string());
 }

@@ -36,6 +36,7 @@ struct Examination {
 [[nodiscard]] Status keeps_tests(const TestChanges& tests);
 // VERIFY_FAILED when a merge commit, which a resolver has had a hand in, lacks a test or an assertion of one
 // of its sides. Its own hint, where it has one, says how a person accepts that commit.
-[[nodiscard]] Status merge_keeps_tests(const protocol::WorkItem& item, const Workspace& merged);
+[[nodiscard]] Status merge_keeps_tests(const protocol::WorkItem& item, const Git& git,
+                                       const std::string& merge);
 
 }  // namespace ez::agents::checks

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/commands/command.h"
+#include "core/merges.h"
 #include "core/schedule.h"
 
 namespace ez::core {
@@ -106,6 +107,7 @@ void apply(State& state, const pb::Command& command, LogIndex index, Effects& ef
   do {
     settle_families(context);
   } while (go_on_schedules(context));
+  advance_merge_queues(context);
 }
 
 }  // namespace ez::core

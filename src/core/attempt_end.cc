@@ -7,6 +7,7 @@
 #include "core/delay.h"
 #include "core/final_check.h"
 #include "core/held_work.h"
+#include "core/merge_leases.h"
 #include "core/merges.h"
 #include "core/progress.h"
 #include "core/ready.h"
@@ -31,24 +32,13 @@ void take_artifacts(TaskDetail& detail, const pb::ReportResult& command) {
   }
 }
 
-void add_remarks(TaskDetail& detail, const pb::ReportResult& command) {
-  for (const pb::Remark& remark : command.remarks()) {
-    if (detail.remarks.size() >= kMaxRemarks) break;
-    Remark kept{bounded(remark.kind(), 64), bounded(remark.text(), kMaxRemarkBytes), {}};
-    for (const std::string& file : remark.files()) {
-      if (kept.files.size() < kMaxRemarkFiles) kept.files.push_back(file);
-    }
-    detail.remarks.push_back(std::move(kept));
-  }
-}
-
 void take_output(TaskDetail& detail, const pb::ReportResult& command) {
   detail.output = command.output();
   detail.output_blob = command.output_blob();
   set_whole_output(detail, command.output_whole());
   detail.error = {};
   detail.remarks.clear();
-  add_remarks(detail, command);
+  add_remarks(detail, command.remarks());
   take_artifacts(detail, command);
   detail.branch = command.branch();
   detail.commit = command.commit();
@@ -165,25 +155,36 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();
   if (adopt_commit(run, index) || merges) {
+    // Until a merge has been timed, this says whether the run's checks are worth speculating on.
+    if (context.semantics >= kMergeQueueSemantics && command.check_ms() > 0 && !run.queue_record &&
+        !run.definition().gate)
+      edit_queue_record(run).set_check_ms(command.check_ms());
     queue_merge(context, run, index);
   } else {
     complete(context, run, index, TaskEvent::kSucceed);
   }
 }
 
-void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& command) {
+void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
+  const std::uint32_t index = lease.task;
   Task& task = run.tasks.write(index);
   if (lost(command) && ++task.losses < kMaxLosses) {
     move(context, run, index, TaskEvent::kQueueMerge);
     return queue_merge(context, run, index);
   }
-  if (!command.into().empty()) run.branch = command.into();
+  rename_branch(run, task, command.into());
+  note_plain_merge(context, run, lease, command);
+  // A worker that leaves a conflict to the task's agent says what that one has to know.
+  const bool handed_back =
+      context.semantics >= kMergeQueueSemantics && may_hand_back(run, task) && !command.findings().empty();
   judge_merged_contract(context, run, task, command);
   TaskDetail& detail = task.edit();
+  detail.handed_back = detail.handed_back || handed_back;
   take_resolution(detail, command);
   if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(detail, command);
-  add_remarks(detail, command);
-  switch (command.outcome()) {
+  add_remarks(detail, command.remarks());
+  const bool conflict_goes_back = handed_back && command.outcome() == pb::ReportResult::CONFLICT;
+  switch (conflict_goes_back ? pb::ReportResult::FAILED : command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
       detail.head = command.head();
       detail.head_index = 0;
@@ -210,11 +211,24 @@ void merged(Context& context, Run& run, std::uint32_t index, const pb::ReportRes
 
 }  // namespace
 
+void add_remarks(TaskDetail& detail, const google::protobuf::RepeatedPtrField<pb::Remark>& remarks) {
+  for (const pb::Remark& remark : remarks) {
+    if (detail.remarks.size() >= kMaxRemarks) break;
+    Remark kept{bounded(remark.kind(), 64), bounded(remark.text(), kMaxRemarkBytes), {}};
+    for (const std::string& file : remark.files()) {
+      if (kept.files.size() < kMaxRemarkFiles) kept.files.push_back(file);
+    }
+    detail.remarks.push_back(std::move(kept));
+  }
+}
+
 void end_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   if (run.tasks[lease.task].rechecks) {
     end_final_check(context, run, lease.task, command, lost(command));
+  } else if (holds_candidate(run.tasks[lease.task])) {
+    end_candidate(context, run, lease, command, lost(command));
   } else if (lease.merge) {
-    merged(context, run, lease.task, command);
+    merged(context, run, lease, command);
   } else {
     executed(context, run, lease, command);
   }

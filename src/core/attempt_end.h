@@ -4,14 +4,15 @@
 
 #include <string>
 
+#include "core/command.pb.h"
 #include "core/state.h"
 
 namespace ez::core {
 
-namespace pb {
-class ReportResult;
-}
 struct Context;
+
+// As many as the task has room for.
+void add_remarks(TaskDetail& detail, const google::protobuf::RepeatedPtrField<pb::Remark>& remarks);
 
 // The lease has ended and its cost is settled.
 void end_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command);

@@ -1,4 +1,5 @@
 #include "core/auction.h"
+#include "core/merge_line.h"
 
 #include "core/budget.h"
 #include "core/command.pb.h"
@@ -52,7 +53,9 @@ const pb::Bid* contract_of(const Task& task) {
 
 std::int64_t lease_limit_ms(const Run& run, const Task& task, bool merge) {
   const pb::Bid* contract = merge ? nullptr : contract_of(task);
-  return contract != nullptr ? contract->time_ms() : run.definition_of(task).lease_ms(merge);
+  if (contract != nullptr) return contract->time_ms();
+  // A candidate may have to run the check of each of its changes.
+  return run.definition_of(task).lease_ms(merge) * std::max(1U, place_of(task).span());
 }
 
 bool delivers_work(const pb::ReportResult& result) {

@@ -8,6 +8,7 @@
 #include "base/sha256.h"
 #include "core/command.pb.h"
 #include "core/compensation.h"
+#include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/reopen.h"
 #include "core/variables.h"
@@ -88,28 +89,13 @@ bool has_check_on(const Run& run, const Task& task, const std::string& commit) {
   if (definition.for_each && task.instance == kNoInstance) return false;
   // In a resumed run its work may have been merged by the earlier one.
   if (task.get().head.empty() && !run.resumed_from.valid()) return false;
-  return definition.verify || (run.definition().gate && task.get().head == commit);
+  return definition.verify || (run.definition().gate && checked_commit(task) == commit);
 }
 
-// Its merge made that tree, and the worker was certain of the environment.
+// It landed with that tree, and the worker was certain of the environment.
 bool passed_at_merge(const Task& task, const std::string& commit) {
-  return task.get().head == commit &&
+  return checked_commit(task) == commit &&
          !parsed_or_null(task.get().merge_evidence).bool_or("provisional", false);
-}
-
-// Equal for tasks whose checks are the same command in the same place.
-std::string check_identity(const Run& run, const Task& task, const std::string& surroundings) {
-  const orchestration::Task& definition = run.definition_of(task);
-  const auto text_of = [&](const Template& text, Template::Quoting quoting) {
-    auto rendered = render(run, &task, text, quoting);
-    return rendered.ok() ? std::move(rendered).value() : run.key_of(task);
-  };
-  const std::string script = definition.verify ? text_of(*definition.verify, Template::Quoting::kShell) : "";
-  Value::List parts{Value(surroundings), Value(script),
-                    Value(depends_on_task(script) ? run.key_of(task) : "")};
-  for (const auto& [name, text] : definition.env)
-    parts.emplace_back(name + "=" + text_of(text, Template::Quoting::kPlain));
-  return sha256_hex(to_json(Value(std::move(parts))));
 }
 
 // The tasks of each distinct check that is in force and has no verdict for that commit.
@@ -132,8 +118,8 @@ std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::str
     }
     const auto [place, first] = surroundings.try_emplace(run.tasks[i].definition);
     if (first) place->second = check_surroundings(definition);
-    const auto [slot, added] =
-        places.try_emplace(check_identity(run, run.tasks[i], place->second), checks.size());
+    const auto [slot, added] = places.try_emplace(
+        check_identity(run, run.tasks[i], definition.verify, place->second), checks.size());
     if (added) checks.emplace_back();
     checks[slot->second].push_back(i);
   }
@@ -322,6 +308,21 @@ std::string check_surroundings(const orchestration::Task& definition) {
   plain.sandbox = definition.sandbox;
   plain.environment = definition.environment;
   return orchestration::to_canonical(plain);
+}
+
+std::string check_identity(const Run& run, const Task& task, const std::optional<Template>& check,
+                           const std::string& surroundings) {
+  const orchestration::Task& definition = run.definition_of(task);
+  const auto text_of = [&](const Template& text, Template::Quoting quoting) {
+    auto rendered = render(run, &task, text, quoting);
+    return rendered.ok() ? std::move(rendered).value() : run.key_of(task);
+  };
+  const std::string script = check ? text_of(*check, Template::Quoting::kShell) : "";
+  Value::List parts{Value(surroundings), Value(script),
+                    Value(depends_on_task(script) ? to_text(run.id) + "/" + run.key_of(task) : "")};
+  for (const auto& [name, text] : definition.env)
+    parts.emplace_back(name + "=" + text_of(text, Template::Quoting::kPlain));
+  return sha256_hex(to_json(Value(std::move(parts))));
 }
 
 bool depends_on_task(std::string_view script) {

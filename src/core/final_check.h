@@ -32,6 +32,10 @@ class ReportResult;
 [[nodiscard]] bool is_check_binding(const Run& run, const Task& task);
 // Equal for tasks whose checks get the same sandbox, environment and secrets.
 [[nodiscard]] std::string check_surroundings(const orchestration::Task& definition);
+// Equal where that script is the same command in the same place. `surroundings`: the task's own.
+[[nodiscard]] std::string check_identity(const Run& run, const Task& task,
+                                         const std::optional<Template>& check,
+                                         const std::string& surroundings);
 // Whether a script may behave differently in another task that has the same variables.
 [[nodiscard]] bool depends_on_task(std::string_view script);
 

@@ -7,6 +7,7 @@
 #include "core/conversation.h"
 #include "core/family.h"
 #include "core/final_check.h"
+#include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/selection.h"
 
@@ -38,6 +39,7 @@ class Scan {
                                          ", runs in pages are " + std::to_string(live));
     expect(open_ == state_.open_allowances.size(), "there are open allowances without a lease");
     check_leases();
+    check_merge_queues();
     check_schedules();
     check_sets();
     return std::move(found_);
@@ -68,7 +70,8 @@ class Scan {
       // Every open task but those that wait for others must be somewhere from where it will go on.
       can_move = can_move || task.rechecks ||
                  (!is_terminal(task.state) && task.state != TaskState::kWaiting &&
-                  task.state != TaskState::kExpanded && task.state != TaskState::kMergeQueued);
+                  task.state != TaskState::kExpanded && task.state != TaskState::kMergeQueued) ||
+                 task.get().queued;  // check_merge_queues()
     }
     expect(counts == run.counts, name + ": counts by state are wrong");
     expect(open == run.open, name + ": the count of open tasks is wrong");
@@ -94,6 +97,16 @@ class Scan {
       expect(state_.timers.contains({run.deadline_ms, run.id, kRunTimer}),
              name + ": the deadline has no timer");
       ++timers_;
+    }
+  }
+
+  void check_merge_queues() {
+    for (const auto& [key, runs] : state_.merge_queues) {
+      const MergeLine line = merge_line(state_, key).active;
+      if (line.empty()) continue;
+      const Task& front = task_of(state_, line.front());
+      expect(front.state == TaskState::kMergeReady || covering_lease(state_, front) != nullptr,
+             "the merge queue of " + to_text(line.front().run) + " is stuck");
     }
   }
 
@@ -152,8 +165,11 @@ class Scan {
                           run.final_check->pending.back().front() == run.key_of(task);
     expect(task.rechecks == its_turn && (!its_turn || task.state == TaskState::kSucceeded),
            name + ": it and the final check of its run disagree");
-    expect(task.get().landing_head.empty() || task.state == TaskState::kMerging,
+    expect(task.get().landing_head.empty() ||
+               (is_in_merge_queue(task.state) && covering_lease(state_, task) != nullptr),
            name + " lands a merge without a lease");
+    expect(is_in_merge_queue(task.state) || !task.get().queued,
+           name + " has kept its place in the merge queue");
     expect(leased == task.fence.valid(), name + ": lease and state disagree");
     if (leased) {
       const auto lease = state_.leases.find(task.fence);
@@ -176,12 +192,12 @@ class Scan {
     if (task.state == TaskState::kReady && task.get().selection) {
       if (active) check_selected(run, index, name);
     } else if (task.state == TaskState::kReady || task.waits_for_merger()) {
-      const auto merge = state_.class_ids.find("merge");
-      const bool known = task.state == TaskState::kReady || merge != state_.class_ids.end();
+      const auto merge = find_merge_class(state_, run, task);
+      const bool known = task.state == TaskState::kReady || merge;
       expect(known || !active, name + ": merges have no class");
       if (known) {
         const ClassId id =
-            task.state == TaskState::kReady ? find_class(state_, run, task).value_or(0) : merge->second;
+            task.state == TaskState::kReady ? find_class(state_, run, task).value_or(0) : merge.value_or(0);
         expect(contains_ready(state_, id, *run.workflow, serve_key(run, index)) == active,
                name + ": readiness and ready set disagree");
       }

@@ -317,6 +317,7 @@ void move(Context& context, Run& run, std::uint32_t index, TaskEvent event) {
   EZ_CHECK(to.has_value(), "a task was asked for a step that its table does not have");
   if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady)
     erase_ready(context.state, run, index);
+  if (is_in_merge_queue(task.state) || is_in_merge_queue(*to)) note_merge_step(context, run, task, *to);
   if (task.state == TaskState::kChild) leave_child(context, run, index);
   if (task.state == TaskState::kThrottled) leave_line(context.state, run, index, context.freed_keys);
   context.state.set_timer(run.id, index, task.due_ms, 0);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,8 @@ struct Context {
   std::vector<std::pair<std::string, RunId>>
       ended_scheduled;  // runs of schedules that ended: schedule_key, run
   std::uint32_t semantics = kSemantics;
-  std::int64_t ahead_ms = 0;  // of now_ms before the wall clock
+  std::int64_t ahead_ms = 0;                // of now_ms before the wall clock
+  std::set<std::string> merge_queues = {};  // by merge_queue_key: those in which something has changed
   [[nodiscard]] std::int64_t wall_ms() const { return now_ms - ahead_ms; }
   // When to look whether the wall clock has come to `due_ms`. While now_ms is ahead of it and goes slower to
   // meet it (engine/leader_clock.h), that is a little before; whoever looks asks again.

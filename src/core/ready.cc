@@ -1,6 +1,7 @@
 #include "core/ready.h"
 
 #include "core/budget.h"
+#include "core/merge_line.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
 #include "orchestration/rank.h"
@@ -57,8 +58,15 @@ void hold(State& state, const Place& place, const Run& run, const Task& task, st
   if (place.bit == kConcurrencyBit) throttle.holders.insert(holder_key(run, task, index));
 }
 
+MergeNeed merge_need(const Run& run, const Task& task) {
+  MergeNeed need{agent_need(run, task).type, run.definition_of(task).agent.capabilities, false};
+  if (need.author == serving_type("merge")) need = {};
+  need.trial = place_of(task).trial();
+  return need;
+}
+
 ClassId ready_class(State& state, const Run& run, const Task& task) {
-  if (task.waits_for_merger()) return state.merge_class();
+  if (task.waits_for_merger()) return state.merge_class(merge_need(run, task));
   if (has_defined_agent(task)) return run.workflow->classes[task.definition];
   const orchestration::AgentNeed need = agent_need(run, task);
   return state.class_of(need.type, need.capabilities);
@@ -104,6 +112,11 @@ ReadyKey serve_key(const Run& run, std::uint32_t index) {
                                  definition.depth_below, deadline};
   if (run.plan) add_plan(input, run, task);
   return {orchestration::rank_ms(input), run.id, index};
+}
+
+std::optional<ClassId> find_merge_class(const State& state, const Run& run, const Task& task) {
+  const auto found = state.class_ids.find(class_key(merge_need(run, task)));
+  return found == state.class_ids.end() ? std::nullopt : std::optional(found->second);
 }
 
 void push_ready(State& state, const Run& run, std::uint32_t index) {

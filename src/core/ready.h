@@ -1,6 +1,7 @@
 // Where a task waits to be run: in its ability class, or under a concurrency key that is full.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "core/state.h"
@@ -11,6 +12,9 @@ namespace ez::core {
 [[nodiscard]] ReadyKey ready_key(const Run& run, std::uint32_t index);
 // Its place among what is ready for agents (orchestration/rank.h): only the leader's choice depends on it.
 [[nodiscard]] ReadyKey serve_key(const Run& run, std::uint32_t index);
+
+// Of a task that waits_for_merger(); nullopt: it has never been ready.
+[[nodiscard]] std::optional<ClassId> find_merge_class(const State& state, const Run& run, const Task& task);
 
 // Into and out of the ready set of its class; state kReady or waits_for_merger(), run not paused.
 void push_ready(State& state, const Run& run, std::uint32_t index);

@@ -42,9 +42,17 @@ struct Lane {
   bool in_turns = false;
 };
 
+// Who may take a merge: any agent of the type exec, and one that merges and could do the task itself.
+struct MergeNeed {
+  std::string author;  // the type of the task's agent; empty: exec
+  std::vector<std::string> capabilities;
+  bool trial = false;  // only for agents that take candidates
+};
+
 struct AbilityClass {
   std::string type;  // "merge" for merges
   std::vector<std::string> capabilities;
+  MergeNeed merge;
   AgentTypeId agents = 0;  // the type of those that serve it
   std::size_t ready = 0;   // tasks, paused ones included
   std::map<NamespaceId, Lane> lanes;

@@ -22,6 +22,8 @@ namespace ez::core {
 
 namespace pb {
 class Conversation;
+class QueuePlace;
+class QueueRecord;
 class RunPlan;
 class Selection;
 }  // namespace pb
@@ -117,13 +119,16 @@ struct TaskDetail {
   std::string evidence;        // JSON text: what the checks of the accepted attempt said
   std::string merge_evidence;  // and that of its merge
   std::string final_evidence;  // and that of the final check (final_check.h)
-  std::string landing_head;    // the merge that its present lease was allowed to put on the branch (merges.h)
+  std::string landing_head;    // what the lease that has its change may put on the branch (merges.h)
   std::string landing_branch;
   std::string approved_test;  // the branch with the test that a person approved before the work
 
   // JSON texts by attempt, the newest kMaxAttemptRecords: what they told the knowledge graph.
   std::map<std::uint32_t, std::string> knowledge;
   std::string named_agent;  // "type" or "type/model" that a person gave it to; it has no selection then
+
+  std::shared_ptr<const pb::QueuePlace> queued;  // null: it is in no merge queue (merge_line.h)
+  bool handed_back = false;                      // a merge has sent its change back to its agent
 
   std::shared_ptr<const pb::Selection> selection;  // null: its agent is not chosen (selection.h)
 };
@@ -167,7 +172,7 @@ struct Task {
   std::uint64_t done_index = 0;              // log index that completed it
   std::shared_ptr<const TaskDetail> detail;  // may be null
 
-  // Ready for an agent of the class "merge".
+  // Ready for an agent that merges.
   [[nodiscard]] bool waits_for_merger() const {
     return state == TaskState::kMergeReady || (rechecks && !fence.valid());
   }
@@ -278,7 +283,8 @@ struct Run {
   std::shared_ptr<const FinalCheck> final_check;             // likewise; null: it has not begun
   std::shared_ptr<const std::vector<Migration>> migrations;  // likewise; oldest first
   std::shared_ptr<const pb::RunPlan> plan;                   // likewise; run_plan.h
-  std::vector<std::uint32_t> merge_queue;                    // front: the one being merged
+  std::shared_ptr<const pb::QueueRecord> queue_record;       // likewise; merge_line.h
+  std::vector<std::uint32_t> merge_queue;                    // tasks whose changes wait to land, oldest first
   Cow<Mail> mail;                                            // empty: no signal ever came
   std::shared_ptr<const Lineage> lineage;                    // null: no task started it
   bool paused_by_parent = false;

@@ -84,6 +84,8 @@ void encode_detail(const TaskDetail& detail, pb::Task& out) {
   if (!detail.approved_test.empty()) out.set_approved_test(detail.approved_test);
   if (!detail.named_agent.empty()) out.set_named_agent(detail.named_agent);
   if (detail.conversation) *out.mutable_conversation() = *detail.conversation;
+  if (detail.queued) *out.mutable_queued() = *detail.queued;
+  out.set_handed_back(detail.handed_back);
   if (detail.selection) *out.mutable_selection() = *detail.selection;
 }
 
@@ -111,6 +113,8 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   detail->landing_branch = in.landing_branch();
   detail->approved_test = in.approved_test();
   detail->named_agent = in.named_agent();
+  if (in.has_queued()) detail->queued = std::make_shared<pb::QueuePlace>(in.queued());
+  detail->handed_back = in.handed_back();
   if (in.has_selection()) detail->selection = std::make_shared<pb::Selection>(in.selection());
   if (in.has_resolution()) {
     Resolution resolution{in.resolution().agent_type(), {}};
@@ -346,6 +350,7 @@ void encode_run(const Run& run, pb::Run& out) {
     record.set_next(run.rollback->next);
     record.set_over(run.rollback->over);
   }
+  if (run.queue_record) *out.mutable_queue_record() = *run.queue_record;
   if (run.final_check) encode_final_check(*run.final_check, *out.mutable_final_check());
   if (run.migrations) {
     for (const Migration& migration : *run.migrations) {
@@ -457,6 +462,7 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
     if (!known) return Error(Code::SnapshotDamaged, "the rollback of " + to_text(run.id) + " names no tasks");
     run.rollback = std::make_shared<const Rollback>(std::move(rollback));
   }
+  if (in.has_queue_record()) run.queue_record = std::make_shared<pb::QueueRecord>(in.queue_record());
   if (in.has_final_check()) EZ_TRY(decode_final_check(in.final_check(), run));
   if (!in.migrations().empty()) {
     auto migrations = std::make_shared<std::vector<Migration>>();

@@ -1,5 +1,6 @@
 // Pausing, resuming and beginning of whole runs; see progress.h.
 #include "core/family.h"
+#include "core/merges.h"
 #include "core/progress.h"
 #include "core/ready.h"
 #include "core/waits.h"
@@ -27,6 +28,7 @@ void pause_run(Context& context, Run& run) {
   // What has not begun gives up its place in line; what has keeps its place under the workflow's key.
   if (!run.admitted) leave_run_place(context.state, run, context.freed_keys);
   run.state = RunState::kPaused;
+  touch_merge_queue(context, run);
   pause_children(context, run, true);
 }
 
@@ -51,6 +53,7 @@ void resume_run(Context& context, Run& run) {
       context.effects.ready_grew = true;
     }
   }
+  touch_merge_queue(context, run);
   resume_waits(context, run);
   resume_child_timers(context, run);
   pause_children(context, run, false);

@@ -67,6 +67,7 @@ void encode(const Agent& agent, pb::Agent& out) {
   out.set_failed(agent.failed);
   out.set_rests_until_ms(agent.rests_until_ms);
   out.set_slower_permille(agent.slower_permille);
+  out.set_merges(agent.merges);
   for (const auto& offer : agent.offers) *out.add_offers() = *offer;
 }
 
@@ -118,6 +119,7 @@ void decode(const pb::Agent& in, State& state) {
   agent.failed = in.failed();
   agent.rests_until_ms = in.rests_until_ms();
   agent.slower_permille = in.slower_permille();
+  agent.merges = in.merges();
   for (const pb::ModelOffer& offer : in.offers())
     agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   state.add_agent(std::move(agent));

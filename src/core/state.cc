@@ -3,11 +3,37 @@
 #include <algorithm>
 
 #include "core/final_check.h"
+#include "core/merge_line.h"
 #include "core/ready.h"
 #include "orchestration/file/used_outputs.h"
 #include "orchestration/rank.h"
 
 namespace ez::core {
+namespace {
+
+bool can_serve(const AbilityClass& ability, const Agent& agent) {
+  if (ability.type != "merge")
+    return agent.type == ability.type && std::ranges::includes(agent.capabilities, ability.capabilities);
+  const MergeNeed& need = ability.merge;
+  if (agent.type == serving_type(ability.type)) return agent.merges || !need.trial;
+  return agent.merges && agent.type == need.author &&
+         std::ranges::includes(agent.capabilities, need.capabilities);
+}
+
+void add_class(State& state, const std::string& type, const std::vector<std::string>& capabilities,
+               const MergeNeed& merge) {
+  AbilityClass ability;
+  ability.type = type;
+  ability.capabilities = capabilities;
+  ability.merge = merge;
+  ability.agents = state.agent_type_of(serving_type(type));
+  for (auto& [id, agent] : state.agents) {
+    if (can_serve(ability, agent)) agent.serves.push_back(static_cast<ClassId>(state.classes.size()));
+  }
+  state.classes.push_back(std::move(ability));
+}
+
+}  // namespace
 
 const Run* State::find_run(RunId id) const {
   const auto page = pages.find(id.value / RunPage::kRuns);
@@ -86,19 +112,20 @@ std::string class_key(const std::string& type, const std::vector<std::string>& c
   return key;
 }
 
+std::string class_key(const MergeNeed& need) {
+  return class_key((need.trial ? "merge\n\ntrial " : "merge\n\nfront ") + need.author, need.capabilities);
+}
+
 ClassId State::class_of(const std::string& type, const std::vector<std::string>& capabilities) {
   const auto [slot, added] =
       class_ids.try_emplace(class_key(type, capabilities), static_cast<ClassId>(classes.size()));
-  if (added) {
-    AbilityClass ability;
-    ability.type = type;
-    ability.capabilities = capabilities;
-    ability.agents = agent_type_of(serving_type(type));
-    classes.push_back(std::move(ability));
-    for (auto& [id, agent] : agents) {
-      if (can_serve(classes.back(), agent.type, agent.capabilities)) agent.serves.push_back(slot->second);
-    }
-  }
+  if (added) add_class(*this, type, capabilities, {});
+  return slot->second;
+}
+
+ClassId State::merge_class(const MergeNeed& need) {
+  const auto [slot, added] = class_ids.try_emplace(class_key(need), static_cast<ClassId>(classes.size()));
+  if (added) add_class(*this, "merge", {}, need);
   return slot->second;
 }
 
@@ -132,7 +159,7 @@ void State::add_workflow(std::shared_ptr<WorkflowVersion> version) {
 void State::add_agent(Agent agent) {
   agent.serves.clear();
   for (ClassId id = 0; id < classes.size(); ++id) {
-    if (can_serve(classes[id], agent.type, agent.capabilities)) agent.serves.push_back(id);
+    if (can_serve(classes[id], agent)) agent.serves.push_back(id);
   }
   agent_names[agent.name] = agent.id;
   agents[agent.id] = std::move(agent);
@@ -184,6 +211,7 @@ void State::derive_run(const Run& run) {
   if (run.deadline_ms != 0) timers.insert({run.deadline_ms, run.id, kRunTimer});
   if (run.warn_ms != 0) timers.insert({run.warn_ms, run.id, kRunWarnTimer});
   derive_run_place(*this, run);
+  if (!run.merge_queue.empty()) merge_queues[merge_queue_key(run)].insert(run.id);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
     if (task.due_ms != 0) timers.insert({task.due_ms, run.id, i});
@@ -196,13 +224,6 @@ const std::string& serving_type(const std::string& class_type) {
   // Merging needs git and the sandbox, which every agent that runs commands has.
   static const std::string exec = "exec";
   return class_type == "merge" ? exec : class_type;
-}
-
-bool can_serve(const AbilityClass& ability, const std::string& type,
-               const std::vector<std::string>& capabilities) {
-  return type == serving_type(ability.type) &&
-         std::includes(capabilities.begin(), capabilities.end(), ability.capabilities.begin(),
-                       ability.capabilities.end());
 }
 
 }  // namespace ez::core

@@ -24,7 +24,7 @@
 namespace ez::core {
 
 // Semantics of the commands that this binary knows. A log that asks for more is refused (VERSION_BARRIER).
-inline constexpr std::uint32_t kSemantics = 6;
+inline constexpr std::uint32_t kSemantics = 7;
 inline constexpr std::uint32_t kRunTimer = UINT32_MAX;          // in TimerKey::task: the run's deadline
 inline constexpr std::uint32_t kRunWarnTimer = UINT32_MAX - 8;  // likewise: the warning before it
 inline constexpr std::int64_t kIdempotencyMs = 24LL * 3600 * 1000;
@@ -48,6 +48,7 @@ struct Agent {
 
   std::vector<std::shared_ptr<const pb::ModelOffer>> offers;
   std::int32_t slower_permille = 0;  // than is usual for its tasks (core/run_plan.h)
+  bool merges = false;               // it takes candidates of the merge queue, whatever its type
 };
 
 // The right to work on one attempt. Kept until the agent answers or is lost, also when its task was
@@ -157,6 +158,8 @@ class State {
   std::set<ReadyKey> unchosen;
   std::set<ReadyKey> chosen;
   std::map<std::string, Throttle> throttles;
+  // By merge_queue_key: the runs that have changes in the queue.
+  std::map<std::string, std::set<RunId>> merge_queues;
   std::map<std::string, AgentId> agent_names;
   std::set<std::pair<AgentId, Fence>> cancelled_leases;
   std::set<std::pair<RunId, Fence>> open_allowances;  // leases with open_microusd
@@ -174,7 +177,7 @@ class State {
   [[nodiscard]] NamespaceId namespace_of(const std::string& name);
   [[nodiscard]] AgentTypeId agent_type_of(const std::string& name);
   [[nodiscard]] ClassId class_of(const std::string& type, const std::vector<std::string>& capabilities);
-  [[nodiscard]] ClassId merge_class() { return class_of("merge", {}); }
+  [[nodiscard]] ClassId merge_class(const MergeNeed& need);
   // The newest for version 0; null when there is none.
   [[nodiscard]] std::shared_ptr<const WorkflowVersion> find_workflow(const std::string& namespace_name,
                                                                      const std::string& name,
@@ -196,12 +199,9 @@ class State {
 
 // Of State::class_ids.
 [[nodiscard]] std::string class_key(const std::string& type, const std::vector<std::string>& capabilities);
+[[nodiscard]] std::string class_key(const MergeNeed& need);
 
 // The type of the agents that serve classes of that type.
 [[nodiscard]] const std::string& serving_type(const std::string& class_type);
-
-// Whether an agent of that type with those (sorted) capabilities can do tasks of the class.
-[[nodiscard]] bool can_serve(const AbilityClass& ability, const std::string& type,
-                             const std::vector<std::string>& capabilities);
 
 }  // namespace ez::core

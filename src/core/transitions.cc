@@ -51,18 +51,20 @@ constexpr Row kTable[] = {
     {S::kRunning, E::kCancel, S::kCancelled},
 
     {S::kMergeQueued, E::kEnqueueMerge, S::kMergeReady},
+    {S::kMergeQueued, E::kSucceed, S::kSucceeded},  // it landed in a batch
     {S::kMergeQueued, E::kFail, S::kFailed},
     {S::kMergeQueued, E::kPause, S::kPaused},
     {S::kMergeQueued, E::kCancel, S::kCancelled},
 
     {S::kMergeReady, E::kLeaseMerge, S::kMerging},
+    {S::kMergeReady, E::kQueueMerge, S::kMergeQueued},  // the queue has changed ahead of it
     {S::kMergeReady, E::kFail, S::kFailed},
     {S::kMergeReady, E::kPause, S::kPaused},
     {S::kMergeReady, E::kCancel, S::kCancelled},
 
     {S::kMerging, E::kSucceed, S::kSucceeded},
     {S::kMerging, E::kConflictFound, S::kConflict},
-    {S::kMerging, E::kQueueMerge, S::kMergeQueued},  // the merging agent was lost: the same merge again
+    {S::kMerging, E::kQueueMerge, S::kMergeQueued},  // its agent was lost, or it held a candidate
     {S::kMerging, E::kBackOff, S::kBackoff},         // the check failed on the merged tree: a new attempt
     {S::kMerging, E::kFail, S::kFailed},
     {S::kMerging, E::kPause, S::kPaused},

@@ -15,7 +15,7 @@ enum class TaskState : std::uint8_t {
   kThrottled = 2,    // for a place under its concurrency key or max_parallel
   kReady = 3,        // for an agent
   kRunning = 4,      // an agent holds the lease
-  kMergeQueued = 5,  // accepted; another merge into the run branch goes first
+  kMergeQueued = 5,  // accepted; it is in the merge queue, and holds no lease
   kMergeReady = 6,   // for an agent that merges
   kMerging = 7,      // an agent holds the lease of the merge
   kBackoff = 8,      // for the next attempt

@@ -258,9 +258,9 @@ class Why {
     if (is_unchosen(task_)) return unchosen();
     ClassId ability = own_class();
     if (task_.waits_for_merger()) {
-      const auto merge = state_.class_ids.find("merge");
-      if (merge == state_.class_ids.end()) return;
-      ability = merge->second;
+      const auto merge = find_merge_class(state_, run_, task_);
+      if (!merge) return;
+      ability = *merge;
     }
     const AgentsSaid said = explain_agents(state_, ability);
     add(said.any ? "agents" : "no_agent", said.text, said.data);

@@ -36,9 +36,10 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
   std::int64_t rested_ms = INT64_MAX;  // when the first of them may work again
   std::size_t others = 0;
   for (const auto& [number, agent] : state.agents) {
-    if (agent.type != type) {
+    const bool serves = std::binary_search(agent.serves.begin(), agent.serves.end(), id);
+    if (!serves && agent.type != type) {
       ++others;
-    } else if (std::binary_search(agent.serves.begin(), agent.serves.end(), id)) {
+    } else if (serves) {
       ++able;
       if (agent.rests_until_ms > state.now_ms) {
         ++resting;

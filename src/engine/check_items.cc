@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/final_check.h"
+#include "core/merge_line.h"
 #include "core/variables.h"
 #include "orchestration/file/check_rules.h"
 
@@ -73,9 +74,10 @@ Status make_final_check(protocol::WorkItem& item, const core::Run& run, const co
   item.merge.verify = item.verify;
   item.model_gateway = {};
   item.start_to_close_ms = run.definition_of(task).timeout.start_to_close_ms;
+  const std::string checked = core::checked_commit(task);
   if (core::is_check_binding(run, task))
-    item.merge.green_at = task.get().head.empty() ? item.workspace.base : task.get().head;
-  return task.get().head == commit ? add_gate(item, run, flow) : Status();
+    item.merge.green_at = checked.empty() ? item.workspace.base : checked;
+  return checked == commit ? add_gate(item, run, flow) : Status();
 }
 
 Status add_broken_checks(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {

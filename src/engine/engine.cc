@@ -260,7 +260,8 @@ struct Engine::WorkCall final : Waiting, std::enable_shared_from_this<WorkCall> 
       Cow<core::Run> run = engine->kernel_.state().share_run(lease.run);
       if (!run) continue;
       Ancestors ancestors = ancestors_of(engine->kernel_.state(), *run);
-      out.tasks.push_back({std::move(lease), std::move(run), std::move(ancestors)});
+      std::vector<QueuedWork> candidate = queued_work(engine->kernel_.state(), lease);
+      out.tasks.push_back({std::move(lease), std::move(run), std::move(ancestors), std::move(candidate)});
     }
     maybe_finish();
   }

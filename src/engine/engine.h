@@ -25,6 +25,7 @@
 #include "engine/event_hub.h"
 #include "engine/kernel.h"
 #include "engine/projector.h"
+#include "engine/queued_work.h"
 
 namespace ez::engine {
 
@@ -35,6 +36,7 @@ struct WorkTask {
   core::Lease lease;
   Cow<core::Run> run;
   std::vector<Cow<core::Run>> ancestors = {};  // of a sub-workflow's run (untrusted_flow.h)
+  std::vector<QueuedWork> candidate = {};      // the changes of a batch or a trial (core/merge_line.h)
 };
 
 struct WorkRequest {

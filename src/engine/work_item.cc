@@ -115,7 +115,7 @@ Status set_merge(WorkItem& item, const core::Run& run, const core::Task& task, U
   // A person settled the conflict on the branch: whatever stands there now is merged.
   item.merge.commit = detail.commit.empty() ? "refs/heads/" + detail.branch : detail.commit;
   item.merge.into = run.branch;
-  item.merge.message = "Merge " + item.task + " of run " + item.run + ": " + definition.name;
+  item.merge.message = merge_message(run, task);
   item.merge.verify = item.verify;
   if (definition.resolver == nullptr) return {};
   EZ_ASSIGN(item.merge.resolver, resolver_of(run, task, flow, *definition.resolver));
@@ -263,7 +263,12 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   return lease.merge ? add_gate(item, run, flow) : Status();
 }
 
-Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {
+std::string merge_message(const core::Run& run, const core::Task& task) {
+  return "Merge " + run.key_of(task) + " of run " + to_text(run.id) + ": " + run.definition_of(task).name;
+}
+
+Result<WorkItem> check_item(const core::Run& run, std::uint32_t index,
+                            std::span<const Cow<core::Run>> ancestors) {
   const core::Task& task = run.tasks[index];
   core::Lease lease;
   lease.run = run.id;
@@ -272,7 +277,7 @@ Result<WorkItem> check_item(const core::Run& run, std::uint32_t index) {
   lease.merge = true;
   lease.task_key = run.key_of(task);
   WorkItem item;
-  EZ_TRY(fill_work_item(item, run, lease));
+  EZ_TRY(fill_work_item(item, run, lease, nullptr, ancestors));
   return item;
 }
 

@@ -27,6 +27,10 @@ struct ModelAccess {
 
 // What the merge of a task whose work was merged was given, once more: kind `merge`, without a lease (fence
 // 0). For those who repeat its check. The same errors.
-[[nodiscard]] Result<protocol::WorkItem> check_item(const core::Run& run, std::uint32_t index);
+[[nodiscard]] Result<protocol::WorkItem> check_item(const core::Run& run, std::uint32_t index,
+                                                    std::span<const Cow<core::Run>> ancestors = {});
+
+// The first line of the task's merge commit.
+[[nodiscard]] std::string merge_message(const core::Run& run, const core::Task& task);
 
 }  // namespace ez::engine

@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "core/held_work.h"
 #include "core/run.h"
+#include "orchestration/candidate_size.h"
 #include "orchestration/file/definition.h"
 
 namespace ez::engine {
@@ -19,6 +20,7 @@ static_assert(protocol::kMaxFindings == core::kMaxFindingsBytes);
 static_assert(protocol::kMaxRemarks == core::kMaxRemarks);
 static_assert(protocol::kMaxRemarkBytes == core::kMaxRemarkBytes);
 static_assert(protocol::kMaxRemarkFiles == core::kMaxRemarkFiles);
+static_assert(protocol::kMaxCandidateChanges == orchestration::kMaxQueueWindow);
 static_assert(protocol::kMaxResolverTries == orchestration::kMaxResolverTries);
 
 ReportResult::Outcome outcome_of(Outcome outcome) {
@@ -48,6 +50,16 @@ void set_text(std::string& text, Set set) {
   if (!text.empty()) set(std::move(text));
 }
 
+template <typename Message>
+void add_remarks(Message& out, std::vector<protocol::Remark>& remarks) {
+  for (protocol::Remark& remark : remarks) {
+    core::pb::Remark& slot = *out.add_remarks();
+    slot.set_kind(std::move(remark.kind));
+    slot.set_text(std::move(remark.text));
+    for (std::string& file : remark.files) slot.add_files(std::move(file));
+  }
+}
+
 void add_lists(ReportResult& out, TaskResult& result) {
   for (protocol::ArtifactRef& artifact : result.artifacts) {
     core::pb::Artifact& slot = *out.add_artifacts();
@@ -55,11 +67,14 @@ void add_lists(ReportResult& out, TaskResult& result) {
     slot.set_sha256(std::move(artifact.sha256));
     slot.set_size(static_cast<std::uint64_t>(artifact.size));
   }
-  for (protocol::Remark& remark : result.remarks) {
-    core::pb::Remark& slot = *out.add_remarks();
-    slot.set_kind(std::move(remark.kind));
-    slot.set_text(std::move(remark.text));
-    for (std::string& file : remark.files) slot.add_files(std::move(file));
+  add_remarks(out, result.remarks);
+  for (protocol::ChangeResult& change : result.changes) {
+    ReportResult::Change& slot = *out.add_changes();
+    slot.set_run(parse_run_id(change.run).value_or(RunId{}).value);
+    slot.set_task(change.task);
+    slot.set_head(std::move(change.head));
+    if (!change.evidence.is_null()) slot.set_evidence(to_json(change.evidence));
+    add_remarks(slot, change.remarks);
   }
   if (result.resolver_type.empty()) return;
   ReportResult::Resolution& resolution = *out.mutable_resolution();
@@ -79,6 +94,7 @@ void fill_report(ReportResult& out, RunId run, TaskResult& result) {
   out.set_exit_code(static_cast<std::int32_t>(result.exit_code.value_or(0)));
   out.set_changed_files(static_cast<std::uint32_t>(result.changed_files));
   out.set_cost_microusd(result.cost_microusd);
+  out.set_check_ms(result.check_ms);
   out.set_keep_artifacts(result.outcome != Outcome::kSucceeded && !result.artifacts.empty());
   if (result.not_before_ms > 0) {
     out.set_not_before_ms(result.not_before_ms);
@@ -133,7 +149,11 @@ Status take_result(WorkResult& out, TaskResult&& result, const std::string& wher
   const bool goes_on =
       (result.outcome == Outcome::kConflict && result.error_code != core::kTestReviewNeeded) ||
       (result.outcome == Outcome::kSucceeded && !out.merge && !result.commit.empty());
-  out.ends = !goes_on;
+  out.ends = !goes_on && !result.candidate;
+  for (const protocol::ChangeResult& change : result.changes) {
+    if (const auto id = parse_run_id(change.run); id && !change.head.empty())
+      out.landed.push_back({*id, change.task, static_cast<std::uint32_t>(change.attempt)});
+  }
   fill_report(out.report, *run, result);
   EZ_TRY(check_stored(blobs, where, out.report));
   if (!out.report.output_blob().empty()) {

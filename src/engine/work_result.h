@@ -21,6 +21,7 @@ struct WorkResult {
   storage::AttemptId attempt;
   bool merge = false;
   bool ends = true;  // once it is accepted the attempt is over; a merge may still follow otherwise
+  std::vector<storage::AttemptId> landed;  // of a candidate: the attempts that are over then
 };
 
 // Fills `out`, which is new. Blobs that it names must be stored. `where` stands before the names of fields in

@@ -32,7 +32,8 @@ void sample_queue(const core::State& state, const std::set<core::ReadyKey>& queu
 
 fleet::Backlog backlog_of(const core::State& state, const core::AbilityClass& ability, std::int64_t now_ms) {
   fleet::Backlog backlog{core::serving_type(ability.type), ability.capabilities};
-  if (state.agent_types[ability.agents].paused) return backlog;
+  // Speculation uses the slots that are free; no worker is started for it.
+  if (state.agent_types[ability.agents].paused || ability.merge.trial) return backlog;
   std::size_t sample_left = kSampleOfClass;
   for (const auto& [id, lane] : ability.lanes) {
     const core::Namespace& name_space = state.namespaces[id];

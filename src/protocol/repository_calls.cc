@@ -16,6 +16,8 @@ void describe(Io& io, State& state) {
   io.object_name("tip", state.tip);
   io.text("branch", state.branch);
   io.object_name("merge_commit", state.merge_commit);
+  if (Io::kReads || !state.queued_commits.empty())
+    io.texts("queued_commits", state.queued_commits, kMaxListed);
   io.text_map("refs", state.refs, kMaxListed);
   io.texts("shallow", state.shallow, kMaxListed);
   io.text("exclude", state.exclude);

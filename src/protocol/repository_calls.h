@@ -23,6 +23,7 @@ struct RepositoryState {
   std::string tip;       // what work begins with, and is merged into
   std::string branch;    // the attempt's
   std::string merge_commit;
+  std::vector<std::string> queued_commits;                // of a candidate: all that it merges
   std::vector<std::pair<std::string, std::string>> refs;  // full name → id
   std::vector<std::string> shallow;                       // commits whose parents are not to be had
   std::string exclude;                                    // info/exclude

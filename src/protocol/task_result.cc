@@ -13,6 +13,7 @@ constexpr std::size_t kMaxRefBytes = 256;
 constexpr std::size_t kMaxCodeBytes = 64;
 constexpr std::size_t kMaxTypeBytes = 63;
 constexpr std::int64_t kMaxMicrousd = 1'000'000'000'000'000;
+constexpr std::int64_t kMaxCheckMs = 1LL << 40;
 constexpr std::int64_t kMaxFiles = 10'000'000;
 constexpr std::int64_t kMaxArtifactSize = 1LL << 40;
 
@@ -53,6 +54,15 @@ bool is_evidence(const Value& value) {
   return value.is_map() && parse_json(to_json(value), {kMaxEvidenceBytes, 8, kMaxEvidenceBytes}).ok();
 }
 
+template <typename Io, typename Evidence>
+void describe_evidence(Io& io, Evidence& evidence) {
+  io.value("evidence", evidence);
+  if constexpr (Io::kReads) {
+    if (!evidence.is_null() && !is_evidence(evidence))
+      io.fail("evidence", "must be an object of at most 16 KiB and 8 levels");
+  }
+}
+
 template <typename Io, typename Remarks>
 void describe_remarks(Io& io, Remarks& remarks) {
   const auto describe_remark = [](auto& each, auto& remark) {
@@ -86,6 +96,20 @@ void describe_resolver_result(Io& io, Message& result) {
   });
 }
 
+template <typename Io, typename Message>
+void describe_candidate(Io& io, Message& result) {
+  const auto describe_change = [](auto& each, auto& change) {
+    each.need_line("run", change.run, kMaxRunBytes);
+    each.need_line("task", change.task, kMaxTaskKeyBytes);
+    each.need_number("attempt", change.attempt, 1, kMaxAttempt);
+    each.object_name("head", change.head);
+    describe_evidence(each, change.evidence);
+    describe_remarks(each, change.remarks);
+  };
+  io.flag("candidate", result.candidate, Unset::kLeftOut);
+  io.list("changes", result.changes, kMaxCandidateChanges, describe_change, Unset::kLeftOut);
+}
+
 }  // namespace
 
 template <typename Io, Is<TaskResult> Message>
@@ -114,12 +138,12 @@ void describe(Io& io, Message& result) {
         (!result.knowledge.is_map() || to_json(result.knowledge).size() > kMaxKnowledgeBytes))
       io.fail("knowledge", "must be an object of at most 8 KiB");
   }
-  io.value("evidence", result.evidence);
-  if constexpr (Io::kReads) {
-    if (!result.evidence.is_null() && !is_evidence(result.evidence))
-      io.fail("evidence", "must be an object of at most 16 KiB and 8 levels");
+  describe_evidence(io, result.evidence);
+  io.number("check_ms", result.check_ms, 0, kMaxCheckMs, Unset::kLeftOut);
+  if (result.kind == WorkKind::kMerge) {
+    describe_resolver_result(io, result);
+    describe_candidate(io, result);
   }
-  if (result.kind == WorkKind::kMerge) describe_resolver_result(io, result);
   io.line("branch", result.branch, kMaxRefBytes);
   io.object_name("commit", result.commit);
   io.object_name("base", result.base);
@@ -170,6 +194,7 @@ TaskResult failure_of(const WorkItem& item, Outcome outcome, const Error& error)
   result.attempt = item.attempt;
   result.fence = item.fence;
   result.kind = item.kind;
+  result.candidate = !item.merge.changes.empty();
   result.outcome = outcome;
   result.error_code = error.name();
   result.error_message = error.message().substr(0, 2000);

@@ -28,6 +28,7 @@ inline constexpr std::size_t kMaxRemarks = 16;
 inline constexpr std::size_t kMaxRemarkBytes = 1'000;
 inline constexpr std::size_t kMaxRemarkFiles = 20;  // that are kept
 inline constexpr std::size_t kMaxResolverTries = 10;
+inline constexpr std::size_t kMaxCandidateChanges = 256;
 inline constexpr int kMaxResultSpans = 1'000;  // that are kept
 
 enum class Outcome { kSucceeded, kFailed, kCancelled, kConflict };
@@ -48,6 +49,16 @@ struct Remark {
   std::string text;
   std::vector<std::string> files;
   friend bool operator==(const Remark&, const Remark&) = default;
+};
+
+// What became of one change of a candidate.
+struct ChangeResult {
+  std::string run;
+  std::string task;
+  std::uint64_t attempt = 0;
+  std::string head = "";  // its merge commit, when it has landed
+  Value evidence = {};
+  std::vector<Remark> remarks = {};
 };
 
 // What an agent wants to know of a person.
@@ -92,8 +103,12 @@ struct TaskResult {
   std::string resolver_type;  // merge: resolver.agent_type, of the one that was asked; empty: none
   std::vector<ResolverTry> resolver_tries;
   std::vector<Remark> remarks;
-  Value evidence;  // what its checks said (docs/formats/proof.md); null: nothing
-  Value spans;     // its steps, for the trace; null: none
+  Value evidence;             // what its checks said (docs/formats/proof.md); null: nothing
+  std::int64_t check_ms = 0;  // what its checks take, also when their verdicts were known; 0: not measured
+  bool candidate = false;     // it answers an item with merge.changes
+  // Of a candidate: each of its own changes; after a conflict, the one that does not merge.
+  std::vector<ChangeResult> changes;
+  Value spans;  // its steps, for the trace; null: none
   // For the knowledge graph (docs/formats/knowledge.md); null: nothing.
   Value knowledge;
 

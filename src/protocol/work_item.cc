@@ -89,6 +89,36 @@ void describe_sandbox(Io& io, Limits& sandbox) {
 }
 
 template <typename Io, typename Merge>
+void describe_merge_queue(Io& io, Merge& merge) {
+  const auto describe_change = [](auto& each, auto& change) {
+    each.need_line("run", change.run, kMaxRunBytes);
+    each.need_line("task", change.task, kMaxTaskKeyBytes);
+    each.need_number("attempt", change.attempt, 1, kMaxAttempt);
+    each.number("run_created_ms", change.run_created_ms, 0, kAny);
+    each.text("branch", change.branch);
+    each.object_name("commit", change.commit);
+    each.text("message", change.message);
+    each.flag("by_agent", change.by_agent, Unset::kLeftOut);
+    each.flag("ahead", change.ahead, Unset::kLeftOut);
+    each.value("verdict", change.verdict);
+  };
+  const auto describe_check = [](auto& each, auto& check) {
+    each.texts("tasks", check.tasks, kMaxListed);
+    each.text("script", check.script);
+    each.text("item", check.item);
+    each.flag("required", check.required, Unset::kLeftOut);
+    each.flag("gate", check.gate, Unset::kLeftOut);
+    each.flag("in_force", check.in_force, Unset::kLeftOut);
+    each.number("took_ms", check.took_ms, 0, kAny, Unset::kLeftOut);
+  };
+  io.list("changes", merge.changes, kMaxListed, describe_change, Unset::kLeftOut);
+  io.flag("trial", merge.trial, Unset::kLeftOut);
+  io.list("checks", merge.checks, kMaxListed, describe_check, Unset::kLeftOut);
+  io.flag("hand_back", merge.hand_back, Unset::kLeftOut);
+  io.value("verdict", merge.verdict);
+}
+
+template <typename Io, typename Merge>
 void describe_merge(Io& io, Merge& merge) {
   io.text("branch", merge.branch, Unset::kWritten);
   io.text("commit", merge.commit, Unset::kWritten);
@@ -97,6 +127,7 @@ void describe_merge(Io& io, Merge& merge) {
   io.text("verify", merge.verify);
   io.flag("final_check", merge.final_check, Unset::kLeftOut);
   io.text("green_at", merge.green_at);
+  describe_merge_queue(io, merge);
   io.object("resolver", merge.resolver.has_value(), [&](auto& resolver) {
     if constexpr (Io::kReads) merge.resolver.emplace();
     describe_resolver(resolver, *merge.resolver);

@@ -63,6 +63,31 @@ struct ResolverNeed {
   std::int64_t timeout_ms = 600'000;  // of one try
 };
 
+// One change of a candidate of the merge queue.
+struct QueuedChange {
+  std::string run;
+  std::string task;
+  std::uint64_t attempt = 0;
+  std::int64_t run_created_ms = 0;
+  std::string branch;
+  std::string commit;
+  std::string message;
+  bool by_agent = false;  // the subject of its commit says more than a message that ends with its id
+  bool ahead = false;     // it is only merged in: another lease answers for it
+  Value verdict;          // the evidence of the trial that it has passed; null: none
+};
+
+// A distinct check that bears on a merge.
+struct MergeCheck {
+  std::vector<std::string> tasks;  // that have it, as "r12/build"
+  std::string script;              // empty: they have none, or it is superseded
+  std::string item;                // JSON text of the work item that it runs with; empty: the merge's own
+  bool required = false;           // otherwise it is of changes that have landed, or are ahead
+  bool gate = false;
+  bool in_force = false;     // not required, but run while that is cheap
+  std::int64_t took_ms = 0;  // when it last ran; 0: not known
+};
+
 // What a task may use (docs/agents/workspaces.md).
 struct SandboxLimits {
   bool network = false;       // true: what the machine reaches, with ports of its own (sandbox_network.h)
@@ -135,8 +160,14 @@ struct WorkItem {
     bool final_check = false;  // nothing is merged: `commit` is the run's final tree, and is only checked
     std::string green_at =
         "";  // of a final check: where the search for a red check's cause begins; empty: none
-  } merge;   // kind merge
-  std::vector<std::string> artifacts;  // globs
+    // Not empty: a candidate. Its changes are merged in this order, in the place of `commit`.
+    std::vector<QueuedChange> changes = {};
+    bool trial = false;                   // the candidate is only checked
+    std::vector<MergeCheck> checks = {};  // in the place of `verify`, unless none is required
+    bool hand_back = false;               // what does not land goes to the task's agent, not to the resolver
+    Value verdict = {};                   // the evidence of a trial that this change alone has failed
+  } merge;                                // kind merge
+  std::vector<std::string> artifacts;     // globs
   SandboxLimits sandbox;
   Value environment;  // as the workflow has it; null: the repository says it
   // "report": the result tells the graph of the work; "ask": and the graph may be asked. Empty: off.

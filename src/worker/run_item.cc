@@ -1,6 +1,7 @@
 #include "worker/run_item.h"
 
 #include "checks/final_check.h"
+#include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
@@ -23,9 +24,10 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   return run_job(request, [&](const Job& job) {
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
-    return knowledge.reported(*runner != nullptr       ? execute_voted(attempt, **runner)
-                              : item.merge.final_check ? check_final_tree(attempt.job)
-                                                       : run_merge(attempt));
+    return knowledge.reported(*runner != nullptr           ? execute_voted(attempt, **runner)
+                              : item.merge.final_check     ? check_final_tree(attempt.job)
+                              : item.merge.changes.empty() ? run_merge(attempt)
+                                                           : run_candidate(attempt));
   });
 }
 

@@ -4,6 +4,8 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/final_check.h"
+#include "core/merge_leases.h"
+#include "core/ready.h"
 #include "core/selection.h"
 
 namespace ez::core {
@@ -18,18 +20,11 @@ std::int64_t resolver_budget(const orchestration::Task& definition) {
 std::optional<ClassId> takeable(const State& state, const Agent& agent, const Run& run, std::uint32_t index) {
   if (run.state != RunState::kRunning || index >= run.tasks.size()) return std::nullopt;
   const Task& task = run.tasks[index];
-  ClassId ability = 0;
-  if (task.state == TaskState::kReady) {
-    const std::optional<ClassId> found = find_class(state, run, task);
-    if (!found) return std::nullopt;
-    ability = *found;
-  } else if (task.waits_for_merger()) {
-    const auto merge = state.class_ids.find("merge");
-    if (merge == state.class_ids.end()) return std::nullopt;
-    ability = merge->second;
-  } else {
-    return std::nullopt;
-  }
+  const std::optional<ClassId> found = task.state == TaskState::kReady ? find_class(state, run, task)
+                                       : task.waits_for_merger()       ? find_merge_class(state, run, task)
+                                                                       : std::nullopt;
+  if (!found) return std::nullopt;
+  const ClassId ability = *found;
   const Namespace& owner = state.namespaces[run.workflow->name_space];
   if (owner.is_full() || owner.paused || state.queues[run.workflow->queue].paused ||
       state.agent_types[state.classes[ability].agents].paused) {
@@ -67,7 +62,11 @@ Status apply_assign(Context& context, const pb::Assign& command) {
     const bool merge = run.tasks[index].state == TaskState::kMergeReady;
     if (!merge) ++run.tasks.write(index).attempt;
     move(context, run, index, merge ? TaskEvent::kLeaseMerge : TaskEvent::kLease);
-    if (!merge) run.tasks.write(index).paid = false;
+    if (merge) {
+      cover_changes(context, run, index, agent, *ability);
+    } else {
+      run.tasks.write(index).paid = false;
+    }
     charge_share(state, *ability, run.workflow->name_space);
     Task& task = run.tasks.write(index);
     task.fence = Fence{state.next_fence++};
@@ -91,7 +90,8 @@ Status apply_assign(Context& context, const pb::Assign& command) {
                 definition.timeout.heartbeat_ms,
                 run.key_of(task),
                 merge ? std::int64_t{0} : move_reserve(run, task)};
-    if (merge && run.budget_microusd == 0) lease.reserve_microusd = resolver_budget(definition);
+    if (merge && run.budget_microusd == 0 && !holds_candidate(task))
+      lease.reserve_microusd = resolver_budget(definition);
     if (!merge && contract_of(task) != nullptr)
       lease.metered = true;  // neither a claim nor a loss costs anything
     task.held &= static_cast<std::uint8_t>(~kBudgetBit);

@@ -1,4 +1,5 @@
 #include "core/commands/command.h"
+#include "core/merges.h"
 
 namespace ez::core {
 
@@ -10,9 +11,15 @@ Status apply_land_merge(Context& context, const pb::LandMerge& command) {
   Task& task = run.tasks.write(found->second.task);
   if (task.rechecks) return Error(Code::PermissionDenied, "the lease of a final check merges nothing");
   if (context.semantics < 6) return {};  // older members of a cluster skip this command
-  TaskDetail& detail = task.edit();
-  detail.landing_head = command.head();
-  detail.landing_branch = command.head().empty() ? "" : command.branch();
+  if (place_of(task).trial()) return Error(Code::PermissionDenied, "the lease of a trial merges nothing");
+  MergeLine changes = candidate_of(context.state, found->second).own;
+  if (changes.empty()) changes.push_back({run.id, found->second.task});
+  for (const QueuedChange change : changes) {
+    TaskDetail& detail = context.state.write_run(change.run)->tasks.write(change.task).edit();
+    detail.landing_head = command.head();
+    detail.landing_branch = command.head().empty() ? "" : command.branch();
+  }
+  touch_merge_queue(context, run);
   return {};
 }
 

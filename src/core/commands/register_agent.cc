@@ -2,6 +2,7 @@
 #include "core/attempt_end.h"
 
 #include "core/commands/command.h"
+#include "core/merge_line.h"
 
 namespace ez::core {
 namespace {
@@ -82,6 +83,7 @@ Status apply_register_agent(Context& context, const pb::RegisterAgent& command) 
   agent.capabilities.erase(std::unique(agent.capabilities.begin(), agent.capabilities.end()),
                            agent.capabilities.end());
   agent.capacity = command.capacity();
+  agent.merges = command.merges() && context.semantics >= kMergeQueueSemantics;
   for (const pb::ModelOffer& offer : command.offers()) {
     if (agent.offers.size() < kMaxOffers) agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   }

@@ -79,6 +79,7 @@ Status apply_set_pause(Context& context, const pb::SetPause& command) {
     context.effects.ready_grew = true;
   }
   put_pause(state, std::move(pause));
+  for (const auto& [key, runs] : state.merge_queues) context.merge_queues.insert(key);
   reply.created = true;
   return {};
 }

@@ -4,6 +4,7 @@
 #include "core/compensation.h"
 #include "core/conversation.h"
 #include "core/final_check.h"
+#include "core/merge_leases.h"
 #include "core/merges.h"
 #include "core/pause.h"
 #include "core/schedule.h"
@@ -44,9 +45,10 @@ bool wait_out_sleep(Context& context, Run& run, std::uint32_t index, std::int64_
 void time_out(Context& context, Run& run, std::uint32_t index, const TaskError& error, bool final) {
   const Lease lease = context.state.leases.at(run.tasks[index].fence);
   end_lease(context, run, index, true);
-  if (lease.merge) leave_merge_queue(context, run, index);
   pb::ReportResult result;
   result.set_outcome(pb::ReportResult::FAILED);
+  if (holds_candidate(run.tasks[index])) return end_candidate(context, run, lease, result, false);
+  if (lease.merge) leave_merge_queue(context, run, index);
   if (!end_selected_attempt(context, run, lease, result, error))
     attempt_failed(context, run, index, error, 0, final, false);
 }

@@ -80,6 +80,9 @@ Status RepositoryCache::fill() const {
   EZ_ASSIGN(const bool whole, fetch_linked(is_object_id(complete) ? complete : "", state_.tip, 0));
   if (whole) EZ_TRY(write_git_file(git_, kCompleteFile, state_.tip));
   if (!state_.merge_commit.empty()) EZ_TRY(fetch_linked(state_.tip, state_.merge_commit, 0));
+  for (const std::string& commit : state_.queued_commits) {
+    if (commit != state_.merge_commit) EZ_TRY(fetch_linked(state_.tip, commit, 0));
+  }
   for (const auto& [ref, id] : state_.refs) {
     if (ref.starts_with(state_.task_refs())) EZ_TRY(fetch_linked(state_.tip, id, 0));
   }
@@ -92,6 +95,7 @@ Status RepositoryCache::fetch_commits() const {
   if (!state_.merge_commit.empty()) commits.push_back(state_.merge_commit);
   const std::vector<std::string> shared = split_lines(read_git_file(git_, kSharedFile));
   std::set<std::string> needed(commits.begin(), commits.end());
+  needed.insert(state_.queued_commits.begin(), state_.queued_commits.end());
   for (const auto& [ref, id] : state_.refs) needed.insert(id);
   for (const std::string& id : shared) needed.erase(id);
   EZ_ASSIGN(const auto wants, missing_objects(git_, {needed.begin(), needed.end()}));
@@ -192,6 +196,7 @@ Status RepositoryCache::take_refs() const {
 Result<bool> RepositoryCache::push(const std::vector<RefUpdate>& updates) const {
   std::vector<std::string> revisions{"^" + state_.tip};
   if (!state_.merge_commit.empty()) revisions.push_back("^" + state_.merge_commit);
+  for (const std::string& commit : state_.queued_commits) revisions.push_back("^" + commit);
   for (const RefUpdate& update : updates) revisions.push_back(update.after);
   EZ_ASSIGN(const auto large, find_new_large(git_, revisions));
   for (const std::string& id : large) EZ_TRY(server_.put_large(id, large_file_path(git_, id)));

@@ -93,7 +93,7 @@ Result<protocol::TaskResult> merge_in_cache(const protocol::WorkItem& item, cons
     protocol::TaskResult result = work(item_in_cache(item, cache));
     result.cost_microusd += spent;
     spent = result.cost_microusd;
-    if (!may_be_merged(result) || item.merge.final_check) return result;
+    if (!may_be_merged(result) || result.head.empty() || item.merge.final_check) return result;
     if (cache.state().run_branch != item.merge.into) result.into = cache.state().run_branch;
     // After a conflict this is the tip: who settles it needs the branch.
     const auto taken = cache.give_merge(result.head);
@@ -103,6 +103,7 @@ Result<protocol::TaskResult> merge_in_cache(const protocol::WorkItem& item, cons
                                                  "others moved " + item.merge.into + " during each merge")
                                          : taken.error());
     result.head.clear();
+    result.changes.clear();
     return result;
   }
 }
@@ -163,7 +164,7 @@ protocol::TaskResult Repositories::run(const protocol::WorkItem& item, const Can
   }
   if (result->error_code == info(Code::CallCancelled).name) result->outcome = protocol::Outcome::kCancelled;
   const bool merged = item.kind == protocol::WorkKind::kMerge && !item.merge.final_check &&
-                      result->outcome == protocol::Outcome::kSucceeded;
+                      !item.merge.trial && result->outcome == protocol::Outcome::kSucceeded;
   if (!merged || !config::is_mirrored(item.workspace.repository)) return std::move(*result);
   if (const Status shown = server.show_parts(); !shown.ok()) {
     // The next worker finds the merge done, and asks again.

@@ -67,6 +67,8 @@ Result<protocol::RepositoryState> ServedRepository::state(bool with_tags) const 
     EZ_ASSIGN(found.merge_commit, git_.commit_of(work_.merge_commit));
     if (found.merge_commit.empty())
       return Error(Code::GitFailed, "no commit " + work_.merge_commit + " in " + git_.common_dir());
+    std::ranges::copy_if(work_.queued_commits, std::back_inserter(found.queued_commits),
+                         [](const std::string& id) { return is_object_id(id); });
   }
   EZ_TRY(add_refs(patterns, found));
   found.shallow = split_lines(read_git_file(git_, "shallow"));
@@ -130,14 +132,27 @@ Status ServedRepository::check_updates(const std::vector<RefUpdate>& updates, co
   return {};
 }
 
-Status ServedRepository::drop_merged_branch(const std::string& head, const FileLock& lock) const {
-  if (run_of_branch(work_.merge_branch) != work_.origin.run) return {};
-  EZ_ASSIGN(const std::string commit, git_.commit_of(std::string(kBranchRefs) + work_.merge_branch));
-  if (commit.empty() || commit == head) return {};
-  EZ_ASSIGN(const bool merged, git_.is_ancestor(commit, head));
-  EZ_ASSIGN(const std::string where, git_.checked_out_at(work_.merge_branch, lock));
-  if (merged && where.empty()) EZ_TRY(git_.move_branch(work_.merge_branch, "", commit, "ez: merged", lock));
-  return {};
+// A worker names its attempt's branch, which must not make the server remove just any.
+std::vector<std::string> ServedRepository::own_task_branches(const std::string& run_branch) const {
+  std::vector<std::string> names;
+  for (const auto& [run, name] : work_.merge_branches) {
+    if (name != run_branch && (run_of_branch(name) == run || name.starts_with(run_branch + ".tasks/")))
+      names.push_back(name);
+  }
+  return names;
+}
+
+// From `head` back to `before` there is at most one merge commit for each change of the lease.
+Status ServedRepository::check_chain(const std::string& before, const std::string& head) const {
+  const std::string most = "--max-count=" + std::to_string(work_.merge_branches.size());
+  EZ_ASSIGN(const std::string listed,
+            git_.text({"rev-list", "--first-parent", "--parents", most, head, "--"}));
+  for (const std::string& line : split_lines(listed)) {
+    const std::vector<std::string> ids = split_between(line, ' ');  // the commit, and its parents
+    if (ids.size() != 3) break;
+    if (before.empty() || ids[1] == before) return {};
+  }
+  return Error(Code::RequestInvalid, "head: must be a merge commit whose first parent is `before`");
 }
 
 // Whether the update would move the run's branch from where it is to another commit than its start.
@@ -151,17 +166,11 @@ Result<bool> ServedRepository::land_merge(const std::string& branch, const std::
                                           const std::string& head, const RecordMerge& record) const {
   if (work_.merge_commit.empty()) return Error(Code::PermissionDenied, "this is not the lease of a merge");
   EZ_TRY(git_.check_branch_name(branch));
-  // "<head> <first parent> <second parent>"
-  EZ_ASSIGN(const std::string listed, git_.text({"rev-list", "--parents", "--max-count=1", head, "--"}));
-  const std::vector<std::string> ids = split_between(listed, ' ');
-  if (ids.size() != 3 || (!before.empty() && ids[1] != before))
-    return Error(Code::RequestInvalid, "head: must be a merge commit whose first parent is `before`");
+  EZ_TRY(check_chain(before, head));
   EZ_ASSIGN(const FileLock lock, lock_branches(git_));
   EZ_ASSIGN(const RunBranch run, find_run_branch(git_, work_.origin));
   if (run.name != branch) return false;  // another run has taken the name meanwhile
-  const bool own = run_of_branch(work_.merge_branch) == work_.origin.run ||
-                   work_.merge_branch.starts_with(branch + ".tasks/");
-  return land(git_, {branch, before, head, work_.task, own ? work_.merge_branch : "", ids[2]}, lock,
+  return land(git_, {branch, before, head, work_.task, own_task_branches(branch)}, lock,
               [&](const std::string& recorded) { return record(branch, recorded); });
 }
 
@@ -197,10 +206,8 @@ Result<std::string> ServedRepository::receive_pack(int request_fd,
   EZ_ASSIGN(ProcessOutcome outcome, std::move(received));
   if (outcome.exit_code != 0 || outcome.out.find("unpack ok") == std::string::npos)
     return Error(Code::GitFailed, "the server's git does not take the work: " + outcome.err.substr(0, 600));
-  if (merges && read_push_report(outcome.out).ok()) {
-    // It is safe in the run's branch; a failure to tidy up is no failure of the merge.
-    [[maybe_unused]] const Status best_effort = drop_merged_branch(updates.front().after, lock);
-  }
+  if (lands && read_push_report(outcome.out).ok())
+    drop_merged_branches(git_, own_task_branches(branch), updates.front().after, lock);
   return std::move(outcome.out);
 }
 

@@ -23,7 +23,12 @@ struct LeasedWork {
   std::string branch;  // the attempt's
   bool writes = false;
   std::string merge_commit;  // empty: it is no merge
-  std::string merge_branch;
+  struct TaskBranch {
+    std::string run;
+    std::string name;
+  };
+  std::vector<TaskBranch> merge_branches;   // of the changes that it may land
+  std::vector<std::string> queued_commits;  // of a candidate: all that it merges
   std::string task;
 };
 
@@ -45,7 +50,7 @@ class ServedRepository {
   // more. REQUEST_INVALID, PERMISSION_DENIED, BRANCH_CHECKED_OUT.
   [[nodiscard]] Result<std::string> receive_pack(int request_fd, const std::function<Status()>& still_leased,
                                                  const RecordMerge& record) const;
-  // As land() of landing.h, for a merge commit that the repository has. REQUEST_INVALID, PERMISSION_DENIED.
+  // As land() of landing.h, for merge commits that the repository has. REQUEST_INVALID, PERMISSION_DENIED.
   [[nodiscard]] Result<bool> land_merge(const std::string& branch, const std::string& before,
                                         const std::string& head, const RecordMerge& record) const;
   // Its own or a submodule's. BLOB_NOT_FOUND.
@@ -55,7 +60,8 @@ class ServedRepository {
   [[nodiscard]] Status add_refs(std::vector<std::string> arguments, protocol::RepositoryState& state) const;
   [[nodiscard]] Status check_updates(const std::vector<RefUpdate>& updates, const FileLock& lock) const;
   [[nodiscard]] Result<bool> is_new_head(const RefUpdate& update) const;
-  [[nodiscard]] Status drop_merged_branch(const std::string& head, const FileLock& lock) const;
+  [[nodiscard]] std::vector<std::string> own_task_branches(const std::string& run_branch) const;
+  [[nodiscard]] Status check_chain(const std::string& before, const std::string& head) const;
 
   const Git git_;
   const LeasedWork work_;

@@ -1,19 +1,35 @@
 #include "git/workspace/landing.h"
 
+#include <set>
+
+#include "base/split.h"
+
 namespace ez::agents {
-namespace {
 
-// Its work is safe in the run's branch; a failure to tidy up is no failure of the merge. A person who settled
-// a conflict may still stand on it.
-void drop_task_branch(const Git& git, const Landing& landing, const FileLock& lock) {
-  if (landing.task_branch.empty()) return;
-  const auto where = git.checked_out_at(landing.task_branch, lock);
-  if (!where.ok() || !where->empty()) return;
-  [[maybe_unused]] const auto gone =
-      git.move_branch(landing.task_branch, "", landing.task_commit, "ez: merged", lock);
+void drop_merged_branches(const Git& git, const std::vector<std::string>& branches, const std::string& head,
+                          const FileLock& lock) {
+  std::set<std::string> refs;
+  for (const std::string& branch : branches) {
+    if (!branch.empty()) refs.insert("refs/heads/" + branch);
+  }
+  if (refs.empty()) return;
+  GitCall find;
+  // A person who settled a conflict may still stand on the branch.
+  find.arguments = {"for-each-ref", "--merged=" + head,
+                    "--format=%(if)%(worktreepath)%(then)%(else)%(refname) %(objectname)%(end)"};
+  find.arguments.insert(find.arguments.end(), refs.begin(), refs.end());
+  const auto listed = git.text(find);
+  if (!listed.ok()) return;
+  GitCall drop;
+  drop.arguments = {"update-ref", "--stdin"};
+  drop.lock = &lock;
+  for (const std::string& line : split_between(*listed, '\n')) {
+    if (refs.contains(line.substr(0, line.find(' '))) && !line.ends_with(head))
+      drop.input += "delete " + line + "\n";
+  }
+  if (drop.input.empty()) return;
+  [[maybe_unused]] const auto gone = git.run(drop);
 }
-
-}  // namespace
 
 Result<bool> land(const Git& git, const Landing& landing, const FileLock& lock, const RecordLanding& record) {
   EZ_ASSIGN(const std::string now, git.commit_of("refs/heads/" + landing.branch));
@@ -27,7 +43,7 @@ Result<bool> land(const Git& git, const Landing& landing, const FileLock& lock, 
   auto moved =
       git.move_branch(landing.branch, landing.head, landing.before, "ez: merge of " + landing.task, lock);
   if (moved.ok() && *moved) {
-    drop_task_branch(git, landing, lock);
+    drop_merged_branches(git, landing.task_branches, landing.head, lock);
   } else if (record) {
     [[maybe_unused]] const Status taken_back = record("");
   }

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "git/workspace/git.h"
 
@@ -16,8 +17,7 @@ struct Landing {
   std::string before;  // its commit now; empty: it is absent
   std::string head;
   std::string task;
-  std::string task_branch;  // is removed when it is at `task_commit`; may be empty
-  std::string task_commit;
+  std::vector<std::string> task_branches;  // see drop_merged_branches()
 };
 
 // Puts the head on the run's record; an empty one takes that back. LEASE_STALE.
@@ -27,5 +27,10 @@ using RecordLanding = std::function<Status(const std::string& head)>;
 // empty. BRANCH_CHECKED_OUT, GIT_FAILED, and the errors of `record`.
 [[nodiscard]] Result<bool> land(const Git& git, const Landing& landing, const FileLock& lock,
                                 const RecordLanding& record);
+
+// Removes those that `head` contains and nobody has checked out. Their work is safe, so a failure to tidy up
+// is none of the merge.
+void drop_merged_branches(const Git& git, const std::vector<std::string>& branches, const std::string& head,
+                          const FileLock& lock);
 
 }  // namespace ez::agents

@@ -170,6 +170,13 @@ struct Commit {
 inline constexpr std::uint64_t kMaxOverrunFile = 2ULL << 20;
 inline constexpr std::uint64_t kMaxOverrunSum = 20ULL << 20;
 
+// A conflict that was settled by rules, without a model.
+struct Settlement {
+  std::string tree;
+  std::string how;                 // for people: "both sides add lines at the same place"
+  std::vector<std::string> files;  // that conflicted
+};
+
 struct MergeRequest {
   std::string run;
   std::string task;
@@ -182,13 +189,36 @@ struct MergeRequest {
   std::string base = "";  // as the next two in a WorkspaceRequest
   std::string run_head = "";
   std::int64_t run_created_ms = 0;
-  // What the check of the merged commit stands on; empty: nothing.
+  bool by_agent = false;  // where `message` ends with the task's id, the subject of `commit` takes its place
+  // What the resolver's workspace stands on; empty: nothing.
   std::function<Result<std::optional<WorkspaceGround>>(const std::string& commit)> ground = {};
   // Moves the branch under the merge's lease, as land() does; empty: there is no server to ask.
   std::function<Result<bool>(const Git& git, const Landing& landing)> land = {};
+  // Asked first about a conflict. Nullopt: it is none for rules.
+  std::function<Result<std::optional<Settlement>>(const Git& git, const MergeProblem& problem)> settle = {};
   const Cancellation* cancel = nullptr;  // ends the wait for other merges
-  bool checks_resolutions_only = false;  // `verify` is only for trees that a resolver made
   [[nodiscard]] RunOrigin origin() const { return {run, into, run_head, base, run_created_ms}; }
+};
+
+// A merge commit, before the branch moves to it.
+struct MergedTree {
+  std::string before;  // its first parent
+  std::string commit;
+  std::string tree;
+  bool is_new = true;  // false: the branch has the change already
+  std::optional<Settlement> settled = std::nullopt;
+  bool by_resolver = false;
+  std::vector<std::string> paths = {};  // that it changes; of a chain only, and at most kMaxChainPaths
+};
+inline constexpr std::size_t kMaxChainPaths = 1'000;
+
+// Changes merged one after the other, on top of the run's branch.
+struct MergeChain {
+  RunBranch branch;
+  std::vector<MergedTree> links;  // one for each change; fewer: the next one conflicts
+  std::string base;               // where it begins
+  std::string head;               // where it ends: `base`, when no link is new
+  std::string tree;               // of `head`
 };
 
 struct MergeResult {
@@ -269,9 +299,16 @@ class WorkspaceManager {
   // WORKSPACE_BUDGET, and what verify says.
   // `resolver` (may be null) settles conflicts, and merged trees on which verify says VERIFY_FAILED, as long
   // as it may try; what it made is checked like any other merged tree. Afterwards both are a `conflict`.
-  using Verify = std::function<Status(Workspace& merged)>;
+  using Verify = std::function<Status(const Git& git, const MergedTree& merged)>;
   [[nodiscard]] Result<MergeResult> merge(const MergeRequest& request, const Verify& verify,
                                           MergeResolver* resolver = nullptr);
+  // The same for several changes, with a merge commit each and one verdict for all (merge_chain.cc). `lease`
+  // says where they go, and how; of each change only what names it counts. The branch moves when `lands` is
+  // set, none conflicts, and `verify` agrees.
+  using VerifyChain = std::function<Status(const Git& git, const MergeChain& chain)>;
+  [[nodiscard]] Result<MergeChain> merge_all(const MergeRequest& lease,
+                                             const std::vector<MergeRequest>& changes,
+                                             const VerifyChain& verify, bool lands);
 
   // Removes what dead processes left under the root; at the start of a worker. How many workspaces that were.
   [[nodiscard]] Result<std::size_t> recover();
@@ -312,13 +349,20 @@ class WorkspaceManager {
   [[nodiscard]] Status keep_unfinished(Workspace& workspace);
   [[nodiscard]] Result<std::optional<MergeResult>> try_merge(const Git& git, const MergeRequest& request,
                                                              const Verify& verify, MergeResolver* resolver);
-  [[nodiscard]] Result<std::optional<MergeResult>> move_run_branch(
-      const Git& git, const MergeRequest& request, const RunBranch& branch, MergeResult result,
-      const std::string& tree, const std::string& head);
+  // The run's branch, and the commit that a merge goes onto. BRANCH_CHECKED_OUT is left to check_free().
+  [[nodiscard]] static Result<MergeChain> begin_chain(const Git& git, const MergeRequest& request);
+  [[nodiscard]] Status check_free(const Git& git, const RunBranch& branch) const;
+  [[nodiscard]] Result<MergeChain> build_chain(const Git& git, const MergeRequest& lease,
+                                               const std::vector<MergeRequest>& changes);
+  // Calls `round` under the lock of the branch until it gives true: the branch did not move meanwhile.
+  [[nodiscard]] Status in_merge_turn(const Git& git, const MergeRequest& request,
+                                     const std::function<Result<bool>()>& round) const;
+  // False: the branch had moved.
+  [[nodiscard]] Result<bool> move_run_branch(const Git& git, const MergeRequest& request,
+                                             const Landing& landing) const;
   [[nodiscard]] Status show_branch(const Git& git, const RunBranch& branch, const std::string& commit) const;
   // To read `commit`, on its environment.
   [[nodiscard]] Result<Workspace> create_for_merge(const MergeRequest& request, const std::string& commit);
-  [[nodiscard]] Status look_at(const MergeRequest& request, const std::string& head, const Verify& verify);
   [[nodiscard]] Result<MergeProblem> merge_trees(const Git& git, const MergeRequest& request,
                                                  const std::string& base, bool for_resolver);
   [[nodiscard]] Status mark_conflicts(const Git& git, MergeProblem& problem, const Workspace& scratch) const;

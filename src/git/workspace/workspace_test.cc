@@ -222,8 +222,8 @@ TEST_F(WorkspaceTest, VerifySeesTheMergedTreeAndMayRefuse) {
   const MergeRequest merge_b = merge_of("b", b);
   ASSERT_TRUE(manager_.merge(merge_a, nullptr)->merged);
   const std::string head = git("rev-parse ez/r1");
-  const auto refused = manager_.merge(merge_b, [](Workspace& merged) -> Status {
-    EXPECT_EQ(slurp(merged.tree() + "/a.txt") + slurp(merged.tree() + "/b.txt"), "a\nb\n");
+  const auto refused = manager_.merge(merge_b, [&](const Git&, const MergedTree& tree) -> Status {
+    EXPECT_EQ(git("show " + tree.commit + ":a.txt " + tree.commit + ":b.txt"), "a\nb");
     return Error(Code::VerifyFailed, "no");
   });
   ASSERT_FALSE(refused.ok());
@@ -232,7 +232,7 @@ TEST_F(WorkspaceTest, VerifySeesTheMergedTreeAndMayRefuse) {
   EXPECT_EQ(leftovers(), "");
   // The branch moves while the check runs: the merge is made again on the new head and checked again.
   int checks = 0;
-  const auto merged = manager_.merge(merge_b, [&](Workspace&) -> Status {
+  const auto merged = manager_.merge(merge_b, [&](const Git&, const MergedTree&) -> Status {
     if (++checks == 1) {
       git("update-ref refs/heads/ez/r1 $(git commit-tree -p ez/r1 -m between ez/r1^{tree})");
     }
@@ -250,7 +250,9 @@ TEST_F(WorkspaceTest, ACrashBetweenMergeAndMoveLeavesARepeatableMerge) {
   const pid_t worker = ::fork();
   if (worker == 0) {
     WorkspaceManager own(options());
-    [[maybe_unused]] auto never = own.merge(request, [](Workspace&) -> Status {
+    [[maybe_unused]] auto never = own.merge(request, [&](const Git&, const MergedTree& merged) -> Status {
+      [[maybe_unused]] const auto checked =
+          own.create({WorkspaceMode::kRead, "r1", "a", 1, request.repository, "", "", "", merged.commit});
       ::kill(::getpid(), SIGKILL);
       return {};
     });
@@ -387,7 +389,7 @@ TEST_F(WorkspaceTest, NothingThatAnAgentPlantsRunsOutside) {
   EXPECT_EQ(git("-c core.fsmonitor=false ls-tree " + commit->id + " link").substr(0, 6), "120000");
   const MergeRequest merge{"r1", "t", 1, repository_, "ez/r1", commit->id, workspace->branch(), ""};
   ASSERT_TRUE(manager_.remove(std::move(*workspace)).ok());
-  const auto merged = manager_.merge(merge, [](Workspace&) { return Status(); });
+  const auto merged = manager_.merge(merge, [](const Git&, const MergedTree&) { return Status(); });
   ASSERT_TRUE(merged.ok()) << merged.error().to_string();
   EXPECT_TRUE(merged->merged) << merged->conflict;
   EXPECT_EQ(slurp(evidence), "");

@@ -79,6 +79,7 @@ class HttpControlPlane final : public agents::ControlPlane {
                                                              registration.capabilities.end()))},
                           {"capacity", Value(registration.capacity)}});
     if (registration.bids) body.set("bids", true);
+    if (registration.merges) body.set("merges", true);
     Value leases;
     for (const Fence fence : registration.leases) leases.push(static_cast<std::int64_t>(fence.value));
     if (!leases.is_null()) body.set("leases", std::move(leases));

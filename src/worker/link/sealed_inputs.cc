@@ -31,6 +31,9 @@ std::vector<RenderedText> texts_in_use(protocol::WorkItem& item) {
   std::vector<RenderedText> texts{{&item.verify, true}, {&item.merge.verify, true}};
   const bool executes = item.kind == protocol::WorkKind::kExecute;
   if (executes) texts.insert(texts.end(), {{&item.run_command, true}, {&item.prompt, false}});
+  for (protocol::MergeCheck& check : item.merge.checks) {
+    if (check.item.empty()) texts.push_back({&check.script, true});
+  }
   if (executes || !item.merge.verify.empty()) {
     for (auto& variable : item.env) texts.push_back({&variable.second, false});
   }

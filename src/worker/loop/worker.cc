@@ -168,8 +168,11 @@ class Worker::Impl {
         if (stopping_ && known_bad.empty()) return false;
       }
       auto registered = plane_.register_agent(registration);
-      // A server that knows no such field ends those leases.
-      if (!registered.ok() && registered.error().code() == Code::RequestInvalid) registration.leases.clear();
+      // An older server knows no such fields. Without the second one it ends those leases.
+      if (!registered.ok() && registered.error().code() == Code::RequestInvalid) {
+        if (std::exchange(registration.merges, false)) continue;
+        registration.leases.clear();
+      }
       std::unique_lock lock(mutex_);
       if (registered.ok()) {
         agent_ = registered->agent;

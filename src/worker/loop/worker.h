@@ -45,6 +45,7 @@ struct Registration {
   bool own_account = false;              // they are not called through the gateway
   bool bids = false;                     // in auctions
   std::vector<Fence> leases = {};        // of an earlier worker of this name, which this one goes on with
+  bool merges = false;  // it takes merges whatever its type, and candidates of the merge queue
 };
 struct Registered {
   std::string agent;                   // "a7"

@@ -4,32 +4,27 @@
 
 #include "base/shortened.h"
 #include "checks/examination.h"
-#include "git/remote/repository_client.h"
-#include "worker/calls/server_calls.h"
 #include "worker/merge/conflict_brief.h"
+#include "worker/merge/merge_checks.h"
 #include "worker/merge/resolver.h"
+#include "worker/merge/settle_by_rules.h"
 #include "worker/steps/remarks.h"
 
 namespace ez::agents {
 namespace {
 
-// The server's message ends with the task's name; where that is only its id, an agent's own subject says
-// more.
-std::string merge_subject(const protocol::WorkItem& item) {
-  const std::string id = item.task.substr(0, item.task.find('.'));
-  const std::string& message = item.merge.message;
-  if (item.prompt.empty() || !message.ends_with(": " + id)) return message;
-  const auto git = Git::open(item.workspace.repository);
-  if (!git.ok()) return message;
-  const auto subject =
-      git->text({"log", "--max-count=1", "--format=%s", "--end-of-options", item.merge.commit, "--"});
-  return subject.ok() ? message.substr(0, message.size() - id.size()) + *subject : message;
+// A red check that takes less is repeated once before the change is blamed.
+constexpr std::int64_t kRepeatedCheckMs = 5'000;
+
+bool is_red(const MergeVerdict& verdict) {
+  return !verdict.status.ok() && verdict.status.error().code() == Code::VerifyFailed;
 }
 
 class Merge {
  public:
-  explicit Merge(const AttemptRequest& attempt) : attempt_(attempt), job_(attempt.job), item_(job_.item) {
-    if (item_.merge.resolver) resolver_.emplace(attempt, environment_);
+  explicit Merge(const AttemptRequest& attempt)
+      : attempt_(attempt), job_(attempt.job), item_(job_.item), checks_(attempt) {
+    if (item_.merge.resolver && !hands_back_) resolver_.emplace(attempt, environment_);
   }
 
   protocol::TaskResult run() {
@@ -51,74 +46,94 @@ class Merge {
 
  private:
   Result<MergeResult> merge() {
-    MergeRequest request{item_.run,
-                         item_.task,
-                         item_.attempt,
-                         item_.workspace.repository,
-                         item_.merge.into,
-                         item_.merge.commit,
-                         item_.merge.branch,
-                         merge_subject(item_),
-                         item_.workspace.base,
-                         item_.workspace.run_head,
-                         item_.workspace.run_created_ms};
-    request.cancel = &job_.cancel;
+    MergeRequest request = merge_request(attempt_);
     request.ground = [this](const std::string& commit) -> Result<std::optional<WorkspaceGround>> {
       WorkspaceRequest tree = view_of(item_, commit);
       EZ_TRY(provide_environment(job_, {tree}, environment_));
       return std::exchange(environment_.ground, std::nullopt);
     };
-    if (ServerCalls* server = attempt_.calls(); server != nullptr && !item_.workspace.key.empty()) {
-      request.land = [this, server](const Git& git, const Landing& landing) {
-        return RepositoryClient(server->client(), item_.workspace.key, job_.cancel).land_merge(git, landing);
-      };
-    }
-    request.checks_resolutions_only = item_.merge.verify.empty() && resolver_;
-    WorkspaceManager::Verify verify;
-    if (!item_.merge.verify.empty() || resolver_)
-      verify = [this](Workspace& merged) { return check(merged); };
-    return job_.host.workspaces.merge(request, verify, resolver_ ? &*resolver_ : nullptr);
+    request.settle = [this](const Git& git, const MergeProblem& problem) { return settle(git, problem); };
+    return job_.host.workspaces.merge(
+        request, [this](const Git& git, const MergedTree& merged) { return check(git, merged); },
+        resolver_ ? &*resolver_ : nullptr);
   }
 
-  Status check(Workspace& merged) {
-    printed_.clear();
+  Result<std::optional<Settlement>> settle(const Git& git, const MergeProblem& problem) {
+    conflicting_ = problem.allowed;
+    checks_.forget_other_sides();
+    if (!problem.may_settle) return std::optional<Settlement>();
+    EZ_ASSIGN(const bool can_tell,
+              checks_.add_other_side(git, name_, problem.ours, problem.theirs, conflicting_));
+    return can_tell ? settle_by_rules(git, problem) : std::optional<Settlement>();
+  }
+
+  // A trial may have the verdict already.
+  void run_checks(const MergedTree& merged) {
+    const bool known = item_.merge.verdict.string_or("tree", "-") == merged.tree;
+    verdict_ =
+        known ? MergeVerdict::of_value(item_.merge.verdict) : checks_.run(merged.commit, merged.before);
+    if (known) {
+      job_.log.note("the check failed on this tree while the change waited:");
+      job_.log.append(verdict_.printed);
+    } else {
+      result_.check_ms = std::max<std::int64_t>(verdict_.took_ms, 1);
+    }
+    const auto left = job_.time_left();
+    if (!is_red(verdict_) || merged.by_resolver || (left && left->count() < 2 * verdict_.took_ms) ||
+        (verdict_.took_ms >= kRepeatedCheckMs && !checks::has_been_flaky(job_)))
+      return;
+    job_.log.note("the check once more, in case it is flaky");
+    verdict_ = checks_.run(merged.commit, merged.before);
+    if (!verdict_.status.ok()) return;
+    checks::note_flaky(job_);
+    result_.remarks.push_back(
+        {"flaky_check", "a check failed on the merged tree, and then passed on it", {}});
+  }
+
+  Status check(const Git& git, const MergedTree& merged) {
     lost_tests_.clear();
-    const bool has_verify = !item_.merge.verify.empty();
-    Status checked = has_verify ? run_verify(merged) : Status();
-    if (checked.ok() && resolver_ && (!has_verify || resolver_->has_tried())) {
-      checked = checks::merge_keeps_tests(item_, merged);
+    result_.remarks.clear();
+    ours_ = merged.before;
+    if (!merged.settled) checks_.forget_other_sides();
+    run_checks(merged);
+    Status checked = verdict_.status;
+    result_.exit_code = verdict_.exit_code;
+    if (checked.ok() && merged.by_resolver) {
+      checked = checks::merge_keeps_tests(item_, git, merged.commit);
       if (!checked.ok()) lost_tests_ = checked.error().message();
     }
-    if (resolver_ && !checked.ok()) resolver_->check_failed(checked.error(), printed_);
-    if (!has_verify) return checked;
-    const WorkspaceGround* ground = merged.ground();
-    result_.evidence =
-        Value::Map{{"passed", checked.ok()}, {"environment", ground ? Value(ground->key()) : Value()}};
-    // Made from another tree, and its setup may have read something that differs: the final check will not
-    // rely on this one.
-    if (environment_.plan && environment_.plan->fit != EnvironmentFit::kHolds)
-      result_.evidence.set("provisional", true);
-    return checked;
-  }
-
-  Status run_verify(Workspace& merged) {
-    job_.log.note("verify on the merged tree: " + checks::check_name(item_.merge.verify));
-    Workplace place(job_, merged, options_for(environment_));
-    const Workplace::Prepared prepared = place.prepare();
-    if (prepared.exit_code) result_.exit_code = prepared.exit_code;
-    EZ_TRY(prepared.status);
-    bool repeated = false;
-    checks::CheckRun run = checks::run_check_with_cache(place, item_.merge.verify, repeated);
-    if (run.failed_with) result_.exit_code = run.failed_with;
-    printed_ = std::move(run.text);
-    return run.verdict("the check failed on the merged tree");
+    if (merged.settled && !checked.ok()) {
+      job_.log.note("the conflict is not settled by rules (" + merged.settled->how +
+                    "): " + checked.error().message());
+    } else if (resolver_ && !checked.ok()) {
+      resolver_->check_failed(checked.error(), verdict_.printed);
+    }
+    result_.evidence = checks_.evidence(name_);
+    if (checks_.has_check(name_)) result_.evidence.set("passed", checked.ok());
+    if (!checked.ok() || !merged.is_new) return checked;
+    if (!result_.evidence.is_null()) {
+      result_.evidence.set("tree", merged.tree);
+      result_.evidence.set("commit", merged.commit);
+    }
+    for (protocol::Remark& remark :
+         remarks_on_merge(git, merged.before, item_.merge.commit, checks_.has_check(name_)))
+      result_.remarks.push_back(std::move(remark));
+    if (merged.settled) note_settlement(*merged.settled, result_.evidence, result_.remarks);
+    return {};
   }
 
   void report(const Error& error) {
     conclude(job_, error, result_);
-    if (error.code() != Code::VerifyFailed || item_.conversation.bool_or("recorded", false)) return;
-    result_.findings = "Its check failed together with the work of other tasks:\n\n" +
-                       shortened(printed_.empty() ? error.message() : printed_, checks::kMaxCheckText / 4);
+    result_.remarks.clear();
+    if (error.code() != Code::VerifyFailed || is_recorded(item_)) return;
+    const std::string& printed = verdict_.printed;
+    result_.findings =
+        (verdict_.broken.empty() ? "Its check failed together with the work of other tasks:\n\n"
+                                 : "Its work breaks the check of " + verdict_.broken +
+                                       ", which is merged. If that check is outdated on purpose, say so and "
+                                       "keep your change: a person decides.\n\n") +
+        shortened(printed.empty() ? error.message() : printed, checks::kMaxCheckText / 4) +
+        (item_.prompt.empty() ? "" : other_intents(ours_));
   }
 
   void report(const MergeResult& merged) {
@@ -130,7 +145,6 @@ class Merge {
     const std::string& into = merged.into.empty() ? item_.merge.into : merged.into;
     if (!merged.conflict.empty()) return report_conflict(merged, into);
     conclude(job_, {}, result_);
-    if (merged.merged) result_.remarks = remarks_on_merge(item_, merged.base);
     job_.log.note(merged.merged
                       ? "merged " + item_.merge.commit + " into " + into + " as " + merged.head
                       : "merged before: " + item_.merge.commit + " is part of " + into + " already");
@@ -146,8 +160,8 @@ class Merge {
       conclude(job_,
                Error(Code::VerifyFailed, "the check fails on the merged tree of " + commit + " and " + into),
                result_);
-      const std::size_t shown = std::min(printed_.size(), checks::kMaxCheckText / 2);
-      result_.conflict = merged.conflict + "\n" + printed_.substr(printed_.size() - shown);
+      const std::size_t shown = std::min(verdict_.printed.size(), checks::kMaxCheckText / 2);
+      result_.conflict = merged.conflict + "\n" + verdict_.printed.substr(verdict_.printed.size() - shown);
     } else {
       conclude(job_, Error(Code::MergeConflict, commit + " does not merge into " + into), result_);
       job_.log.append(merged.conflict);
@@ -156,16 +170,35 @@ class Merge {
     result_.outcome = protocol::Outcome::kConflict;
     if (const Status briefed = brief_person(attempt_, result_); !briefed.ok())
       job_.log.note("the sides are not shown: " + briefed.error().to_string());
+    if (hands_back_) result_.findings = conflict_findings(merged);
+  }
+
+  [[nodiscard]] std::string conflict_findings(const MergeResult& merged) const {
+    return "Its work passed the check, but conflicts with work that was merged meanwhile. The workspace has "
+           "that "
+           "work now: make your change on top of it, and keep what both tasks were asked for.\n" +
+           other_intents(merged.base) + "\n" + shortened(merged.conflict, protocol::kMaxFindings / 2);
+  }
+
+  [[nodiscard]] std::string other_intents(const std::string& ours) const {
+    const auto git = Git::open(item_.workspace.repository);
+    if (!git.ok() || ours.empty()) return "";
+    return shortened(merged_intents(attempt_, *git, ours, conflicting_).text, protocol::kMaxFindings / 3);
   }
 
   const AttemptRequest& attempt_;
   const Job& job_;
   const protocol::WorkItem& item_;
+  const std::string name_ = change_name(item_.run, item_.task);
+  const bool hands_back_ = item_.merge.hand_back && !is_recorded(item_);
   protocol::TaskResult result_ = unfinished_result(job_);
-  EnvironmentResponse environment_;  // of the last workspace
+  EnvironmentResponse environment_;  // of the resolver's workspace
   std::optional<Resolver> resolver_;
-  std::string printed_;     // by the last check
-  std::string lost_tests_;  // why the resolver's last result was not taken, if for that
+  MergeChecks checks_;
+  MergeVerdict verdict_;                  // the last one
+  std::string ours_;                      // what that was merged into
+  std::vector<std::string> conflicting_;  // files
+  std::string lost_tests_;                // why the resolver's last result was not taken, if for that
 };
 
 }  // namespace

@@ -105,6 +105,7 @@ protocol::WorkItem Resolver::item_of_try(const Workspace& place, const MergeProb
     item.prompt = resolver_prompt(attempt_.job.item, place, problem, earlier, check_, printed_);
   }
   item.verify = item.merge.verify;
+  item.merge.checks.clear();
   item.workspace.mode = "write";
   item.output_schema = {};
   item.mcp = {};

@@ -126,6 +126,8 @@ protocol::Remark remark_on_check(const std::vector<ChangedFile>& changes) {
   return remark;
 }
 
+bool is_numbered(const std::string& path) { return !number_of(base_name(path)).empty(); }
+
 std::vector<SameNumber> same_numbers(const std::vector<ChangedFile>& mine,
                                      const std::vector<ChangedFile>& others) {
   const auto key_of = [](const ChangedFile& change) -> std::string {
@@ -147,21 +149,20 @@ std::vector<SameNumber> same_numbers(const std::vector<ChangedFile>& mine,
   return out;
 }
 
-std::vector<protocol::Remark> remarks_on_merge(const protocol::WorkItem& item, const std::string& head) {
-  const auto git = Git::open(item.workspace.repository);
-  if (!git.ok()) return {};
-  const auto from = git->text({"merge-base", head, item.merge.commit});
+std::vector<protocol::Remark> remarks_on_merge(const Git& git, const std::string& head,
+                                               const std::string& commit, bool checked) {
+  const auto from = git.text({"merge-base", head, commit});
   if (!from.ok() || *from == head) return {};  // nobody merged in between
-  const auto mine = changes_between(*git, *from, item.merge.commit);
-  const auto others = changes_between(*git, *from, head);
+  const auto mine = changes_between(git, *from, commit);
+  const auto others = changes_between(git, *from, head);
   if (!mine.ok() || !others.ok()) return {};
   std::vector<protocol::Remark> remarks;
   for (const SameNumber& pair : same_numbers(*mine, *others)) {
     if (remarks.size() == 3) break;
     remarks.push_back({"same_number",
                        pair.mine + " has the same number as " + pair.other + ", which another task added; " +
-                           (item.merge.verify.empty() ? "no check of this task looks at that"
-                                                      : "the check on the merged tree passed all the same"),
+                           (checked ? "the check on the merged tree passed all the same"
+                                    : "no check of this task looks at that"),
                        {pair.mine, pair.other}});
   }
   return remarks;

@@ -32,12 +32,13 @@ struct SameNumber {
   std::string mine;
   std::string other;
 };
+[[nodiscard]] bool is_numbered(const std::string& path);
 [[nodiscard]] std::vector<SameNumber> same_numbers(const std::vector<ChangedFile>& mine,
                                                    const std::vector<ChangedFile>& others);
 
 // Of a merge that was made: `head` is the run's branch before, `commit` the work. Nothing when git cannot
 // tell.
-[[nodiscard]] std::vector<protocol::Remark> remarks_on_merge(const protocol::WorkItem& item,
-                                                             const std::string& head);
+[[nodiscard]] std::vector<protocol::Remark> remarks_on_merge(const Git& git, const std::string& head,
+                                                             const std::string& commit, bool checked);
 
 }  // namespace ez::agents

@@ -193,11 +193,15 @@ void AttemptSecrets::cut_from(protocol::TaskResult& result) const {
   const auto cut = [this](std::string& text) { text = mask_->text(text); };
   for (std::string* text : {&result.error_message, &result.findings, &result.conflict}) cut(*text);
   for (protocol::ResolverTry& each : result.resolver_tries) cut(each.error_message);
-  for (protocol::Remark& remark : result.remarks) {
-    cut(remark.text);
-    std::for_each(remark.files.begin(), remark.files.end(), cut);
-  }
-  result.evidence = mask_->value(result.evidence);
+  const auto cut_findings = [&](auto& said) {
+    for (protocol::Remark& remark : said.remarks) {
+      cut(remark.text);
+      std::for_each(remark.files.begin(), remark.files.end(), cut);
+    }
+    said.evidence = mask_->value(said.evidence);
+  };
+  cut_findings(result);
+  std::ranges::for_each(result.changes, cut_findings);
   std::set<std::string> names;
   for (protocol::ArtifactRef& artifact : result.artifacts) {
     cut(artifact.name);

@@ -1,0 +1,210 @@
+#include "engine/merge_items.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/json.h"
+#include "core/final_check.h"
+#include "core/merge_line.h"
+#include "core/variables.h"
+#include "engine/work_item.h"
+
+namespace ez::engine {
+namespace {
+
+// Of changes that have landed or are ahead, the newest.
+constexpr std::size_t kMaxEarlierTasks = 256;
+constexpr std::size_t kMaxEarlierBytes = 256 * 1024;
+
+Value json_or_null(const std::string& json) {
+  auto value = parse_json(json.empty() ? "null" : json);
+  return value.ok() ? std::move(*value) : Value();
+}
+
+const orchestration::Task& definition_of(const QueuedWork& work) {
+  return work.run->definition_of(work.task());
+}
+
+std::string full_name(const QueuedWork& work) {
+  return to_text(work.run->id) + "/" + work.run->key_of(work.task());
+}
+
+protocol::QueuedChange change_of(const QueuedWork& work) {
+  const core::Task& task = work.task();
+  const core::pb::QueuePlace& place = core::place_of(task);
+  const bool passed = !work.ahead && place.verdict() == core::pb::QueuePlace::PASSED;
+  return {to_text(work.run->id),
+          work.run->key_of(task),
+          task.attempt,
+          work.run->created_ms,
+          task.get().branch,
+          task.get().commit,
+          merge_message(*work.run, task),
+          definition_of(work).prompt.has_value(),
+          work.ahead,
+          passed ? json_or_null(place.evidence()) : Value()};
+}
+
+// The distinct checks of one lease.
+class CheckList {
+ public:
+  CheckList(protocol::WorkItem& item, const QueuedWork& holder) : item_(item), holder_(holder) {}
+
+  Status require_own(const QueuedWork& work) {
+    EZ_ASSIGN(protocol::MergeCheck * check, add(work, definition_of(work).verify));
+    check->required = true;
+    return {};
+  }
+
+  // It runs in the place of the run's last change.
+  Status require_gate(const QueuedWork& last, std::span<const QueuedWork> own) {
+    if (!last.run->definition().gate) return {};
+    EZ_ASSIGN(protocol::MergeCheck * check, add(last, last.run->definition().gate));
+    check->required = check->gate = true;
+    for (const QueuedWork& work : own) {
+      if (work.run->id == last.run->id && &work != &last) check->tasks.push_back(full_name(work));
+    }
+    return {};
+  }
+
+  // One that this lease cannot run is left out: then no conflict with its change is settled by rules.
+  void offer(const QueuedWork& work, bool superseded, bool in_force) {
+    if (earlier_bytes_ > kMaxEarlierBytes ||
+        !core::have_same_secrets(definition_of(holder_), definition_of(work)))
+      return;
+    const std::size_t known = item_.merge.checks.size();
+    const auto added = add(work, superseded ? kNoCheck : definition_of(work).verify);
+    if (!added.ok()) return;
+    protocol::MergeCheck& check = **added;
+    if (item_.merge.checks.size() > known) earlier_bytes_ += check.item.size() + check.script.size();
+    if (check.required) return;
+    check.in_force = check.in_force || (in_force && core::is_check_binding(*work.run, work.task()));
+    if (check.took_ms == 0)
+      check.took_ms = json_or_null(work.task().get().merge_evidence).int_or("took_ms", 0);
+  }
+
+ private:
+  Result<protocol::MergeCheck*> add(const QueuedWork& work, const std::optional<Template>& script) {
+    const std::string identity = script ? identity_of(work, script) : "";
+    auto place = places_.find(identity);
+    if (place == places_.end()) {
+      EZ_ASSIGN(protocol::MergeCheck check, script ? make(work, *script) : protocol::MergeCheck());
+      place = places_.emplace(identity, item_.merge.checks.size()).first;
+      item_.merge.checks.push_back(std::move(check));
+    }
+    protocol::MergeCheck& check = item_.merge.checks[place->second];
+    check.tasks.push_back(full_name(work));
+    return &check;
+  }
+
+  std::string identity_of(const QueuedWork& work, const std::optional<Template>& script) {
+    const auto [known, first] = surroundings_.try_emplace(&definition_of(work));
+    if (first) {
+      known->second = core::check_surroundings(definition_of(work));
+      for (const core::ShippedFile& file : work.run->workflow->files)
+        known->second += "\n" + file.sha256 + file.path;
+    }
+    return core::check_identity(*work.run, work.task(), script, known->second);
+  }
+
+  Result<protocol::MergeCheck> make(const QueuedWork& work, const Template& script) const {
+    protocol::MergeCheck check;
+    const bool is_gate = work.run->definition().gate && &script == &*work.run->definition().gate;
+    EZ_ASSIGN(check.script,
+              core::render(*work.run, is_gate ? nullptr : &work.task(), script, Template::Quoting::kShell));
+    if (work.run->id == holder_.run->id && work.index == holder_.index) return check;
+    // This also refuses untrusted text in its check and its gate.
+    EZ_ASSIGN(protocol::WorkItem other, check_item(*work.run, work.index, work.ancestors));
+    other.fence = item_.fence;
+    other.attempt = std::max<std::uint64_t>(other.attempt, 1);
+    other.merge.verify = check.script;
+    other.merge.resolver.reset();
+    other.prompt = {};
+    other.mcp = other.output_schema = other.conversation = {};
+    check.item = to_json(other);
+    return check;
+  }
+
+  inline static const std::optional<Template> kNoCheck;
+  protocol::WorkItem& item_;
+  const QueuedWork& holder_;
+  std::map<std::string, std::size_t> places_;  // in merge.checks, by identity
+  std::map<const orchestration::Task*, std::string> surroundings_;
+  std::size_t earlier_bytes_ = 0;
+};
+
+// The changes of the same run that are ahead, then those that have landed; the newest first.
+std::vector<QueuedWork> earlier_changes(const QueuedWork& last, std::span<const QueuedWork> ahead) {
+  std::vector<QueuedWork> earlier;
+  for (auto work = ahead.rbegin(); work != ahead.rend(); ++work) {
+    if (work->run->id == last.run->id) earlier.push_back(*work);
+  }
+  const core::TaskTable& tasks = last.run->tasks;
+  std::vector<std::uint32_t> landed;
+  for (std::uint32_t i = 0; i < tasks.size(); ++i) {
+    if (tasks[i].state == core::TaskState::kSucceeded && !tasks[i].get().head.empty()) landed.push_back(i);
+  }
+  const auto end =
+      landed.begin() + std::ssize(std::span(landed).first(std::min(landed.size(), kMaxEarlierTasks)));
+  std::ranges::partial_sort(landed, end, std::greater(),
+                            [&](std::uint32_t i) { return tasks[i].done_index; });
+  for (auto index = landed.begin(); index != end; ++index)
+    earlier.push_back({last.run, *index, last.ancestors});
+  return earlier;
+}
+
+void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<const QueuedWork> ahead,
+                          std::span<const QueuedWork> own) {
+  const std::vector<QueuedWork> earlier = earlier_changes(last, ahead);
+  std::set<std::string> superseded;
+  for (const std::span<const QueuedWork> part : {own, std::span(earlier)}) {
+    for (const QueuedWork& work : part) {
+      if (work.run->id != last.run->id) continue;
+      superseded.insert(definition_of(work).supersedes.begin(), definition_of(work).supersedes.end());
+    }
+  }
+  // What cannot go back to its agent lands, and meets these checks on the final tree, where a person can
+  // agree that one is outdated.
+  const bool in_force = std::ranges::any_of(own, [&](const QueuedWork& work) {
+    return work.run->id == last.run->id && core::may_hand_back(*work.run, work.task());
+  });
+  for (const QueuedWork& work : earlier) {
+    const bool waived = core::final_verdict(work.task()).find("waived_by") != nullptr;
+    list.offer(work, waived || superseded.contains(definition_of(work).id), in_force);
+  }
+}
+
+Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<const QueuedWork> ahead,
+                  std::span<const QueuedWork> own) {
+  CheckList list(item, holder);
+  std::map<RunId, const QueuedWork*> last_of_runs;
+  for (const QueuedWork& work : own) {
+    EZ_TRY(list.require_own(work));
+    last_of_runs[work.run->id] = &work;
+  }
+  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last, own));
+  for (const auto& [id, last] : last_of_runs) offer_earlier_checks(list, *last, ahead, own);
+  return {};
+}
+
+}  // namespace
+
+Status add_merge_queue(protocol::WorkItem& item, const QueuedWork& holder,
+                       std::span<const QueuedWork> candidate) {
+  const core::Task& task = holder.task();
+  if (item.kind != protocol::WorkKind::kMerge || !task.get().queued) return {};
+  const core::pb::QueuePlace& place = core::place_of(task);
+  if (candidate.empty()) {
+    item.merge.hand_back = core::may_hand_back(*holder.run, task);
+    if (place.verdict() == core::pb::QueuePlace::FAILED) item.merge.verdict = json_or_null(place.evidence());
+    return core::is_repairing(*holder.run, task) ? Status() : add_checks(item, holder, {}, {&holder, 1});
+  }
+  item.merge.trial = place.trial();
+  item.merge.resolver.reset();
+  item.model_gateway = {};
+  for (const QueuedWork& work : candidate) item.merge.changes.push_back(change_of(work));
+  const auto ahead = static_cast<std::size_t>(std::ranges::count_if(candidate, &QueuedWork::ahead));
+  return add_checks(item, holder, candidate.first(ahead), candidate.subspan(ahead));
+}
+
+}  // namespace ez::engine

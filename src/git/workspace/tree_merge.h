@@ -1,0 +1,33 @@
+// Merging two commits in the object store: `git merge-tree --write-tree` (git 2.38) needs no working tree, so
+// a crash at any point leaves at most objects that nothing refers to.
+//
+// Threads: one at a time. Errors: GIT_FAILED.
+#pragma once
+
+#include "git/workspace/merge_problem.h"
+
+namespace ez::agents {
+
+class TreeMerger {
+ public:
+  // `scratch` has an empty tree. Both outlive it.
+  TreeMerger(const Git& git, const Workspace& scratch) : git_(git), scratch_(scratch) {}
+
+  // The merged tree; with `text` where it conflicts. It follows the .gitattributes of the first `ours`.
+  [[nodiscard]] Result<MergeProblem> merge(const std::string& ours, const std::string& theirs);
+  // Adds the conflicting hunks to the text, for people.
+  [[nodiscard]] Status add_hunks(MergeProblem& problem);
+  // The next merge reads the attributes anew.
+  [[nodiscard]] Status forget_attributes();
+
+ private:
+  const Git& git_;
+  const Workspace& scratch_;
+  std::optional<GitCall> view_;
+};
+
+// The merge commit of that change with that tree.
+[[nodiscard]] Result<std::string> commit_merge(const Git& git, const MergeRequest& change,
+                                               const std::string& before, const std::string& tree);
+
+}  // namespace ez::agents
