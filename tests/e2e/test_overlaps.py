@@ -11,8 +11,9 @@ EDITS = {"red": "sed -i s/black/red/ style", "wide": "sed -i s/narrow/wide/ styl
 
 
 class OverlapTest(ScriptedAgents):
-    def begin(self, **top: Any) -> None:
+    def begin(self, attempts: int = 3, **top: Any) -> None:
         """Each first attempt edits the one line, and then works on until it is let go."""
+        keys = {"retry": {"max_attempts": attempts}}
         self.name = f"w{next(self.numbers)}"
         self.repository = make_repository(self.box.root / self.name)
         (self.repository / "style").write_text("box(black, narrow)\n")
@@ -25,7 +26,8 @@ class OverlapTest(ScriptedAgents):
             self.gates[task] = os.open(gate, os.O_RDWR)
             self.addCleanup(os.close, self.gates[task])
             (self.scripts / f"{task}.author").write_text(f"cat $PROMPT; {edit}; [ $EZ_ATTEMPT != 1 ] || read go < {gate}")
-        tasks = [{"id": task, "agent": {"type": "author"}, "prompt": f"Make the box {task}.", "verify": f"grep {task} style"} for task in EDITS]
+        tasks = [{"id": task, "agent": {"type": "author"}, "prompt": f"Make the box {task}.", "verify": f"grep {task} style", **keys}
+                 for task in EDITS]
         self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "tasks": tasks, **top}))
         self.run_id = self.server.start_run(self.name)
 
@@ -40,7 +42,7 @@ class OverlapTest(ScriptedAgents):
 
     def test_they_are_seen_and_told_and_resolver_and_person_get_both_sides(self) -> None:
         (self.scripts / "wide.other").write_text("cat $PROMPT; grep -q 'box red' /ez/merge/intents.txt && echo has the file")
-        self.begin(defaults={"overlap": "tell"}, resolver={"agent": {"type": "other"}, "tries": 1})
+        self.begin(1, defaults={"overlap": "tell"}, resolver={"agent": {"type": "other"}, "tries": 1})
         seen = wait_until(lambda: self.get("overlaps"), "the overlap", 120)
         self.assertEqual({one["task"]: (one["other_task"], one["same_lines"]) for one in seen},
                          {"red": ("wide", ["style"]), "wide": ("red", ["style"])})
@@ -60,7 +62,7 @@ class OverlapTest(ScriptedAgents):
         self.assertEqual(self.get("overlaps"), [])
 
     def test_unless_it_is_asked_for_nobody_is_told_and_no_program_runs_twice(self) -> None:
-        self.begin()
+        self.begin(1)
         for task in EDITS:
             wait_until(lambda: "changes the same lines of style" in self.ez("logs", self.run_id, task), "the note in the log", 120)
         for task in EDITS:

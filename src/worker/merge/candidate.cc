@@ -40,6 +40,7 @@ class Candidate {
     } else {
       if (chain.error().code() != Code::VerifyFailed) result_.changes.clear();
       conclude(job_, chain.error(), result_);
+      job_.log.note("that counts against no change yet; the queue goes on with fewer at once");
     }
     return std::move(result_);
   }

@@ -87,7 +87,7 @@ class Merge {
     if (!verdict_.status.ok()) return;
     checks::note_flaky(job_);
     result_.remarks.push_back(
-        {"flaky_check", "a check failed on the merged tree, and then passed on it", {}});
+        {"check_flaky", "a check failed on the merged tree, and then passed on it", {}});
   }
 
   Status check(const Git& git, const MergedTree& merged) {
