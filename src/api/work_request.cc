@@ -17,7 +17,9 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
   out.wait_ms = request.wait_ms;
   out.request.results.reserve(request.results.size());
   for (std::size_t i = 0; i < request.results.size(); ++i) {
-    if (const protocol::TaskResult& one = request.results[i]; one.outcome != protocol::Outcome::kCancelled) {
+    // A candidate fails for any change in it, which says nothing about the worker or about its agents.
+    if (const protocol::TaskResult& one = request.results[i];
+        one.outcome != protocol::Outcome::kCancelled && !one.candidate) {
       const std::hash<std::string> hash;
       out.ends.push_back({out.request.agent.value,
                           hash(one.run) ^ hash(one.task),
