@@ -21,6 +21,7 @@ namespace {
 constexpr std::uint32_t kMaxCheckErrors = 3;  // in a row, of a check that could not be run
 // A lease has time for the check, its repetition, and a bisection of all merges that a run may have.
 constexpr std::int64_t kChecksPerLease = 20;
+constexpr std::size_t kMaxFinalChecks = 128;  // at the same time
 constexpr std::size_t kMaxCheckError = 500;
 constexpr std::size_t kMaxRepairedChecks = 20;  // of one repair
 constexpr std::size_t kShortCommit = 12;
@@ -146,12 +147,29 @@ std::string broken_checks_name(const Run& run) {
   return (broken.size() == 1 ? "the check of " : "the checks of ") + names;
 }
 
-void offer_check(Context& context, Run& run) {
-  const std::uint32_t index = run.find(run.final_check->pending.back().front());
+void offer_check(Context& context, Run& run, std::uint32_t index) {
   run.tasks.write(index).rechecks = true;
   if (run.state == RunState::kPaused) return;
   push_ready(context.state, run, index);
   context.effects.ready_grew = true;
+}
+
+// The tasks that run the checks which may be under way, the next first.
+std::vector<std::uint32_t> checking_tasks(const Run& run, std::size_t most) {
+  const auto& pending = run.final_check->pending;
+  std::vector<std::uint32_t> tasks;
+  for (auto keys = pending.rbegin(); keys != pending.rend() && tasks.size() < most; ++keys)
+    tasks.push_back(run.find(keys->front()));
+  return tasks;
+}
+
+void offer_checks(Context& context, Run& run) {
+  const bool together = context.semantics >= kMergeQueueSemantics;
+  for (const std::uint32_t index : checking_tasks(run, together ? kMaxFinalChecks : 1)) {
+    if (run.tasks[index].rechecks) continue;
+    if (together) run.tasks.write(index).losses = 0;
+    offer_check(context, run, index);
+  }
 }
 
 void begin_final_check(Context& context, Run& run) {
@@ -170,7 +188,7 @@ void begin_final_check(Context& context, Run& run) {
   }
   std::ranges::reverse(check.pending);
   run.final_check = std::make_shared<const FinalCheck>(std::move(check));
-  if (is_checking(run)) offer_check(context, run);
+  offer_checks(context, run);
 }
 
 void end_repair(Context& context, Run& run) {
@@ -262,16 +280,19 @@ void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::Rep
   const std::string warning = std::string("warning: its check ") + (ran ? "fails" : "could not be run") +
                               " on the final tree " + commit.substr(0, kShortCommit) + "; `ez test " +
                               to_text(run.id) + "` repeats it";
-  for (const std::string& key : run.final_check->pending.back()) {
+  FinalCheck& check = edit_final_check(run);
+  const auto keys = std::find_if(check.pending.rbegin(), check.pending.rend(), [&](const auto& one) {
+    return one.front() == run.key_of(run.tasks[index]);
+  });
+  for (const std::string& key : *keys) {
     const std::uint32_t member = run.find(key);
     give_verdict(run, member, verdict, passed || is_check_binding(run, run.tasks[member]) ? "" : warning);
   }
   run.tasks.write(index).edit().findings =
       passed ? std::string_view() : utf8_prefix(result.findings(), kMaxFindingsBytes);
-  FinalCheck& check = edit_final_check(run);
-  check.pending.pop_back();
+  check.pending.erase(std::next(keys).base());
   check.tries = 0;
-  if (is_checking(run)) return offer_check(context, run);
+  if (is_checking(run)) return offer_checks(context, run);
   const auto red = distinct_checks(run, commit);
   if (red.empty()) return release_held_tasks(context, run);
   begin_repair(context, run, red);
@@ -360,8 +381,11 @@ void end_final_check(Context& context, Run& run, std::uint32_t index, const pb::
   context.state.set_timer(run.id, index, task.due_ms, 0);
   const bool has_verdict =
       result.outcome() == pb::ReportResult::SUCCEEDED || result.error_code() == kCheckFailed;
-  if (!has_verdict && ++edit_final_check(run).tries < (lost ? kMaxLosses : kMaxCheckErrors))
-    return offer_check(context, run);
+  if (!has_verdict) {
+    std::uint32_t& tries =
+        context.semantics >= kMergeQueueSemantics ? task.losses : edit_final_check(run).tries;
+    if (++tries < (lost ? kMaxLosses : kMaxCheckErrors)) return offer_check(context, run, index);
+  }
   take_verdict(context, run, index, result);
 }
 
@@ -392,15 +416,14 @@ void waive_broken_check(Context& context, Run& run, std::uint32_t index, const s
 }
 
 void stop_final_check(Context& context, Run& run) {
-  if (is_checking(run)) {
-    const std::uint32_t index = run.find(run.final_check->pending.back().front());
-    if (run.tasks[index].rechecks) {
-      if (run.tasks[index].waits_for_merger()) erase_ready(context.state, run, index);
-      end_lease(context, run, index, true);
-      Task& task = run.tasks.write(index);
-      task.rechecks = false;
-      context.state.set_timer(run.id, index, task.due_ms, 0);
-    }
+  if (!run.final_check) return;
+  for (const std::uint32_t index : checking_tasks(run, kMaxFinalChecks)) {
+    if (!run.tasks[index].rechecks) continue;
+    if (run.tasks[index].waits_for_merger()) erase_ready(context.state, run, index);
+    end_lease(context, run, index, true);
+    Task& task = run.tasks.write(index);
+    task.rechecks = false;
+    context.state.set_timer(run.id, index, task.due_ms, 0);
   }
   run.final_check = nullptr;
 }

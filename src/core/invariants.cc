@@ -161,9 +161,13 @@ class Scan {
 
   void check_task(const Run& run, std::uint32_t index, const Task& task, const std::string& name) {
     const bool leased = task.is_leased();
-    const bool its_turn = is_checking(run) && run.final_check->repairing.empty() &&
-                          run.final_check->pending.back().front() == run.key_of(task);
-    expect(task.rechecks == its_turn && (!its_turn || task.state == TaskState::kSucceeded),
+    const bool checking = is_checking(run) && run.final_check->repairing.empty();
+    const auto runs_it = [&](const std::vector<std::string>& keys) {
+      return keys.front() == run.key_of(task);
+    };
+    expect(task.rechecks ? checking && task.state == TaskState::kSucceeded &&
+                               std::ranges::any_of(run.final_check->pending, runs_it)
+                         : !checking || !runs_it(run.final_check->pending.back()),
            name + ": it and the final check of its run disagree");
     expect(task.get().landing_head.empty() ||
                (is_in_merge_queue(task.state) && covering_lease(state_, task) != nullptr),

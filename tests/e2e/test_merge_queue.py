@@ -77,6 +77,15 @@ class MergeQueueTest(unittest.TestCase):
         self.assertEqual(sorted(self.landed()), list("abcd"))
         self.assertEqual(self.logs(run, *tasks).count("ran-the-0"), 4)
 
+    def test_the_checks_of_the_final_tree_run_side_by_side(self):
+        held = f"[ ! -e last ] || until [ -e {self.shown}/go ]; do sleep 0.05; done"
+        earlier = [{"id": name, "run": f"touch {name}", "verify": f"test -e {name}; {held}"} for name in "abc"]
+        self.worker(slots=3)
+        run = self.start([*earlier, *touches("last", dependencies=list("abc"))])
+        wait_until(lambda: self.logs(run, *"abc").count("verify on the final tree") == 3, "three final checks at once", pause_s=0.2)
+        (self.shown / "go").touch()
+        self.assertEqual([task["final_check"]["passed"] for name, task in self.end(run).items() if name != "last"], [True] * 3)
+
     def test_only_the_culprit_is_refused(self):
         run = self.start(touches("a", "left", "b", "c", "right", "d"), gate=CLASH)
         self.worker()
