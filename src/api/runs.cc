@@ -1,5 +1,6 @@
 // Runs: start, list, show, control.
 #include "api/context.h"
+#include "api/merge_queue.h"
 #include "api/pauses.h"
 #include "api/repositories.h"
 #include "api/repository_check.h"
@@ -179,11 +180,14 @@ Status show_run(Context& context, Request& request, const DeferredPtr& answer) {
   const bool with_tasks = tasks == nullptr || *tasks == "true";
   with_pauses(context, [&context, answer, run, with_tasks](const core::PauseBoard& board) {
     with_run(context, answer, run, Permission::kRunRead,
-             [answer, with_tasks, board](const Cow<core::Run>& found) {
-               Value view = with_tasks ? core::run_view(*found) : core::run_summary(*found);
-               if (!with_tasks) view.set("inputs", found->inputs);
-               add_held_by(view, board, *found);
-               answer->json(200, view);
+             [&context, answer, with_tasks, board](const Cow<core::Run>& found) {
+               with_merge_queue(context, answer, found, [=](const Cow<core::Run>& seen, Value queue) {
+                 Value view = with_tasks ? core::run_view(*seen) : core::run_summary(*seen);
+                 if (!with_tasks) view.set("inputs", seen->inputs);
+                 add_held_by(view, board, *seen);
+                 view.set("merge_queue", std::move(queue));
+                 answer->json(200, view);
+               });
              });
   });
   return {};

@@ -1,6 +1,7 @@
 // The trace of a run, and the OTLP endpoint at which agents add to it.
 #include "api/traces.h"
 
+#include "api/merge_queue.h"
 #include "observability/export/otlp_reader.h"
 #include "observability/observer.h"
 #include "observability/traces/trace_view.h"
@@ -25,9 +26,14 @@ observability::Trace trace_of_run(const Services& services, const core::Run& run
 Status show_trace(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId id, run_of(request));
   with_run(context, answer, id, Permission::kRunRead, [&context, answer](const Cow<core::Run>& run) {
-    transfer(context, answer, [&context, answer, run] {
-      answer->json(200, observability::trace_view(*run, trace_of_run(context.services, *run)));
-    });
+    with_merge_queue(context, answer, run,
+                     [&context, answer](const Cow<core::Run>& seen, const Value& queue) {
+                       transfer(context, answer, [&context, answer, seen, queue] {
+                         Value view = observability::trace_view(*seen, trace_of_run(context.services, *seen));
+                         view.set("merge_queue", queue);
+                         answer->json(200, view);
+                       });
+                     });
   });
   return {};
 }

@@ -5,6 +5,7 @@
 
 #include "api/context.h"
 #include "api/live_agents.h"
+#include "api/merge_queue.h"
 #include "api/task_control.h"
 #include "engine/selection/reports.h"
 #include "healing/healer.h"
@@ -51,7 +52,8 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
                const core::Run& seen = live == nullptr ? *found : *live;
                const Result<std::uint32_t> index = task_index(seen, task);
                if (!index.ok()) return answer->problem(index.error());
-               Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index));
+               Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index),
+                                           queue_reader(context, *answer));
                add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
                if (const auto* healer = context.services.healer)
                  add_worker_reasons(view, healer->broken_workers());

@@ -6,6 +6,7 @@
 #include "api/knowledge.h"
 #include "api/live_agents.h"
 #include "api/long_poll.h"
+#include "api/merge_queue.h"
 #include "api/own_worker.h"
 #include "api/traces.h"
 #include "api/work_request.h"
@@ -85,13 +86,22 @@ std::string render_work(Context& context, const engine::WorkAnswer& work, const 
   return to_json(reply);
 }
 
+bool is_accepted(const engine::WorkAnswer& work, Fence fence) {
+  return std::ranges::count(work.accepted, std::pair(fence, Reply::Result::kAccepted)) != 0;
+}
+
+void count_candidates(Context& context, const std::vector<WorkBody::Candidate>& candidates,
+                      const engine::WorkAnswer& work) {
+  for (const WorkBody::Candidate& candidate : candidates) {
+    if (is_accepted(work, candidate.fence)) merge_candidates(context, candidate.result).increment();
+  }
+}
+
 // The logs of attempts that are over: no more bytes will come.
 void close_logs(Context& context, const std::vector<WorkBody::Ending>& endings,
                 const engine::WorkAnswer& work) {
   for (const WorkBody::Ending& ending : endings) {
-    const bool accepted = std::find(work.accepted.begin(), work.accepted.end(),
-                                    std::pair(ending.fence, Reply::Result::kAccepted)) != work.accepted.end();
-    if (!accepted || !context.open_logs.take(ending.attempt)) continue;
+    if (!is_accepted(work, ending.fence) || !context.open_logs.take(ending.attempt)) continue;
     // When there is no room the log stays open, which its readers do not notice.
     (void)context.transfers.post(
         [&context, attempt = ending.attempt] { (void)context.services.logs.finish(attempt); });
@@ -120,10 +130,12 @@ void exchange_work(Context& context, const DeferredPtr& answer, WorkBody& read, 
   const auto poll = std::make_shared<LongPoll>(context);
   answer->responder().on_disconnect(poll->abandoner());
   auto waiting = context.services.engine.work(
-      std::move(read.request), [&context, answer, poll, url = std::move(gateway),
-                                endings = std::move(read.endings)](Result<engine::WorkAnswer> result) {
+      std::move(read.request),
+      [&context, answer, poll, url = std::move(gateway), endings = std::move(read.endings),
+       candidates = std::move(read.candidates)](Result<engine::WorkAnswer> result) {
         // What was accepted is so, whether the agent still listens or not.
         if (result.ok()) close_logs(context, endings, *result);
+        if (result.ok()) count_candidates(context, candidates, *result);
         if (!poll->answered()) return false;
         if (!result.ok()) return answer->responder().problem(result.error());
         const auto held = std::make_shared<engine::WorkAnswer>(std::move(result).value());
@@ -151,6 +163,8 @@ Status work(Context& context, Request& request, const DeferredPtr& answer) {
 }  // namespace
 
 void add_work_routes(Router& router, Context& context) {
+  for (const std::string_view result : {"passed", "failed", "conflict"})
+    (void)merge_candidates(context, result);
   add_route(router, context,
             {Method::kPost, "/v1/work", Permission::kAgentWork, "Report results and take work", work,
              kMaxWorkBodyBytes});

@@ -8,6 +8,17 @@
 #include "protocol/worker_calls.h"
 
 namespace ez::api {
+namespace {
+
+// Empty: no check gave a verdict.
+std::string_view candidate_result(const core::pb::ReportResult& report) {
+  if (report.error_code() == "MERGE_CONFLICT") return "conflict";
+  if (report.check_ms() == 0) return "";
+  if (report.outcome() == core::pb::ReportResult::SUCCEEDED) return "passed";
+  return report.error_code() == "VERIFY_FAILED" ? "failed" : "";
+}
+
+}  // namespace
 
 Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blobs) {
   EZ_ASSIGN(protocol::WorkRequest && request, protocol::parse_work_request(json));
@@ -29,6 +40,8 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
     EZ_TRY(engine::take_result(result, std::move(request.results[i]), "results[" + std::to_string(i) + "]",
                                blobs));
     if (!spans.is_null()) out.steps.push_back({result.attempt, result.merge, spans});
+    if (const std::string_view said = candidate_result(result.report); result.merge && !said.empty())
+      out.candidates.push_back({Fence{result.report.fence()}, said});
     if (result.ends) out.endings.push_back({Fence{result.report.fence()}, std::move(result.attempt)});
     for (storage::AttemptId& landed : result.landed)
       out.endings.push_back({Fence{result.report.fence()}, std::move(landed)});

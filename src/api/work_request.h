@@ -30,6 +30,12 @@ struct WorkBody {
     Value spans;
   };
   std::vector<Steps> steps;
+  // Of merges that ran checks or met a conflict.
+  struct Candidate {
+    Fence fence;
+    std::string_view result;  // as merge_candidates() takes it
+  };
+  std::vector<Candidate> candidates;
   std::vector<fleet::AttemptEnd> ends;  // what results tell of their agent
 };
 

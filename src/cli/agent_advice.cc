@@ -76,11 +76,12 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
 
 std::string nobody_can_in(Api& api, const Value& run, const orchestration::AgentTypes& types) {
   const Value* counts = run.find("counts");
-  if (counts == nullptr || counts->int_or("ready", 0) == 0 || run.string_or("state", "") != "running")
-    return {};
+  if (counts == nullptr || run.string_or("state", "") != "running") return {};
+  const std::string state = counts->int_or("ready", 0) > 0 ? "ready" : "merge_ready";
+  if (counts->int_or(state, 0) == 0) return {};
   if (system_clock().now_ms() - parse_time(run.string_or("created_at", "")) < kPatienceMs) return {};
   const std::string id(run.string_or("id", ""));
-  const auto ready = api.get(run_target(id, "/tasks?state=ready&limit=3"));
+  const auto ready = api.get(run_target(id, "/tasks?state=" + state + "&limit=3"));
   const Value* items = ready.ok() ? ready->find("items") : nullptr;
   if (items == nullptr || !items->is_list()) return {};
   for (const Value& task : items->as_list()) {

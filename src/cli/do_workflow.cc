@@ -112,6 +112,8 @@ std::string do_workflow_text(const DoWorkflow& about) {
     out += "publish:\n  pull_request: {title: " + literal_template(first.substr(0, first.find('\n'))) +
            "}\n  follow_up: {tries: 0}\n";
   }
+  // The same script as the tasks' check, so that it runs once; --verify replaces the suite here too.
+  if (!about.verify.empty()) out += "gate: " + literal_template(about.verify) + "\n";
   out += "defaults: {on_failure: fail, retry: {max_attempts: 2}}\ntasks:\n";
   if (!about.verify.empty()) out += baseline_lines(about);
   for (std::size_t i = 0; i < about.sentences.size(); ++i) out += task_lines(about, i);

@@ -18,7 +18,14 @@ inputs:
 
 repository: ${{ inputs.repo }}        # the one that its tasks work on
 
-tasks:)";
+)";
+
+constexpr std::string_view kGate =
+    R"(# Work is merged only when the whole suite passes with it. The guide changes no code, so it is kept
+# even when the tests fail; remove the gate's first line once you have merged the guide.
+gate: |
+  test "$EZ_TASK" != guide || exit 0
+  )";
 
 constexpr std::string_view kGuide = R"(
   - id: guide                         # a task has a name of its own
@@ -98,8 +105,10 @@ std::string first_workflow_text(const FirstWorkflow& about) {
   const std::string guide =
       replaced(std::string(kGuide), "TESTED",
                tested ? "        echo 'The tests: `" + project.test_name + "`.'\n        echo\n" : "");
-  return replaced(std::string(kHead), "FILE", about.file) + replaced(guide, "GUIDE", about.guide) +
-         (tested ? test_task(project) : "") + agent_task(project);
+  return replaced(std::string(kHead), "FILE", about.file) +
+         (tested ? std::string(kGate) + project.verify + "\n\n" : "") +
+         "tasks:" + replaced(guide, "GUIDE", about.guide) + (tested ? test_task(project) : "") +
+         agent_task(project);
 }
 
 }  // namespace ez::cli

@@ -18,6 +18,7 @@
 #include "cli/agent_advice.h"
 #include "cli/frame.h"
 #include "cli/install_progress.h"
+#include "cli/queue_text.h"
 #include "cli/run_picture.h"
 #include "cli/run_trouble.h"
 #include "cli/terminal.h"
@@ -292,6 +293,7 @@ class RunFollower {
       look_for_installs();
       look_for_people();
       look_for_final_check();
+      look_at_merge_queue();
       look_ahead();
       lock.lock();
       if (fetch && view.ok()) take_details(*view);
@@ -309,7 +311,7 @@ class RunFollower {
       std::lock_guard lock(mutex_);
       if (choice_.show == FollowChoice::Show::kNothing || picture_.state != "running") return;
       for (const TaskPicture& task : picture_.tasks) {
-        if (task.state != "ready") {
+        if (task.state != "ready" && task.state != "merge_ready") {
           ask_at_ms_.erase(task.id);
           continue;
         }
@@ -382,6 +384,23 @@ class RunFollower {
     signals_.wake();
   }
 
+  // A change also moves up without an event of its own.
+  void look_at_merge_queue() {
+    const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+    bool queued = false;
+    {
+      std::lock_guard lock(mutex_);
+      queued = std::ranges::any_of(picture_.tasks, is_in_merge_queue, &TaskPicture::state);
+      details_wanted_ = details_wanted_ || queued;
+    }
+    if (!lines() || !queue_news_.is_due(queued, now_ms)) return;
+    const auto view = api_.get(run_target(run_, "?tasks=false"));
+    const std::string line = view.ok() ? queue_news_.line(*view, now_ms) : "";
+    if (line.empty()) return;
+    note(stamped(line));
+    signals_.wake();
+  }
+
   // The forecast again, each time that budget or deadline come into danger.
   void look_ahead() {
     const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
@@ -417,6 +436,7 @@ class RunFollower {
         details_wanted_ = true;
       }
     }
+    picture_.take_merge_queue(view);
     signals_.wake();
   }
 
@@ -477,6 +497,7 @@ class RunFollower {
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
   InstallProgress installs_;
+  QueueNews queue_news_;
   std::string told_final_tree_;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_ = kFirstForecastMs;

@@ -33,7 +33,13 @@ const Look& look_of(std::string_view state) {
   return found == looks.end() ? waiting : found->second;
 }
 
-std::string_view state_word(std::string_view state) {
+bool has_queue_text(const TaskPicture& task) {
+  return is_in_merge_queue(task.state) && !task.queue_text.empty();
+}
+
+std::string_view state_word(const TaskPicture& task) {
+  const std::string& state = task.state;
+  if (has_queue_text(task)) return task.is_being_merged ? "merging" : "merge";
   if (state == "approval") return "approval?";
   if (state == "merge_queued" || state == "merge_ready") return "merge";
   if (state == "backoff") return "retries";
@@ -51,11 +57,13 @@ std::string symbol(std::string_view state, const FrameLimits& limits) {
 }
 
 struct Counts {
-  std::size_t total = 0, done = 0, running = 0, failed = 0, person = 0, succeeded = 0, skipped = 0;
+  std::size_t total = 0, done = 0, running = 0, failed = 0, person = 0, succeeded = 0, skipped = 0,
+              queued = 0;
   void add(const TaskPicture& task) {
     ++total;
     done += is_done(task.state) ? 1 : 0;
-    running += task.state == "running" || task.state == "merging" ? 1 : 0;
+    running += task.state == "running" ? 1 : 0;
+    queued += is_in_merge_queue(task.state) ? 1 : 0;
     failed += task.state == "failed" ? 1 : 0;
     person += waits_for_person(task.state) ? 1 : 0;
     succeeded += task.state == "succeeded" ? 1 : 0;
@@ -154,6 +162,7 @@ class Drawing {
     const Counts counts = counts_of(run_);
     std::string words = " " + std::to_string(counts.done) + "/" + std::to_string(counts.total);
     if (counts.running > 0) words += "  " + std::to_string(counts.running) + " running";
+    if (counts.queued > 0) words += "  " + std::to_string(counts.queued) + " to merge";
     if (counts.failed > 0) words += "  " + std::to_string(counts.failed) + " failed";
     if (counts.person > 0) words += "  " + std::to_string(counts.person) + " waiting for a person";
     const std::size_t used = count_code_points(words);
@@ -174,7 +183,7 @@ class Drawing {
     }
     std::string text = std::string(indent, ' ') +
                        padded(clipped(task.id, id_width_ - indent), id_width_ - indent) + "  " +
-                       padded(state_word(task.state), 9);
+                       padded(state_word(task), 9);
     const std::string time = elapsed(task, now_ms_);
     text += "  " + padded(time, 6);
     if (task.attempt > 1) {
@@ -183,7 +192,11 @@ class Drawing {
       // allowed.
       if (task.attempt <= task.max_attempts) text += "/" + std::to_string(task.max_attempts);
     }
-    if (!is_done(task.state) && !task.agent.empty()) text += "  agent " + printable(task.agent);
+    if (has_queue_text(task)) {
+      text += "  " + printable(task.queue_text);
+    } else if (!is_done(task.state) && !task.agent.empty()) {
+      text += "  agent " + printable(task.agent);
+    }
     if (!task.error.empty() && task.state != "succeeded") text += "  " + printable(task.error);
     while (!text.empty() && text.back() == ' ') text.pop_back();
     lines_.push_back(
@@ -201,6 +214,7 @@ class Drawing {
                id_width_) +
         "  " + std::to_string(counts.done) + "/" + std::to_string(counts.total) + " done";
     if (counts.running > 0) text += ", " + std::to_string(counts.running) + " running";
+    if (counts.queued > 0) text += ", " + std::to_string(counts.queued) + " to merge";
     if (counts.failed > 0) text += ", " + std::to_string(counts.failed) + " failed";
     if (counts.person > 0) text += ", " + std::to_string(counts.person) + " waiting for a person";
     lines_.push_back({fitted(symbol(task.state, limits_), text, ""), rank_of(task)});

@@ -59,8 +59,9 @@ class CheckLog final : public agents::LogPort {
 
 struct Check {
   std::string task;
-  std::string commit;  // the work
-  std::string head;    // of the branch after the merge, as recorded
+  std::string commit;     // the work
+  std::string head;       // of the branch after the merge, as recorded
+  std::string passed_on;  // where its check passed when it landed; empty: on that merge
   protocol::WorkItem work;
   std::string superseded_by;
   std::string at;       // the commit whose tree is checked; empty: there is none
@@ -87,6 +88,8 @@ Result<std::vector<Check>> read_checks(const Value::List& items, const std::stri
     check.task = item.string_or("task", "");
     check.commit = item.string_or("commit", "");
     check.head = item.string_or("merged_head", "");
+    if (const Value* landed = item.find("merge_check")) check.passed_on = landed->string_or("commit", "");
+    if (check.passed_on == check.head) check.passed_on.clear();
     if (const Value* last = item.find("final_check"))
       check.superseded_by = last->string_or("superseded_by", "");
     if (!tasks.empty()) {
@@ -139,7 +142,8 @@ Result<Place> place_of(const Arguments& arguments, const Value& view, const std:
   return place;
 }
 
-// Where each task's own merge is, and whether it is part of the branch.
+// Where each task's check passed (its merge, or the last of its batch), and whether that is part of the
+// branch.
 Status find_own_merges(const agents::Git& git, const std::string& run, const Value& view, const Place& place,
                        std::vector<Check>& checks) {
   std::vector<agents::MergedTask> tasks;
@@ -158,11 +162,22 @@ Status find_own_merges(const agents::Git& git, const std::string& run, const Val
       continue;
     }
     check.at = found->commit;
+    if (!check.passed_on.empty()) {
+      EZ_ASSIGN(const std::string last, git.commit_of(check.passed_on));
+      EZ_ASSIGN(const bool follows, last.empty() ? Result<bool>(false) : git.is_ancestor(check.at, last));
+      if (!follows) {
+        check.verdict = "missing";
+        check.why = "the repository does not have the last merge of its batch";
+        continue;
+      }
+      check.at = last;
+    }
     if (place.head.empty()) continue;
     EZ_ASSIGN(const bool part, git.is_ancestor(check.at, place.head));
     if (part) continue;
     check.verdict = "missing";
-    check.why = "its merge " + check.at.substr(0, 12) + " is not part of " + place.branch + " any more";
+    check.why = (check.passed_on.empty() ? "its merge " : "its batch ") + check.at.substr(0, 12) +
+                " is not part of " + place.branch + " any more";
   }
   return {};
 }
@@ -358,8 +373,11 @@ class Checker {
       session_.out << run << ": " << count("passed") << " passed, " << count("failed") << " failed";
       if (count("missing") > 0) session_.out << ", " << count("missing") << " missing";
       if (count("unchecked") > 0) session_.out << ", " << count("unchecked") << " without a check";
-      session_.out << (validate ? ", each on the tree of its own merge\n"
-                                : ", all on " + place_.head.substr(0, 12) + "\n");
+      const bool single =
+          std::ranges::all_of(checks_, [](const Check& one) { return one.passed_on.empty(); });
+      session_.out << (!validate ? ", all on " + place_.head.substr(0, 12) + "\n"
+                       : single  ? ", each on the tree of its own merge\n"
+                                 : ", each on the tree of its own merge or batch\n");
       if (validate && place_.head.empty())
         session_.out << "  The branch " << printable(place_.branch)
                      << " is gone; its merges are still there.\n";

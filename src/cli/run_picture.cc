@@ -37,6 +37,10 @@ bool waits_for_person(std::string_view state) {
   return state == "approval" || state == "conflict" || state == "paused" || state == "question";
 }
 
+bool is_in_merge_queue(std::string_view state) {
+  return state == "merge_queued" || state == "merge_ready" || state == "merging";
+}
+
 bool is_over(std::string_view state) {
   return state == "succeeded" || state == "failed" || state == "cancelled";
 }
@@ -60,6 +64,23 @@ void RunPicture::take_run(const Value& view) {
   if (head.empty()) branch.clear();  // the first merge makes it
   error = error_text(view);
   for (const Value& task : view_items(view, "tasks")) take_task(task);
+  take_merge_queue(view);
+}
+
+void RunPicture::take_merge_queue(const Value& view) {
+  for (TaskPicture& task : tasks) task.queue_text.clear();
+  const Value* queue = view.find("merge_queue");
+  if (queue == nullptr) return;
+  for (const Value& change : view_items(*queue, "changes")) {
+    TaskPicture* task = change.string_or("run", "") == id ? find(change.string_or("task", "")) : nullptr;
+    if (task == nullptr) continue;
+    if (const std::int64_t position = change.int_or("position", 0); position != 0)
+      task->queue_text = std::to_string(position) + " of " + std::to_string(queue->int_or("depth", 0)) + ": ";
+    task->queue_text += change.string_or("text", "");
+    if (change.int_or("expected_wait_ms", -1) >= 0)
+      task->queue_text += "; lands in " + std::string(change.string_or("expected_wait", ""));
+    task->is_being_merged = change.int_or("batch", 0) > 0;
+  }
 }
 
 void RunPicture::take_costs(const Value& view) {

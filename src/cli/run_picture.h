@@ -28,10 +28,13 @@ struct TaskPicture {
   std::string group;                 // of an instance: the id of its for_each task
   bool is_group = false;             // a for_each task that has instances
   std::vector<std::string> artifacts;
+  std::string queue_text = {};   // its place in the merge queue; empty: not known
+  bool is_being_merged = false;  // a worker has its change, whichever task holds the lease
 };
 
 [[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
 [[nodiscard]] bool waits_for_person(std::string_view task_state);
+[[nodiscard]] bool is_in_merge_queue(std::string_view task_state);
 [[nodiscard]] bool is_over(std::string_view run_state);  // succeeded, failed, cancelled
 
 // "CODE: message" of a view with an error; empty otherwise.
@@ -60,6 +63,8 @@ struct RunPicture {
   // replaced.
   void take_run(const Value& view);
   void take_task(const Value& view);
+  // Takes over `merge_queue` of a view of the run.
+  void take_merge_queue(const Value& view);
   // Takes over the view of what the run cost.
   void take_costs(const Value& view);
   // A `task` or `run` event. The task that changed, or nullptr.

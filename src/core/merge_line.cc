@@ -121,4 +121,8 @@ std::string checked_commit(const Task& task) {
   return std::string(evidence.ok() ? evidence->string_or("commit", detail.head) : detail.head);
 }
 
+std::pair<std::uint64_t, std::int64_t> merge_order(const Task& task) {
+  return {task.get().head_index != 0 ? task.get().head_index : task.done_index, task.ready_ms};
+}
+
 }  // namespace ez::core

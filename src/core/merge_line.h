@@ -12,6 +12,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/merge_queue.pb.h"
@@ -63,5 +64,7 @@ struct Candidate {
 [[nodiscard]] bool have_same_secrets(const orchestration::Task& one, const orchestration::Task& other);
 // The commit of the run's branch on which the task's check passed when it landed; empty: it has not landed.
 [[nodiscard]] std::string checked_commit(const Task& task);
+// Sorts the tasks of a run as they landed. The changes of a batch end with one record of the log.
+[[nodiscard]] std::pair<std::uint64_t, std::int64_t> merge_order(const Task& task);
 
 }  // namespace ez::core

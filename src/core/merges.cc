@@ -11,6 +11,8 @@ namespace {
 
 using Place = pb::QueuePlace;
 
+constexpr std::string_view kKeptSession = "ez-session.jsonl";  // docs/formats/session.md
+
 void make_merge_ready(Context& context, Run& run, std::uint32_t index, std::int64_t since_ms) {
   run.tasks.write(index).ready_ms = since_ms;
   move(context, run, index, TaskEvent::kEnqueueMerge);
@@ -23,9 +25,14 @@ void give_place(Context& context, Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
   // What a branch holds, and what a repair has to pass, only a plain merge knows.
   const bool alone = task.get().commit.empty() || run.definition_of(task).merges || is_repairing(run, task);
+  // No two changes of a run are queued at the same time, so that the time keeps their order (merge_order).
+  std::int64_t queued_ms = context.now_ms;
+  if (const auto own = std::find(run.merge_queue.rbegin(), run.merge_queue.rend(), index);
+      run.merge_queue.rend() - own > 1)
+    queued_ms = std::max(queued_ms, place_of(run.tasks[own[1]]).queued_ms() + 1);
   Place& place = edit_place(context.state, {run.id, index});
   place.set_ticket(context.state.next_fence++);
-  place.set_queued_ms(context.now_ms);
+  place.set_queued_ms(queued_ms);
   place.set_alone(alone);
 }
 
@@ -192,6 +199,12 @@ void note_merge_step(Context& context, Run& run, Task& task, TaskState to) {
   touch_merge_queue(context, run);
   if (is_in_merge_queue(to) || !task.get().queued) return;
   keep_landing(run, task);
+  if (to == TaskState::kSucceeded) {
+    task.ready_ms = place_of(task).queued_ms();
+    // Its agent's session was kept in case the change went back to it.
+    if (run.definition_of(task).prompt)
+      std::erase_if(task.edit().artifacts, [](const Artifact& one) { return one.name == kKeptSession; });
+  }
   task.edit().queued = nullptr;
 }
 

@@ -10,6 +10,7 @@
 #include "core/selection.h"
 #include "core/variables.h"
 #include "core/view_number.h"
+#include "core/view_queue.h"
 #include "orchestration/file/schema.h"
 
 namespace ez::core {
@@ -266,6 +267,8 @@ Value task_view(const Run& run, std::uint32_t index) {
     if (auto evidence = parse_json(detail.evidence); evidence.ok())
       map.emplace_back("evidence", std::move(*evidence));
   }
+  if (Value check = merge_check_view(task); !check.is_null())
+    map.emplace_back("merge_check", std::move(check));
   if (Value verdict = final_verdict(task); !verdict.is_null())
     map.emplace_back("final_check", std::move(verdict));
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
@@ -354,6 +357,7 @@ Value agent_view(const Agent& agent) {
                           {"type", Value(agent.type)},
                           {"capabilities", Value(std::move(capabilities))},
                           {"capacity", number(agent.capacity)},
+                          {"merges", Value(agent.merges || agent.type == serving_type("merge"))},
                           {"running", number(agent.running)},
                           {"completed", number(agent.completed)},
                           {"failed", number(agent.failed)},

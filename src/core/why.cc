@@ -7,6 +7,7 @@
 #include "core/conversation.h"
 #include "core/final_check.h"
 #include "core/held_work.h"
+#include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "core/view_number.h"
@@ -20,11 +21,12 @@ Value text(std::string value) { return Value(std::move(value)); }
 
 class Why {
  public:
-  Why(const State& state, const Run& run, std::uint32_t index, bool can_choose)
+  Why(const State& state, const Run& run, std::uint32_t index, bool can_choose, const QueueReader& reader)
       : state_(state),
         run_(run),
         index_(index),
         can_choose_(can_choose),
+        reader_(reader),
         task_(run.tasks[index]),
         definition_(run.definition_of(task_)) {}
 
@@ -100,12 +102,12 @@ class Why {
       case TaskState::kThrottled:
         return throttled();
       case TaskState::kReady:
-      case TaskState::kMergeReady:
         return ready();
       case TaskState::kRunning:
-      case TaskState::kMerging:
         return running();
       case TaskState::kMergeQueued:
+      case TaskState::kMergeReady:
+      case TaskState::kMerging:
         return merge_queue();
       case TaskState::kBackoff:
         if (task_.delays > 0) {
@@ -232,9 +234,8 @@ class Why {
          {"ahead", number(ahead)}});
   }
 
-  void ready() {
-    if (run_.state != RunState::kRunning) return;
-    if (const Pause* pause = holding_pause(state_, run_, task_)) {
+  void held(const Run& run, const Task& task) {
+    if (const Pause* pause = holding_pause(state_, run, task)) {
       const std::string what(pause->kind == PauseKind::kAgentType ? "agent type" : to_text(pause->kind));
       add("held",
           "The " + what + " " + pause->name + " was paused by " + pause->principal + " at " +
@@ -246,6 +247,11 @@ class Why {
            {"comment", text(pause->comment)},
            {"since", text(format_time(pause->since_ms))}});
     }
+  }
+
+  void ready() {
+    if (run_.state != RunState::kRunning) return;
+    held(run_, task_);
     const Namespace& owner = state_.namespaces[run_.workflow->name_space];
     if (owner.is_full()) {
       add("namespace_limit",
@@ -339,11 +345,21 @@ class Why {
         {{"signal", text(name)}, {"until", task_.due_ms == 0 ? Value() : text(format_time(task_.due_ms))}});
   }
 
+  // Only the front of the queue needs a worker; a trial that nobody takes holds nothing up.
   void merge_queue() {
-    if (run_.merge_queue.empty()) return;
-    const std::string first = run_.key_of(run_.tasks[run_.merge_queue.front()]);
-    add("merge_queue", "Its work is accepted; the merge of " + first + " goes first.",
-        {{"first", text(first)}});
+    const QueuedChangeSaid said = explain_queued_change(state_, run_, index_, reader_);
+    add("merge_queue", said.text, said.data);
+    if (task_.state == TaskState::kMerging) {
+      add("running", "Agent " + agent_name() + " has the lease of its merge.",
+          {{"agent", text(to_text(task_.agent))}});
+    } else if (said.waiting_task != nullptr && said.waiting_task != &task_) {
+      held(*said.waiting_run, *said.waiting_task);
+      const auto ability = find_merge_class(state_, *said.waiting_run, *said.waiting_task);
+      const AgentsSaid agents = ability ? explain_agents(state_, *ability) : AgentsSaid{true, "", {}};
+      if (!agents.any) add("no_agent", agents.text, agents.data);
+    } else if (task_.state == TaskState::kMergeReady && !place_of(task_).trial()) {
+      ready();
+    }
   }
 
   [[nodiscard]] std::string agent_name() const {
@@ -352,20 +368,15 @@ class Why {
   }
 
   void running() {
-    const std::string name = agent_name();
-    if (task_.state == TaskState::kMerging) {
-      add("running", "Agent " + name + " merges its work.", {{"agent", text(to_text(task_.agent))}});
-    } else {
-      add("running",
-          "Agent " + name + " has had attempt " + std::to_string(task_.attempt) + " since " +
-              format_time(task_.started_ms) + ".",
-          {{"agent", text(to_text(task_.agent))},
-           {"since", text(format_time(task_.started_ms))},
-           {"attempt", number(task_.attempt)}});
-    }
+    add("running",
+        "Agent " + agent_name() + " has had attempt " + std::to_string(task_.attempt) + " since " +
+            format_time(task_.started_ms) + ".",
+        {{"agent", text(to_text(task_.agent))},
+         {"since", text(format_time(task_.started_ms))},
+         {"attempt", number(task_.attempt)}});
     const ClassId ability = own_class();
     const AgentsSaid said = explain_agents(state_, ability);
-    if (task_.state == TaskState::kMerging || !said.any) return;
+    if (!said.any) return;
     add("choice",
         "Of the agents that could do it, the one that asked for work first and had been given the least of "
         "that round got it.",
@@ -396,9 +407,9 @@ class Why {
           {{"error", error()}, {"attempts", number(task_.attempt)}});
     } else if (task_.state == TaskState::kSucceeded) {
       add("succeeded",
-          (task_.agent.valid()
-               ? "Agent " + agent_name() + (task_.get().head.empty() ? " did it." : " merged it.")
-               : "It succeeded without an agent.") +
+          (!detail.head.empty()  ? landing_text(run_, task_)
+           : task_.agent.valid() ? "Agent " + agent_name() + " did it."
+                                 : "It succeeded without an agent.") +
               who,
           {{"agent", task_.agent.valid() ? text(to_text(task_.agent)) : Value()}});
     } else if (!detail.decided_by.empty()) {
@@ -417,6 +428,7 @@ class Why {
   const Run& run_;
   const std::uint32_t index_;
   const bool can_choose_;
+  const QueueReader& reader_;
   const Task& task_;
   const orchestration::Task& definition_;
   Value::List reasons_;
@@ -424,8 +436,9 @@ class Why {
 
 }  // namespace
 
-Value why_view(const State& state, const Run& run, std::uint32_t index, bool can_choose) {
-  return Why(state, run, index, can_choose).view();
+Value why_view(const State& state, const Run& run, std::uint32_t index, bool can_choose,
+               const QueueReader& reader) {
+  return Why(state, run, index, can_choose, reader).view();
 }
 
 }  // namespace ez::core

@@ -8,6 +8,7 @@
 
 #include "base/value.h"
 #include "core/state.h"
+#include "core/view_queue.h"
 
 namespace ez::core {
 
@@ -17,6 +18,7 @@ inline constexpr std::uint64_t kMaxCounted = 1'000;
 // {"run", "task", "state", "summary", "reasons": [{"kind", "text", …}]}. `run` may be finished; then only its
 // own record speaks.
 // `can_choose`: of a task that waits for the choice of its agent, whether there is any.
-[[nodiscard]] Value why_view(const State& state, const Run& run, std::uint32_t index, bool can_choose = true);
+[[nodiscard]] Value why_view(const State& state, const Run& run, std::uint32_t index, bool can_choose = true,
+                             const QueueReader& reader = {});
 
 }  // namespace ez::core

@@ -75,6 +75,14 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
   std::string text = "No agent of the type " + type;
   if (!ability.capabilities.empty()) text += " with " + join(ability.capabilities);
   text += " is registered.";
+  const bool merge = ability.type == "merge";
+  if (merge) {
+    const MergeNeed& need = ability.merge;
+    text = "No worker that can merge it is registered: it needs an exec worker";
+    if (!need.author.empty()) text += ", or an `ez agent` of the task's own type " + need.author;
+    if (!need.capabilities.empty()) text += " with " + join(need.capabilities);
+    text += ".";
+  }
   Value::List close;
   for (const Near& one : near) {
     if (close.size() == kMaxNamed) break;
@@ -83,7 +91,7 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
                                      {"name", Value(one.agent->name)},
                                      {"lacks", names(one.lacks)}}));
   }
-  if (near.empty() && others > 0)
+  if (near.empty() && others > 0 && !merge)
     text += " The agents that are (" + std::to_string(others) + ") have another type.";
   return {false,
           std::move(text),

@@ -4,6 +4,8 @@
 
 #include "base/json.h"
 
+#include "core/merge_line.h"
+
 namespace ez::engine {
 
 namespace {
@@ -30,7 +32,7 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     label->set_value(value);
   }
   std::string base = run.base;
-  std::uint64_t base_index = 0;
+  std::pair<std::uint64_t, std::int64_t> base_order;
   // What was rolled back is undone: the new run begins at the beginning.
   const std::uint32_t tasks = run.rollback ? 0 : run.tasks.size();
   for (std::uint32_t i = 0; i < tasks; ++i) {
@@ -44,10 +46,10 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     if (!keep.again.empty() && keep.again[task.definition]) continue;
     if (!keep.keys.empty() && keep.keys.contains(run.key_of(task))) continue;
     // The branch starts at the last merge that is kept.
-    const std::uint64_t merged_at = task.get().head_index != 0 ? task.get().head_index : task.done_index;
-    if (!task.get().head.empty() && merged_at >= base_index) {
+    const auto merged_at = core::merge_order(task);
+    if (!task.get().head.empty() && merged_at >= base_order) {
       base = task.get().head;
-      base_index = merged_at;
+      base_order = merged_at;
     }
     // Groups are expanded again from their (kept) inputs; their instances are taken over one by one.
     if (group && task.state != core::TaskState::kSkipped) continue;

@@ -1,6 +1,7 @@
 #include "observability/run_metrics.h"
 
 #include <algorithm>
+#include "core/merge_line.h"
 #include "core/selection.h"
 
 namespace ez::observability {
@@ -31,7 +32,11 @@ RunMetrics::RunMetrics(telemetry::Registry& registry)
           registry.gauge("ez_runs_stuck", "Runs with work for agents in which no task has moved for long.")),
       near_budget_(registry.gauge("ez_runs_near_budget",
                                   "Live runs that have spent 80 % of their budget, or wait for more.")),
-      asking_(registry.gauge("ez_tasks_waiting_for_person", "Approvals, conflicts and paused tasks.")) {}
+      asking_(registry.gauge("ez_tasks_waiting_for_person", "Approvals, conflicts and paused tasks.")),
+      queued_(registry.gauge("ez_merge_queue_depth", "Changes in all merge queues.")),
+      oldest_queued_(registry.gauge(
+          "ez_merge_queue_oldest_seconds",
+          "The longest that a change has been in a merge queue, unless a pause has set it aside.")) {}
 
 RunMetrics::OfWorkflow RunMetrics::make_series(std::string_view name_space, std::string_view workflow) {
   const auto counter = [&](std::string_view name, std::string_view help, std::uint64_t divisor = 1) {
@@ -63,6 +68,9 @@ RunMetrics::OfWorkflow RunMetrics::make_series(std::string_view name_space, std:
   out.duration = histogram("ez_run_duration_seconds", "From the start of a run to its end; with exemplars.");
   out.time_to_merge =
       histogram("ez_time_to_merge_seconds", "From when a task could run to its merge; with exemplars.");
+  out.queue_wait =
+      histogram("ez_merge_queue_wait_seconds",
+                "From when a change was queued to its landing, of runs that ended; with exemplars.");
   cost_.with({name_space, "", ""});
   return out;
 }
@@ -92,6 +100,13 @@ void RunMetrics::run_ended(const core::Run& run, const RunFigures& figures, Huma
   series.waited->increment(not_negative(waits.ms));
   observe(*series.duration, run.finished_ms - run.created_ms);
   for (const std::int64_t ms : figures.merge_ms) observe(*series.time_to_merge, ms);
+  for (std::uint32_t i = 0; !figures.merge_ms.empty() && i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    // One that a repair ended later has lost the time of its landing.
+    if (task.state == core::TaskState::kSucceeded && !task.seeded && !task.get().head.empty() &&
+        task.get().head_index == 0)
+      observe(*series.queue_wait, std::max<std::int64_t>(0, task.finished_ms - task.ready_ms));
+  }
   if (!run.costs) return;
   for (const auto& [key, sum] : *run.costs) {
     // Calls at the gateway were counted as they ended, and a run that this one started counts itself.
@@ -120,6 +135,27 @@ void RunMetrics::model_called(const ModelCall& call) {
     cost_.with({call.name_space, call.agent_type, call.model}).increment(not_negative(call.microusd));
 }
 
+void RunMetrics::survey_merge_queues(const core::State& state, std::int64_t now_ms) {
+  std::size_t depth = 0;
+  std::int64_t oldest_ms = now_ms;
+  std::map<std::uint64_t, std::int64_t> fronts;
+  for (const auto& [key, runs] : state.merge_queues) {
+    for (const RunId id : runs) {
+      if (const core::Run* run = state.find_run(id)) depth += run->merge_queue.size();
+    }
+    for (const core::QueuedChange change : core::merge_line(state, key).active) {
+      const core::Task& task = core::task_of(state, change);
+      const core::pb::QueuePlace& place = core::place_of(task);
+      oldest_ms = std::min(oldest_ms, place.queued_ms());
+      if (task.state != core::TaskState::kMergeReady || place.trial()) continue;
+      fronts[place.ticket()] = fronts_.try_emplace(place.ticket(), now_ms).first->second;
+    }
+  }
+  fronts_ = std::move(fronts);
+  queued_.set(static_cast<double>(depth));
+  oldest_queued_.set(seconds_of(now_ms - oldest_ms));
+}
+
 void RunMetrics::survey(const core::State& state, std::int64_t now_ms, std::int64_t stuck_ms) {
   // Half of the names stay free for workflows that really run.
   if (state.workflows.size() <= kMaxNamedWorkflows / 2) {
@@ -127,13 +163,24 @@ void RunMetrics::survey(const core::State& state, std::int64_t now_ms, std::int6
   }
   std::size_t seen = 0;
   int stuck = 0, near_budget = 0, asking = 0;
+  survey_merge_queues(state, now_ms);
   std::int64_t ready_since_ms = now_ms;
+  for (const auto& [ticket, since_ms] : fronts_) ready_since_ms = std::min(ready_since_ms, since_ms);
   state.each_run([&](const Cow<core::Run>& run) {
     const bool running = run->state == core::RunState::kRunning;
     bool has_work = false;
     std::int64_t moved_ms = run->created_ms;
     for (std::uint32_t i = 0; i < run->tasks.size(); ++i) {
       const core::Task& task = run->tasks[i];
+      // A queued change waits for those ahead of it, unless it is at the front or a worker has it.
+      if (task.get().queued) {
+        const core::Lease* lease = core::covering_lease(state, task);
+        const auto front = fronts_.find(core::place_of(task).ticket());
+        if (lease == nullptr && front == fronts_.end()) continue;
+        has_work = true;
+        moved_ms = std::max(moved_ms, lease != nullptr ? lease->granted_ms : front->second);
+        continue;
+      }
       const bool ready = task.state == core::TaskState::kReady || task.state == core::TaskState::kMergeReady;
       if (ready && running) ready_since_ms = std::min(ready_since_ms, task.ready_ms);
       if (core::waits_for_person(task.state)) ++asking;

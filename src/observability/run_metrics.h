@@ -30,15 +30,18 @@ class RunMetrics {
     std::array<telemetry::Counter*, 3> runs;   // by final state
     std::array<telemetry::Counter*, 4> tasks;  // likewise
     telemetry::Counter *merges, *failed_attempts, *failed_checks, *kept, *discarded, *waited;
-    telemetry::Histogram *duration, *time_to_merge;
+    telemetry::Histogram *duration, *time_to_merge, *queue_wait;
   };
   [[nodiscard]] const OfWorkflow& of(const core::WorkflowVersion& workflow);
   [[nodiscard]] OfWorkflow make_series(std::string_view name_space, std::string_view workflow);
+  void survey_merge_queues(const core::State& state, std::int64_t now_ms);
 
   telemetry::Registry& registry_;
   telemetry::Family<telemetry::Counter>& cost_;
   telemetry::Family<telemetry::Counter>& tokens_;
-  telemetry::Gauge &oldest_ready_, &stuck_, &near_budget_, &asking_;
+  telemetry::Gauge &oldest_ready_, &stuck_, &near_budget_, &asking_, &queued_, &oldest_queued_;
+  // The loop only. By ticket: since when the fronts of merge queues have been seen to wait for a worker.
+  std::map<std::uint64_t, std::int64_t> fronts_;
   std::mutex mutex_;
   std::map<std::pair<std::string, std::string>, OfWorkflow> workflows_;
 };

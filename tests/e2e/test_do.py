@@ -44,7 +44,9 @@ class DoTest(unittest.TestCase):
         self.assertEqual(git(self.repository, "log", "--format=%s", "HEAD..ez/r1").splitlines(),
                          ["Merge change of run r1: Round totals once", "Round totals once"])
         self.assertFalse((self.box.data / "server.json").exists())
+        self.assertIn('\ngate: "python3 -m unittest discover"\n', (self.repository / "again.yaml").read_text())
         self.ez("run", "again.yaml", "--follow")
+        self.assertEqual(self.ez("logs", "r2", "change").count("verify on the merged tree"), 1)
         self.assertEqual(git(self.repository, "diff", "ez/r1", "ez/r2"), "")
 
     def test_several_sentences_are_squashed_into_one_commit_of_the_person(self):
@@ -142,6 +144,10 @@ grep -q refresh_token ~/.gemini/oauth_creds.json && touch a && echo '{"type": "r
         self.commit({"shop.py": "TOTAL = 2\n"})
         self.assertIn("failed before and passes now", self.ez("do", "Fix it by: echo TOTAL = 1 > shop.py", "--apply"))
         self.assertEqual((self.repository / "shop.py").read_text(), "TOTAL = 1\n")
+
+    def test_a_narrower_check_is_the_gate_too(self):
+        self.commit({"shop.py": "TOTAL = 2\n"})
+        self.assertIn("Checked: `test -e a`", self.ez("do", "Add it by: touch a", "--verify", "test -e a"))
 
     def test_a_changed_test_waits_for_one_command(self):
         said = self.ez("do", "Count two by: sed -i s/1/2/ shop.py test_shop.py", status=1)

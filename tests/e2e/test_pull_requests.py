@@ -229,6 +229,25 @@ class PullRequestTest(ForgeCase):
         self.assertEqual(git(forge.bare, "diff", "--name-only", lower.branch, upper.branch), "two.txt\n")
         self.assertEqual(forge.statuses, [(forge.tip(lower.branch), "ez/one", True), (forge.tip(upper.branch), "ez/two", True)])
 
+    def test_a_stack_of_one_batch_has_its_order_and_says_what_was_checked(self) -> None:
+        self.up(forge := self.stand_in(GitLab))
+        self.until(lambda: len(self.server.call("GET", "/v1/agents")["items"]) == 3)
+        for agent in ("exec", "other"):
+            self.ez("pause", "--agent-type", agent)
+        self.start([work("last", agent="other"), work("a"), work("b")], publish=None)
+        for depth, agent in ((2, "other"), (3, "exec")):
+            self.until(lambda depth=depth: (self.server.run("r1")["merge_queue"] or {}).get("depth") == depth)
+            self.ez("resume", "--agent-type", agent)
+        self.succeeds()
+        self.ez("pr", "r1", "--stacked", "--title", "Steps")
+        names = [request.title.removeprefix("Steps: ") for request in forge.requests]
+        self.assertEqual(names[2], "last")
+        for name, request in zip(names, forge.requests, strict=True):
+            self.assertEqual(git(forge.bare, "diff", "--name-only", request.base, request.branch), f"{name}.txt\n")
+            self.assertEqual([each for each in names if f"{each} is 42" in request.body], [name])
+        self.assertIn("passed only together with later changes", forge.requests[0].body)
+        self.assertNotIn(forge.tip(forge.requests[0].branch), [commit for commit, _, _ in forge.statuses])
+
     def test_each_repository_gets_its_request(self) -> None:
         app, api = self.stand_in(GitHub), self.stand_in(GitLab, "second")
         self.up(app, {"second": self.settings(api)})

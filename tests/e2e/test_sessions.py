@@ -107,10 +107,16 @@ class BuiltIn(Talking):
         self.start()
         # The first attempt succeeds, and its merge fails.
         self.begin([Step(f"echo $EZ_ATTEMPT > a.txt; cp {self.shared}/ez-session.jsonl /ez/artifacts; touch ~/worked")],
-                   verify="test -e ~/worked || grep 2 a.txt", protect="none")
+                   verify="test -e ~/worked || grep 2 a.txt", protect="none", conversation={"resume": False})
         self.assert_done(2, [0, 1, 0, 1])
         self.assertNotIn("never-said", self.provider.bill[2].request)
         self.assertIn("task-ez-session.jsonl", [each["name"] for each in self.task()["artifacts"]])
+
+    def test_work_that_fails_on_the_merged_tree_goes_on_in_its_session(self) -> None:
+        self.start()
+        self.begin([Step("echo bad > a.txt; touch ~/worked"), *BAD_THEN_GOOD[1:]], verify="test -e ~/worked || " + CHECK, protect="none")
+        self.assert_done(2, [0, 1, 2, 3])
+        self.assertEqual(self.merged("a.txt"), "bad\ngood\n")
 
     def test_a_file_of_its_check_does_not_get_the_name_of_the_session(self) -> None:
         self.start()

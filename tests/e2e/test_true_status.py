@@ -37,6 +37,17 @@ class TrueStatus(unittest.TestCase):
             self.assertIn(said, told)
             self.assertIn("The tests:", git(repository, "show", f"ez/r{number}:AGENTS.md"))
 
+    def test_the_gate_of_a_first_workflow_keeps_out_work_that_breaks_the_tests(self) -> None:
+        repository = make_repository(self.box.root / "repo")
+        (repository / "Makefile").write_text("test:\n\ttest -e README.md\n")
+        git(repository, "add", "-A")
+        git(repository, "commit", "-qm", "tests")
+        self.ez("init", cwd=repository)
+        with open(repository / "ez.yaml", "a") as file:
+            file.write("  - {id: breaks, dependencies: [test], run: rm README.md, on_failure: fail, retry: {max_attempts: 1}}\n")
+        self.assertIn("breaks failed: VERIFY_FAILED", self.ez("run", "ez.yaml", "--follow", status=1, cwd=repository))
+        self.assertIn("README.md", git(repository, "ls-tree", "--name-only", "ez/r1"))
+
     def test_what_an_agent_writes_without_a_commit_is_kept(self) -> None:
         script = "mkdir -p src node_modules; echo new > src/a.js; echo changed > README.md; touch node_modules/x; ln -s src link; test $EZ_TASK != fails"
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"writer": {"runner": "cli", "cli": {

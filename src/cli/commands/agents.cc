@@ -26,7 +26,7 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
     return kExitOk;
   }
   std::vector<std::vector<std::string>> rows{
-      {"AGENT", "NAME", "TYPE", "STATE", "RUNNING", "DONE", "FAILED", "CAPABILITIES"}};
+      {"AGENT", "NAME", "TYPE", "STATE", "RUNNING", "DONE", "FAILED", "MERGES", "CAPABILITIES"}};
   for (const Value& agent : agents) {
     std::string capabilities;
     for (const Value& one : view_items(agent, "capabilities")) {
@@ -39,6 +39,9 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
          std::string(agent.string_or("state", "")) + (held != nullptr && held->is_map() ? " (held)" : ""),
          std::to_string(agent.int_or("running", 0)) + "/" + std::to_string(agent.int_or("capacity", 0)),
          std::to_string(agent.int_or("completed", 0)), std::to_string(agent.int_or("failed", 0)),
+         !agent.bool_or("merges", false)         ? "no"
+         : agent.string_or("type", "") == "exec" ? "all"
+                                                 : "own type",
          printable(capabilities)});
   }
   session.out << table_text(rows);

@@ -2,6 +2,7 @@
 #include "cli/commands/commands.h"
 #include "cli/log_filter.h"
 #include "cli/log_search.h"
+#include "cli/queue_text.h"
 #include "cli/run_picture.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -102,11 +103,13 @@ Result<int> run_logs(Session& session, const Arguments& arguments) {
   if (arguments.has("search")) return search_logs(session, *api, arguments);
   if (!arguments.has("TASK")) return print_run(session, *api, arguments);
   Printed log{arguments.text("RUN"), arguments.text("TASK"), 0};
+  std::string batch_log;
   if (arguments.has("attempt")) {
     EZ_ASSIGN(log.attempt, arguments.number("attempt", 1, 1, 1'000'000));
   } else {
     EZ_ASSIGN(const Value task, api->get(task_target(log.run, log.task)));
     log.attempt = task.int_or("attempt", 0);
+    if (const Value* check = task.find("merge_check")) batch_log = check->string_or("log", "");
     if (log.attempt <= 0) {
       return Error(Code::AttemptNotFound,
                    "task " + log.task + " of run " + log.run + " has not been tried yet: it is " +
@@ -114,7 +117,13 @@ Result<int> run_logs(Session& session, const Arguments& arguments) {
                    "`ez why " + log.run + " " + log.task + "` says what it waits for.");
     }
   }
-  return print_log(session, *api, log, arguments);
+  EZ_ASSIGN(const int status, print_log(session, *api, log, arguments));
+  if (!batch_log.empty() && batch_log != log.run + "/" + log.task) {
+    session.out.flush();
+    session.err << "It was merged in a batch; `" << logs_command_for(batch_log)
+                << "` has the check on the merged tree.\n";
+  }
+  return status;
 }
 
 }  // namespace

@@ -92,6 +92,14 @@ std::string check_results_text(const Value& change) {
   return out;
 }
 
+std::string checked_tree_text(const Value& check) {
+  if (check.string_or("commit", "").empty()) return "";
+  std::string out = std::string(check.string_or("commit", "").substr(0, 12)) + ", tree " +
+                    std::string(check.string_or("tree", "").substr(0, 12));
+  if (check.int_or("batch", 1) > 1) out += ", in a batch of " + std::to_string(check.int_or("batch", 1));
+  return check.bool_or("cached", false) ? out + "; a stored verdict" : out;
+}
+
 std::string final_check_text(const Value& verdict) {
   const auto text = [&](std::string_view name) { return std::string(verdict.string_or(name, "")); };
   if (!text("superseded_by").empty()) return "not run: " + text("superseded_by") + " supersedes it";
@@ -115,8 +123,14 @@ void print_proven_change(std::ostream& out, const Value& change) {
   if (evidence.bool_or("protected", false))
     line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
   line("results", check_results_text(change));
+  const Value landed = proof_part(change, "merge_check");
+  line("checked on", checked_tree_text(landed));
+  line("conflict", landed.string_or("settled", "").empty()
+                       ? ""
+                       : "settled without a model: " + std::string(landed.string_or("settled", "")));
+  line("resolver", change.string_or("resolver", ""));
   line("final tree", final_check_text(proof_part(change, "final_check")));
-  line("environment", proof_part(change, "merge_check").string_or("environment", ""));
+  line("environment", landed.string_or("environment", ""));
   if (!evidence.is_null()) {
     line("red before", evidence.bool_or("red_before", false) ? "yes"
                        : evidence.bool_or("flaky", false)    ? "not known: the check is flaky"
@@ -161,6 +175,7 @@ Value::List checks_of_proof(const Value& predicate) {
     items.emplace_back(Value::Map{{"task", proof_part(change, "task")},
                                   {"commit", proof_part(change, "commit")},
                                   {"merged_head", proof_part(change, "merge")},
+                                  {"merge_check", proof_part(change, "merge_check")},
                                   {"incomplete", incomplete},
                                   {"work", std::move(work)}});
   }

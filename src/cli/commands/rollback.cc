@@ -1,12 +1,14 @@
 // rollback: undoes what a finished run merged, by commits on top of the branch that has it. Not the rollback
 // of a run that fails, which the server does with the workflow's compensations.
 #include <filesystem>
+#include <map>
 
 #include "base/ids.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "git/workspace/undo_run.h"
 
 namespace ez::cli {
@@ -14,12 +16,26 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Result<agents::UndoRequest> undo_request(Api& api, const Arguments& arguments) {
+// Whether a change of the run was checked only together with changes of other runs, which stay.
+bool splits_batch(const Value& view) {
+  std::map<std::string_view, std::int64_t> others;  // by the last commit of a batch
+  for (const Value& task : view_items(view, "tasks")) {
+    const Value* check = task.find("merge_check");
+    if (check != nullptr && check->int_or("batch", 1) > 1)
+      --others.try_emplace(check->string_or("commit", ""), check->int_or("batch", 1)).first->second;
+  }
+  // The run's own changes without a check do not name their batch.
+  std::int64_t count = 0;
+  for (const auto& [commit, left] : others) count += left;
+  for (const Value& task : view_items(view, "tasks")) {
+    if (!task.string_or("merged_head", "").empty() && task.find("merge_check") == nullptr) --count;
+  }
+  return count > 0;
+}
+
+Result<agents::UndoRequest> undo_request(const Value& view, const Arguments& arguments) {
   agents::UndoRequest request;
   request.run = arguments.text("RUN");
-  if (!parse_run_id(request.run))
-    return Error(Code::InvalidArgument, "'" + request.run + "' is no run", "A run is named like r12.");
-  EZ_ASSIGN(const Value view, api.get(run_target(request.run)));
   if (!is_over(view.string_or("state", ""))) {
     return Error(Code::WrongState,
                  request.run + " is not over: it is " + std::string(view.string_or("state", "")),
@@ -57,7 +73,7 @@ Result<agents::UndoRequest> undo_request(Api& api, const Arguments& arguments) {
   return request;
 }
 
-Value undo_value(const agents::UndoRequest& request, const agents::UndoResult& result) {
+Value undo_value(const agents::UndoRequest& request, const agents::UndoResult& result, bool splits) {
   Value::List steps;
   for (const agents::UndoStep& step : result.steps) {
     steps.push_back(Value(Value::Map{{"task", Value(step.task)},
@@ -72,10 +88,12 @@ Value undo_value(const agents::UndoRequest& request, const agents::UndoResult& r
                           {"after", Value(result.after)},
                           {"dry_run", Value(request.dry_run)},
                           {"exact", Value(result.exact)},
+                          {"splits_batch", Value(splits)},
                           {"merges", Value(std::move(steps))}});
 }
 
-void print_undone(Session& session, const agents::UndoRequest& request, const agents::UndoResult& result) {
+void print_undone(Session& session, const agents::UndoRequest& request, const agents::UndoResult& result,
+                  bool splits) {
   const std::string branch = printable(request.into.empty() ? request.branch : request.into);
   if (result.after == result.before) {
     session.out << "Nothing of " << request.run << " is left on " << printable(request.branch)
@@ -92,15 +110,24 @@ void print_undone(Session& session, const agents::UndoRequest& request, const ag
   session.out << (request.dry_run ? "Would undo " : "Undid ") << request.run << " on " << branch << ": "
               << result.before.substr(0, 12) << " -> " << result.after.substr(0, 12) << ". "
               << (result.exact ? "Its tree is the one before the run.\n" : "What came later is kept.\n");
+  if (splits) {
+    session.out << "That tree has never been checked: it keeps changes of other runs that passed only in a "
+                   "batch with "
+                << request.run << ". Run your tests on it.\n";
+  }
   if (request.dry_run) session.out << "Nothing was changed; without --dry-run it is done.\n";
 }
 
 Result<int> rollback(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const agents::UndoRequest request, undo_request(*api, arguments));
+  const std::string run = arguments.text("RUN");
+  if (!parse_run_id(run))
+    return Error(Code::InvalidArgument, "'" + run + "' is no run", "A run is named like r12.");
+  EZ_ASSIGN(const Value view, api->get(run_target(run)));
+  EZ_ASSIGN(const agents::UndoRequest request, undo_request(view, arguments));
   EZ_ASSIGN(const agents::UndoResult result, agents::undo_run(request));
-  if (arguments.has("json")) return session.print_json(undo_value(request, result));
-  print_undone(session, request, result);
+  if (arguments.has("json")) return session.print_json(undo_value(request, result, splits_batch(view)));
+  print_undone(session, request, result, splits_batch(view));
   return kExitOk;
 }
 

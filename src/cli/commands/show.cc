@@ -4,6 +4,7 @@
 #include "cli/commands/commands.h"
 #include "cli/conflict_text.h"
 #include "cli/frame.h"
+#include "cli/queue_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
@@ -83,6 +84,8 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
       session.out << "input  " << printable(name) << " = " << clipped(printable(to_json(value)), 200) << "\n";
     }
   }
+  if (const std::string queue = merge_queue_line(view); !queue.empty()) session.out << queue << "\n";
+  session.out << batches_text(view);
   print_given(session, view);
   print_family(session, view);
   print_conflicts(session, view);

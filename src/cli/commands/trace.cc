@@ -2,6 +2,7 @@
 #include <algorithm>
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/queue_text.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 
@@ -57,8 +58,14 @@ void print_span_tree(std::ostream& out, const Value& trace) {
         static_cast<std::size_t>(2 * std::clamp<std::int64_t>(span.int_or("depth", 0), 0, 12)), ' ');
     std::string bar(columns(span.int_or("start_us", 0) - spans[0].int_or("start_us", 0)), ' ');
     bar.append(std::max<std::size_t>(1, columns(took_us)), '=');
-    rows.push_back({clipped(indent + printable(span.string_or("name", "")), 60), microseconds_text(took_us),
-                    bar, printable(span.string_or("error", ""))});
+    std::string name(span.string_or("name", ""));
+    if (const Value* said = span.find("attributes");
+        said != nullptr && said->int_or("ez.merge.batch", 1) > 1) {
+      name += " (batch of " + std::to_string(said->int_or("ez.merge.batch", 1)) + ", checked in " +
+              std::string(said->string_or("ez.merge.log", "")) + ")";
+    }
+    rows.push_back({clipped(indent + printable(name), 60), microseconds_text(took_us), bar,
+                    printable(span.string_or("error", ""))});
   }
   out << "\n" << table_text(rows);
 }
@@ -77,6 +84,7 @@ Result<int> show_run_trace(Session& session, const Arguments& arguments) {
       << printable(trace.string_or("trace_id", "")) << "\n";
   if (trace.bool_or("outline", false))
     out << "An outline from the run's record: not all of its steps were kept.\n";
+  if (const std::string queue = merge_queue_line(trace); !queue.empty()) out << queue << "\n";
   print_critical_path(out, trace);
   print_shares(out, trace, "TIME ON THAT PATH", "time", "step");
   print_shares(out, trace, "MONEY BY TASK", "cost_by_task", "task");

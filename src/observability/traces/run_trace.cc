@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "core/trace_ids.h"
+#include "core/view_queue.h"
 
 namespace ez::observability {
 namespace {
@@ -30,6 +31,28 @@ std::vector<TaskPhase> recorded_phases(const core::Task& task) {
   }
   if (core::is_terminal(task.state)) out.push_back({task.state, task.attempt, task.finished_ms});
   return out;
+}
+
+// An offer of the merge queue that no worker took is part of the wait in that queue.
+void join_queue_phases(std::vector<TaskPhase>& phases) {
+  for (std::size_t i = 0; i < phases.size(); ++i) {
+    const bool taken = i + 1 < phases.size() && phases[i + 1].state == TaskState::kMerging;
+    if (phases[i].state == TaskState::kMergeReady && !taken) phases[i].state = TaskState::kMergeQueued;
+  }
+  const auto repeated = std::ranges::unique(phases, [](const TaskPhase& one, const TaskPhase& next) {
+    return one.state == TaskState::kMergeQueued && next.state == TaskState::kMergeQueued;
+  });
+  phases.erase(repeated.begin(), repeated.end());
+}
+
+// With what a task that has landed was checked.
+void describe_landing(Span& span, const core::Task& task) {
+  if (task.get().head.empty()) return;
+  const Value check = core::merge_check_view(task);
+  for (const std::string key : {"batch", "log", "commit", "cached", "settled"}) {
+    const Value* said = check.find(key);
+    if (said != nullptr && !said->is_map() && !said->is_list()) span.add("ez.merge." + key, *said);
+  }
 }
 
 std::string_view step_of(TaskState state) {
@@ -134,6 +157,7 @@ class TraceBuilder {
       phases.insert(phases.begin(), earlier.begin(), earlier.end());
     }
     if (phases.empty()) return;
+    join_queue_phases(phases);
     const std::string key = run_.key_of(task);
     const TraceContext context = core::task_context(context_, key);
     const TraceContext parent = task.instance == core::kNoInstance
@@ -145,6 +169,7 @@ class TraceBuilder {
     if (task.state == TaskState::kFailed) span.error = task.get().error.code;
     span.add("ez.task", key);
     span.add("ez.state", core::to_text(task.state));
+    describe_landing(span, task);
     add_phases(task, context, phases, key);
   }
 
@@ -162,19 +187,20 @@ class TraceBuilder {
       if (step == "waiting") span.name.append(" ").append(core::to_text(phase.state));
       if (!core::holds_agent(phase.state)) continue;
       const std::uint64_t told = core::lease_context(context, phase.attempt, step == "merge").span;
+      const bool is_last = later_lease == 0 && phase.attempt == task.attempt;
       if (std::exchange(later_lease, told) != told) span.id = told;
       if (next.state == TaskState::kConflict) span.error = info(Code::MergeConflict).name;
-      describe_lease(span, task, phase, next.at_ms);
+      describe_lease(span, task, phase, next.at_ms, is_last);
       if (const auto reports = take_reports(key, phase); !reports.empty())
         hang_below(Span(span), reports, spans_);
     }
   }
 
-  void describe_lease(Span& span, const core::Task& task, const TaskPhase& phase,
-                      std::int64_t until_ms) const {
+  void describe_lease(Span& span, const core::Task& task, const TaskPhase& phase, std::int64_t until_ms,
+                      bool is_last) const {
     span.add("ez.attempt", std::int64_t{phase.attempt});
     // The record knows who held the last lease, and those that failed.
-    AgentId agent = phase.at_ms >= task.ready_ms ? task.agent : AgentId{};
+    AgentId agent = is_last ? task.agent : AgentId{};
     for (const core::AttemptRecord& record : task.get().attempts) {
       if (record.number != phase.attempt || record.finished_ms != until_ms) continue;
       span.error = record.error.code;
@@ -191,7 +217,7 @@ class TraceBuilder {
       const bool own = report->attempt == 0 ? report->at_ms >= phase.at_ms
                                             : report->attempt == phase.attempt &&
                                                   report->merge == (phase.state == TaskState::kMerging) &&
-                                                  (!report->merge || report->at_ms >= phase.at_ms);
+                                                  (!report->merge || report->at_ms > phase.at_ms);
       if (own) taken.push_back(report);
       return own;
     });

@@ -1,6 +1,9 @@
 // The commit that an earlier attempt left, for the one that follows.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "base/value.h"
 #include "git/workspace/workspace.h"
 
@@ -9,7 +12,11 @@ namespace ez::agents {
 // `work` has `base` and `commit`. Lays its changes into the fresh tree, uncommitted, over what has been
 // merged since. GIT_FAILED, also for a conflict.
 [[nodiscard]] Status restore_work(const Workspace& workspace, const Value& work);
-// Those changes for a prompt, shortened; empty when there are none to show.
-[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work);
+// The same, but where the changes conflict the tree stays as it is, without markers. Gives those files.
+[[nodiscard]] Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace,
+                                                                    const Value& work);
+// Those changes for a prompt, shortened; empty when there are none to show. `files`: only of these.
+[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work,
+                                       const std::vector<std::string>& files = {});
 
 }  // namespace ez::agents

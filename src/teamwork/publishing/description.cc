@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <set>
 
-#include "base/json.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
+#include "core/merge_line.h"
 #include "core/selection.h"
 #include "core/variables.h"
+#include "core/view_queue.h"
 #include "orchestration/publishing.h"
 #include "storage/attempt_logs.h"
 #include "teamwork/markdown.h"
@@ -38,21 +39,51 @@ std::vector<CheckResult> check_runs(const core::Run& run, const std::string& las
     if (ran && is_added_task(run, i) && run.key_of(task).starts_with(orchestration::kCheckTaskPrefix))
       order.push_back(i);
   }
-  std::ranges::sort(order, {}, [&](std::uint32_t i) { return run.tasks[i].done_index; });
+  std::ranges::sort(order, {}, [&](std::uint32_t i) { return core::merge_order(run.tasks[i]); });
   std::vector<CheckResult> out;
   std::string commit = repository_of(run).origin.base;
+  std::string head = commit;
   for (const std::uint32_t i : order) {
     const core::TaskDetail& detail = run.tasks[i].get();
     if (detail.head.empty()) {
       out.push_back({i, i, commit, run.tasks[i].state == TaskState::kSucceeded});
       continue;
     }
-    if (commit == last) break;
-    commit = detail.head;
-    const auto evidence = parse_json(detail.merge_evidence);
-    if (evidence.ok() && evidence->bool_or("passed", false)) out.push_back({i, i, commit, true});
+    if (head == last) break;
+    head = detail.head;
+    commit = core::checked_commit(run.tasks[i]);
+    if (core::merge_check_view(run.tasks[i]).bool_or("passed", false)) out.push_back({i, i, commit, true});
   }
+  for (CheckResult& check : out) check.is_later = head == last && commit != last && check.commit == commit;
   return out;
+}
+
+// What one check printed, of the end of a log in which a merge has run several. Empty: it is not there.
+std::string_view printed_by_check(std::string_view log, const std::string& task, std::string_view script,
+                                  bool is_own_log) {
+  constexpr std::string_view kStart = "[ez] verify on the merged tree";
+  const std::string named = ", of " + task + ": ";
+  const std::string_view first_line = script.substr(0, std::min<std::size_t>(script.find('\n'), 100));
+  std::string_view best;
+  int best_fit = 0;
+  std::size_t at = log.find(kStart);
+  if (at == log.npos) return is_own_log ? log : "";
+  while (at != log.npos) {
+    const std::size_t next = log.find(kStart, at + 1);
+    const std::string_view part = log.substr(at, next - at).substr(kStart.size());
+    const std::string_view title = part.substr(0, part.find('\n'));
+    const std::string_view printed = part.substr(std::min(part.size(), title.size() + 1));
+    const bool of_holder = is_own_log && title.starts_with(": ");
+    const bool equal = !first_line.empty() && title.find(first_line) != title.npos;
+    // Equal checks run once, under the name of one of their tasks.
+    const int fit = title.starts_with(named) || (of_holder && equal) ? 3 : equal ? 2 : of_holder ? 1 : 0;
+    if (fit > 0 && fit >= best_fit) {
+      best = printed;
+      best_fit = fit;
+    }
+    at = next;
+  }
+  return best;
 }
 
 std::string shown_template(const core::Run& run, const core::Task& task,
@@ -121,7 +152,7 @@ std::vector<std::uint32_t> merges_of(const core::Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (!run.tasks[i].get().head.empty()) out.push_back(i);
   }
-  std::ranges::sort(out, {}, [&](std::uint32_t i) { return run.tasks[i].done_index; });
+  std::ranges::sort(out, {}, [&](std::uint32_t i) { return core::merge_order(run.tasks[i]); });
   const auto repeated =
       std::ranges::unique(out, {}, [&](std::uint32_t i) { return run.tasks[i].get().head; });
   out.erase(repeated.begin(), repeated.end());
@@ -175,17 +206,24 @@ std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer)
 }
 
 std::string check_output(const Ports& ports, const core::Run& run, const CheckResult& check) {
-  constexpr std::uint64_t kReadBytes = 8 * 1024;
+  constexpr std::uint64_t kReadBytes = 64 * 1024;
   const core::Task& task = run.tasks[check.ran_in];
-  const storage::AttemptId id{run.id, run.key_of(task), task.attempt};
+  const std::string key = run.key_of(task), own_run = to_text(run.id) + "/";
+  const Value landed = core::merge_check_view(task);
+  const std::string log(landed.string_or("log", own_run + key));
+  // The log of another run is not for the readers of this pull request.
+  const std::uint32_t holder = log.starts_with(own_run) ? run.find(log.substr(own_run.size())) : UINT32_MAX;
+  if (holder == UINT32_MAX) return "";
+  const storage::AttemptId id{run.id, run.key_of(run.tasks[holder]), run.tasks[holder].attempt};
   const auto state = ports.logs.state(id);
   const auto end =
       ports.logs.read(id, state.ok() ? state->size - std::min(state->size, kReadBytes) : 0, kReadBytes);
   if (!end.ok()) return "";
-  std::string_view text = end->bytes;
-  if (const auto start = text.rfind("[ez] verify on the merged tree"); start != text.npos)
-    text.remove_prefix(text.find('\n', start) + 1);
-  return text_end(text.substr(0, text.rfind("[ez] merged ")), kExcerptBytes);
+  const auto& verify = run.definition_of(task).verify;
+  const std::string_view text =
+      printed_by_check(end->bytes, key, verify ? verify->source() : "", holder == check.ran_in);
+  return text_end(text.substr(0, std::min(text.rfind("[ez] merged "), text.rfind("[ez] it has passed"))),
+                  kExcerptBytes);
 }
 
 std::string status_name(const core::Run& run, const CheckResult& check) {
@@ -208,8 +246,10 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
     const std::string script = (definition.verify ? definition.verify : definition.run)->source();
     return code_span(status_name(run, check)) + (check.passed ? " passed" : " **failed**") +
-           (check.commit == layer.commit ? " on the final tree" : " on an earlier tree") + ":\n\n" +
-           code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
+           (check.is_later                 ? " only together with later changes, not on this tree"
+            : check.commit == layer.commit ? " on the final tree"
+                                           : " on an earlier tree") +
+           ":\n\n" + code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
   };
   const std::string checks = bounded_section(check_results(run, layer), check_text);
   out += "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);

@@ -21,6 +21,7 @@ struct CheckResult {
   std::uint32_t ran_in = 0;  // the task that ran it last
   std::string commit;        // on which
   bool passed = false;
+  bool is_later = false;  // that commit is above the layer: the last of a batch
 };
 [[nodiscard]] std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer);
 [[nodiscard]] std::string check_output(const Ports& ports, const core::Run& run, const CheckResult& check);

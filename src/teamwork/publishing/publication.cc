@@ -304,6 +304,7 @@ Status Publication::set_statuses(const Proposal& proposal) const {
   Target& target = *proposal.target;
   std::map<std::string, std::vector<forge::CommitStatus>> known;
   for (const CheckResult& check : check_results(*run_, proposal.layer)) {
+    if (check.is_later) continue;
     EZ_ASSIGN(const std::string commit, published_commit(target, check.commit));
     if (commit == target.part.start && commit != proposal.head) continue;
     if (!known.contains(commit)) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/name_list.h"
 #include "base/sha256.h"
 #include "orchestration/file/check_rules.h"
 #include "protocol/session.h"
@@ -19,6 +20,9 @@ namespace {
 
 constexpr std::string_view kChangesAreThere =
     "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+
+// Every change of an agent pays for this upload, and few of them come back.
+constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
 
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
@@ -35,6 +39,11 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
                 "AGENT_FAILED"})
              ? "failed"
              : "spoiled";
+}
+
+bool has_one_author(const protocol::WorkItem& item) {
+  const orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
+  return !rules.write && rules.race.empty() && rules.candidates.empty();
 }
 
 // Another one after each start of the machine.
@@ -93,8 +102,13 @@ class SessionRunner final : public Runner {
     state_.set("session", talk_->has_session());
     state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
     if (store_ != nullptr) note_failure(store_->save(item_.fence, state_));
-    if (result.outcome == protocol::Outcome::kFailed || result.outcome == protocol::Outcome::kCancelled)
+    if (may_come_back(result)) {
+      state_.set("end", "accepted");
       note_failure(upload(result));
+    } else if (result.outcome == protocol::Outcome::kFailed ||
+               result.outcome == protocol::Outcome::kCancelled) {
+      note_failure(upload(result));
+    }
   }
 
  private:
@@ -102,6 +116,19 @@ class SessionRunner final : public Runner {
   [[nodiscard]] std::string agent() const { return item_.agent_type + "/" + item_.agent_model; }
   [[nodiscard]] bool is_this_attempt(const Value& state) const {
     return state.int_or("attempt", 0) == static_cast<std::int64_t>(item_.attempt);
+  }
+
+  [[nodiscard]] bool is_recorded() const { return item_.conversation.bool_or("recorded", false); }
+  [[nodiscard]] bool resumes() const {
+    return orchestration::conversation_rules_of(item_.conversation).resume;
+  }
+
+  // The merge queue may hand the change back. The server drops the session when the change lands.
+  [[nodiscard]] bool may_come_back(const protocol::TaskResult& result) const {
+    return result.outcome == protocol::Outcome::kSucceeded && !result.commit.empty() &&
+           talk_->has_session() && files_.size() <= kMaxAcceptedSessionBytes && resumes() && !is_recorded() &&
+           has_one_author(item_) && item_.quorum.is_null() &&
+           result.artifacts.size() < protocol::kMaxArtifacts;
   }
 
   void note_failure(const Status& status) {
@@ -157,12 +184,15 @@ class SessionRunner final : public Runner {
   [[nodiscard]] bool goes_on(const Value& state) const {
     const std::string_view end = state.string_or("end", "");
     if (is_this_attempt(state) || end == "interrupted") return true;
-    return end == "failed" && state.bool_or("session", false) && state.string_or("agent", "") == agent() &&
-           orchestration::conversation_rules_of(item_.conversation).resume;
+    // A task that a person has started anew has no earlier work.
+    const bool came_back =
+        end == "accepted" && !is_recorded() && item_.conversation.find("last_work") != nullptr;
+    return (end == "failed" || came_back) && state.bool_or("session", false) &&
+           state.string_or("agent", "") == agent() && resumes();
   }
 
   [[nodiscard]] std::string changes_of(const Value& work) const {
-    return item_.conversation.bool_or("recorded", false) ? "" : diff_of_work(place().workspace(), work);
+    return is_recorded() ? "" : diff_of_work(place().workspace(), work);
   }
 
   // Of the built-in agent, whose next request is that one again.
@@ -171,6 +201,13 @@ class SessionRunner final : public Runner {
     read_transcript(place().ez_dir() + "/" + std::string(kTranscriptName),
                     [&](std::string_view type, const Value&) { asking = type == "request"; });
     return asking;
+  }
+
+  // The files of which a part could not be restored.
+  [[nodiscard]] Result<std::vector<std::string>> restore_changes(const Value& state) const {
+    if (state.string_or("end", "") == "accepted") return restore_what_applies(place().workspace(), state);
+    EZ_TRY(restore_work(place().workspace(), state));
+    return std::vector<std::string>();
   }
 
   // What the agent has to know of it; empty: all is as it was.
@@ -182,11 +219,19 @@ class SessionRunner final : public Runner {
         unpack_session_files(kept.files, place().ez_dir(), kept.state.string_or("agent", "") == agent());
     if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
     if (missing.ok() && !missing->empty()) words = "These files are lost:" + *missing + ". ";
-    const Status laid = restore_work(workspace, kept.state);
-    if (!laid.ok()) job_.log.note("its changes do not fit any more: " + laid.error().message());
-    if (!laid.ok() || !kept.state.string_or("branch", "").empty())
+    const auto conflicts = restore_changes(kept.state);
+    if (!conflicts.ok()) job_.log.note("its changes do not fit any more: " + conflicts.error().message());
+    if (!conflicts.ok() || !kept.state.string_or("branch", "").empty())
       return words + "The workspace was set back; make the changes again. " +
              diff_of_work(workspace, kept.state);
+    if (!conflicts->empty()) {
+      return words +
+             "Your changes are in the workspace again (git status), except for the conflicting parts of " +
+             name_list(*conflicts) +
+             ", which are as the other tasks left them; make those again. Ignored files and processes are "
+             "gone. " +
+             diff_of_work(workspace, kept.state, *conflicts);
+    }
     if (kept.state.string_or("base", "") != workspace.start())
       words += "Work of other tasks was merged meanwhile. ";
     // The transcript is synced and the workspace is not, so it may tell of changes that are gone.
@@ -209,6 +254,10 @@ class SessionRunner final : public Runner {
     if (is_this_attempt(state)) return;
     if (state.string_or("end", "") == "failed" && !item_.findings.empty())
       talk_->brief(item_.findings + "\n\nThis is your next attempt: go on, and mend that.");
+    if (state.string_or("end", "") == "accepted") {
+      talk_->brief((item_.findings.empty() ? "Your work could not be merged." : item_.findings) +
+                   "\n\nThis is your next attempt: go on, and fix that.");
+    }
     if (state.string_or("prompt", "") != sha256_hex(item_.prompt))
       talk_->brief("The task now reads:\n\n" + item_.prompt);
   }
@@ -230,8 +279,7 @@ class SessionRunner final : public Runner {
 bool outlives_worker(const SealedInputs& sealed_inputs, const protocol::WorkItem& item) {
   if (item.kind != protocol::WorkKind::kExecute || item.agent_type == "exec" || !item.secrets.empty())
     return false;
-  const orchestration::CheckRules rules = orchestration::check_rules_of(item.checks);
-  return !rules.write && rules.race.empty() && rules.candidates.empty() && !sealed_inputs.are_in(item);
+  return has_one_author(item) && !sealed_inputs.are_in(item);
 }
 
 protocol::TaskResult execute_in_session(const AttemptRequest& attempt, Runner& runner) {

@@ -87,6 +87,7 @@ export interface Task {
   branch: string | null;
   commit: string | null;
   merged_head: string | null;
+  merge_check?: MergeCheck;
   changed_files: number;
   conflict: string | null;
   resolver: Resolution | null;
@@ -100,7 +101,23 @@ export interface Task {
   signal?: string;
   compensates?: string;
 }
+export interface MergeCheck {
+  passed?: boolean;
+  batch?: number;
+  log?: string;
+}
+export interface MergeQueueEntry {
+  position: number | null;
+  run: string | null;
+  task: string | null;
+  status: "waiting" | "batch" | "trial" | "passed" | "landing" | "suspected" | "failed" | "alone" | "merging" | "paused";
+  text: string;
+  batch: number | null;
+  log: string | null;
+  expected_wait: string;
+}
 export interface FullRun extends Run {
+  merge_queue?: { summary: string; changes: MergeQueueEntry[] } | null;
   inputs: Record<string, Json>;
   outputs: Json;
   tasks: Task[];
@@ -116,7 +133,7 @@ export interface Attempt {
 }
 export interface Check {
   task: string;
-  merge_check: { passed?: boolean } | null;
+  merge_check: MergeCheck | null;
   work: { verify?: string | null };
 }
 export interface Approval {

@@ -12,6 +12,7 @@ import { Artifacts } from "../run/artifacts";
 import { getRunBranch } from "../run/branches";
 import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
+import { MergeQueue } from "../run/merge-queue";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
 import { useRun } from "../run/use-run";
@@ -113,6 +114,7 @@ export function RunPage({ id, view, task }: { id: string; view: string; task: st
           <Graph run={run} selected={task} />
           {task !== "" && !chosen && <Empty>{run.id} has no task {plain(task)}.</Empty>}
           {chosen && <TaskView key={chosen.id} run={run} task={chosen} />}
+          <MergeQueue run={run} />
           <TaskList run={run} selected={task} />
         </>
       )}

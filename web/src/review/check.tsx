@@ -5,6 +5,7 @@ import { useLive } from "../lib/live";
 import { line, plain } from "../lib/text";
 import { pieces } from "../run/ansi";
 import { LogSource } from "../run/log-source";
+import { LogLink } from "../run/merge-queue";
 import { Trouble } from "../ui/basics";
 import { Mark } from "../ui/state";
 import { verdictOfAttempt, verdictOfTask, type Verdict } from "./verdict";
@@ -33,10 +34,13 @@ export function TaskCheck({ run, task, earlier }: { run: string; task: Task; ear
   const check = data?.items[0];
   if (!check) return <Trouble problem={problem} />;
   const verdict = earlier ? verdictOfAttempt(check, earlier.error) : verdictOfTask(check, task);
+  // The log of a batch ends with whichever of its checks ran last.
+  const { batch = 1, log } = (!earlier && task.state === "succeeded" && check.merge_check) || {};
   return (
     <section class="check" aria-label="The check">
       <Said check={check} verdict={verdict} />
-      {verdict.ran && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
+      {batch > 1 && log && <p class="soft">It ran in a batch of {batch}, in the <LogLink log={log} run={run} />.</p>}
+      {verdict.ran && batch < 2 && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
     </section>
   );
 }

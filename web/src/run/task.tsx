@@ -15,6 +15,7 @@ import { isOver, perform, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
 import { checkOut } from "./branches";
 import { Log } from "./log";
+import { BatchFact } from "./merge-queue";
 import { Transcript } from "./transcript";
 
 const WHY_MS = 3000; // a reason also changes with other tasks and with agents
@@ -94,6 +95,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         {task.started_at && <span>started <Time at={task.started_at} /></span>}
         {task.decided_by && <span>decided by {plain(task.decided_by)}{task.comment && `: “${line(task.comment, 200)}”`}</span>}
         {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={checkOut(run, task.id, task.branch)} what="the command that checks it out" /></span>}
+        <BatchFact run={run} task={task} />
         {task.child && <a href={path`/runs/${task.child}`}>{task.child}</a>}
         <Command text={`ez why ${run.id} ${task.id}`} />
       </p>

@@ -252,6 +252,7 @@ Agent = TypedDict("Agent", {
     "failed": NotRequired["int"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
+    "merges": NotRequired["bool"],
     "name": "str",
     "registered_at": NotRequired["str | None"],
     "rests_until": NotRequired["str | None"],
@@ -860,6 +861,7 @@ GetRunTraceAnswer = TypedDict("GetRunTraceAnswer", {
     "cost_microusd": NotRequired["int"],
     "critical_path": NotRequired["list[GetRunTraceAnswer_CriticalPath_Item]"],
     "duration_us": NotRequired["int"],
+    "merge_queue": NotRequired["MergeQueue | None"],
     "outline": NotRequired["bool"],
     "run": NotRequired["str"],
     "spans": NotRequired["list[GetRunTraceAnswer_Spans_Item]"],
@@ -1144,6 +1146,27 @@ ListVotersAnswer = TypedDict("ListVotersAnswer", {
 ListWorkflowsAnswer = TypedDict("ListWorkflowsAnswer", {
     "items": "list[Workflow]",
     "next_cursor": "str | None",
+})
+MergeQueue = TypedDict("MergeQueue", {
+    "changes": "list[MergeQueueEntry]",
+    "check_ms": "int | None",
+    "depth": "int",
+    "expected_wait": "str",
+    "expected_wait_ms": "int | None",
+    "summary": "str",
+})
+MergeQueueEntry = TypedDict("MergeQueueEntry", {
+    "batch": NotRequired["int | None"],
+    "expected_wait": NotRequired["str"],
+    "expected_wait_ms": NotRequired["int | None"],
+    "log": NotRequired["str | None"],
+    "pause": NotRequired["Pause | None"],
+    "position": "int | None",
+    "queued_at": NotRequired["str | None"],
+    "run": "str | None",
+    "status": "Literal['waiting', 'batch', 'trial', 'passed', 'landing', 'suspected', 'failed', 'alone', 'merging', 'paused']",
+    "task": "str | None",
+    "text": "str",
 })
 Message = TypedDict("Message", {
     "delay_ms": NotRequired["int"],
@@ -1754,6 +1777,7 @@ Run = TypedDict("Run", {
     "held_by": NotRequired["Pause | None"],
     "id": "str",
     "labels": NotRequired["Labels"],
+    "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
     "namespace": "str",
     "parent": NotRequired["Run_Parent_1 | None"],
@@ -1840,6 +1864,7 @@ RunFull = TypedDict("RunFull", {
     "held_by": NotRequired["Pause | None"],
     "id": "str",
     "labels": NotRequired["Labels"],
+    "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
     "namespace": "str",
     "parent": NotRequired["RunFull_Parent_1 | None"],
@@ -2246,6 +2271,7 @@ Task = TypedDict("Task", {
     "item": NotRequired["Any"],
     "knowledge": NotRequired["list[Task_Knowledge_Item]"],
     "max_attempts": NotRequired["int"],
+    "merge_check": NotRequired["dict[str, Any]"],
     "merged_head": NotRequired["str | None"],
     "message": NotRequired["str"],
     "name": NotRequired["str"],

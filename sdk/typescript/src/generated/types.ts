@@ -266,6 +266,8 @@ export type Agent = {
   /** The pause that keeps agents of its type from new tasks; null when none does. */
   held_by?: Pause | null;
   id: string;
+  /** It takes merges: all of them if its type is exec, otherwise those of tasks of its type. */
+  merges?: boolean;
   name: string;
   /** When. */
   registered_at?: string | null;
@@ -1010,6 +1012,7 @@ export type GetRunTraceAnswer = {
     }>;
   }>;
   duration_us?: number;
+  merge_queue?: MergeQueue | null;
   outline?: boolean;
   run?: string;
   spans?: Array<{
@@ -1380,6 +1383,43 @@ export type ListWorkflowsAnswer = {
   items: Array<Workflow>;
   /** The cursor of the next page; null on the last one. */
   next_cursor: string | null;
+};
+
+export type MergeQueue = {
+  /** The first 256, then up to 256 others of this run. */
+  changes: Array<MergeQueueEntry>;
+  /** What the last checks took. */
+  check_ms: number | null;
+  /** Its changes, those that are set aside included. */
+  depth: number;
+  /** The same in words. */
+  expected_wait: string;
+  /** Until the last change of this run has landed; null: not known yet. */
+  expected_wait_ms: number | null;
+  summary: string;
+};
+
+export type MergeQueueEntry = {
+  /** The changes that a worker has together with it, itself included. */
+  batch?: number | null;
+  /** The same in words. */
+  expected_wait?: string;
+  /** Null: not known yet. */
+  expected_wait_ms?: number | null;
+  /** RUN/TASK, whose log has the output of that worker. */
+  log?: string | null;
+  /** Of its workflow. */
+  pause?: Pause | null;
+  /** From 1; null when it is set aside or behind the first 256. */
+  position: number | null;
+  /** When. */
+  queued_at?: string | null;
+  /** Null, like task, when the caller may not read that run. */
+  run: string | null;
+  status: "waiting" | "batch" | "trial" | "passed" | "landing" | "suspected" | "failed" | "alone" | "merging" | "paused";
+  task: string | null;
+  /** The status in words. */
+  text: string;
 };
 
 export type Message = {
@@ -2181,6 +2221,8 @@ export type Run = {
   /** r1, r2 … */
   id: string;
   labels?: Labels;
+  /** Only where one run is asked for; null when none of its changes waits to land. */
+  merge_queue?: MergeQueue | null;
   /** Moves from one version of the workflow to another, oldest first. */
   migrations?: Array<{
     at?: string;
@@ -2700,6 +2742,8 @@ export type Task = {
     given: Array<string>;
   }>;
   max_attempts?: number;
+  /** What its check said when it landed: passed, commit, tree, batch, log, cached, settled. */
+  merge_check?: Record<string, unknown>;
   merged_head?: string | null;
   /** What a person is asked. */
   message?: string;
