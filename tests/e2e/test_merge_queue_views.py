@@ -107,7 +107,7 @@ class Queue(unittest.TestCase):
         self.assertEqual((aside["position"], aside["expected_wait_ms"], aside["pause"]["comment"]), (None, None, "frozen"))
         self.assertIn("set aside while the workflow two is paused by", self.ez("show", "r2"))
 
-    def test_a_merge_that_nobody_serves(self) -> None:
+    def test_the_wait_is_known_once_a_worker_can_merge(self) -> None:
         self.server = Server(self.box.data).start()
         self.addCleanup(self.server.stop)
         agent = self.server.call("POST", "/v1/agents", {"name": "hand", "type": "mine", "capacity": 2})["agent"]
@@ -115,11 +115,14 @@ class Queue(unittest.TestCase):
             {"id": task, "agent": {"type": "mine"}, "prompt": "Work."} for task in "ab"]}))
         self.server.start_run("w")
         commit = git(self.repository, "rev-parse", "HEAD").strip()
-        results = [{"fence": item["fence"], "run": "r1", "task": item["task"], "attempt": 1, "outcome": "succeeded", "branch": "main", "commit": commit}
+        results = [{"fence": item["fence"], "run": "r1", "task": item["task"], "attempt": 1, "outcome": "succeeded", "branch": "main", "commit": commit,
+                    "check_ms": 60_000}
                    for item in self.server.call("POST", "/v1/work", {"agent": agent, "want": 2, "wait_ms": 10_000})["tasks"]]
         self.server.call("POST", "/v1/work", {"agent": agent, "want": 0, "results": results})
         for task in "ab":
             self.assertRegex(self.ez("why", "r1", task), r"(?s)not known yet.*needs an exec worker, or an `ez agent` of the task's own type mine")
+        self.server.call("POST", "/v1/agents", {"name": "merger", "type": "exec", "capacity": 1})
+        self.assertIn("the first is waiting for a worker; expected wait: about 60 s", self.ez("show", "r1"))
 
 
 class HandedBack(Talking):
