@@ -56,13 +56,16 @@ class CheckList {
     return {};
   }
 
-  // It runs in the place of the run's last change.
+  // It runs in the place of the run's last change; in that of each, if it asks which task it runs for.
   Status require_gate(const QueuedWork& last, std::span<const QueuedWork> own) {
-    if (!last.run->definition().gate) return {};
-    EZ_ASSIGN(protocol::MergeCheck * check, add(last, last.run->definition().gate));
-    check->required = check->gate = true;
-    for (const QueuedWork& work : own) {
-      if (work.run->id == last.run->id && &work != &last) check->tasks.push_back(full_name(work));
+    const std::optional<Template>& gate = last.run->definition().gate;
+    if (!gate) return {};
+    const bool for_each_task = core::depends_on_task(gate->source());
+    for (auto work = own.rbegin(); work != own.rend(); ++work) {
+      if (work->run->id != last.run->id) continue;
+      EZ_ASSIGN(protocol::MergeCheck * check, add(for_each_task ? *work : last, gate));
+      check->required = check->gate = true;
+      check->tasks.back() = full_name(*work);
     }
     return {};
   }

@@ -101,6 +101,11 @@ class MergeQueueTest(unittest.TestCase):
         self.assertEqual((self.end(run)["right"]["state"], self.landed()), ("failed", ["a", "left", "b"]))
         self.assertIn("verify on the merged tree, of left", self.logs(run, "a"))
 
+    def test_a_gate_that_asks_for_its_task_runs_for_each(self):
+        run = self.start(touches("a", "refused", "b"), gate='[ "$EZ_TASK" != refused ]')
+        self.worker()
+        self.assertEqual((self.end(run)["refused"]["state"], self.landed()), ("failed", ["a", "b"]))
+
     def test_a_check_that_holds_only_for_a_while_does_not_keep_a_script_from_landing(self):
         run = self.start([{"id": "a", "run": "touch a", "verify": "[ ! -e b ]"}, *touches("b", "c")])
         self.worker()
