@@ -1,7 +1,7 @@
 ez_module(app TIER 9 DEPS base config expression protocol orchestration core fleet telemetry security log
           storage http queue environments identity secrets models engine planning cluster messaging
           observability rehearsal kube healing forge teamwork datadir api cli serving sandbox git workplace
-          runners worker)
+          checks runners worker)
 
 add_executable(ez main.cc)
 ez_use_modules(ez app base config expression orchestration storage http models planning datadir api cli)

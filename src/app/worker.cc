@@ -11,6 +11,7 @@
 
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
+#include "checks/verdict_cache.h"
 #include "cli/agent_types_file.h"
 #include "git/remote/repositories.h"
 #include "git/workspace/workspace.h"
@@ -250,6 +251,7 @@ Status work(const config::AgentOptions& given) {
   warn_of_programs(options, types, sandbox);
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.store().sweep();
+  agents::checks::VerdictCache verdicts;
   const auto web =
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
@@ -268,7 +270,8 @@ Status work(const config::AgentOptions& given) {
   std::vector<std::unique_ptr<agents::Worker>> workers;
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    const agents::WorkerPorts ports{{sandbox, workspaces, &environments}, *planes[i], runners, &server};
+    const agents::WorkerPorts ports{
+        {sandbox, workspaces, &environments, &verdicts}, *planes[i], runners, &server};
     agents::Worker::Runner run = std::bind_front(agents::run_item, ports);
     run = with_usage(std::move(run));
     workers.push_back(

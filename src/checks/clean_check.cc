@@ -43,7 +43,8 @@ Status check_in(Workplace& place, const std::string& verify, const CheckOptions&
     if (!file.ok()) continue;
     if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage = std::move(*text);
   }
-  if (run.passed() && options.leaves_cache) WorkspaceManager::keep_ignored(place.workspace());
+  if (run.passed() && options.leaves_cache)
+    WorkspaceManager::keep_ignored(place.workspace(), place.workspace().start(), false);
   return {};
 }
 
@@ -54,21 +55,28 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   // The task's commands decide what is installed, and the check needs the author's environment.
   item.run_command = job.item.run_command;
   item.verify = job.item.verify;
-  CheckRun run;
-  const auto look = [&](Workplace& place) -> Status {
+  const auto look = [&](Workplace& place, CheckRun& ran) -> Status {
     TimedStep step("verify", item.agent_type);
-    EZ_TRY(step.ends_with(check_in(place, job.item.verify, options, run)));
+    EZ_TRY(step.ends_with(check_in(place, job.item.verify, options, ran)));
     if (options.of_work == nullptr) return {};
-    EZ_ASSIGN(run.artifacts, collect_artifacts(place.ez_dir() + "/artifacts", place.workspace().tree(),
+    EZ_ASSIGN(ran.artifacts, collect_artifacts(place.ez_dir() + "/artifacts", place.workspace().tree(),
                                                job.item.artifacts, job.artifacts));
     return {};
   };
-  const VisitResponse visit = visit_tree(job.of(item), {workspace_of(item, commit)}, look);
-  if (visit.status.ok()) return run;
-  const Error& error = visit.status.error();
+  const bool of_work = options.of_work != nullptr;
+  const CheckCommand command{job.item.verify, options.timeout,    of_work,
+                             options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : ""};
+  CheckRun run = check_tree(job.of(item), {workspace_of(item, commit)}, command, [&](Workplace& place) {
+    CheckRun ran;
+    const Status looked = look(place, ran);
+    ran.ran = looked;
+    return ran;
+  });
+  if (run.ran.ok()) return run;
+  const Error error = run.ran.error();
   job.log.note(error.to_string());
-  if (options.of_work != nullptr || !visit.tree_breaks_setup || error.code() != Code::EnvironmentFailed)
-    return error;
+  if (of_work || !run.tree_breaks_setup || error.code() != Code::EnvironmentFailed) return error;
+  run.ran = {};
   run.process.exit_code = 1;
   run.text = error.message();
   return run;
@@ -77,6 +85,7 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
 CheckOptions limited_by(std::chrono::milliseconds usual) {
   CheckOptions options;
   options.timeout = std::max<std::chrono::milliseconds>(std::chrono::minutes(1), 5 * usual);
+  options.reuse = Reuse::kAny;
   return options;
 }
 

@@ -18,7 +18,9 @@ struct CheckOptions {
   // The check of the work itself: it prints into the log, sees the task's output and artifacts, and leaves
   // artifacts and coverage. This is where the work was done; null for any other tree.
   const Workplace* of_work = nullptr;
-  bool leaves_cache = false;  // for the check of the merge
+  bool leaves_cache = false;    // its build outputs serve later checks, once this tree has landed
+  Reuse reuse = Reuse::kNever;  // a reused verdict has no coverage and no artifacts
+  int repetition = 0;           // as in CheckCommand
 };
 
 // A limit that stops the check is in `process`; errors are those of the place, the attempt's time and its
@@ -26,7 +28,7 @@ struct CheckOptions {
 [[nodiscard]] Result<CheckRun> run_clean_check(const Job& job, const std::string& commit,
                                                const CheckOptions& options = {});
 
-// For the same check on another tree, where it may never end.
+// For the same check on another tree, where it may never end, and where a known verdict serves.
 [[nodiscard]] CheckOptions limited_by(std::chrono::milliseconds usual);
 
 [[nodiscard]] ProtectedPaths protected_paths_of(const protocol::WorkItem& item);

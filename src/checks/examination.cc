@@ -1,18 +1,23 @@
 #include "checks/examination.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <set>
 
+#include "base/re2_text.h"
 #include "base/shortened.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
+#include "checks/verdict_cache.h"
 
 namespace ez::agents::checks {
 namespace {
 
 constexpr int kRepeats = 2;                         // of a check on the same tree, to see whether it is flaky
 constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
+constexpr int kUsualRuns = 3;                       // for a fix with a new test
 constexpr std::size_t kMaxDetailBytes = 6 * 1024;
 constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
 
@@ -21,6 +26,19 @@ bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role !
 bool lacks_environment(const Result<CheckRun>& ran) {
   return !ran.ok() &&
          (ran.error().code() == Code::EnvironmentFailed || ran.error().code() == Code::RequestInvalid);
+}
+
+// Whether the output says that a test failed, and names none of these tests or files.
+bool blames_other_tests(const std::string& printed, const std::vector<std::string>& own) {
+  static const RE2 kFailure(R"(\b(?:FAIL|FAILED|ERROR|not ok)\b)");
+  static const RE2 kTestName(R"(\b[Tt]est(?:_|[A-Z])\w|\w[._](?:test|spec)\b|::\w)");
+  const auto is_named = [&](std::string_view test) {
+    return contains(printed, file_stem(test.substr(test.rfind(':') + 1)));
+  };
+  const auto names_failed_test = [](std::string_view line) {
+    return RE2::PartialMatch(re2_text(line), kFailure) && RE2::PartialMatch(re2_text(line), kTestName);
+  };
+  return std::ranges::none_of(own, is_named) && std::ranges::any_of(lines_of(printed), names_failed_test);
 }
 
 class Examiner {
@@ -59,10 +77,13 @@ class Examiner {
                    {"duration_ms", std::int64_t{ran.process.duration.count()}},
                    {"output_sha256", ran.output_sha256},
                    {"environment", ran.environment.empty() ? Value() : Value(ran.environment)}});
+    if (ran.cached) runs_.back().set("cached", true);
     return ran;
   }
-  Result<CheckRun> run(std::string_view tree, const std::string& commit) {
-    return run(tree, commit, limited_by(out_.work.process.duration));
+  Result<CheckRun> run(std::string_view tree, const std::string& commit, int repetition = 0) {
+    CheckOptions options = limited_by(out_.work.process.duration);
+    options.repetition = repetition;
+    return run(tree, commit, options);
   }
 
   Status run_before() {
@@ -77,10 +98,10 @@ class Examiner {
     return rules_.red_green || !left || *left > 2 * limited_by(out_.work.process.duration).timeout;
   }
 
-  Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first) {
+  Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first, int times) {
     if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
-    for (int i = 0; i < kRepeats && !flaky_ && has_time(); ++i) {
-      EZ_ASSIGN(const CheckRun again, run(tree, commit));
+    for (int i = 1; i <= times && !flaky_ && has_time(); ++i) {
+      EZ_ASSIGN(const CheckRun again, run(tree, commit, i));
       flaky_ = again.passed() != first.passed();
       if (flaky_) place_.log().append(again.passed() ? first.text : again.text);
     }
@@ -150,7 +171,9 @@ class Examiner {
 
   // Without its protected files the work may not even be installed; that is a doubt like a failed check.
   Result<CheckRun> run_protected(const std::string& commit) {
-    Result<CheckRun> ran = run("protected", commit, CheckOptions{});
+    CheckOptions options;
+    options.reuse = Reuse::kAny;
+    Result<CheckRun> ran = run("protected", commit, options);
     if (!lacks_environment(ran)) return ran;
     CheckRun failed;
     failed.process.exit_code = 1;
@@ -219,18 +242,26 @@ class Examiner {
     }
   }
 
+  // Of a failure on `new_tests`. New tests are expected to fail there, and the check has passed with the
+  // work.
+  [[nodiscard]] int repeats_of_red(const CheckRun& red, const std::vector<std::string>& test_files) const {
+    const bool is_suspect = has_been_flaky(place_.job()) ||
+                            blames_other_tests(red.text, tests_.added.empty() ? test_files : tests_.added);
+    return rules_.red_green || is_suspect ? kRepeats : kUsualRuns - static_cast<int>(runs_.size());
+  }
+
   Status check_red() {
     if (!has_time()) return {};
     const auto has_tests = [&](const WorkFile& file) {
       return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
     };
-    if (!changes_.paths(has_tests).empty()) {
+    if (const std::vector<std::string> test_files = changes_.paths(has_tests); !test_files.empty()) {
       EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
       const Result<CheckRun> ran = run("new_tests", commit);
       // A dependency may need sources of the work to be installed.
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       red_ = ran.ok() && !ran->passed();
-      if (red_) return repeat("new_tests", commit, *ran);
+      if (red_) return repeat("new_tests", commit, *ran, repeats_of_red(*ran, test_files));
       if (rules_.red_green && ran.ok()) {
         lacks_red_test("its tests pass without the work, too" +
                        (tests_.added.empty() ? "" : ": " + name_list(tests_.added)));
@@ -244,7 +275,7 @@ class Examiner {
       lacks_red_test("the check passes without the work, too: add a test that fails without it");
       return {};
     }
-    EZ_TRY(repeat("before", base_, *before_));
+    EZ_TRY(repeat("before", base_, *before_, kRepeats));
     if (!red_ && !flaky_)
       out_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
     return {};
@@ -252,13 +283,16 @@ class Examiner {
 
   Status distrust_flaky() {
     if (!flaky_) return {};
+    note_flaky(place_.job());
+    CheckOptions anew = limited_by(out_.work.process.duration);
+    anew.reuse = Reuse::kNever;
     const std::string text = "its check is flaky: `" + check_name(place_.item().verify) +
                              "` both passed and failed without the work";
     place_.log().note(text);
     out_.remarks.push_back({"check_flaky", text, {}});
     if (rules_.red_green) out_.doubts.push_back(text);
     for (int i = 0; i < kRepeats && !out_.failure; ++i) {
-      EZ_ASSIGN(const CheckRun again, run("work", changes_.work()));
+      EZ_ASSIGN(const CheckRun again, run("work", changes_.work(), anew));
       if (again.passed()) continue;
       out_.failure = Error(Code::VerifyFailed, text + ", and with it");
       out_.details = again.text;

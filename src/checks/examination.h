@@ -6,6 +6,10 @@
 //   new_tests   the tree before the work, with the work's tests      should fail
 //   before      the tree before the work                             should fail, where the former does not
 //
+// The last two are repeated to see whether the check is flaky. Where the work's own tests explain the failure
+// of `new_tests`, that happens only while the check has run fewer than three times. Verdicts of all trees but
+// `work` may come from the cache, so the tasks of a run share those of `before`.
+//
 // Threads: of the Workplace.
 #pragma once
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
-#include "checks/run_check.h"
+#include "checks/verdict_cache.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/run_merges.h"
 
@@ -12,6 +12,22 @@ namespace {
 
 // A red check that takes less is repeated once before anybody is blamed.
 constexpr std::chrono::seconds kRepeatedCheck{20};
+
+protocol::TaskResult result_of_check(const Job& job, const std::string& commit, checks::Reuse reuse) {
+  protocol::TaskResult result = unfinished_result(job);
+  if (job.cancel.cancelled()) {
+    conclude(job, Error(Code::TaskCancelled, "cancelled before the check"), result);
+    return result;
+  }
+  checks::CheckCommand command{job.item.merge.verify};
+  command.reuse = reuse;
+  checks::CheckRun run = checks::check_tree(job, {view_of(job.item, commit), true}, command);
+  conclude(job, run.verdict(), result);
+  result.exit_code = run.failed_with;
+  if (!run.environment.empty()) result.evidence = Value::Map{{"environment", run.environment}};
+  if (!run.passed()) result.findings = std::move(run.text);
+  return result;
+}
 
 class FinalTree {
  public:
@@ -27,8 +43,10 @@ class FinalTree {
     }
     const auto began = std::chrono::steady_clock::now();
     protocol::TaskResult result = run_on(*commit, "verify on the final tree");
-    if (is_red(result) && std::chrono::steady_clock::now() - began < kRepeatedCheck)
+    if (is_red(result) && std::chrono::steady_clock::now() - began < kRepeatedCheck) {
       result = run_on(*commit, "the check once more, in case it is flaky, on");
+      if (result.outcome == protocol::Outcome::kSucceeded) checks::note_flaky(job_);
+    }
     if (!is_red(result)) return result;
     result.findings = shortened("It ended so: " + result.error_message + ".\n" + result.findings,
                                 protocol::kMaxFindings / 2);
@@ -52,7 +70,7 @@ class FinalTree {
 
   protocol::TaskResult run_on(const std::string& commit, const std::string& why) {
     job_.log.note(why + " " + commit.substr(0, 12));
-    return recheck(job_.restarted(), commit);
+    return result_of_check(job_.restarted(), commit, checks::Reuse::kPassed);
   }
 
   Result<bool> fails_on(const std::string& commit) {
@@ -109,17 +127,7 @@ bool is_check_verdict(std::string_view code) {
 }
 
 protocol::TaskResult recheck(const Job& job, const std::string& commit) {
-  protocol::TaskResult result = unfinished_result(job);
-  if (job.cancel.cancelled()) {
-    conclude(job, Error(Code::TaskCancelled, "cancelled before the check"), result);
-    return result;
-  }
-  checks::CheckRun run = checks::check_tree(job, {view_of(job.item, commit), true}, {job.item.merge.verify});
-  conclude(job, run.verdict(), result);
-  result.exit_code = run.failed_with;
-  if (!run.environment.empty()) result.evidence = Value::Map{{"environment", run.environment}};
-  if (!run.passed()) result.findings = std::move(run.text);
-  return result;
+  return result_of_check(job, commit, checks::Reuse::kNever);
 }
 
 protocol::TaskResult check_final_tree(const Job& job) { return FinalTree(job).check(); }

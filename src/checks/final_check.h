@@ -12,7 +12,7 @@ namespace ez::agents {
 [[nodiscard]] bool is_check_verdict(std::string_view code);
 
 // The check of a merge item on a clean tree of `commit`, with the variables that it had when it was merged.
-// Succeeded, or VERIFY_FAILED and what else may end a command.
+// It always runs. Succeeded, or VERIFY_FAILED and what else may end a command.
 [[nodiscard]] protocol::TaskResult recheck(const Job& job, const std::string& commit);
 
 // For a merge item with `final_check`. Succeeded; or VERIFY_FAILED with the check's output as findings and,

@@ -1,9 +1,10 @@
-// A check on a merge commit, in a workplace of its own, with what earlier checks of the run have built.
+// A check on a merge commit, in a workplace of its own, with the build outputs of a landed tree. Where it has
+// passed on the same tree before, nothing runs and no workspace is made.
 //
 // Threads: any number at once.
 #pragma once
 
-#include "checks/run_check.h"
+#include "checks/verdict_cache.h"
 
 namespace ez::agents::checks {
 
@@ -17,9 +18,5 @@ struct MergedCheck {
 };
 
 [[nodiscard]] MergedCheck check_merged(const Job& job, const std::string& commit, const std::string& script);
-
-// Whether this worker has seen a check of the job's repository fail and then pass on one tree.
-[[nodiscard]] bool has_been_flaky(const Job& job);
-void note_flaky(const Job& job);
 
 }  // namespace ez::agents::checks

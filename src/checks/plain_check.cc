@@ -1,19 +1,76 @@
 #include "checks/plain_check.h"
 
+#include <algorithm>
+
+#include "checks/verdict_turn.h"
+#include "checks/workspace_state.h"
 #include "environments/key.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxStampedEntries = 500'000;
+
+// Only then can the merge have the tree of this work.
+bool began_at_run_head(const Workspace& workspace) {
+  WorkspaceRequest request = workspace.request();
+  if (request.mode != WorkspaceMode::kWrite) return false;
+  request.commit.clear();
+  const auto head = WorkspaceManager::start_of(*workspace.git(), request);
+  return head.ok() && *head == workspace.start();
+}
+
+}  // namespace
 
 PlainCheck::Verdict PlainCheck::run() {
-  const std::string& verify = place_.item().verify;
-  place_.log().note("verify: " + check_name(verify));
-  CheckRun first = run_check_with_cache(place_, verify, repeated_);
-  Verdict verdict{first.verdict(), std::move(first.text), first.failed_with};
-  if ((first.passed() || first.failed_with) && may_need_new_environment()) {
-    if (const Status checked = check_in_new_environment(verdict); !checked.ok()) verdict.status = checked;
+  if (failed_in_ && failed_in_ == state_stamp()) {
+    place_.log().note(kUnchangedNote);
+    return last_;
   }
-  return verdict;
+  place_.log().note("verify: " + check_name(place_.item().verify));
+  CheckRun first = run_in_place();
+  last_ = {first.verdict(), std::move(first.text), first.failed_with, first.process.duration};
+  const bool runs_elsewhere = (first.passed() || first.failed_with) && may_need_new_environment();
+  if (runs_elsewhere) {
+    if (const Status checked = check_in_new_environment(last_); !checked.ok()) last_.status = checked;
+  }
+  // A setup has a network, so its failure may pass by itself.
+  const bool stands = first.failed_with && !runs_elsewhere && !place_.item().prompt.empty();
+  failed_in_ = stands ? state_stamp() : std::nullopt;
+  return last_;
+}
+
+CheckRun PlainCheck::run_in_place() {
+  const Job& job = place_.job();
+  Workspace& workspace = place_.workspace();
+  CheckCommand command{job.item.verify};
+  const bool may_serve = outside_stamp(job, command.script) && began_at_run_head(workspace);
+  const std::string commit = may_serve ? commit_equal_to(place_) : "";
+  const RunInPlace check = [&](Workplace& place) {
+    return run_check_with_outputs(place, command.script, commit, repeated_);
+  };
+  if (commit.empty()) return check(place_);
+  command.results = place_.ez_dir();
+  const SandboxSpec spec = place_.sandbox_spec();
+  const bool setup_failed =
+      std::ranges::any_of(spec.environment, [](const auto& one) { return one.first == "EZ_SETUP_FAILED"; });
+  VerdictTurn turn(
+      job, {*workspace.git(), commit, workspace.ground(), place_.plan(), setup_failed, spec.tools}, command);
+  CheckRun ran = turn.run(place_, check);
+  if (ran.passed() && job.item.prompt.empty()) WorkspaceManager::keep_ignored(workspace, commit, false);
+  return ran;
+}
+
+std::optional<std::string> PlainCheck::state_stamp() const {
+  const Job& job = place_.job();
+  if (has_been_flaky(job) || (place_.plan() != nullptr && !place_.plan()->wish.services.empty()))
+    return std::nullopt;
+  const auto outside = outside_stamp(job, job.item.verify);
+  const auto results = stamp_of_results(place_.ez_dir());
+  if (!outside || !results) return std::nullopt;
+  const auto written = stamp_of_files(place_.workspace().written(), kMaxStampedEntries);
+  return written ? std::optional(*outside + " " + *results + " " + *written) : std::nullopt;
 }
 
 std::string PlainCheck::key_stamps() const {
@@ -72,9 +129,11 @@ std::string PlainCheck::check_commit(const std::string& commit, Verdict& verdict
     job.log.note("the work has changed what is to be installed; the check once more, with that");
     for (const std::string name : {"/out", "/artifacts"})
       tree.mounts.push_back({place_.ez_dir() + name, "/ez" + name, true});
-    CheckRun again = check_tree(job, std::move(tree), {job.item.verify});
+    CheckCommand command{job.item.verify};
+    command.results = place_.ez_dir();
+    CheckRun again = check_tree(job, std::move(tree), command);
     verdict = {again.verdict(), std::move(again.text),
-               again.failed_with ? again.failed_with : verdict.exit_code};
+               again.failed_with ? again.failed_with : verdict.exit_code, again.process.duration};
   }
   return failure;
 }

@@ -1,5 +1,6 @@
 // The check of work whose item has no `checks`: `verify` in the author's own workplace, and once more in a
-// new environment when the work has changed what is to be installed.
+// new environment when the work has changed what is to be installed. Its verdict goes into the cache only
+// when that workplace is the same as a fresh one of the work's commit.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -17,11 +18,15 @@ class PlainCheck {
     Status status;
     std::string text;                       // the end of what it printed
     std::optional<std::int64_t> exit_code;  // nullopt: that of the work stands
+    std::chrono::milliseconds took{0};
   };
-  // Of the work as it is now; any number of times.
+  // Of the work as it is now; any number of times. A failure stands until something has changed.
   [[nodiscard]] Verdict run();
 
  private:
+  [[nodiscard]] CheckRun run_in_place();
+  // Of all that the check can see and the author can change; nullopt: it cannot be told.
+  [[nodiscard]] std::optional<std::string> state_stamp() const;
   // Of the files that decide what the environment holds.
   [[nodiscard]] std::string key_stamps() const;
   // False: the work has touched neither those files nor what the setup read.
@@ -33,7 +38,9 @@ class PlainCheck {
 
   Workplace& place_;
   const std::string key_stamps_;  // as the work found them
-  bool repeated_ = false;         // as in run_check_with_cache()
+  bool repeated_ = false;         // as in run_check_with_outputs()
+  Verdict last_;
+  std::optional<std::string> failed_in_;  // state_stamp() after last_, if that failed
 };
 
 }  // namespace ez::agents::checks

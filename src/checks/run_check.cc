@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "checks/verdict_turn.h"
 #include "sandbox/timed_step.h"
 
 namespace ez::agents::checks {
@@ -47,31 +48,54 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
   return run;
 }
 
-CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command) {
+CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command, const RunInPlace& check) {
   CheckRun run;
-  VisitResponse visit = visit_tree(job, std::move(tree), [&](Workplace& place) {
-    run = run_check(place, command);
-    return run.ran;
-  });
-  run.ran = visit.status;
-  run.environment = std::move(visit.environment);
-  if (visit.exit_code) run.failed_with = visit.exit_code;
+  if (!tree.environment)
+    run.ran = provide_environment(job, {tree.tree, tree.certain}, tree.environment.emplace());
+  if (run.ran.ok() && !tree.tree.git) {
+    Result<Git> git = Git::open(tree.tree.repository);
+    if (git.ok()) tree.tree.git = std::move(*git);
+    if (!git.ok()) run.ran = git.error();
+  }
+  const EnvironmentResponse& environment = *tree.environment;
+  run.tree_breaks_setup = environment.tree_breaks_setup;
+  if (!run.ran.ok()) return run;
+  const bool provisional = environment.plan && environment.plan->fit != EnvironmentFit::kHolds;
+  VerdictTurn turn(job,
+                   {*tree.tree.git, tree.tree.commit, environment.ground ? &*environment.ground : nullptr,
+                    environment.plan.get(), !environment.failure.empty()},
+                   command, tree.quiet);
+  if (turn.known()) {
+    run = *turn.known();
+  } else {
+    const RunInPlace plain = [&](Workplace& place) { return run_check(place, command); };
+    VisitResponse visit = visit_tree(job, std::move(tree), [&](Workplace& place) {
+      run = turn.run(place, check ? check : plain);
+      return run.ran;
+    });
+    run.ran = visit.status;
+    run.environment = std::move(visit.environment);
+    if (visit.exit_code) run.failed_with = visit.exit_code;
+  }
+  run.provisional = provisional;
   return run;
 }
 
-CheckRun run_check_with_cache(Workplace& place, std::string_view script, bool& repeated) {
+CheckRun run_check_with_outputs(Workplace& place, std::string_view script, const std::string& commit,
+                                bool& repeated) {
   const WorkspaceManager& workspaces = place.job().host.workspaces;
-  const std::vector<std::string> brought = workspaces.bring_ignored(place.workspace());
+  const std::vector<std::string> brought =
+      repeated ? std::vector<std::string>() : workspaces.bring_ignored(place.workspace(), commit);
   if (!brought.empty()) place.log().note("left by an earlier check of this run: " + names_of(brought));
   TimedStep step("verify");
   CheckRun run = run_check(place, {script});
   (void)step.ends_with(run.verdict());
-  if (run.failed_with && !brought.empty() && !std::exchange(repeated, true)) {
+  if (run.failed_with && !brought.empty()) {
+    repeated = true;
     place.log().note("the check failed; once more without what the earlier one had left");
     workspaces.put_ignored_back(place.workspace());
     if (CheckRun clean = run_check(place, {script}); !clean.failed_with) run = std::move(clean);
   }
-  if (run.passed()) WorkspaceManager::keep_ignored(place.workspace());
   return run;
 }
 

@@ -2,6 +2,9 @@
 
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
+#include "checks/verdict_cache.h"
+#include "checks/verdict_key.h"
+#include "checks/workspace_state.h"
 #include "git/workspace/git_diff.h"
 #include "workplace/job/tree_secrets.h"
 
@@ -72,9 +75,9 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
-  judged_ = work.id.empty() ? place_.workspace().start() : work.id;
+  const std::string earlier = std::exchange(judged_, work.id.empty() ? place_.workspace().start() : work.id);
   EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));
-  EZ_ASSIGN(last_, checks::examine(place_, rules_, base_, changes));
+  EZ_TRY(examine_unless_unchanged(changes, earlier));
   if (last_.failure) return mend(*last_.failure, last_.details);
   if (rules_.review && !work.id.empty()) return ask_reviewers(changes, mend);
   if (last_.doubts.empty() || told_doubts_) return false;
@@ -83,6 +86,26 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   place_.log().note(doubts_text(last_));
   return mend(Error(Code::CheckRefused, doubts_text(last_)),
               last_.details + "\nIf the task calls for just this, leave it as it is: a person will decide.");
+}
+
+Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier) {
+  const auto outside = checks::outside_stamp(place_.job(), place_.item().verify);
+  const auto results = checks::stamp_of_results(place_.ez_dir());
+  const auto state = outside && results ? std::optional(*outside + " " + *results) : std::nullopt;
+  bool unchanged = state && state == examined_in_ && !checks::has_been_flaky(place_.job());
+  if (unchanged) {
+    EZ_ASSIGN(const std::vector<Change> since, diff_trees(git_, earlier, judged_));
+    unchanged = since.empty();
+  }
+  if (unchanged) {
+    place_.log().note(checks::kUnchangedNote);
+  } else {
+    EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
+    // Otherwise the setup failed, which has a network and may pass by itself.
+    examined_in_ = examined_.work.passed() || examined_.work.failed_with ? state : std::nullopt;
+  }
+  last_ = examined_;
+  return {};
 }
 
 Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const Mend& mend) {
@@ -123,6 +146,7 @@ void WorkJudge::report(protocol::TaskResult& result) {
   checks::add_share(result, of_check, "");
   result.remarks.insert(result.remarks.end(), last_.remarks.begin(), last_.remarks.end());
   result.evidence = last_.evidence;
+  result.check_ms = std::max<std::int64_t>(last_.work.process.duration.count(), 1);
   if (!result.commit.empty()) result.evidence.set("commit", result.commit);
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.doubts.empty()) return;

@@ -30,6 +30,9 @@ class WorkJudge {
  private:
   // True: there is new work to judge.
   [[nodiscard]] Result<bool> judge_once(const Mend& mend);
+  // Sets last_. Work that is as it was at the last examination is not checked again.
+  [[nodiscard]] Status examine_unless_unchanged(const checks::WorkChanges& changes,
+                                                const std::string& earlier);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
   [[nodiscard]] Status is_as_judged(const std::string& commit) const;
 
@@ -41,6 +44,8 @@ class WorkJudge {
   std::string base_;
   std::string judged_;
   checks::Examination last_;
+  checks::Examination examined_;            // last_ before its review
+  std::optional<std::string> examined_in_;  // what its check saw besides the tree; nullopt: not known
   checks::Review review_;
   std::uint32_t rounds_ = 0;
   bool told_doubts_ = false;

@@ -8,7 +8,6 @@ VisitResponse visit_tree(const Job& job, VisitRequest request,
   if (!request.environment) {
     response.status =
         provide_environment(job, {request.tree, request.certain}, request.environment.emplace());
-    response.tree_breaks_setup = request.environment->tree_breaks_setup;
     if (!response.status.ok()) return response;
   }
   auto workspace = create_workspace(job, request.tree, *request.environment, request.quiet);

@@ -20,7 +20,6 @@ struct VisitResponse {
   Status status;                          // of the step that failed, or of `look`
   std::optional<std::int64_t> exit_code;  // of a start script that failed
   std::string environment;                // its key; empty: none
-  bool tree_breaks_setup = false;
 };
 
 // Environment, workspace, Workplace::prepare(), `look`; then the workspace is removed.

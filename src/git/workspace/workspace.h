@@ -139,10 +139,13 @@ class Workspace {
   std::map<std::string, std::string> large_;
   std::vector<std::string> notes_;
   std::vector<Ignored> ignored_;             // what earlier checks of the run left in this worktree
-  std::string ignored_since_;                // where the run's branch was then
+  std::string ignored_since_;                // the commit that they were built of
+  bool ignored_of_merge_ = false;            // which was a merged tree, and so is likely to land
   std::vector<std::string> ignored_before_;  // what bring_ignored() found in the tree
   bool ignored_used_ = false;                // a check has had them in its tree
-  bool keeps_ignored_ = false;
+  bool ignored_copied_ = false;              // it had a copy of them
+  std::string keeps_ignored_of_;             // as keep_ignored() was told, like the next; empty: it was not
+  bool keeps_of_merge_ = false;
   std::optional<Git> git_;
   std::optional<WorkspaceGround> ground_;
   std::optional<environments::Place> place_;  // closed before the ground is let go
@@ -283,11 +286,13 @@ class WorkspaceManager {
   void leave(Workspace workspace);
 
   // What .gitignore keeps out of commits goes from check to check within a run (workspace_ignored.cc). After
-  // a check that passed, keep_ignored(): remove() leaves it to the next workspace of this run. Before a
-  // check, bring_ignored(): what was kept comes into the tree where nothing is in its place; its paths. After
-  // a check that failed with it, put_ignored_back(): the tree is as before the check.
-  static void keep_ignored(Workspace& workspace) { workspace.keeps_ignored_ = true; }
-  std::vector<std::string> bring_ignored(Workspace& workspace) const;
+  // a check that passed on a tree that was exactly `commit`, keep_ignored(): remove() leaves it to the next
+  // workspace of this run. Before a check, bring_ignored(): what was kept of a tree that has landed on the
+  // request's run branch comes into the tree where nothing is in its place; its paths. `commit` is what the
+  // tree holds; empty: it holds more, and gets a copy. After a check that failed with it, put_ignored_back():
+  // the tree is as before the check.
+  static void keep_ignored(Workspace& workspace, const std::string& commit, bool of_merge);
+  std::vector<std::string> bring_ignored(Workspace& workspace, const std::string& commit) const;
   void put_ignored_back(Workspace& workspace) const;
 
   // Takes the folder away and the attempt's branch too, unless it holds work that is not in the run branch.

@@ -43,6 +43,7 @@ bool WorkspaceManager::take_idle(Workspace& workspace) {
       if (idle->git_->common_dir() != workspace.git_->common_dir()) continue;
       const bool run = idle->request_.run == wanted.run;
       const int rank = 1 + (run ? 1 : 0) + (run && !idle->ignored_.empty() ? 1 : 0) +
+                       (run && !idle->ignored_.empty() && idle->ignored_of_merge_ ? 2 : 0) +
                        (run && idle->request_.task == wanted.task ? 1 : 0);
       if (rank < best) continue;
       best = rank;
@@ -57,6 +58,7 @@ bool WorkspaceManager::take_idle(Workspace& workspace) {
     workspace.owner_ = std::move(found->owner_);
     workspace.ignored_ = std::move(found->ignored_);
     workspace.ignored_since_ = std::move(found->ignored_since_);
+    workspace.ignored_of_merge_ = found->ignored_of_merge_;
     idle_.erase(found);
   }
   if (!same_run) forget_ignored(workspace);
@@ -79,7 +81,7 @@ Status WorkspaceManager::restore(Workspace& workspace) const {
   ::unlink((workspace.git_dir_ + "/index.lock").c_str());
   EZ_TRY(empty_modules(workspace));
   EZ_TRY(fill(workspace));
-  if (workspace.keeps_ignored_) EZ_TRY(set_ignored_aside(workspace));
+  EZ_TRY(set_ignored_aside(workspace));
   EZ_TRY(clear_untracked(workspace));
   if (!is_plain_tree(workspace.tree_)) return Error(Code::GitFailed, "an unusual tree");
   GitCall detach;
@@ -98,8 +100,6 @@ bool WorkspaceManager::park(Workspace& workspace) {
     std::lock_guard lock(mutex_);
     if (idle_.size() >= options_.max_idle) return false;
   }
-  // A check that failed may have spoilt it.
-  if (!workspace.keeps_ignored_ && workspace.ignored_used_) forget_ignored(workspace);
   if (!restore(workspace).ok()) return false;
   {
     auto lock = workspace.git_->lock_branches(options_.lock_wait);

@@ -5,6 +5,9 @@
 // check of the same run. They never change their worktree: a file that differs from what they were built of
 // is written anew there, so its time is later than theirs, as in a developer's own clone. Work itself begins
 // without them.
+//
+// They come back only when the tree that they were built of has landed. That is looked up in the run's branch
+// when they are needed, so it does not matter which worker has landed it.
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <sys/stat.h>
@@ -14,6 +17,7 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "environments/copy.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
@@ -24,6 +28,8 @@ namespace {
 
 constexpr std::size_t kMaxIgnored = 4'000;
 constexpr std::size_t kMaxListBytes = 16 * 1024 * 1024;
+constexpr int kMaxLandedTrees = 1'024;  // that are searched, from the head of the branch
+constexpr const char* kIgnoredCopy = "/ignored-copy";
 constexpr int kFolder = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
 // Folders that are kept out as a whole count as one.
@@ -58,14 +64,39 @@ UniqueFd folder_around(const std::string& tree, const std::string& path, bool ma
 
 std::string leaf_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
+bool has_tree_landed(const Git& git, WorkspaceRequest request, const std::string& commit) {
+  request.commit.clear();
+  const auto head = WorkspaceManager::start_of(git, request);
+  if (!head.ok()) return false;
+  if (*head == commit) return true;
+  const auto tree = git.text({"rev-parse", commit + "^{tree}"});
+  const auto landed = git.text({"log", "--first-parent", "--format=%T",
+                                "--max-count=" + std::to_string(kMaxLandedTrees), *head, "--"});
+  return tree.ok() && landed.ok() && landed->find(*tree) != std::string::npos;
+}
+
 }  // namespace
 
 std::string Workspace::aside(std::size_t number) const {
-  return root_ + "/ignored/" + std::to_string(number);
+  return root_ + (ignored_copied_ ? kIgnoredCopy : "/ignored") + "/" + std::to_string(number);
 }
 
-// Of the tree as it is committed now.
+void WorkspaceManager::keep_ignored(Workspace& workspace, const std::string& commit, bool of_merge) {
+  workspace.keeps_ignored_of_ = commit;
+  workspace.keeps_of_merge_ = of_merge;
+}
+
+// Decides what stays beside the tree: what was there, what this check has left, or nothing.
 Status WorkspaceManager::set_ignored_aside(Workspace& workspace) const {
+  if (std::exchange(workspace.ignored_copied_, false)) {
+    EZ_TRY(remove_tree(workspace.root_ + kIgnoredCopy));
+    for (Workspace::Ignored& entry : workspace.ignored_) entry.in_tree = false;
+  } else if (workspace.ignored_used_) {
+    forget_ignored(workspace);  // the check has changed them
+  }
+  const bool has_better =
+      !workspace.ignored_.empty() && workspace.ignored_of_merge_ && !workspace.keeps_of_merge_;
+  if (workspace.keeps_ignored_of_.empty() || has_better) return {};
   const std::string folder = workspace.root_ + "/ignored";
   EZ_ASSIGN(const std::vector<std::string> paths, ignored_in(workspace));
   forget_ignored(workspace);
@@ -77,9 +108,8 @@ Status WorkspaceManager::set_ignored_aside(Workspace& workspace) const {
     if (around.valid() && ::renameat(around.get(), leaf_of(path).c_str(), AT_FDCWD, to.c_str()) == 0)
       workspace.ignored_.push_back({path, false});
   }
-  // Of a merge that is being checked, the branch has its first parent.
-  const bool merged = workspace.request_.mode == WorkspaceMode::kRead;
-  workspace.ignored_since_ = merged ? workspace.start_ + "^" : workspace.begin_;
+  workspace.ignored_since_ = workspace.keeps_ignored_of_;
+  workspace.ignored_of_merge_ = workspace.keeps_of_merge_;
   return {};
 }
 
@@ -88,22 +118,33 @@ void WorkspaceManager::forget_ignored(Workspace& workspace) const {
   workspace.ignored_.clear();
 }
 
-std::vector<std::string> WorkspaceManager::bring_ignored(Workspace& workspace) const {
+std::vector<std::string> WorkspaceManager::bring_ignored(Workspace& workspace,
+                                                         const std::string& commit) const {
   std::vector<std::string> brought;
   const auto in_tree = [](const Workspace::Ignored& entry) { return entry.in_tree; };
   if (workspace.ignored_.empty() || !workspace.git_ ||
       std::any_of(workspace.ignored_.begin(), workspace.ignored_.end(), in_tree))
     return brought;
   const Git& git = *workspace.git_;
+  if (!has_tree_landed(git, workspace.request_, workspace.ignored_since_)) return brought;
   // A file that the branch has lost meanwhile may live on in what was built of it.
   GitCall lost;
-  lost.arguments = {"diff-tree",   "-r", "--no-renames",           "--diff-filter=D",
-                    "--name-only", "-z", workspace.ignored_since_, workspace.start_};
+  lost.arguments = {
+      "diff-tree",   "-r", "--no-renames",           "--diff-filter=D",
+      "--name-only", "-z", workspace.ignored_since_, commit.empty() ? workspace.start_ : commit};
   const auto removed = git.text(lost);
   auto own = ignored_in(workspace);
   if (!removed.ok() || !removed->empty() || !own.ok()) {
     forget_ignored(workspace);
     return brought;
+  }
+  if (commit.empty() && !std::exchange(workspace.ignored_copied_, true)) {
+    const std::string copy = workspace.root_ + kIgnoredCopy;
+    if (!make_folders(copy).ok() || !environments::copy_tree(workspace.root_ + "/ignored", copy).ok()) {
+      [[maybe_unused]] const Status best_effort = remove_tree(copy);
+      forget_ignored(workspace);
+      return brought;
+    }
   }
   workspace.ignored_before_ = std::move(*own);
   std::vector<std::string> arguments{"--literal-pathspecs", "ls-files", "--others",

@@ -183,8 +183,13 @@ std::string check_output(const Ports& ports, const core::Run& run, const CheckRe
       ports.logs.read(id, state.ok() ? state->size - std::min(state->size, kReadBytes) : 0, kReadBytes);
   if (!end.ok()) return "";
   std::string_view text = end->bytes;
-  if (const auto start = text.rfind("[ez] verify on the merged tree"); start != text.npos)
-    text.remove_prefix(text.find('\n', start) + 1);
+  if (const auto start = text.rfind("[ez] verify on the merged tree"); start != text.npos) {
+    // Where the merge ran no check, the output is that of the attempt's own.
+    const auto own = text.rfind("[ez] verify: ", start);
+    const bool reused = check.passed && text.find("[ez] verdict reused", start) != text.npos;
+    if (!reused || own != text.npos) text.remove_prefix(text.find('\n', reused ? own : start) + 1);
+    if (reused) text = text.substr(0, text.find("[ez] "));
+  }
   return text_end(text.substr(0, text.rfind("[ez] merged ")), kExcerptBytes);
 }
 

@@ -20,9 +20,8 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
   const std::optional<std::int64_t> of_work = exit_code;
   while (plain_) {
     findings_.clear();
-    const auto began = std::chrono::steady_clock::now();
     const checks::PlainCheck::Verdict verdict = plain_->run();
-    took_ = std::chrono::steady_clock::now() - began;
+    took_ = verdict.took;
     if (verdict.exit_code) exit_code = verdict.exit_code;
     if (verdict.status.ok() || verdict.status.error().code() != Code::VerifyFailed) return verdict.status;
     EZ_ASSIGN(const bool again, fix(verdict.status.error(), verdict.text));
@@ -34,12 +33,14 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
 
 void CheckStep::report(protocol::TaskResult& result) {
   if (judge_) return judge_->report(result);
-  const bool is_agents = plain_ && !job_.item.prompt.empty() && !result.base.empty();
-  if (!is_agents || result.outcome != protocol::Outcome::kSucceeded || took_ > kQuickCheck) return;
+  if (!plain_ || result.outcome != protocol::Outcome::kSucceeded) return;
+  result.check_ms = std::max<std::int64_t>(took_.count(), 1);
+  if (job_.item.prompt.empty() || result.base.empty() || took_ > kQuickCheck) return;
   // A check that passes without the work says nothing about it.
   VisitRequest before{view_of(job_.item, result.base)};
   before.quiet = true;
-  if (checks::check_tree(job_, std::move(before), {job_.item.verify, 2 * kQuickCheck, false}).passed())
+  const checks::CheckCommand command{job_.item.verify, 2 * kQuickCheck, false, checks::Reuse::kAny};
+  if (checks::check_tree(job_, std::move(before), command).passed())
     result.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
 }
 

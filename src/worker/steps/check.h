@@ -38,7 +38,7 @@ class CheckStep {
   std::optional<WorkJudge> judge_;  // one of the two, or neither without a `verify`
   std::optional<checks::PlainCheck> plain_;
   std::string findings_;
-  std::chrono::steady_clock::duration took_{0};
+  std::chrono::milliseconds took_{0};  // by the last plain check
 };
 
 }  // namespace ez::agents

@@ -79,6 +79,7 @@ Status try_others_work(const AttemptRequest& attempt, const Voter& tester, const
   }
   // Tests that never end use up their own share of the time, and no more.
   checks::CheckOptions options;
+  options.reuse = checks::Reuse::kAny;
   if (const auto left = attempt.job.time_left()) options.timeout = *left / (2 * std::ssize(voters));
   for (std::size_t i = 0; i < voters.size(); ++i) {
     const std::string& work = voters[i].result.commit;

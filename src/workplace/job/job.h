@@ -17,12 +17,16 @@
 namespace ez::agents {
 
 class Environments;
+namespace checks {
+class VerdictCache;
+}
 
 // What this machine provides to every job.
 struct Host {
   const Sandbox& sandbox;
   WorkspaceManager& workspaces;
-  Environments* environments = nullptr;  // null: workspaces hold the repository alone
+  Environments* environments = nullptr;      // null: workspaces hold the repository alone
+  checks::VerdictCache* verdicts = nullptr;  // null: every check runs
 };
 
 struct Job {

@@ -1,0 +1,88 @@
+#include "checks/verdict_cache.h"
+
+#include <sys/inotify.h>
+#include <unistd.h>
+
+#include <array>
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxFlakyRepositories = 1'024;
+constexpr std::chrono::milliseconds kVerdictWaitTick{50};
+
+std::string flaky_key(const Job& job) {
+  return job.item.namespace_name + " " + job.item.workspace.repository;
+}
+
+}  // namespace
+
+std::optional<CheckRun> VerdictSlot::begin(const std::function<bool(const KnownVerdict&)>& serves,
+                                           const std::function<bool()>& may_wait, std::string& by) {
+  std::unique_lock lock(mutex_);
+  for (const std::uint64_t ended = ended_;; changed_.wait_for(lock, kVerdictWaitTick)) {
+    if (verdict_ && std::chrono::steady_clock::now() - verdict_->made < kVerdictAge && serves(*verdict_)) {
+      by = verdict_->by;
+      return verdict_->run;
+    }
+    // Checks that cannot use each other's verdicts run side by side.
+    if (running_ == 0 || ended_ != ended || (ended_ > 0 && !verdict_) || !may_wait()) break;
+  }
+  ++running_;
+  return std::nullopt;
+}
+
+void VerdictSlot::end(std::optional<KnownVerdict> verdict) {
+  const std::lock_guard lock(mutex_);
+  verdict_ = std::move(verdict);
+  --running_;
+  ++ended_;
+  changed_.notify_all();
+}
+
+VerdictCache::VerdictCache() : inotify_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {}
+
+std::shared_ptr<VerdictSlot> VerdictCache::slot(const std::string& key, const std::string& task) {
+  const std::lock_guard lock(mutex_);
+  if (const auto known = slots_.find(key); known != slots_.end()) return known->second;
+  if (order_.size() >= kMaxVerdicts) {
+    slots_.erase(order_.front());
+    order_.pop_front();
+  }
+  order_.push_back(key);
+  return slots_[key] = std::make_shared<VerdictSlot>(task);
+}
+
+int VerdictCache::watch_reads(const std::string& path) const {
+  return ::inotify_add_watch(inotify_.get(), path.c_str(), IN_ACCESS | IN_ONESHOT);
+}
+
+// The kernel removes a one-shot watch at its first event, so the events themselves are only thrown away.
+bool VerdictCache::was_read(int watch) const {
+  if (watch < 0) return true;
+  const bool fired = ::inotify_rm_watch(inotify_.get(), watch) != 0;
+  std::array<char, 4096> events{};
+  while (::read(inotify_.get(), events.data(), events.size()) > 0) continue;
+  return fired;
+}
+
+bool VerdictCache::is_flaky(const std::string& repository) {
+  const std::lock_guard lock(mutex_);
+  return flaky_.contains(repository);
+}
+
+void VerdictCache::add_flaky(const std::string& repository) {
+  const std::lock_guard lock(mutex_);
+  if (flaky_.size() >= kMaxFlakyRepositories) flaky_.clear();
+  flaky_.insert(repository);
+}
+
+bool has_been_flaky(const Job& job) {
+  return job.host.verdicts != nullptr && job.host.verdicts->is_flaky(flaky_key(job));
+}
+
+void note_flaky(const Job& job) {
+  if (job.host.verdicts != nullptr) job.host.verdicts->add_flaky(flaky_key(job));
+}
+
+}  // namespace ez::agents::checks

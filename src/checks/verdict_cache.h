@@ -1,0 +1,80 @@
+// The verdicts that this process has seen, in memory (docs/adr/0175-verdicts-are-cached-by-content.md).
+// Checks use it through verdict_turn.h.
+//
+// Bounds: kMaxVerdicts, each with at most kMaxCheckText of output; the oldest goes first.
+// Threads: any number at once.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+
+#include "checks/run_check.h"
+
+namespace ez::agents::checks {
+
+inline constexpr std::size_t kMaxVerdicts = 2'048;
+// No key holds the date, or all that is installed on the machine.
+inline constexpr std::chrono::hours kVerdictAge{1};
+
+struct KnownVerdict {
+  CheckRun run;         // without coverage and artifacts
+  std::string by;       // "r12/build", for the log
+  std::string attempt;  // the run and the attempt's number
+  std::chrono::steady_clock::time_point made;
+};
+
+// The latest verdict under one key, and the checks that are running to get one.
+class VerdictSlot {
+ public:
+  explicit VerdictSlot(std::string task) : task_(std::move(task)) {}
+
+  // VerdictKey::task of the check that asked first.
+  [[nodiscard]] const std::string& task() const { return task_; }
+  // A verdict that `serves`. Waits for one check that is running, as long as `may_wait`. Nullopt: the caller
+  // runs the check, and then calls end().
+  [[nodiscard]] std::optional<CheckRun> begin(const std::function<bool(const KnownVerdict&)>& serves,
+                                              const std::function<bool()>& may_wait, std::string& by);
+  // `verdict` replaces the earlier one, also when there is none: then nobody waits for the next run.
+  void end(std::optional<KnownVerdict> verdict);
+
+ private:
+  const std::string task_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::optional<KnownVerdict> verdict_;
+  std::size_t running_ = 0;
+  std::uint64_t ended_ = 0;
+};
+
+class VerdictCache {
+ public:
+  VerdictCache();
+
+  // Shared, because a slot may leave the cache while its check runs.
+  [[nodiscard]] std::shared_ptr<VerdictSlot> slot(const std::string& key, const std::string& task);
+
+  // Starts to watch a file; negative: that is not possible.
+  [[nodiscard]] int watch_reads(const std::string& path) const;
+  // Ends a watch. True also when it cannot be told.
+  [[nodiscard]] bool was_read(int watch) const;
+
+  [[nodiscard]] bool is_flaky(const std::string& repository);
+  void add_flaky(const std::string& repository);
+
+ private:
+  const UniqueFd inotify_;  // one for all checks, because a user may have only a few
+  std::mutex mutex_;
+  std::map<std::string, std::shared_ptr<VerdictSlot>> slots_;
+  std::deque<std::string> order_;  // of slots_, the oldest first
+  std::set<std::string> flaky_;
+};
+
+// Whether this worker has seen a check of the job's repository both fail and pass on one tree.
+[[nodiscard]] bool has_been_flaky(const Job& job);
+void note_flaky(const Job& job);
+
+}  // namespace ez::agents::checks
