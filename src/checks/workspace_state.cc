@@ -11,8 +11,8 @@
 #include "base/sha256.h"
 #include "checks/reading/check_text.h"
 #include "git/workspace/git_diff.h"
-#include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
+#include "sandbox/tool_chains.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -37,12 +37,24 @@ bool all_entries(const std::string& folder, const EntryVisit& visit) {
   return !failed;
 }
 
-// Nothing but the link of link_repository_path(), and the folders that lead to it.
-bool is_untouched_folder(const std::string& folder, const std::string& repository) {
+// What every sandbox gets at the paths that it has on the machine, which may lie in its /tmp or home.
+std::vector<std::string> paths_of_machine(const Workplace& place) {
+  std::vector<std::string> paths = place.job().host.sandbox.read_only();
+  paths.push_back(place.workspace().request().repository);
+  const std::shared_ptr<const ToolView> tools = place.sandbox_spec().tools;
+  paths.insert(paths.end(), tools->shown.begin(), tools->shown.end());
+  for (const auto& link : tools->links) paths.push_back(link.first);
+  return paths;
+}
+
+// Nothing but the mount points and links of those paths, and the folders that lead to them.
+bool is_untouched_folder(const std::string& folder, const std::vector<std::string>& paths) {
   return all_entries(folder, [&](const std::string& relative, const struct stat& info) {
-    const auto leads_there = [&](const char* inside) { return is_in_folder(repository, inside + relative); };
-    return !S_ISREG(info.st_mode) &&
-           (leads_there("/tmp/") || leads_there("/var/tmp/") || leads_there("/home/ez/"));
+    const auto is_on_the_way = [&](const std::string& path) {
+      return is_in_folder(path, "/tmp/" + relative) || is_in_folder(path, "/var/tmp/" + relative) ||
+             is_in_folder(path, "/home/ez/" + relative);
+    };
+    return (!S_ISREG(info.st_mode) || info.st_size == 0) && std::ranges::any_of(paths, is_on_the_way);
   });
 }
 
@@ -53,6 +65,9 @@ std::optional<std::map<std::string, std::string>> checked_out_sizes(const std::s
     if (relative == ".git") return true;
     if (file_name(relative) == ".git") return false;  // a snapshot would remove it
     const bool is_folder = S_ISDIR(info.st_mode);
+    const mode_t mode = info.st_mode & 07777;
+    const bool is_file = S_ISREG(info.st_mode) && info.st_nlink == 1 && (mode == 0644 || mode == 0755);
+    if (!is_file && !S_ISLNK(info.st_mode) && !(is_folder && mode == 0755)) return false;
     // In an overlay, a folder that was made anew hides what the environment has in it.
     if (is_folder && ::lgetxattr((folder + "/" + relative).c_str(), "user.overlay.opaque", nullptr, 0) >= 0)
       return false;
@@ -60,7 +75,7 @@ std::optional<std::map<std::string, std::string>> checked_out_sizes(const std::s
     sizes[relative] = is_folder ? "-" : std::to_string(info.st_size);
     return sizes.size() <= kMaxComparedEntries;
   });
-  return plain && is_plain_tree(folder) ? std::optional(std::move(sizes)) : std::nullopt;
+  return plain ? std::optional(std::move(sizes)) : std::nullopt;
 }
 
 // The sizes tell where git has converted a file on its way in.
@@ -115,9 +130,8 @@ std::string commit_equal_to(const Workplace& place) {
       (workspace.cloning() != environments::Cloning::kOverlay || !place.plan()->wish.services.empty()))
     return "";
   const std::vector<std::string> written = workspace.written();  // the tree comes first
-  const auto is_untouched = [&](const std::string& folder) {
-    return is_untouched_folder(folder, workspace.request().repository);
-  };
+  const std::vector<std::string> shown = paths_of_machine(place);
+  const auto is_untouched = [&](const std::string& folder) { return is_untouched_folder(folder, shown); };
   if (!workspace.modules().empty() || !std::all_of(written.begin() + 1, written.end(), is_untouched))
     return "";
   auto sizes = checked_out_sizes(written.front());

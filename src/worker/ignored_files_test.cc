@@ -63,23 +63,26 @@ class WorkspaceIgnoredTest : public ::testing::Test {
   protocol::TaskResult last_;
 };
 
-TEST_F(WorkspaceIgnoredTest, WhatOneCheckInstalledIsThereForAllOfItsRun) {
+TEST_F(WorkspaceIgnoredTest, WhatTheCheckOfALandedTreeInstalledIsThereForItsRun) {
   const std::string first = run("r1", "a", "echo a > a; [ ! -e deps ]");
   EXPECT_THAT(first, HasSubstr("INSTALLED"));
-  EXPECT_THAT(first, HasSubstr("left by an earlier check of this run: deps"));
+  EXPECT_THAT(first, Not(HasSubstr("left by an earlier check")));  // not from the task's own workspace
+  EXPECT_GE(last_.check_ms, 1);
   // Work itself begins as in a fresh checkout.
-  EXPECT_THAT(run("r1", "b", "[ ! -e deps ] && echo b > b"), Not(HasSubstr("INSTALLED")));
+  const std::string second = run("r1", "b", "[ ! -e deps ] && echo b > b");
+  EXPECT_THAT(second, HasSubstr("left by an earlier check of this run: deps"));
+  EXPECT_THAT(second, Not(HasSubstr("INSTALLED")));
   EXPECT_EQ(last_.changed_files, 1);
   EXPECT_THAT(run("r2", "a", "echo a > a"), HasSubstr("INSTALLED"));
 }
 
 TEST_F(WorkspaceIgnoredTest, ACheckThatFailsWithItIsRepeatedWithoutIt) {
   const std::string check = "sh build && mkdir once.o && echo CHECKED";
+  run("r1", "a", "echo a > a", check);
   // `once.o` is kept, and in the way of the next check.
-  const std::string printed = run("r1", "a", "echo a > a", check);
+  const std::string printed = run("r1", "b", "echo b > b", check);
   EXPECT_THAT(printed, HasSubstr("once more without"));
   EXPECT_THAT(printed, HasSubstr("CHECKED"));
-  run("r1", "b", "echo b > b", check);
   // One that fails both ways fails.
   protocol::WorkItem item;
   item.run = "r1";

@@ -96,11 +96,17 @@ Status WorkspaceManager::restore(Workspace& workspace) const {
 bool WorkspaceManager::park(Workspace& workspace) {
   if (workspace.request_.mode == WorkspaceMode::kNone || !workspace.ready_ || workspace.ground_) return false;
   if (!workspace.large_.empty()) return false;  // git is told not to look at these files
+  // When all places are taken, one with build outputs replaces the oldest that has none for its run.
+  const auto is_worth_less = [&](const Workspace& idle) {
+    return (!workspace.ignored_.empty() || !workspace.keeps_ignored_of_.empty()) &&
+           (idle.ignored_.empty() || idle.request_.run != workspace.request_.run);
+  };
   {
     std::lock_guard lock(mutex_);
-    if (idle_.size() >= options_.max_idle) return false;
+    if (idle_.size() >= options_.max_idle && std::ranges::none_of(idle_, is_worth_less)) return false;
   }
   if (!restore(workspace).ok()) return false;
+  workspace.keeps_ignored_of_.clear();
   {
     auto lock = workspace.git_->lock_branches(options_.lock_wait);
     if (!lock.ok() || !drop_branch(workspace, *lock).ok()) return false;
@@ -110,13 +116,25 @@ bool WorkspaceManager::park(Workspace& workspace) {
   workspace.ready_ = false;
   const std::uint64_t aside =
       workspace.ignored_.empty() ? 0 : tree_size(workspace.root_ + "/ignored", kMaxMeasuredEntries).bytes;
-  std::lock_guard lock(mutex_);
-  const auto known = typical_bytes_.find(workspace.request_.repository);
-  if (idle_.size() >= options_.max_idle ||
-      !write_owner(workspace, aside + (known == typical_bytes_.end() ? 0 : known->second)).ok()) {
-    return false;
+  std::optional<Workspace> replaced;
+  {
+    std::lock_guard lock(mutex_);
+    const bool full = idle_.size() >= options_.max_idle;
+    const auto oldest = std::ranges::find_if(idle_, is_worth_less);
+    const auto known = typical_bytes_.find(workspace.request_.repository);
+    if ((full && oldest == idle_.end()) ||
+        !write_owner(workspace, aside + (known == typical_bytes_.end() ? 0 : known->second)).ok()) {
+      return false;
+    }
+    if (full) {
+      replaced = std::move(*oldest);
+      idle_.erase(oldest);
+    }
+    idle_.push_back(std::move(workspace));
   }
-  idle_.push_back(std::move(workspace));
+  if (replaced) {
+    [[maybe_unused]] const Status best_effort = discard(*replaced);
+  }
   return true;
 }
 

@@ -7,7 +7,8 @@
 // without them.
 //
 // They come back only when the tree that they were built of has landed. That is looked up in the run's branch
-// when they are needed, so it does not matter which worker has landed it.
+// when they are needed, so it does not matter which worker has landed it. Until then they serve only the
+// other checks of the same merge commit.
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <sys/stat.h>
@@ -99,8 +100,8 @@ Status WorkspaceManager::set_ignored_aside(Workspace& workspace) const {
   if (workspace.keeps_ignored_of_.empty() || has_better) return {};
   const std::string folder = workspace.root_ + "/ignored";
   EZ_ASSIGN(const std::vector<std::string> paths, ignored_in(workspace));
-  forget_ignored(workspace);
   if (paths.empty() || paths.size() > kMaxIgnored) return {};
+  forget_ignored(workspace);
   EZ_TRY(make_folders(folder));
   for (const std::string& path : paths) {
     const UniqueFd around = folder_around(workspace.tree_, path, false);
@@ -126,7 +127,8 @@ std::vector<std::string> WorkspaceManager::bring_ignored(Workspace& workspace,
       std::any_of(workspace.ignored_.begin(), workspace.ignored_.end(), in_tree))
     return brought;
   const Git& git = *workspace.git_;
-  if (!has_tree_landed(git, workspace.request_, workspace.ignored_since_)) return brought;
+  const bool of_this_merge = workspace.ignored_of_merge_ && workspace.ignored_since_ == commit;
+  if (!of_this_merge && !has_tree_landed(git, workspace.request_, workspace.ignored_since_)) return brought;
   // A file that the branch has lost meanwhile may live on in what was built of it.
   GitCall lost;
   lost.arguments = {
