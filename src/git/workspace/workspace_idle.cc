@@ -43,6 +43,7 @@ bool WorkspaceManager::take_idle(Workspace& workspace) {
       if (idle->git_->common_dir() != workspace.git_->common_dir()) continue;
       const bool run = idle->request_.run == wanted.run;
       const int rank = 1 + (run ? 1 : 0) + (run && !idle->ignored_.empty() ? 1 : 0) +
+                       (run && !idle->ignored_.empty() && idle->ignored_of_merge_ ? 2 : 0) +
                        (run && idle->request_.task == wanted.task ? 1 : 0);
       if (rank < best) continue;
       best = rank;
@@ -57,6 +58,7 @@ bool WorkspaceManager::take_idle(Workspace& workspace) {
     workspace.owner_ = std::move(found->owner_);
     workspace.ignored_ = std::move(found->ignored_);
     workspace.ignored_since_ = std::move(found->ignored_since_);
+    workspace.ignored_of_merge_ = found->ignored_of_merge_;
     idle_.erase(found);
   }
   if (!same_run) forget_ignored(workspace);
@@ -79,7 +81,7 @@ Status WorkspaceManager::restore(Workspace& workspace) const {
   ::unlink((workspace.git_dir_ + "/index.lock").c_str());
   EZ_TRY(empty_modules(workspace));
   EZ_TRY(fill(workspace));
-  if (workspace.keeps_ignored_) EZ_TRY(set_ignored_aside(workspace));
+  EZ_TRY(set_ignored_aside(workspace));
   EZ_TRY(clear_untracked(workspace));
   if (!is_plain_tree(workspace.tree_)) return Error(Code::GitFailed, "an unusual tree");
   GitCall detach;
@@ -94,13 +96,17 @@ Status WorkspaceManager::restore(Workspace& workspace) const {
 bool WorkspaceManager::park(Workspace& workspace) {
   if (workspace.request_.mode == WorkspaceMode::kNone || !workspace.ready_ || workspace.ground_) return false;
   if (!workspace.large_.empty()) return false;  // git is told not to look at these files
+  // When all places are taken, one with build outputs replaces the oldest that has none for its run.
+  const auto is_worth_less = [&](const Workspace& idle) {
+    return (!workspace.ignored_.empty() || !workspace.keeps_ignored_of_.empty()) &&
+           (idle.ignored_.empty() || idle.request_.run != workspace.request_.run);
+  };
   {
     std::lock_guard lock(mutex_);
-    if (idle_.size() >= options_.max_idle) return false;
+    if (idle_.size() >= options_.max_idle && std::ranges::none_of(idle_, is_worth_less)) return false;
   }
-  // A check that failed may have spoilt it.
-  if (!workspace.keeps_ignored_ && workspace.ignored_used_) forget_ignored(workspace);
   if (!restore(workspace).ok()) return false;
+  workspace.keeps_ignored_of_.clear();
   {
     auto lock = workspace.git_->lock_branches(options_.lock_wait);
     if (!lock.ok() || !drop_branch(workspace, *lock).ok()) return false;
@@ -110,13 +116,25 @@ bool WorkspaceManager::park(Workspace& workspace) {
   workspace.ready_ = false;
   const std::uint64_t aside =
       workspace.ignored_.empty() ? 0 : tree_size(workspace.root_ + "/ignored", kMaxMeasuredEntries).bytes;
-  std::lock_guard lock(mutex_);
-  const auto known = typical_bytes_.find(workspace.request_.repository);
-  if (idle_.size() >= options_.max_idle ||
-      !write_owner(workspace, aside + (known == typical_bytes_.end() ? 0 : known->second)).ok()) {
-    return false;
+  std::optional<Workspace> replaced;
+  {
+    std::lock_guard lock(mutex_);
+    const bool full = idle_.size() >= options_.max_idle;
+    const auto oldest = std::ranges::find_if(idle_, is_worth_less);
+    const auto known = typical_bytes_.find(workspace.request_.repository);
+    if ((full && oldest == idle_.end()) ||
+        !write_owner(workspace, aside + (known == typical_bytes_.end() ? 0 : known->second)).ok()) {
+      return false;
+    }
+    if (full) {
+      replaced = std::move(*oldest);
+      idle_.erase(oldest);
+    }
+    idle_.push_back(std::move(workspace));
   }
-  idle_.push_back(std::move(workspace));
+  if (replaced) {
+    [[maybe_unused]] const Status best_effort = discard(*replaced);
+  }
   return true;
 }
 

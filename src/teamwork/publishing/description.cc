@@ -83,7 +83,11 @@ std::string_view printed_by_check(std::string_view log, const std::string& task,
     }
     at = next;
   }
-  return best;
+  // Where the merge ran no check, the output is that of the attempt's own.
+  const std::size_t own = is_own_log ? log.rfind("[ez] verify: ") : log.npos;
+  if (!best.starts_with("[ez] verdict reused") || own == log.npos) return best;
+  const std::string_view printed = log.substr(log.find('\n', own) + 1);
+  return printed.substr(0, printed.find("[ez] "));
 }
 
 std::string shown_template(const core::Run& run, const core::Task& task,
