@@ -73,6 +73,12 @@ class Scan {
                   task.state != TaskState::kExpanded && task.state != TaskState::kMergeQueued) ||
                  task.get().queued;  // check_merge_queues()
     }
+    if (!run.merge_queue.empty()) {
+      ++merging_runs_;
+      const auto queue = state_.merge_queues.find(merge_queue_key(run));
+      expect(queue != state_.merge_queues.end() && queue->second.contains(run.id),
+             name + " is missing from its merge queue");
+    }
     expect(counts == run.counts, name + ": counts by state are wrong");
     expect(open == run.open, name + ": the count of open tasks is wrong");
     if (!run.admitted) {
@@ -101,13 +107,37 @@ class Scan {
   }
 
   void check_merge_queues() {
+    std::size_t listed = 0;
     for (const auto& [key, runs] : state_.merge_queues) {
-      const MergeLine line = merge_line(state_, key).active;
-      if (line.empty()) continue;
-      const Task& front = task_of(state_, line.front());
-      expect(front.state == TaskState::kMergeReady || covering_lease(state_, front) != nullptr,
-             "the merge queue of " + to_text(line.front().run) + " is stuck");
+      listed += runs.size();
+      const WholeLine line = merge_line(state_, key);
+      for (const QueuedChange change : line.aside) {
+        const Task& task = task_of(state_, change);
+        expect(task.state == TaskState::kMergeQueued && place_of(task).fence() == 0,
+               "a change of " + to_text(change.run) + " is merged while it stands aside");
+      }
+      if (!line.active.empty()) check_merge_line(line.active);
     }
+    expect(listed == merging_runs_, "the merge queues list runs that have no change in them");
+  }
+
+  void check_merge_line(const MergeLine& line) {
+    const std::string name = "the merge queue of " + to_text(line.front().run);
+    const Task& front = task_of(state_, line.front());
+    expect(front.state == TaskState::kMergeReady || covering_lease(state_, front) != nullptr,
+           name + " is stuck");
+    std::uint64_t fence = 0;  // of the last lease so far
+    bool in_order = true, leased = true;
+    for (std::size_t i = 0; i < line.size(); ++i) {
+      const Task& task = task_of(state_, line[i]);
+      const pb::QueuePlace& place = place_of(task);
+      if (task.fence.valid()) fence = task.fence.value;
+      if (place.fence() != 0) leased = leased && place.fence() == fence && covering_lease(state_, task);
+      if (i != 0 && task.state != TaskState::kMergeQueued && !is_pinned(state_, task))
+        in_order = in_order && place.trial();
+    }
+    expect(leased, name + " has a change whose lease has ended, or is not the one ahead of it");
+    expect(in_order, name + " lets a change land that is not at its front");
   }
 
   void check_rollback(const Run& run, const std::string& name) {
@@ -367,6 +397,7 @@ class Scan {
   std::map<RunId, std::int64_t> reserved_;  // by leases
   std::size_t open_ = 0;                    // leases with an open allowance
   std::size_t live_leases_ = 0;
+  std::size_t merging_runs_ = 0;
   std::size_t timers_ = 0;
   std::size_t ready_ = 0;
   std::size_t selected_ = 0;

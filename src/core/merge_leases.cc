@@ -17,15 +17,18 @@ using Verdict = pb::QueuePlace;
 constexpr std::uint32_t kMaxCandidateLosses = 3;  // then the candidate itself is suspected of causing them
 constexpr std::uint64_t kRememberedChanges = 200;
 
-// Tasks of the run that are ready for an agent go first.
+// With the one that is being taken. Tasks of the run that are ready for an agent go first.
 std::size_t free_slots(const State& state, const Run& run, ClassId ability) {
   const std::size_t waiting = run.counts[static_cast<int>(TaskState::kReady)];
   std::size_t free = 0;
   for (const auto& [id, agent] : state.agents) {
     if (free >= waiting + orchestration::kMaxQueueWindow) break;
-    if (agent.merges && agent.running < agent.capacity && std::ranges::binary_search(agent.serves, ability))
+    if (agent.merges && agent.running < agent.capacity && agent.rests_until_ms <= state.now_ms &&
+        std::ranges::binary_search(agent.serves, ability))
       free += agent.capacity - agent.running;
   }
+  const Namespace& owner = state.namespaces[run.workflow->name_space];
+  if (owner.max_running != 0) free = std::min<std::size_t>(free, owner.max_running + 1 - owner.running);
   return free > waiting ? free - waiting : 1;
 }
 
@@ -54,7 +57,9 @@ std::size_t span_at(const State& state, const MergeLine& line, std::size_t first
   if (orchestration::is_worth_speculating(record.check_ms(), record.overhead_ms()))
     sight.slots = free_slots(state, run, ability);
   const std::size_t size = orchestration::candidate_size(sight);
-  return size == 1 && first == 0 ? 0 : size;
+  // If a lost batch has landed it, only a candidate finds its own merge commit on the branch.
+  const bool may_have_landed = place_of(holder).losses() != 0 && !holder.get().head.empty();
+  return size == 1 && first == 0 && !may_have_landed ? 0 : size;
 }
 
 // All runs of the line learn it, so that what a short run has seen outlasts it.
@@ -106,16 +111,16 @@ class CandidateEnd {
 
   void take(bool lost) {
     move(context_, run_, lease_.task, TaskEvent::kQueueMerge);
-    if (lost) {
+    const bool passed = has_passed();
+    const bool conflicts = result_.outcome() == pb::ReportResult::CONFLICT;
+    if (!passed && !conflicts && !is_red()) {
       pb::QueuePlace& place = edit_place(state_, {run_.id, lease_.task});
       place.set_losses(place.losses() + 1);
-      if (place.losses() < kMaxCandidateLosses) return;
+      if (lost && place.losses() < kMaxCandidateLosses) return;
     }
-    const bool passed = result_.outcome() == pb::ReportResult::SUCCEEDED &&
-                        std::ranges::all_of(own_, [&](QueuedChange one) { return said_of(one) != nullptr; });
     update_record(context_, line_, lease_, result_, passed && !trial_ ? own_.size() : 0, 0);
     if (passed) return trial_ ? give_verdicts(Verdict::PASSED) : land();
-    if (result_.outcome() == pb::ReportResult::CONFLICT && set_conflict_apart()) return;
+    if (conflicts && set_conflict_apart()) return;
     narrow();
   }
 
@@ -128,6 +133,17 @@ class CandidateEnd {
     }
     return nullptr;
   }
+
+  // The result has to name every change, and that of a batch the commits too.
+  [[nodiscard]] bool has_passed() const {
+    if (result_.outcome() != pb::ReportResult::SUCCEEDED || (!trial_ && result_.head().empty())) return false;
+    return std::ranges::all_of(own_, [&](QueuedChange one) {
+      const pb::ReportResult::Change* said = said_of(one);
+      return said != nullptr && (trial_ || !said->head().empty());
+    });
+  }
+
+  [[nodiscard]] bool is_red() const { return result_.error_code() == "VERIFY_FAILED"; }
 
   void give_verdicts(Verdict::Verdict verdict) {
     for (const QueuedChange change : own_) {
@@ -143,7 +159,9 @@ class CandidateEnd {
     const auto found = std::ranges::find_if(line_, [&](QueuedChange one) { return said_of(one) != nullptr; });
     if (found == line_.end()) return false;
     const Task& task = task_of(state_, *found);
-    const bool stays = place_of(task).alone() || is_pinned(state_, task) ||
+    // No candidate has such a change, and the same one would be leased again without end.
+    if (place_of(task).alone()) return false;
+    const bool stays = is_pinned(state_, task) ||
                        state_.find_run(found->run)->merge_queue.size() > orchestration::kMaxQueueWindow;
     Run& run = *state_.write_run(found->run);
     pb::QueuePlace& place = edit_place(state_, *found);
@@ -156,8 +174,7 @@ class CandidateEnd {
   }
 
   void narrow() {
-    const bool red = result_.error_code() == "VERIFY_FAILED";
-    if (own_.size() == 1 && red) return give_verdicts(Verdict::FAILED);
+    if (own_.size() == 1 && is_red()) return give_verdicts(Verdict::FAILED);
     give_verdicts(Verdict::NONE);
     pb::QueuePlace& last = edit_place(state_, own_.back());
     if (own_.size() == 1) {
@@ -181,8 +198,9 @@ class CandidateEnd {
     detail.conflict.clear();
     detail.resolution = nullptr;
     add_remarks(detail, said.remarks());
-    // Later changes of other runs are no part of its final tree.
-    const bool shared = own_.back().run != run.id;
+    // Later changes of other runs are no part of its final tree. But a lease that ended without a result may
+    // have landed more of this run.
+    const bool shared = own_.back().run != run.id && place_of(task).losses() == 0;
     run.head = shared ? checked_commit(task) : result_.head();
     remark_on_unheard(task);
     complete(context_, run, change.task, TaskEvent::kSucceed);

@@ -112,9 +112,11 @@ class QueueStep {
 
   void forget_ended_lease(QueuedChange change) {
     if (place(change).fence() == 0 || is_covered(change)) return;
+    const bool landing = !task(change).get().landing_head.empty();
     Run& run = *state_.write_run(change.run);
     keep_landing(run, run.tasks.write(change.task));
     Place& its = edit_place(state_, change);
+    if (landing) its.set_losses(its.losses() + 1);
     its.set_fence(0);
     its.set_span(0);
   }

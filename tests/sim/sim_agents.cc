@@ -15,6 +15,7 @@ void World::agent_register(SimAgent& agent) {
   body->set_type(agent.type);
   body->set_capacity(agent.capacity);
   body->add_capabilities("fast");
+  body->set_merges(agent.type != "bidder" && random_.chance(2, 3));  // the others are of older versions
   if (agent.type == "bidder") body->add_capabilities(std::string(core::kBidderPrefix) + agent.name);
   for (const auto& [model, solves] : {std::pair("small", 70), std::pair("large", 80)}) {
     if (agent.type != "coder") break;
@@ -172,6 +173,7 @@ void World::agent_finish(SimAgent& agent, bool kind) {
       }
     }
   }
+  if (lease.merge) name_changes(lease, result);
   // Most keep to what they may spend, some claim more.
   const auto most = static_cast<std::uint64_t>(std::clamp<std::int64_t>(lease.reserve_microusd, 0, 100));
   if (!kind || random_.chance(1, 2)) {

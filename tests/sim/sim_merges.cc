@@ -2,6 +2,7 @@
 // agent afterwards; in the end the record of each run has to agree with its branch.
 #include "base/json.h"
 #include "core/final_check.h"
+#include "core/merge_line.h"
 #include "world.h"
 
 namespace ez::sim {
@@ -23,6 +24,22 @@ void World::land_merge(const core::Lease& lease) {
       broken_ = "the branch of " + to_text(lease.run) + " went back to an older merge";
     branch = lease.fence;
   });
+}
+
+// Of a batch or a trial: all its changes, or after a conflict the last.
+void World::name_changes(const core::Lease& lease, core::pb::ReportResult& result) {
+  const core::State& state = kernel_->state();
+  const auto known = state.leases.find(lease.fence);
+  if (known == state.leases.end()) return;
+  for (const core::QueuedChange change : core::candidate_of(state, known->second).own) {
+    if (result.outcome() == core::pb::ReportResult::CONFLICT) result.clear_changes();
+    core::pb::ReportResult::Change& said = *result.add_changes();
+    said.set_run(change.run.value);
+    said.set_task(state.find_run(change.run)->key_of(core::task_of(state, change)));
+    said.set_head(result.head());
+    said.set_evidence(result.evidence());
+  }
+  if (result.changes_size() > 0) ++tally_.candidates;
 }
 
 void World::give_final_verdict(const core::Lease& lease, bool kind, core::pb::ReportResult& result) {

@@ -1,5 +1,5 @@
-// Seeds of the simulated world. EZ_SIM_SEEDS=N runs that many (default 1000), EZ_SIM_FIRST=S starts at S; a
-// failure prints the one command that repeats it.
+// Seeds of the simulated world. EZ_SIM_SEEDS=N runs that many (default a few hundred), EZ_SIM_FIRST=S starts
+// at S; a failure prints the one command that repeats it.
 #include <gtest/gtest.h>
 
 #include <unistd.h>
@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "queue_world.h"
 #include "world.h"
 
 namespace ez::sim {
@@ -28,15 +29,56 @@ void say_repeat(int signal) {
   std::raise(signal);
 }
 
+void begin_seed(std::uint64_t seed) {
+  std::snprintf(repeat_text, sizeof repeat_text, "repeat with: make sim SEEDS=1 FIRST=%llu\n",
+                static_cast<unsigned long long>(seed));
+  std::signal(SIGABRT, say_repeat);
+  std::signal(SIGSEGV, say_repeat);
+}
+
+TEST(Simulation, TheMergeQueueLandsWhatPassesAndDrains) {
+  const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 300);
+  QueueWorld::Tally tally;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    begin_seed(seed);
+    const std::string found = QueueWorld(seed, tally).play();
+    ASSERT_EQ(found, "") << repeat_text;
+  }
+  for (const auto& [what, times] : tally)
+    std::printf("%9llu %s\n", static_cast<unsigned long long>(times), what.c_str());
+  if (count < 100) return;
+  for (const char* what : {"batches",
+                           "trials",
+                           "plain merges",
+                           "candidates of two runs",
+                           "red batches",
+                           "red trials",
+                           "landings without another check",
+                           "culprits",
+                           "conflicts in candidates",
+                           "conflicts sent back",
+                           "settled by people",
+                           "crashes",
+                           "lost leases",
+                           "late landings refused",
+                           "timeouts",
+                           "lies",
+                           "cancelled tasks",
+                           "cancelled runs",
+                           "paused runs",
+                           "migrations",
+                           "upgrades with merges waiting"})
+    EXPECT_GT(tally[what], count / 20) << what;
+  EXPECT_GT(tally["queues beyond the window"], 0U);
+}
+
 TEST(Simulation, EverySeedKeepsThePromise) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
   const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 200);
   World::Tally sum;
-  std::signal(SIGABRT, say_repeat);
-  std::signal(SIGSEGV, say_repeat);
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
-    std::snprintf(repeat_text, sizeof repeat_text, "repeat with: make sim SEEDS=1 FIRST=%llu\n",
-                  static_cast<unsigned long long>(seed));
+    begin_seed(seed);
     World world(seed);
     std::string found = world.trouble(1'200);
     if (found.empty()) found = world.peace();
@@ -72,6 +114,7 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     sum.fenced += world.tally().fenced;
     sum.final_checks += world.tally().final_checks;
     sum.repairs += world.tally().repairs;
+    sum.candidates += world.tally().candidates;
   }
   std::printf(
       "%llu seeds: %llu runs finished, %llu crashes, %llu changes of leader, %llu snapshots, %llu stale and "
@@ -101,6 +144,7 @@ TEST(Simulation, EverySeedKeepsThePromise) {
     EXPECT_GT(sum.fenced, count / 10);
     EXPECT_GT(sum.final_checks, count / 10);
     EXPECT_GT(sum.repairs, count / 20);
+    EXPECT_GT(sum.candidates, count / 10);
     EXPECT_GT(sum.restarts, count / 10);
     EXPECT_GT(sum.limited, count);
     EXPECT_GT(sum.pauses, count / 2);

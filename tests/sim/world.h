@@ -80,7 +80,7 @@ class World final : public engine::KernelListener {
     std::uint64_t signals = 0, timers = 0, children = 0;
     std::uint64_t ticks = 0, missed = 0, migrated = 0, rolled_back = 0;
     std::uint64_t draws = 0, chosen = 0, contracts = 0;
-    std::uint64_t landed = 0, fenced = 0, final_checks = 0, repairs = 0;
+    std::uint64_t landed = 0, fenced = 0, final_checks = 0, repairs = 0, candidates = 0;
   };
   [[nodiscard]] const Tally& tally() const { return tally_; }
   // No snapshots from now on, so that records() is the whole log: all committed batches in their order.
@@ -127,6 +127,7 @@ class World final : public engine::KernelListener {
   void agent_bid(const SimAgent& agent);
   void call_models(const SimAgent& agent);
   void land_merge(const core::Lease& lease);
+  void name_changes(const core::Lease& lease, core::pb::ReportResult& result);
   void give_final_verdict(const core::Lease& lease, bool kind, core::pb::ReportResult& result);
   void check_final_tree(const core::Run& run);
   [[nodiscard]] std::string check_branches() const;
