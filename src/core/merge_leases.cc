@@ -96,7 +96,8 @@ class CandidateEnd {
         run_(run),
         lease_(lease),
         result_(result),
-        trial_(place_of(run.tasks[lease.task]).trial()) {
+        trial_(place_of(run.tasks[lease.task]).trial()),
+        span_(place_of(run.tasks[lease.task]).span()) {
     // A pause does not end a lease that is landing; now that it is over, its changes may stand aside.
     WholeLine whole = merge_line(state_, merge_queue_key(run));
     const auto is_own = [&](QueuedChange one) {
@@ -198,9 +199,9 @@ class CandidateEnd {
     detail.conflict.clear();
     detail.resolution = nullptr;
     add_remarks(detail, said.remarks());
-    // Later changes of other runs are no part of its final tree. But a lease that ended without a result may
-    // have landed more of this run.
-    const bool shared = own_.back().run != run.id && place_of(task).losses() == 0;
+    // Later changes of other runs are no part of its final tree. But more of this run may be on the branch:
+    // a change that was cancelled while it landed, or one that a lost lease has landed.
+    const bool shared = own_.back().run != run.id && own_.size() == span_ && place_of(task).losses() == 0;
     run.head = shared ? checked_commit(task) : result_.head();
     remark_on_unheard(task);
     complete(context_, run, change.task, TaskEvent::kSucceed);
@@ -230,6 +231,7 @@ class CandidateEnd {
   MergeLine line_;  // with its own changes first
   MergeLine own_;
   const bool trial_;
+  const std::size_t span_;  // the changes that it began with
 };
 
 }  // namespace

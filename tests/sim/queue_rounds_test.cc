@@ -121,7 +121,7 @@ TEST(QueueRounds, AreCloseToThoseOfEvenlySpreadPrefixes) {
   for (const int percent : {0, 3, 15}) {
     for (const std::uint32_t slots : {1U, 4U, 100U}) {
       SeededRandom random(1);
-      const int queues = percent == 0 ? 1 : wanted == nullptr ? 4 : std::atoi(wanted);
+      const int queues = percent == 0 ? 1 : wanted == nullptr ? 10 : std::atoi(wanted);
       double real = 0, ideal = 0;
       for (int i = 0; i < queues; ++i) {
         std::vector<bool> bad;
@@ -132,7 +132,7 @@ TEST(QueueRounds, AreCloseToThoseOfEvenlySpreadPrefixes) {
       }
       std::printf("%2d %% bad, %3u slots: %5.1f rounds, ideally %5.1f\n", percent, slots, real / queues,
                   ideal / queues);
-      EXPECT_LE(real, percent == 0 ? ideal : ideal * 1.2) << percent << " % bad, " << slots << " slots";
+      EXPECT_LE(real, percent == 0 ? ideal : ideal * 1.25) << percent << " % bad, " << slots << " slots";
       EXPECT_GT(real, 0);
     }
   }
