@@ -21,6 +21,9 @@ class Archives(unittest.TestCase):
                     if archive.name != "semantics-4.tar.zst":
                         self.assertIn("Keep them short.", str(server.call("GET", "/v1/runs/r5/tasks/notes/conversation")))
                         self.assertIn("Run the generator first.", ez("knowledge", "list", data=server.data).stdout)
+                    if int(archive.name.split("-")[1].split(".")[0]) >= 7:
+                        self.assertEqual(server.run("r6")["state"], "succeeded")
+                        self.assertEqual(server.run("r7")["counts"]["merge_queued"], 5)
                 finally:
                     server.stop()
 

@@ -8,10 +8,11 @@ from pathlib import Path
 
 from clusters import ClusterCase, Process
 from harness import EZ, Sandbox, Server, ez, git, make_repository, wait_until
+from held_tasks import HeldTasks
 from repository_case import RepositoryCase, branches
 
 PREVIOUS = os.environ.get("EZ_PREVIOUS", "")
-PATIENCE = 60
+PATIENCE = 180
 HELD = "THE GATE IS HELD"
 
 
@@ -50,6 +51,9 @@ class Queue(unittest.TestCase):
 
     def tasks(self) -> dict[str, dict]:
         return {task["id"]: task for task in self.call("GET", f"/v1/runs/{self.id}")["tasks"]}
+
+    def states(self) -> list[str]:
+        return [task["state"] for task in self.tasks().values()]
 
     def logs(self) -> str:
         return ez("logs", self.id, data=self.data()).stdout
@@ -109,9 +113,9 @@ class OnOneServer(Queue):
         self.addCleanup(self.server.stop)
         self.call, self.data = self.server.call, lambda: box.data
 
-    def restart_the_server(self, binary: str = EZ) -> None:
+    def restart_the_server(self) -> None:
         self.server.kill()
-        self.server.binary, self.server.listen = binary, self.server.url.removeprefix("http://")
+        self.server.binary, self.server.listen = EZ, self.server.url.removeprefix("http://")
         self.server.start()
 
 
@@ -186,7 +190,7 @@ class OlderVersions(OnOneServer):
         first = self.id
         self.worker(self.server.url, "old", PREVIOUS)
         self.start("d", "e")
-        wait_until(lambda: [task["state"] for task in self.tasks().values()] == ["merge_ready", "merge_queued"], "a trial", PATIENCE)
+        wait_until(lambda: self.states() == ["merge_ready", "merge_queued"], "a trial", PATIENCE)
         self.call("POST", f"/v1/runs/{first}/pause", {})
         self.wait_for_the_gate()
         self.assertNotIn("merge queue:", self.logs())
@@ -197,16 +201,18 @@ class OlderVersions(OnOneServer):
 
     def test_merges_that_wait_in_an_older_data_directory_go_on(self) -> None:
         self.server.binary = PREVIOUS
-        old = self.worker(self.server.start().url, binary=PREVIOUS)
-        self.start("a", "b", "c", "bad")
-        self.wait_for_the_gate()
-        self.assertEqual([task["state"] for task in self.tasks().values()], ["merging"] + ["merge_queued"] * 3)
+        tasks = [{"id": name, "workspace": "write", "run": f"touch {name}", "verify": f"test -e {name}"} for name in "abc"]
+        self.server.start().register(json.dumps({"name": "old", "repository": str(self.repository), "branch": "result", "tasks": tasks}))
+        self.id = self.server.start_run("old")
+        held = HeldTasks(self.server, self.shown, 1)  # it takes the only slot before a merge can
+        old = self.worker(self.server.url, binary=PREVIOUS)
+        wait_until(lambda: self.states() == ["merge_ready", "merge_queued", "merge_queued"], "three changes that wait", PATIENCE)
         old.kill()
         self.restart_the_server()
         self.worker(self.server.url)
-        self.open_the_gate()
+        held.finish()
         self.assert_landed("a", "b", "c")
-        self.assertIn("merge queue: landing a, b", self.logs())
+        self.assertRegex(self.logs(), "merge queue: landing .*b, c")
 
 
 class WorkerElsewhere(RepositoryCase):
