@@ -38,7 +38,7 @@ void take_output(TaskDetail& detail, const pb::ReportResult& command) {
   set_whole_output(detail, command.output_whole());
   detail.error = {};
   detail.remarks.clear();
-  add_remarks(detail, command.remarks());
+  for (const pb::Remark& remark : command.remarks()) add_remark(detail, remark);
   take_artifacts(detail, command);
   detail.branch = command.branch();
   detail.commit = command.commit();
@@ -182,7 +182,7 @@ void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResu
   detail.handed_back = detail.handed_back || handed_back;
   take_resolution(detail, command);
   if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(detail, command);
-  add_remarks(detail, command.remarks());
+  for (const pb::Remark& remark : command.remarks()) add_remark(detail, remark);
   const bool conflict_goes_back = handed_back && command.outcome() == pb::ReportResult::CONFLICT;
   switch (conflict_goes_back ? pb::ReportResult::FAILED : command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
@@ -211,15 +211,13 @@ void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResu
 
 }  // namespace
 
-void add_remarks(TaskDetail& detail, const google::protobuf::RepeatedPtrField<pb::Remark>& remarks) {
-  for (const pb::Remark& remark : remarks) {
-    if (detail.remarks.size() >= kMaxRemarks) break;
-    Remark kept{bounded(remark.kind(), 64), bounded(remark.text(), kMaxRemarkBytes), {}};
-    for (const std::string& file : remark.files()) {
-      if (kept.files.size() < kMaxRemarkFiles) kept.files.push_back(file);
-    }
-    detail.remarks.push_back(std::move(kept));
+void add_remark(TaskDetail& detail, const pb::Remark& remark) {
+  if (detail.remarks.size() >= kMaxRemarks) return;
+  Remark kept{bounded(remark.kind(), 64), bounded(remark.text(), kMaxRemarkBytes), {}};
+  for (const std::string& file : remark.files()) {
+    if (kept.files.size() < kMaxRemarkFiles) kept.files.push_back(file);
   }
+  detail.remarks.push_back(std::move(kept));
 }
 
 void end_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {

@@ -4,15 +4,18 @@
 
 #include <string>
 
-#include "core/command.pb.h"
 #include "core/state.h"
 
 namespace ez::core {
 
+namespace pb {
+class Remark;
+class ReportResult;
+}  // namespace pb
 struct Context;
 
-// As many as the task has room for.
-void add_remarks(TaskDetail& detail, const google::protobuf::RepeatedPtrField<pb::Remark>& remarks);
+// Unless the task has no room for more.
+void add_remark(TaskDetail& detail, const pb::Remark& remark);
 
 // The lease has ended and its cost is settled.
 void end_attempt(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command);

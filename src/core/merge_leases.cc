@@ -198,7 +198,7 @@ class CandidateEnd {
     detail.merge_evidence = said.evidence();
     detail.conflict.clear();
     detail.resolution = nullptr;
-    add_remarks(detail, said.remarks());
+    for (const pb::Remark& remark : said.remarks()) add_remark(detail, remark);
     // Later changes of other runs are no part of its final tree. But more of this run may be on the branch:
     // a change that was cancelled while it landed, or one that a lost lease has landed.
     const bool shared = own_.back().run != run.id && own_.size() == span_ && place_of(task).losses() == 0;

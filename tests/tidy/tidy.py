@@ -26,6 +26,7 @@ HEAVY_ALLOWED: dict[str, str] = {
     "src/base/re2_text.h": "only the sources that call RE2 include it",
     "src/core/apply.h": COMMANDS,
     "src/core/commands/command.h": COMMANDS,
+    "src/core/merge_line.h": "its callers read the two small messages in which the merge queue is stored",
     "src/core/run_codec.h": COMMANDS,
     "src/engine/import.h": COMMANDS,
     "src/engine/kernel.h": COMMANDS,
