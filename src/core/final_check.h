@@ -1,8 +1,8 @@
 // The final check: a run does not succeed while the check of a merged task is red on its final tree
 // (docs/workflows/final-check.md).
 //
-// It begins when no task that may change the tree is open. Each distinct check is leased, one after the
-// other, as a merge of the task that has it; that task stays succeeded. A red check reopens the task whose
+// It begins when no task that may change the tree is open. The distinct checks are leased side by side,
+// each as a merge of the task that has it; that task stays succeeded. A red check reopens the task whose
 // merge broke it, and everything begins again when that task is over. Tasks that only use the tree wait
 // meanwhile.
 #pragma once

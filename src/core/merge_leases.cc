@@ -7,6 +7,7 @@
 #include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/merges.h"
+#include "core/ready.h"
 #include "orchestration/candidate_size.h"
 
 namespace ez::core {
@@ -32,8 +33,13 @@ std::size_t free_slots(const State& state, const Run& run, ClassId ability) {
   return free > waiting ? free - waiting : 1;
 }
 
+bool may_check(const Agent& agent, const Run& run, const Task& task) {
+  return agent.type == serving_type("merge") || could_do(agent, merge_need(run, task));
+}
+
 // The changes that a candidate which begins at `first` takes; 0: it is a plain merge.
-std::size_t span_at(const State& state, const MergeLine& line, std::size_t first, ClassId ability) {
+std::size_t span_at(const State& state, const MergeLine& line, std::size_t first, const Agent& agent,
+                    ClassId ability) {
   const Run& run = *state.find_run(line[first].run);
   const Task& holder = run.tasks[line[first].task];
   const bool passed = place_of(holder).verdict() == Verdict::PASSED;
@@ -44,6 +50,7 @@ std::size_t span_at(const State& state, const MergeLine& line, std::size_t first
     if (place.alone() || place.verdict() == Verdict::FAILED ||
         (place.verdict() == Verdict::PASSED) != passed ||
         (i != first && covering_lease(state, task) != nullptr) ||
+        (!passed && !may_check(agent, *state.find_run(line[i].run), task)) ||
         !have_same_secrets(run.definition_of(holder), state.find_run(line[i].run)->definition_of(task)))
       break;
     ++sight.open;
@@ -243,7 +250,7 @@ void cover_changes(Context& context, Run& run, std::uint32_t index, const Agent&
   const std::uint64_t fence = state.next_fence;
   const MergeLine line = merge_line(state, merge_queue_key(run)).active;
   const auto first = static_cast<std::size_t>(std::ranges::find(line, holder) - line.begin());
-  const std::size_t span = agent.merges ? span_at(state, line, first, ability) : 0;
+  const std::size_t span = agent.merges ? span_at(state, line, first, agent, ability) : 0;
   for (std::size_t i = 1; i < span; ++i) edit_place(state, line[first + i]).set_fence(fence);
   pb::QueuePlace& place = edit_place(state, holder);
   place.set_fence(fence);

@@ -58,13 +58,6 @@ void hold(State& state, const Place& place, const Run& run, const Task& task, st
   if (place.bit == kConcurrencyBit) throttle.holders.insert(holder_key(run, task, index));
 }
 
-MergeNeed merge_need(const Run& run, const Task& task) {
-  MergeNeed need{agent_need(run, task).type, run.definition_of(task).agent.capabilities, false};
-  if (need.author == serving_type("merge")) need = {};
-  need.trial = place_of(task).trial();
-  return need;
-}
-
 ClassId ready_class(State& state, const Run& run, const Task& task) {
   if (task.waits_for_merger()) return state.merge_class(merge_need(run, task));
   if (has_defined_agent(task)) return run.workflow->classes[task.definition];
@@ -112,6 +105,13 @@ ReadyKey serve_key(const Run& run, std::uint32_t index) {
                                  definition.depth_below, deadline};
   if (run.plan) add_plan(input, run, task);
   return {orchestration::rank_ms(input), run.id, index};
+}
+
+MergeNeed merge_need(const Run& run, const Task& task) {
+  MergeNeed need{agent_need(run, task).type, run.definition_of(task).agent.capabilities, false};
+  if (need.author == serving_type("merge")) need = {};
+  need.trial = place_of(task).trial();
+  return need;
 }
 
 std::optional<ClassId> find_merge_class(const State& state, const Run& run, const Task& task) {

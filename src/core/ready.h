@@ -13,6 +13,7 @@ namespace ez::core {
 // Its place among what is ready for agents (orchestration/rank.h): only the leader's choice depends on it.
 [[nodiscard]] ReadyKey serve_key(const Run& run, std::uint32_t index);
 
+[[nodiscard]] MergeNeed merge_need(const Run& run, const Task& task);
 // Of a task that waits_for_merger(); nullopt: it has never been ready.
 [[nodiscard]] std::optional<ClassId> find_merge_class(const State& state, const Run& run, const Task& task);
 

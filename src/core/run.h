@@ -232,10 +232,10 @@ struct Rollback {
 // The checks of the merged tasks on the run's final tree (core/final_check.h).
 struct FinalCheck {
   std::string commit;  // the final tree
-  // Keys of tasks, one list for each distinct check; the first of a list runs it. The last list is under way;
-  // during a repair, these are the red ones. Empty: all have a verdict.
+  // Keys of tasks, one list for each distinct check; the first of a list runs it. The last lists are under
+  // way; during a repair, these are the red ones. Empty: all have a verdict.
   std::vector<std::vector<std::string>> pending;
-  std::uint32_t tries = 0;    // of the present check that gave no verdict
+  std::uint32_t tries = 0;    // of the present check that gave no verdict; from semantics 7, Task::losses
   std::string repairing;      // key of the task that broke it; empty: nothing is red
   std::string merged_commit;  // that task's work, which is on the branch
 };

@@ -16,8 +16,7 @@ bool can_serve(const AbilityClass& ability, const Agent& agent) {
     return agent.type == ability.type && std::ranges::includes(agent.capabilities, ability.capabilities);
   const MergeNeed& need = ability.merge;
   if (agent.type == serving_type(ability.type)) return agent.merges || !need.trial;
-  return agent.merges && agent.type == need.author &&
-         std::ranges::includes(agent.capabilities, need.capabilities);
+  return agent.merges && could_do(agent, need);
 }
 
 void add_class(State& state, const std::string& type, const std::vector<std::string>& capabilities,
@@ -218,6 +217,10 @@ void State::derive_run(const Run& run) {
     if (task.is_leased()) ++namespaces[run.workflow->name_space].running;
     derive_places(*this, run, i);
   }
+}
+
+bool could_do(const Agent& agent, const MergeNeed& need) {
+  return agent.type == need.author && std::ranges::includes(agent.capabilities, need.capabilities);
 }
 
 const std::string& serving_type(const std::string& class_type) {

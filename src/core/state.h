@@ -201,6 +201,9 @@ class State {
 [[nodiscard]] std::string class_key(const std::string& type, const std::vector<std::string>& capabilities);
 [[nodiscard]] std::string class_key(const MergeNeed& need);
 
+// Whether the agent could have done the task of that merge itself.
+[[nodiscard]] bool could_do(const Agent& agent, const MergeNeed& need);
+
 // The type of the agents that serve classes of that type.
 [[nodiscard]] const std::string& serving_type(const std::string& class_type);
 
