@@ -116,6 +116,7 @@ class CheckList {
     // This also refuses untrusted text in its check and its gate.
     EZ_ASSIGN(protocol::WorkItem other, check_item(*work.run, work.index, work.ancestors));
     other.fence = item_.fence;
+    other.heartbeat_ms = item_.heartbeat_ms;
     other.attempt = std::max<std::uint64_t>(other.attempt, 1);
     other.merge.verify = check.script;
     other.merge.resolver.reset();

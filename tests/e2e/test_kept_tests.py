@@ -93,16 +93,17 @@ class MergeTest(ScriptedAgents):
     OURS = f"cp $EZ_MERGE/ours/{FILE} {FILE}"
 
     def merge(self, resolver: str | None, **keys: Any) -> dict[str, Any]:
-        """Two tasks append a test to one file; the one that is merged later."""
+        """Two tasks append a test to one file and give it another title, which no rule settles; the one that is merged later."""
         name = f"m{next(self.numbers)}"
         self.repository = make_repository(self.box.root / name)
         (self.repository / "tests").mkdir()
         (self.repository / "cart.py").write_text(CODE)
-        (self.repository / self.FILE).write_text(self.HEAD)
+        (self.repository / self.FILE).write_text("# title\n" + self.HEAD)
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "the project")
         begun = self.scripts / f"{name}.go"
-        tasks = [{"id": task, "run": f"echo begun; until [ -e {begun} ]; do sleep 0.05; done\n" + writes({self.FILE: text + "        pass\n"}, ">>"),
+        tasks = [{"id": task, "run": f"echo begun; until [ -e {begun} ]; do sleep 0.05; done; sed -i 1s/title/{task}/ {self.FILE}\n"
+                                     + writes({self.FILE: text + "        pass\n"}, ">>"),
                   "verify": f"python3 -B -m unittest {self.FILE}", **keys} for task, text in (("two", TWO), ("empty", EMPTY))]
         self.server.register(json.dumps({"name": name, "repository": str(self.repository), "tasks": tasks,
                                          **({"resolver": {"run": resolver, "tries": 1}} if resolver else {})}))
@@ -141,9 +142,9 @@ class MergeTest(ScriptedAgents):
     def test_a_proposal_has_both_sides_whole(self) -> None:
         task = self.merge(None)
         stored = {artifact["name"]: artifact["sha256"] for artifact in task["artifacts"]}
-        ours, theirs = (TWO, EMPTY) if task["id"] == "empty" else (EMPTY, TWO)
+        ours, theirs, first = (TWO, EMPTY, "two") if task["id"] == "empty" else (EMPTY, TWO, "empty")
         self.assertEqual(self.server.call("GET", "/v1/artifacts/" + stored["conflict/proposal/" + self.FILE]).decode(),
-                         f"{self.HEAD}{ours}        pass\n{theirs}        pass\n")
+                         f"# {first}\n# {task['id']}\n{self.HEAD}{ours}        pass\n{theirs}        pass\n")
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ class OverlapTest(ScriptedAgents):
         self.name = f"w{next(self.numbers)}"
         self.repository = make_repository(self.box.root / self.name)
         (self.repository / "style").write_text("box(black, narrow)\n")
+        (self.repository / ".gitattributes").write_text("style -merge\n")  # or rules would settle the conflict
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "a style")
         self.gates = {}

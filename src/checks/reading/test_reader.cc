@@ -13,9 +13,24 @@ constexpr std::size_t kMaxTestFileBytes = 4 << 20;
 constexpr std::size_t kMaxTestBytes = 64 << 20;
 constexpr std::size_t kBatchLineBytes = 128;  // what git says of one object
 
-using BlobTexts = std::map<std::string, std::string>;
+Result<bool> commit_mentions(const Git& git, const std::string& commit, const std::string& pattern,
+                             const std::vector<std::string>& where) {
+  GitCall call;
+  call.arguments = {"grep", "-qIE", "-e", pattern, commit, "--"};
+  call.arguments.insert(call.arguments.end(), where.begin(), where.end());
+  EZ_ASSIGN(const ProcessOutcome found, git.run(call));
+  return found.exit_code == 0;
+}
 
-// By two calls of git, however many they are.
+// Examples in the style of a Python prompt are mere documentation unless something runs them.
+Result<bool> runs_doctests(const Git& git, const ProtectedPaths& paths, const std::string& commit) {
+  if (paths.check_runs_doctests()) return true;
+  return commit_mentions(git, commit, "[Dd]oc[Tt]est|[Ss]ybil|markdown-docs",
+                         {":(exclude)*.md", ":(exclude)*.rst", ":(exclude)*.lock"});
+}
+
+}  // namespace
+
 Result<std::optional<BlobTexts>> read_blob_texts(const Git& git, const std::vector<FileVersions>& files) {
   BlobTexts texts;
   GitCall call;
@@ -54,22 +69,6 @@ Result<std::optional<BlobTexts>> read_blob_texts(const Git& git, const std::vect
   return std::optional(std::move(texts));
 }
 
-Result<bool> commit_mentions(const Git& git, const std::string& commit, const std::string& pattern,
-                             const std::vector<std::string>& where) {
-  GitCall call;
-  call.arguments = {"grep", "-qIE", "-e", pattern, commit, "--"};
-  call.arguments.insert(call.arguments.end(), where.begin(), where.end());
-  EZ_ASSIGN(const ProcessOutcome found, git.run(call));
-  return found.exit_code == 0;
-}
-
-// Examples in the style of a Python prompt are mere documentation unless something runs them.
-Result<bool> runs_doctests(const Git& git, const ProtectedPaths& paths, const std::string& commit) {
-  if (paths.check_runs_doctests()) return true;
-  return commit_mentions(git, commit, "[Dd]oc[Tt]est|[Ss]ybil|markdown-docs",
-                         {":(exclude)*.md", ":(exclude)*.rst", ":(exclude)*.lock"});
-}
-
 TestHost host_of(const ProtectedPaths& paths, std::string_view path) {
   if (paths.role_of(path) == FileRole::kTest)
     return is_snapshot(path)    ? TestHost::kSnapshot
@@ -77,8 +76,6 @@ TestHost host_of(const ProtectedPaths& paths, std::string_view path) {
                                 : TestHost::kTestFile;
   return paths.is_check_script(path) ? TestHost::kTestFile : TestHost::kSource;
 }
-
-}  // namespace
 
 bool may_hold_tests(const ProtectedPaths& paths, std::string_view path) {
   const FileRole role = paths.role_of(path);

@@ -3,6 +3,7 @@
 // Errors: GIT_FAILED. Threads: plain functions over an immutable Git.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,14 @@ struct FileVersions {
   std::string path;
   std::vector<std::string> blobs;  // one for each version; empty: no regular file is there
 };
+
+using BlobTexts = std::map<std::string, std::string>;
+// By two calls of git, however many they are. A blob that is too large stands as its id; nullopt: there is
+// too much to read.
+[[nodiscard]] Result<std::optional<BlobTexts>> read_blob_texts(const Git& git,
+                                                               const std::vector<FileVersions>& files);
+
+[[nodiscard]] TestHost host_of(const ProtectedPaths& paths, std::string_view path);
 
 // Whether a file of that name can have tests at all.
 [[nodiscard]] bool may_hold_tests(const ProtectedPaths& paths, std::string_view path);

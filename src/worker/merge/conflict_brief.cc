@@ -100,7 +100,8 @@ Status brief_person(const AttemptRequest& attempt, protocol::TaskResult& result)
       continue;
     }
     EZ_TRY(attach_to_conflict(attempt, result, name, proposal->text));
-    proposed += name + (proposal->by_words ? ": merged word by word\n" : ": both sides, ours first\n");
+    proposed += name + (proposal->by_words ? ": merged word by word" : ": both sides, ours first") +
+                (proposal->problem.empty() ? "\n" : " (" + proposal->problem + ")\n");
   }
   brief += "\n## Proposal, not checked\n\n" + shortened(proposed, kMaxBriefPart);
   const std::size_t room = protocol::kMaxConflictBytes - brief.size();

@@ -61,7 +61,8 @@ class Merge {
   Result<std::optional<Settlement>> settle(const Git& git, const MergeProblem& problem) {
     conflicting_ = problem.allowed;
     checks_.forget_other_sides();
-    if (!problem.may_settle) return std::optional<Settlement>();
+    // A cassette has the resolver's answers, and later requests that are about the resolver's result.
+    if (!problem.may_settle || (resolver_ && is_recorded(item_))) return std::optional<Settlement>();
     EZ_ASSIGN(const bool can_tell,
               checks_.add_other_side(git, name_, problem.ours, problem.theirs, conflicting_));
     return can_tell ? settle_by_rules(git, problem) : std::optional<Settlement>();

@@ -193,7 +193,7 @@ MergeRequest merge_request(const AttemptRequest& attempt) {
                        item.workspace.run_created_ms,
                        !item.prompt.empty()};
   request.cancel = &job.cancel;
-  request.settle = settle_by_rules;
+  if (!is_recorded(item)) request.settle = settle_by_rules;  // otherwise the plain merge decides
   if (ServerCalls* server = attempt.calls(); server != nullptr && !item.workspace.key.empty()) {
     request.land = [&job, server](const Git& git, const Landing& landing) {
       return RepositoryClient(server->client(), job.item.workspace.key, job.cancel).land_merge(git, landing);
