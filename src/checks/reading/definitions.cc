@@ -29,7 +29,8 @@ Definition definition_in_program(Language format, re2::StringPiece text) {
   static const RE2 kType(R"(^(?:pub |export )?(?:struct|enum(?: class)?) (\w+)[^=;(]*$)");
   static const RE2 kTest(R"(^(?:(describe|context|suite)|it|test|@test|t\.Run|TEST_CASE)[ (]\s*)"
                          R"re((?:"([^"]+)"|'([^']+)'|`([^`]+)`))re");
-  static const RE2 kMacro(R"(^(?:TEST\w*\((\w+, ?\w+)\)|#\s*define\s+(\w+)|(case [^:]+):))");
+  static const RE2 kMacro(
+      R"(^(?:TEST\w*\((\w+, ?\w+)\)|#\s*define\s+(\w+)|(case [^:]+:|@\w+\.(?:route|get|post)\(.*\)$)))");
   static const RE2 kMethod(R"(^(?:[\w<>\[\],:*&?]+ +)*[*&]*([\w:~$]+) ?(\([^"'()]*\))[^;=()]*\{$)");
   static const RE2 kControl(R"(^(?:if|else|for|foreach|while|switch|catch|match|return|try|do|go|defer|with)"
                             R"(|elif|except|finally|lambda|synchronized|using|new|function|func|assert)"
@@ -140,7 +141,8 @@ class RedefinitionCounter {
     if (found.name.empty() || (!whole_line && found.kind != DefinitionKind::kValue)) return;
     const auto [place, is_new] = defined_.try_emplace({scope, found.name}, statement);
     const std::string_view earlier = std::exchange(place->second, statement);
-    if (!is_new && (found.kind != DefinitionKind::kValue || hides(found.name, earlier, statement)))
+    if (!is_new &&
+        (found.kind != DefinitionKind::kValue || hides(found.name, earlier, statement, scope == nullptr)))
       ++counts_[found.name];
   }
 
@@ -157,7 +159,8 @@ class RedefinitionCounter {
     }
   }
 
-  [[nodiscard]] bool hides(const std::string& name, std::string_view earlier, std::string_view later) const {
+  [[nodiscard]] bool hides(const std::string& name, std::string_view earlier, std::string_view later,
+                           bool at_top) const {
     const bool is_whole = std::string_view(":{[(").find(later.back()) == std::string_view::npos;
     if (earlier == later && is_whole) return false;
     const bool is_constant = std::ranges::none_of(name, [](char c) { return c >= 'a' && c <= 'z'; });
@@ -166,7 +169,12 @@ class RedefinitionCounter {
         without_blanks(later.substr(std::min(after_name, later.size()))).starts_with('=');
     if (!is_program(format_) || is_constant || !is_assignment || later.ends_with(',')) return true;
     const std::string_view between(std::min(earlier.data() + earlier.size(), later.data()), later.data());
-    return !is_used_soon(between, name) && !is_used_soon(later.substr(after_name), name);
+    // A function that uses a global variable gets its last value.
+    const bool is_used =
+        std::ranges::any_of(lines_of(between.substr(0, kMaxUseDistance)), [&](std::string_view line) {
+          return is_used_soon(line, name) && (!at_top || (line[0] != ' ' && line[0] != '\t'));
+        });
+    return !is_used && !is_used_soon(later.substr(after_name), name);
   }
 
   std::string_view path_;

@@ -80,9 +80,9 @@ AddedBlocks blocks_of(const MergedFile& file, LineSpan lines) {
 }
 
 // Nothing that follows it in its scope is reached.
-bool leaves_scope(const MergedFile& file, const AddedBlock& block) {
+bool leaves_scope(const MergedFile& file, const SourceLine& line) {
   static const RE2 kLeaves(R"(^(?:return|raise|throw|break|continue|exit)\b)");
-  return checks::is_program(file.format) && RE2::PartialMatch(re2_text(block.first().statement()), kLeaves);
+  return checks::is_program(file.format) && RE2::PartialMatch(re2_text(line.statement()), kLeaves);
 }
 
 // The last line of the lines that has code; null: none has.
@@ -103,7 +103,7 @@ class AdditionMerge {
         nesting_(nesting) {}
 
   std::optional<std::string> merge() {
-    if (ours_.size() + theirs_.size() > kMaxAddedBlocks) return std::nullopt;
+    if (ours_.size() + theirs_.size() > kMaxAddedBlocks || have_rival_branches()) return std::nullopt;
     for (const auto& [i, j] : find_twins()) {
       if (!add_up_to(i, j) || !add_twins(ours_[i], theirs_[j])) return std::nullopt;
       next_ours_ = i + 1;
@@ -115,6 +115,21 @@ class AdditionMerge {
   }
 
  private:
+  // Both handle the same condition in their own way, and only the first would run.
+  [[nodiscard]] bool have_rival_branches() const {
+    std::map<std::string_view, std::string_view> taken;
+    for (const AddedBlock& block : ours_) {
+      const std::string_view head = block.first().statement();
+      const bool leaves =
+          std::ranges::any_of(block.lines, [&](const SourceLine& line) { return leaves_scope(file_, line); });
+      if (head.starts_with("elif ") || (head.starts_with("if ") && leaves)) taken.emplace(head, block.text());
+    }
+    return std::ranges::any_of(theirs_, [&](const AddedBlock& block) {
+      const auto found = taken.find(block.first().statement());
+      return found != taken.end() && found->second != block.text();
+    });
+  }
+
   // Whether two blocks with this head are one, with the members of both.
   [[nodiscard]] bool is_group(const AddedBlock& block) const {
     if (!block.has_head() || block.is_open) return false;
@@ -186,7 +201,7 @@ class AdditionMerge {
     if (block.is_open) return {first.indent, first.depth_after < first.depth ? -2 : 0};
     if (is_sequel(file_, first)) return {first.indent, first.statement().starts_with("else:") ? 2 : 3};
     if (block.defines.kind == DefinitionKind::kImport) return {first.indent, 1};
-    return {first.indent, leaves_scope(file_, last) && last.first().indent == first.indent ? -1 : 0};
+    return {first.indent, leaves_scope(file_, last.first()) && last.first().indent == first.indent ? -1 : 0};
   }
 
   [[nodiscard]] bool theirs_first(const AddedBlock& ours, const AddedBlock& theirs) const {
@@ -209,12 +224,20 @@ class AdditionMerge {
           next_ours_ == ours_end ||
           (next_theirs_ < theirs_end && theirs_first(ours_[next_ours_], theirs_[next_theirs_]));
       const AddedBlock& block = from_theirs ? theirs_[next_theirs_++] : ours_[next_ours_++];
-      const bool unreached = last_ != nullptr && last_ + 1 != &block && leaves_scope(file_, *last_) &&
+      const bool unreached = last_ != nullptr && last_ + 1 != &block && leaves_scope(file_, last_->first()) &&
                              block.has_head() && block.first().indent >= last_->first().indent;
       if (unreached || (place_.whole_file && !stands_alone(block))) return false;
+      if (block.first().continued && !continue_last_line()) return false;
       add(block, block.text());
     }
     return true;
+  }
+
+  // Both sides continue one line, and the first has ended it.
+  bool continue_last_line() {
+    if (last_ == nullptr || out_.ends_with("\\\n")) return true;
+    out_.insert(out_.size() - 1, " \\");
+    return last_->gap_after.empty() && std::ranges::all_of(last_->lines, &SourceLine::continued);
   }
 
   // Two new files of one name are joined only where they are collections, not two versions of one text.

@@ -1,7 +1,10 @@
 #include "worker/merge/rules/text_merge.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
+#include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/definitions.h"
 #include "checks/reading/protected_paths.h"
@@ -140,6 +143,18 @@ Edits line_edits(const MergedFile& file, LineSpan base, LineSpan side) {
   return edits;
 }
 
+// Whether both give the next number of an enumeration to a name of their own.
+bool take_one_number(const SourceLine* above, const SourceLine* ours, const SourceLine* theirs) {
+  const auto number_of = [](const SourceLine* line) {
+    static const RE2 kNumbered(R"(= *(\d{1,9})[,;]?$)");
+    int number = 0;
+    return line != nullptr && RE2::PartialMatch(re2_text(line->statement()), kNumbered, &number) ? number
+                                                                                                 : -2;
+  };
+  const int next = number_of(above) + 1;
+  return number_of(ours) == next && number_of(theirs) == next && ours->statement() != theirs->statement();
+}
+
 class LineMerge {
  public:
   LineMerge(const MergedFile& file, const std::array<LineSpan, 3>& sides, bool has_base)
@@ -191,7 +206,10 @@ class LineMerge {
     }
     std::optional<std::string> merged;
     if (!group.ours.inserts()) token_bytes_ += checks::text_of(ours).size() + checks::text_of(theirs).size();
-    if (++shared_ <= kMaxSharedEdits && token_bytes_ <= kMaxTokenBytes) {
+    const SourceLine* above = last_filled(ours_.first(group.ours.side_begin));
+    const bool clashes =
+        group.ours.inserts() && take_one_number(above, first_filled(ours), first_filled(theirs));
+    if (!clashes && ++shared_ <= kMaxSharedEdits && token_bytes_ <= kMaxTokenBytes) {
       const bool after_comma = follows_comma(ours_, group.ours) && follows_comma(theirs_, group.theirs);
       merged = group.ours.inserts() ? merge_additions(file_, ours, theirs, {after_comma, !has_base_})
                                     : merge_tokens(file_, removed(group), ours, theirs);

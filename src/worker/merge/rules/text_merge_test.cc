@@ -70,6 +70,7 @@ TEST(TextMerge, ListsGetTheElementsOfBothSides) {
   EXPECT_EQ(between("a.js", "const all = [", "[0, 1], ", "[0, 2], ", "[0, 3]];\n"), "[0, 1], [0, 2], ");
   EXPECT_EQ(between("a.c", "if (a", " || b", " || c", ") stop();\n"), " || b || c");
   EXPECT_EQ(between("Makefile", "SOURCES = a.c", " b.c", " c.c", "\n"), " b.c c.c");
+  EXPECT_EQ(between("Makefile", "S = a.c", " \\\n  b.c", " \\\n  c.c", "\n"), " \\\n  b.c \\\n  c.c");
   EXPECT_EQ(between("p.json", "{\n  \"a\": 1", ",\n  \"b\": 2", ",\n  \"c\": 3", "\n}\n"),
             ",\n  \"b\": 2,\n  \"c\": 3");
   EXPECT_EQ(settled("a.py", "f(a)\n", "f(\n    a,\n    b=1,\n)\n", "f(a, c=2)\n"),
@@ -100,6 +101,11 @@ TEST(TextMerge, ANameThatIsDefinedTwiceIsRefused) {
   for (const auto& [path, above, ours, theirs, below] : std::vector<std::array<const char*, 5>>{
            {"a.py", "A = 1\n", "LIMIT = 1\n", "LIMIT = 2\n", ""},
            {"a.py", "A = 1\n", "def f():\n    return 1\n", "def f(x):\n    return 2\n", ""},
+           {"a.py", "A = 1\n", "n = 1\ndef f():\n    return n\n", "n = 2\n", ""},
+           {"a.py", "def f(n):\n", "    if n:\n        return 1\n", "    if n:\n        return 2\n",
+            "    return 0\n"},
+           {"a.py", "A = 1\n", "@app.get('/a')\ndef f(): pass\n", "@app.get('/a')\ndef g(): pass\n", ""},
+           {"a.proto", "message M {\n  bool a = 1;\n", "  bool b = 2;\n", "  bool c = 2;\n", "}\n"},
            {"a.py", "import a\n", "from b import f\n", "from c import f\n", ""},
            {"a.py", "def f(s):\n    s.a = 1\n", "    s.b = 1\n", "    s.b = 2\n", ""},
            {"a.py", "def f(s):\n    g()\n", "    return 1\n", "    return 2\n", ""},
