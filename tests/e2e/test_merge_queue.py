@@ -146,6 +146,14 @@ class MergeQueueTest(unittest.TestCase):
                          {"left": ("succeeded", 1), "rival": ("succeeded", 2), "right": ("succeeded", 2), "other": ("succeeded", 1)})
         self.assertEqual(git(self.repository, "diff", "--name-only", "main", "landed").split(), ["README.md", "centre", "left", "other", "rival"])
 
+    def test_an_agent_is_told_what_another_run_has_merged(self):
+        first = self.start([{**agent_task("t", "echo one > README.md", "true"), "name": "Count to one"}], name="first")
+        told = 'grep -q "Count to one" $PROMPT && touch told || echo two > README.md'
+        second = self.start([agent_task("t", told, "true")], attempts=2, name="second")
+        self.worker(kind="author")
+        self.assertEqual([self.end(run)["t"]["attempt"] for run in (first, second)], [1, 2])
+        self.assertEqual(git(self.repository, "diff", "--name-only", "main", "landed").split(), ["README.md", "told"])
+
     def test_a_change_that_breaks_a_landed_check_goes_back_before_it_lands(self):
         price = agent_task("price", "echo 100 > price", "grep -qx 100 price")
         label = agent_task("label", 'touch label; grep -q "breaks the check of price" $PROMPT || echo 1 > price', "test -f label")

@@ -1,6 +1,7 @@
 #include "worker/merge/conflict_brief.h"
 
 #include "base/shortened.h"
+#include "base/split.h"
 #include "checks/reading/check_text.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/merge_problem.h"
@@ -13,6 +14,7 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxBriefPart = 2'000;
+constexpr std::size_t kMaxSubject = 200;
 
 Result<std::string> git_about_paths(const Git& git, std::vector<std::string> arguments,
                                     const std::vector<std::string>& paths) {
@@ -55,10 +57,22 @@ MergedIntents merged_intents(const AttemptRequest& attempt, const Git& git, cons
   if (!base.ok()) return {};
   const auto merged = git_about_paths(git,
                                       {"log", "--first-parent", "--max-count=8",
-                                       "--format=%(trailers:key=Ez-Task,valueonly)", *base + ".." + ours},
+                                       "--format=%(trailers:key=Ez-Run,valueonly,separator=%x2C)%x09"
+                                       "%(trailers:key=Ez-Task,valueonly,separator=%x2C)%x09%s",
+                                       *base + ".." + ours},
                                       paths);
   if (!merged.ok()) return {};
-  const std::vector<std::string_view> tasks = checks::words_of(*merged, "\n");
+  std::vector<std::string> tasks;
+  std::string others;  // of other runs and of people there is only what their commits say
+  for (const std::string& line : split_ended(*merged, '\n')) {
+    const std::vector<std::string> parts = split_between(line, '\t');
+    if (parts.size() < 3) continue;
+    if (parts[0] == attempt.job.item.run) {
+      tasks.push_back(parts[1]);
+    } else {
+      others += shortened(parts[2], kMaxSubject) + "\n";
+    }
+  }
   const auto fence = static_cast<std::int64_t>(attempt.job.item.fence.value);
   const auto answer = attempt.calls()->call(
       "/v1/work/intents", Value::Map{{"fence", fence}, {"tasks", Value::List(tasks.begin(), tasks.end())}},
@@ -70,6 +84,7 @@ MergedIntents merged_intents(const AttemptRequest& attempt, const Git& git, cons
         checks::quoted_section("Ours: what " + std::string(one.string_or("task", "")) + " was asked for",
                                std::string(one.string_or("text", "")));
   }
+  if (!others.empty()) intents.text += checks::quoted_section("Ours: what others have merged", others);
   return intents;
 }
 
