@@ -230,6 +230,7 @@ Status work(const config::AgentOptions& given) {
   places.root = options.workspaces;
   const environments::CloningTrial cloning = environments::find_cloning(options.workspaces);
   places.cloning = cloning.best;
+  places.max_spare = static_cast<std::size_t>(options.capacity);
   if (!cloning.why.empty())
     EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
            {"why", cloning.why});

@@ -55,6 +55,12 @@ bool walk(DIR* dir, const std::string& prefix, std::size_t depth, const Visitor&
   return true;
 }
 
+bool is_plain_entry(const struct stat& info) {
+  const mode_t mode = info.st_mode & 07777;
+  return S_ISLNK(info.st_mode) || (S_ISDIR(info.st_mode) && mode == 0755) ||
+         (S_ISREG(info.st_mode) && info.st_nlink == 1 && (mode == 0644 || mode == 0755));
+}
+
 // Removes what is in `dir`. What lies too deep is moved up to `top` (same file system) and met there again.
 bool remove_entries(int top, int dir_fd, std::size_t depth, std::uint64_t& moved) {
   Dir dir(::fdopendir(::dup(dir_fd)));
@@ -122,8 +128,8 @@ TemporaryFolder::~TemporaryFolder() {
   if (!path_.empty()) (void)remove_tree(path_);
 }
 
-Result<std::vector<std::string>> nested_git(const std::string& folder) {
-  std::vector<std::string> found;
+Result<TreeSurvey> survey_tree(const std::string& folder) {
+  TreeSurvey survey;
   const Dir dir = open_dir_at(AT_FDCWD, folder.c_str());
   if (dir == nullptr) return io_error("open of " + folder);
   const bool complete =
@@ -131,24 +137,20 @@ Result<std::vector<std::string>> nested_git(const std::string& folder) {
         const mode_t needed = S_ISDIR(info.st_mode) ? 0700 : S_ISREG(info.st_mode) ? 0400 : 0;
         if ((info.st_mode & needed) != needed)
           ::chmod((folder + "/" + path).c_str(), (info.st_mode | needed) & 07777);
+        survey.is_plain = survey.is_plain && is_plain_entry(info);
         if (::strcasecmp(name, ".git") != 0) return Next::kInto;
-        if (path.size() > 4) found.push_back(path);
+        if (path != ".git" || !S_ISREG(info.st_mode)) survey.is_plain = false;
+        if (path.size() > 4) survey.nested_git.push_back(path);
         return Next::kSkip;
       });
   if (!complete)
     return Error(Code::IoFailed, folder + " has more than " + std::to_string(kMaxTreeDepth) + " levels");
-  return found;
+  return survey;
 }
 
-bool is_plain_tree(const std::string& folder) {
-  const Dir dir = open_dir_at(AT_FDCWD, folder.c_str());
-  if (dir == nullptr) return false;
-  return walk(dir.get(), "", 0, [](const std::string&, const char*, const struct stat& info) {
-    const mode_t mode = info.st_mode & 07777;
-    const bool plain = S_ISLNK(info.st_mode) || (S_ISDIR(info.st_mode) && mode == 0755) ||
-                       (S_ISREG(info.st_mode) && info.st_nlink == 1 && (mode == 0644 || mode == 0755));
-    return plain ? Next::kInto : Next::kStop;
-  });
+Result<std::vector<std::string>> nested_git(const std::string& folder) {
+  EZ_ASSIGN(TreeSurvey survey, survey_tree(folder));
+  return std::move(survey.nested_git);
 }
 
 bool passes_link(const std::string& folder, const std::string& relative) {

@@ -43,14 +43,19 @@ class TemporaryFolder {
   std::string path_;
 };
 
-// Relative paths of what is named .git (in any case) below the top level, outermost only. Folders and files
-// that their owner may not read get that right on the way. IO_FAILED when the tree is deeper than
-// kMaxTreeDepth.
-[[nodiscard]] Result<std::vector<std::string>> nested_git(const std::string& folder);
+struct TreeSurvey {
+  // Relative paths of what is named .git (in any case) below the top level, outermost only.
+  std::vector<std::string> nested_git;
+  // There is none of these, and nothing but folders (mode 0755), regular files with one name (mode 0644 or
+  // 0755) and symbolic links: what a fresh checkout consists of.
+  bool is_plain = true;
+};
 
-// Whether a tree holds nothing but folders (mode 0755), regular files with one name (mode 0644 or 0755) and
-// symbolic links: what a fresh checkout consists of.
-[[nodiscard]] bool is_plain_tree(const std::string& folder);
+// Folders and files that their owner may not read get that right on the way. IO_FAILED when the tree is
+// deeper than kMaxTreeDepth.
+[[nodiscard]] Result<TreeSurvey> survey_tree(const std::string& folder);
+// Only that part of the survey.
+[[nodiscard]] Result<std::vector<std::string>> nested_git(const std::string& folder);
 
 // Opens a regular file below `folder` for reading without following any link on the way. INVALID_ARGUMENT
 // when it is absent, not a regular file, or reached through a link.

@@ -299,7 +299,7 @@ class Warden final : public ProcessHooks {
   std::optional<Error> end_reason_;
   Steady::time_point end_at_{};
   Steady::time_point next_memory_{};
-  Steady::time_point next_disk_{};
+  Steady::time_point next_disk_ = Steady::now() + kDiskInterval;  // a short command is measured at its end
   Steady::time_point last_disk_{};
   std::uint64_t statvfs_free_ = 0;
 };

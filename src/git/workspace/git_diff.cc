@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/split.h"
+#include "git/workspace/object_cache.h"
 
 namespace ez::agents {
 
@@ -16,7 +17,7 @@ Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before
                     before,      after};
   if (with_folders) call.arguments.insert(call.arguments.begin() + 1, "-t");
   call.max_output_bytes = 256 * 1024 * 1024;
-  EZ_ASSIGN(const std::string out, git.text(call));
+  EZ_ASSIGN(const std::string out, text_about_objects(git, call, {before, after}));
   const std::vector<std::string> parts = split_zero(out);
   std::vector<Change> changes;
   for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {

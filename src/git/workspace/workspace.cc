@@ -19,6 +19,7 @@
 #include "git/workspace/moved_record.h"
 #include "git/workspace/secret_mark.h"
 #include "git/workspace/workspace_parts.h"
+#include "git/workspace/worktree_supply.h"
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
 
@@ -26,7 +27,6 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxOwnerBytes = 16 * 1024;
-constexpr std::size_t kMaxKnownRepositories = 1024;
 
 std::string new_id() {
   static constexpr char kDigits[] = "0123456789abcdefghijklmnopqrstuvwxyz";
@@ -37,6 +37,10 @@ std::string new_id() {
 
 std::string_view mode_name(WorkspaceMode mode) {
   return mode == WorkspaceMode::kWrite ? "write" : mode == WorkspaceMode::kRead ? "read" : "none";
+}
+
+bool is_on_run_branch(const WorkspaceRequest& request) {
+  return request.mode == WorkspaceMode::kWrite || request.commit.empty();
 }
 
 // When this process began, in clock ticks after boot (proc(5), field 22 of stat): with the pid it names a
@@ -178,6 +182,9 @@ Status WorkspaceManager::check_budget(const std::string& repository) {
 // is kept aside when it holds work.
 Status WorkspaceManager::claim_branch(const Git& git, Workspace& workspace, const FileLock& lock) const {
   std::string& branch = workspace.branch_;
+  const std::string reason = "ez: start of an attempt";
+  EZ_ASSIGN(const bool is_new, git.move_branch(branch, workspace.start_, "", reason, lock));
+  if (is_new) return {};
   EZ_ASSIGN(std::string old, git.commit_of("refs/heads/" + branch));
   std::string where;
   if (!old.empty()) {
@@ -201,7 +208,7 @@ Status WorkspaceManager::claim_branch(const Git& git, Workspace& workspace, cons
     }
   }
   if (old == workspace.start_) return {};
-  EZ_ASSIGN(const bool done, git.move_branch(branch, workspace.start_, old, "ez: start of an attempt", lock));
+  EZ_ASSIGN(const bool done, git.move_branch(branch, workspace.start_, old, reason, lock));
   if (!done) return Error(Code::GitFailed, "the branch " + branch + " changed while it was created");
   return {};
 }
@@ -209,16 +216,23 @@ Status WorkspaceManager::claim_branch(const Git& git, Workspace& workspace, cons
 Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
   const WorkspaceRequest& request = workspace.request_;
   const Git& git = *workspace.git_;
+  const WorkspaceStart start =
+      std::exchange(workspace.request_.start, std::nullopt).value_or(WorkspaceStart());
+  if (workspace.ground_ && !request.commit.empty()) {
+    workspace.start_ = request.commit;  // the id for which the ground was chosen
+  } else if (!start.commit.empty()) {
+    workspace.start_ = start.commit;
+  } else if (is_on_run_branch(request)) {
+    EZ_ASSIGN(workspace.start_, run_start(git, request.origin(), start.branch));
+  } else {
+    EZ_ASSIGN(workspace.start_, git.commit_of(request.commit));
+    if (workspace.start_.empty())
+      return Error(Code::RepositoryInvalid, "no commit " + request.commit + " in " + request.repository);
+  }
   auto lock = git.lock_branches(options_.lock_wait);
   if (!lock.ok()) return lock.error();
   GitCall add;
   add.lock = &*lock;
-  if (workspace.ground_ && !request.commit.empty()) {
-    workspace.start_ = request.commit;  // the id for which the ground was chosen
-  } else if (request.mode == WorkspaceMode::kWrite || request.commit.empty()) {
-    EZ_ASSIGN(const RunBranch run, find_run_branch(git, request.origin()));
-    EZ_ASSIGN(workspace.start_, run_start(git, request.origin(), run));
-  }
   // Locked: `git worktree prune` where our folder cannot be seen would take its record away.
   const std::vector<std::string> adding{"worktree", "add",      "--quiet",           "--no-checkout",
                                         "--lock",   "--reason", "ez is at work here"};
@@ -228,11 +242,6 @@ Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
     add.arguments.insert(add.arguments.end(), {workspace.tree_, workspace.branch_});
     if (reused) add.arguments = {"symbolic-ref", "HEAD", "refs/heads/" + workspace.branch_};
   } else {
-    if (!request.commit.empty() && !workspace.ground_) {
-      EZ_ASSIGN(workspace.start_, git.commit_of(request.commit));
-      if (workspace.start_.empty())
-        return Error(Code::RepositoryInvalid, "no commit " + request.commit + " in " + request.repository);
-    }
     add.arguments = adding;
     add.arguments.insert(add.arguments.end(), {"--detach", workspace.tree_, workspace.start_});
     if (reused) add.arguments = {"update-ref", "--no-deref", "HEAD", workspace.start_};
@@ -263,11 +272,15 @@ Result<Workspace> WorkspaceManager::describe(const WorkspaceRequest& request) co
   } else {
     EZ_ASSIGN(workspace.git_, Git::open(request.repository));
   }
-  if (request.mode == WorkspaceMode::kWrite || request.commit.empty()) {
-    EZ_TRY(workspace.git_->check_branch_name(request.run_branch));
+  if (!is_on_run_branch(request)) return workspace;
+  EZ_TRY(workspace.git_->check_branch_name(request.run_branch));
+  std::optional<WorkspaceStart>& start = workspace.request_.start;
+  if (!start || start->branch.name.empty()) {
+    EZ_ASSIGN(RunBranch found, find_run_branch(*workspace.git_, request.origin()));
+    start = WorkspaceStart{std::move(found), ""};
   }
   if (request.mode != WorkspaceMode::kWrite) return workspace;
-  EZ_ASSIGN(const RunBranch run, find_run_branch(*workspace.git_, request.origin()));
+  const RunBranch& run = start->branch;
   workspace.branch_ = attempt_branch_name(request.origin(), run, request.branch);
   EZ_TRY(workspace.git_->check_branch_name(workspace.branch_));
   if (run.head.empty()) return workspace;
@@ -284,10 +297,15 @@ Status WorkspaceManager::fill(const Workspace& workspace) const {
   return filled.ok() ? Status() : Status(filled.error());
 }
 
-Result<std::string> WorkspaceManager::start_of(const Git& git, const WorkspaceRequest& request) {
-  if (!request.commit.empty()) return git.commit_of(request.commit);
-  EZ_ASSIGN(const RunBranch run, find_run_branch(git, request.origin()));
-  return run_start(git, request.origin(), run);
+Result<WorkspaceStart> WorkspaceManager::start_of(const Git& git, const WorkspaceRequest& request) {
+  WorkspaceStart start;
+  if (request.commit.empty()) {
+    EZ_ASSIGN(start.branch, find_run_branch(git, request.origin()));
+    EZ_ASSIGN(start.commit, run_start(git, request.origin(), start.branch));
+  } else {
+    EZ_ASSIGN(start.commit, git.commit_of(request.commit));
+  }
+  return start;
 }
 
 Result<Workspace> WorkspaceManager::create(const WorkspaceRequest& request,
@@ -314,7 +332,7 @@ Result<Workspace> WorkspaceManager::create(const WorkspaceRequest& request,
 
 Result<Workspace> WorkspaceManager::create_from(Workspace workspace, bool may_reuse) {
   const WorkspaceRequest& request = workspace.request_;
-  const bool reused = may_reuse && request.mode != WorkspaceMode::kNone && take_idle(workspace);
+  EZ_ASSIGN(const bool reused, borrow_worktree(workspace, may_reuse));
   if (!reused) {
     char resolved[PATH_MAX];
     if (::realpath(options_.root.c_str(), resolved) == nullptr) {
@@ -354,6 +372,7 @@ Result<Workspace> WorkspaceManager::create_from(Workspace workspace, bool may_re
     typical_bytes_[request.repository] = bytes;
   }
   EZ_TRY(write_owner(workspace, bytes));
+  if (workspace.loan_) workspace.loan_->begin_work();
   return workspace;
 }
 
@@ -376,6 +395,7 @@ Status WorkspaceManager::drop_branch(Workspace& workspace, const FileLock& lock)
 }
 
 Status WorkspaceManager::discard(Workspace& workspace) {
+  workspace.loan_.reset();
   Status result;
   const auto keep_first = [&result](const Status& status) {
     if (result.ok() && !status.ok()) result = status;
@@ -401,8 +421,8 @@ Status WorkspaceManager::discard(Workspace& workspace) {
   return result;
 }
 
-Status WorkspaceManager::remove(Workspace workspace) {
-  if (!holds_secrets(workspace) && park(workspace)) return {};
+Status WorkspaceManager::remove(Workspace workspace, const Commit* just_made) {
+  if (!holds_secrets(workspace) && park(workspace, just_made)) return {};
   return discard(workspace);
 }
 

@@ -19,6 +19,7 @@
 #pragma once
 
 #include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -26,6 +27,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -42,8 +44,15 @@ namespace ez::agents {
 
 class MergeResolver;  // merge_problem.h
 struct MergeProblem;
+class WorktreeLoan;  // worktree_supply.h
+class WorktreeSupply;
 
 enum class WorkspaceMode { kNone, kRead, kWrite };
+
+struct WorkspaceStart {
+  RunBranch branch;    // not looked up for a workspace that reads a given commit
+  std::string commit;  // empty: there is none, or it has not been looked up
+};
 
 struct WorkspaceRequest {
   WorkspaceMode mode = WorkspaceMode::kNone;
@@ -59,6 +68,8 @@ struct WorkspaceRequest {
   std::string run_head = "";              // as RunOrigin::head
   std::int64_t run_created_ms = 0;        // as RunOrigin::created_ms
   std::optional<Git> git = std::nullopt;  // the repository, where it has been opened for this request already
+  std::optional<WorkspaceStart> start = std::nullopt;  // likewise: what start_of() has just said
+  const Cancellation* cancel = nullptr;                // ends the wait of create() for a worktree
   [[nodiscard]] RunOrigin origin() const { return {run, run_branch, run_head, base, run_created_ms}; }
 };
 
@@ -151,6 +162,8 @@ class Workspace {
   environments::Cloning cloning_ = environments::Cloning::kCopy;
   std::string excludes_;
   UniqueFd owner_;
+  std::shared_ptr<WorktreeLoan> loan_;  // not shared: the type is incomplete here
+  std::chrono::steady_clock::time_point idle_since_;
   bool ready_ = false;  // the tree is complete: only then may what differs from the commit count as work
 };
 
@@ -163,6 +176,9 @@ struct Commit {
   // Files that were changed in submodules. They are in the commit as ordinary files, so that they are not
   // lost: it is not to be merged.
   std::vector<std::string> in_modules;
+  std::string tree;
+  // The working tree is plain (TreeSurvey), and all that git tracks in it is as committed.
+  bool is_settled = false;
 };
 
 // For a workspace that broke its limit of the disk: what is new and larger than this is left out, and so is
@@ -251,6 +267,9 @@ class WorkspaceManager {
     // Worktrees kept after removal, restored and checked to be as new, for the next attempt on the same
     // repository: it then writes only the files that differ. Of all repositories together; 0 keeps none.
     std::size_t max_idle = 4;
+    // So many more are kept for `spare_age`: the slots of a worker, whose next items need them at once.
+    std::size_t max_spare = 0;
+    std::chrono::milliseconds spare_age{10'000};
     environments::Cloning cloning = environments::Cloning::kCopy;  // that works below the root
     std::chrono::milliseconds lock_wait{60'000};
     std::chrono::milliseconds merge_wait{
@@ -262,11 +281,11 @@ class WorkspaceManager {
   WorkspaceManager& operator=(const WorkspaceManager&) = delete;
 
   // Ready to work in. REPOSITORY_INVALID, GIT_FAILED, REPOSITORY_BUSY, WORKSPACE_BUDGET, INVALID_ARGUMENT,
-  // IO_FAILED, DISK_FULL, BRANCH_CHECKED_OUT.
+  // IO_FAILED, DISK_FULL, BRANCH_CHECKED_OUT, TASK_CANCELLED. It may wait for a worktree (worktree_supply.h).
   [[nodiscard]] Result<Workspace> create(const WorkspaceRequest& request,
                                          std::optional<WorkspaceGround> ground = std::nullopt);
   // The commit with which that workspace would begin.
-  [[nodiscard]] static Result<std::string> start_of(const Git& git, const WorkspaceRequest& request);
+  [[nodiscard]] static Result<WorkspaceStart> start_of(const Git& git, const WorkspaceRequest& request);
   // Takes a workspace in which a setup has ended apart: its files become those of a prepared environment, in
   // that empty folder on the same file system. Notes for the task's log.
   [[nodiscard]] Result<std::vector<std::string>> become_ground(Workspace workspace,
@@ -291,7 +310,9 @@ class WorkspaceManager {
   void put_ignored_back(Workspace& workspace) const;
 
   // Takes the folder away and the attempt's branch too, unless it holds work that is not in the run branch.
-  [[nodiscard]] Status remove(Workspace workspace);
+  // `just_made`: what commit() gave, if nothing has touched the tree or used that commit since. It saves
+  // work.
+  [[nodiscard]] Status remove(Workspace workspace, const Commit* just_made = nullptr);
 
   // Merges and, when `verify` is given, has it check the merged tree before the branch moves (again when the
   // branch moved meanwhile). Its error is returned and nothing has changed. Repeating a merge that happened
@@ -331,9 +352,12 @@ class WorkspaceManager {
   [[nodiscard]] Result<std::string> tree_of_changes(const Workspace& workspace) const;
   [[nodiscard]] Status commit_tree(Workspace& workspace, const std::string& tree, const std::string& message,
                                    Commit& commit);
-  [[nodiscard]] bool take_idle(Workspace& workspace);
-  [[nodiscard]] bool park(Workspace& workspace);
-  [[nodiscard]] Status restore(Workspace& workspace) const;
+  // True: it has got a used worktree.
+  [[nodiscard]] Result<bool> borrow_worktree(Workspace& workspace, bool may_reuse);
+  [[nodiscard]] std::optional<Workspace> take_idle(const Workspace& workspace);
+  [[nodiscard]] bool park(Workspace& workspace, const Commit* just_made);
+  [[nodiscard]] Status restore(Workspace& workspace, bool is_settled) const;
+  void expire_spare(const std::stop_token& stop);
   void drop_idle();
   [[nodiscard]] Status clear_untracked(const Workspace& workspace) const;
   [[nodiscard]] Status set_ignored_aside(Workspace& workspace) const;
@@ -378,8 +402,11 @@ class WorkspaceManager {
   Options options_;
   std::mutex mutex_;
   std::optional<std::chrono::steady_clock::time_point>
-      left_at_;  // when leave() was called, or last looked after
-  std::vector<Workspace> idle_;
+      left_at_;                  // when leave() was called, or last looked after
+  std::vector<Workspace> idle_;  // the oldest first
+  std::map<std::string, std::shared_ptr<WorktreeSupply>> supplies_;  // by common directory; loans share them
+  std::condition_variable_any parked_;
+  std::jthread expiry_;  // begins with the first spare worktree
   std::map<std::string, std::uint64_t>
       typical_bytes_;  // of a fresh workspace, by repository; bounded by kMaxKnownRepositories
 };

@@ -24,6 +24,7 @@
 #include "git/workspace/git_diff.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
+#include "git/workspace/worktree_supply.h"
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
 
@@ -103,6 +104,7 @@ class Taking {
     EZ_TRY(keep_unconverted(changes));
     EZ_TRY(drop_ignored_links(changes));
     EZ_TRY(take_from_modules());
+    if (!commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
     if (edits_.empty() && commit_.in_modules.empty()) return tree;
     EZ_TRY(change_index());
     return ask({"write-tree"});
@@ -129,8 +131,9 @@ class Taking {
   // Git would open a repository planted below the tree with that repository's own configuration. Its files
   // are kept, as ordinary ones.
   Status remove_planted() {
-    EZ_ASSIGN(const std::vector<std::string> planted, nested_git(tree_));
-    for (const std::string& path : planted) {
+    EZ_ASSIGN(const TreeSurvey survey, survey_tree(tree_));
+    commit_.is_settled = survey.is_plain;
+    for (const std::string& path : survey.nested_git) {
       EZ_TRY(remove_tree(tree_ + "/" + path));
       note("removed " + path + ": a nested repository's files are committed as ordinary files");
     }
@@ -440,6 +443,7 @@ Status WorkspaceManager::store_commit(Workspace& workspace, const std::string& i
 Result<Commit> WorkspaceManager::commit(Workspace& workspace, const std::string& message, bool overrun) {
   EZ_CHECK(workspace.request_.mode == WorkspaceMode::kWrite, "commit in a workspace that is not for writing");
   const TimedStep timed("commit");
+  if (workspace.loan_) workspace.loan_->end_work();
   const Git& git = *workspace.git_;
   Commit commit;
   EZ_TRY(mend_record(workspace));
@@ -475,6 +479,7 @@ Status WorkspaceManager::commit_tree(Workspace& workspace, const std::string& tr
                                      const std::string& message, Commit& commit) {
   const Git& git = *workspace.git_;
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, workspace.start_, tree));
+  commit.tree = tree;
   if (changes.empty()) return {};
   commit.changed_files = static_cast<std::int64_t>(changes.size());
   GitCall call;

@@ -1,7 +1,7 @@
 // Worktrees between two attempts; see Options::max_idle in workspace.h.
 //
 // Creating ten thousand files costs more than everything else about a workspace. A worktree whose attempt has
-// ended is therefore put back to its commit, checked, and given to the next attempt on the same repository.
+// ended is therefore cleaned, checked, and given to the next attempt on the same repository, which resets it.
 // What could carry something over is removed or makes it unfit: untracked and ignored files (those that a
 // check leaves to the next one of its run wait beside the tree: workspace_ignored.cc), nested repositories,
 // unusual modes, hard links, another .git. Git compares tracked files by size, inode and change time, which a
@@ -13,11 +13,35 @@
 #include "git/workspace/file_lock.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
+#include "git/workspace/worktree_supply.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
 
-WorkspaceManager::~WorkspaceManager() { drop_idle(); }
+WorkspaceManager::~WorkspaceManager() {
+  expiry_ = {};
+  drop_idle();
+}
+
+void WorkspaceManager::expire_spare(const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  while (parked_.wait(lock, stop, [this] { return idle_.size() > options_.max_idle; }) &&
+         !stop.stop_requested()) {
+    // What a check has left is worth more than a bare tree.
+    auto next = std::ranges::find_if(idle_, [](const Workspace& one) { return one.ignored_.empty(); });
+    if (next == idle_.end()) next = idle_.begin();
+    const auto due = next->idle_since_ + options_.spare_age;
+    if (std::chrono::steady_clock::now() < due) {
+      parked_.wait_until(lock, stop, due, [] { return false; });
+      continue;
+    }
+    Workspace expired = std::move(*next);
+    idle_.erase(next);
+    lock.unlock();
+    [[maybe_unused]] const Status best_effort = discard(expired);  // recover() finds what stays
+    lock.lock();
+  }
+}
 
 void WorkspaceManager::drop_idle() {
   std::vector<Workspace> idle;
@@ -30,36 +54,51 @@ void WorkspaceManager::drop_idle() {
   }
 }
 
-// Gives the new workspace an idle worktree of its repository, if possible one that its own task has used, or
-// another of its run: it may hold what their checks need.
-bool WorkspaceManager::take_idle(Workspace& workspace) {
+// An idle worktree of the new workspace's repository, if possible one that its own task has used, or another
+// of its run: it may hold what their checks need.
+std::optional<Workspace> WorkspaceManager::take_idle(const Workspace& workspace) {
   const WorkspaceRequest& wanted = workspace.request_;
-  bool same_run = false;
+  std::lock_guard lock(mutex_);
+  int best = 0;
+  auto found = idle_.end();
+  for (auto idle = idle_.begin(); idle != idle_.end(); ++idle) {
+    if (idle->git_->common_dir() != workspace.git_->common_dir()) continue;
+    const bool run = idle->request_.run == wanted.run;
+    const int rank = 1 + (run ? 1 : 0) + (run && !idle->ignored_.empty() ? 1 : 0) +
+                     (run && idle->request_.task == wanted.task ? 1 : 0);
+    if (rank < best) continue;
+    best = rank;
+    found = idle;
+  }
+  if (found == idle_.end()) return std::nullopt;
+  std::optional<Workspace> taken = std::move(*found);
+  idle_.erase(found);
+  return taken;
+}
+
+Result<bool> WorkspaceManager::borrow_worktree(Workspace& workspace, bool may_reuse) {
+  const Cancellation* cancel = std::exchange(workspace.request_.cancel, nullptr);
+  if (!may_reuse || workspace.request_.mode == WorkspaceMode::kNone || options_.max_idle == 0) return false;
+  std::shared_ptr<WorktreeSupply> supply;
   {
     std::lock_guard lock(mutex_);
-    int best = 0;
-    auto found = idle_.end();
-    for (auto idle = idle_.begin(); idle != idle_.end(); ++idle) {
-      if (idle->git_->common_dir() != workspace.git_->common_dir()) continue;
-      const bool run = idle->request_.run == wanted.run;
-      const int rank = 1 + (run ? 1 : 0) + (run && !idle->ignored_.empty() ? 1 : 0) +
-                       (run && idle->request_.task == wanted.task ? 1 : 0);
-      if (rank < best) continue;
-      best = rank;
-      found = idle;
-      same_run = run;
-    }
-    if (found == idle_.end()) return false;
-    workspace.id_ = std::move(found->id_);
-    workspace.root_ = std::move(found->root_);
-    workspace.tree_ = std::move(found->tree_);
-    workspace.git_dir_ = std::move(found->git_dir_);
-    workspace.owner_ = std::move(found->owner_);
-    workspace.ignored_ = std::move(found->ignored_);
-    workspace.ignored_since_ = std::move(found->ignored_since_);
-    idle_.erase(found);
+    if (supplies_.size() >= kMaxKnownRepositories) supplies_.clear();
+    std::shared_ptr<WorktreeSupply>& known = supplies_[workspace.git_->common_dir()];
+    if (!known) known = std::make_shared<WorktreeSupply>();
+    supply = known;
   }
-  if (!same_run) forget_ignored(workspace);
+  std::optional<Workspace> found;
+  const auto take = [&] { return (found = take_idle(workspace)).has_value(); };
+  EZ_ASSIGN(workspace.loan_, supply->borrow(take, cancel));
+  if (!found) return false;
+  workspace.id_ = std::move(found->id_);
+  workspace.root_ = std::move(found->root_);
+  workspace.tree_ = std::move(found->tree_);
+  workspace.git_dir_ = std::move(found->git_dir_);
+  workspace.owner_ = std::move(found->owner_);
+  workspace.ignored_ = std::move(found->ignored_);
+  workspace.ignored_since_ = std::move(found->ignored_since_);
+  if (found->request_.run != workspace.request_.run) forget_ignored(workspace);
   return true;
 }
 
@@ -69,19 +108,27 @@ Status WorkspaceManager::clear_untracked(const Workspace& workspace) const {
   return cleaned.ok() ? Status() : Status(cleaned.error());
 }
 
-// As after a fresh checkout of start_, with HEAD detached; an error means unfit.
-Status WorkspaceManager::restore(Workspace& workspace) const {
+// Leaves only what fill() turns into a fresh checkout, with HEAD detached; an error means unfit.
+// `is_settled`: as Commit::is_settled.
+Status WorkspaceManager::restore(Workspace& workspace, bool is_settled) const {
   const Git& git = *workspace.git_;
   EZ_ASSIGN(const std::string pointer, read_file(workspace.tree_ + "/.git", 8192));
   if (pointer != "gitdir: " + workspace.git_dir_ + "\n") return Error(Code::GitFailed, "another .git");
-  EZ_ASSIGN(const std::vector<std::string> planted, nested_git(workspace.tree_));
-  for (const std::string& path : planted) EZ_TRY(remove_tree(workspace.tree_ + "/" + path));
+  bool is_plain = is_settled;
+  if (!is_settled) {
+    EZ_ASSIGN(const TreeSurvey survey, survey_tree(workspace.tree_));
+    for (const std::string& path : survey.nested_git) EZ_TRY(remove_tree(workspace.tree_ + "/" + path));
+    is_plain = survey.is_plain;
+  }
   ::unlink((workspace.git_dir_ + "/index.lock").c_str());
   EZ_TRY(empty_modules(workspace));
-  EZ_TRY(fill(workspace));
+  if (!is_settled) EZ_TRY(fill(workspace));  // `git clean` passes over a folder in the place of a file
   if (workspace.keeps_ignored_) EZ_TRY(set_ignored_aside(workspace));
   EZ_TRY(clear_untracked(workspace));
-  if (!is_plain_tree(workspace.tree_)) return Error(Code::GitFailed, "an unusual tree");
+  if (!is_plain) {
+    EZ_ASSIGN(const TreeSurvey survey, survey_tree(workspace.tree_));
+    if (!survey.is_plain) return Error(Code::GitFailed, "an unusual tree");
+  }
   GitCall detach;
   detach.git_dir = workspace.git_dir_;
   detach.arguments = {"update-ref", "--no-deref", "HEAD", workspace.start_};
@@ -91,17 +138,20 @@ Status WorkspaceManager::restore(Workspace& workspace) const {
   return {};
 }
 
-bool WorkspaceManager::park(Workspace& workspace) {
+bool WorkspaceManager::park(Workspace& workspace, const Commit* just_made) {
   if (workspace.request_.mode == WorkspaceMode::kNone || !workspace.ready_ || workspace.ground_) return false;
   if (!workspace.large_.empty()) return false;  // git is told not to look at these files
+  if (workspace.loan_) workspace.loan_->end_work();
+  const std::size_t most = options_.max_idle + options_.max_spare;
   {
     std::lock_guard lock(mutex_);
-    if (idle_.size() >= options_.max_idle) return false;
+    if (idle_.size() >= most) return false;
   }
   // A check that failed may have spoilt it.
   if (!workspace.keeps_ignored_ && workspace.ignored_used_) forget_ignored(workspace);
-  if (!restore(workspace).ok()) return false;
-  {
+  if (!restore(workspace, just_made != nullptr && just_made->is_settled).ok()) return false;
+  const bool holds_new_work = just_made != nullptr && !just_made->id.empty();
+  if (!workspace.branch_.empty() && !holds_new_work) {
     auto lock = workspace.git_->lock_branches(options_.lock_wait);
     if (!lock.ok() || !drop_branch(workspace, *lock).ok()) return false;
   }
@@ -110,13 +160,19 @@ bool WorkspaceManager::park(Workspace& workspace) {
   workspace.ready_ = false;
   const std::uint64_t aside =
       workspace.ignored_.empty() ? 0 : tree_size(workspace.root_ + "/ignored", kMaxMeasuredEntries).bytes;
+  const std::shared_ptr<WorktreeLoan> loan = std::move(workspace.loan_);  // ends after the lock
   std::lock_guard lock(mutex_);
   const auto known = typical_bytes_.find(workspace.request_.repository);
-  if (idle_.size() >= options_.max_idle ||
+  if (idle_.size() >= most ||
       !write_owner(workspace, aside + (known == typical_bytes_.end() ? 0 : known->second)).ok()) {
     return false;
   }
+  workspace.idle_since_ = std::chrono::steady_clock::now();
   idle_.push_back(std::move(workspace));
+  if (loan) loan->mark_returned();
+  if (idle_.size() > options_.max_idle && !expiry_.joinable())
+    expiry_ = std::jthread([this](const std::stop_token& stop) { expire_spare(stop); });
+  parked_.notify_one();
   return true;
 }
 

@@ -10,6 +10,7 @@
 
 #include "git/workspace/git_diff.h"
 #include "git/workspace/linked_content.h"
+#include "git/workspace/object_cache.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
 #include "protocol/work_item.h"
@@ -23,7 +24,7 @@ Result<std::map<std::string, std::string>> links_of(const Git& git, const std::s
   GitCall call;
   call.arguments = {"ls-tree", "-r", "-d", "-z", "--full-tree", commit};
   call.max_output_bytes = 256 * 1024 * 1024;
-  EZ_ASSIGN(const std::string out, git.text(call));
+  EZ_ASSIGN(const std::string out, text_about_objects(git, call, {commit}));
   std::map<std::string, std::string> links;
   for (const std::string& line : split_zero(out)) {  // "160000 commit <id>\t<path>"
     const std::size_t tab = line.find('\t');

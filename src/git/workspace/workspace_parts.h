@@ -12,6 +12,7 @@ namespace ez::agents {
 
 inline constexpr std::string_view kIdPrefix = "ez-";
 inline constexpr std::uint64_t kMaxMeasuredEntries = 5'000'000;
+inline constexpr std::size_t kMaxKnownRepositories = 1024;
 
 // One line of a message or record.
 [[nodiscard]] std::string line_safe(std::string text);

@@ -75,7 +75,7 @@ Error submodule_changed(const std::vector<std::string>& paths, const std::string
           branch);
 }
 
-// `after`: the commit of the work; empty: there is none.
+// `after`: the tree of the work; empty: nothing has changed.
 std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, const CommitRequest& request,
                                               const std::string& before, const std::string& after) {
   if (item.verify.empty() && item.prompt.empty()) return {};  // a command may well have nothing to change
@@ -121,8 +121,10 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
       response.final = true;
       response.status = submodule_changed(commit->in_modules, workspace.branch());
     } else if (succeeded) {
-      response.remarks = remarks_on_work(job.item, request, before, commit->id);
+      response.remarks = remarks_on_work(job.item, request, before, commit->id.empty() ? "" : commit->tree);
     }
+    remove_workspace(job, std::move(workspace), &*commit);
+    return response;
   }
   remove_workspace(job, std::move(workspace));
   return response;

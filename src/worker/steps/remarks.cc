@@ -5,6 +5,7 @@
 #include <cctype>
 #include <map>
 #include "base/ascii.h"
+#include "git/workspace/git_diff.h"
 
 namespace ez::agents {
 namespace {
@@ -85,19 +86,11 @@ std::string number_of(std::string_view name) {
 
 Result<std::vector<ChangedFile>> changes_between(const Git& git, const std::string& before,
                                                  const std::string& after) {
-  GitCall call;
-  call.arguments = {"diff-tree", "-r", "--no-renames", "--name-status", "-z", before, after};
-  EZ_ASSIGN(const ProcessOutcome said, git.run(call));
-  if (said.exit_code != 0) return Error(Code::GitFailed, "git diff-tree: " + said.err);
+  EZ_ASSIGN(std::vector<Change> all, diff_trees(git, before, after));
   std::vector<ChangedFile> changes;
-  std::string_view rest = said.out;
-  while (!rest.empty() && changes.size() < kMaxRemarkedChanges) {
-    const std::size_t status_end = rest.find('\0');
-    const std::size_t path_end =
-        status_end == std::string_view::npos ? status_end : rest.find('\0', status_end + 1);
-    if (path_end == std::string_view::npos || status_end == 0) break;
-    changes.push_back({rest[0], std::string(rest.substr(status_end + 1, path_end - status_end - 1))});
-    rest.remove_prefix(path_end + 1);
+  for (Change& one : all) {
+    if (changes.size() == kMaxRemarkedChanges) break;
+    changes.push_back({one.old_mode.empty() ? 'A' : one.new_mode.empty() ? 'D' : 'M', std::move(one.path)});
   }
   return changes;
 }

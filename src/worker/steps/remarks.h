@@ -12,7 +12,7 @@
 namespace ez::agents {
 
 struct ChangedFile {
-  char status = 'M';  // of git diff: A added, D deleted, M and T changed
+  char status = 'M';  // of git diff: A added, D deleted, M changed
   std::string path;
 };
 

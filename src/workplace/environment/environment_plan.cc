@@ -10,6 +10,7 @@
 #include "environments/guess.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/object_cache.h"
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
 #include "sandbox/sandbox_image.h"
@@ -59,7 +60,7 @@ Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& comm
     call.arguments.insert(call.arguments.end(), paths.begin(), paths.end());
   }
   call.max_output_bytes = kMaxListingBytes;
-  EZ_ASSIGN(const std::string listing, git.text(call));
+  EZ_ASSIGN(const std::string listing, text_about_objects(git, call, {commit}));
   return tree_entries(listing);
 }
 
@@ -78,7 +79,7 @@ Result<std::vector<std::string>> files_near_top(const Git& git, const std::strin
         call.arguments.push_back(entry.path + "/");
     }
     if (depth == 0 || folders == 0) return files;
-    EZ_ASSIGN(const std::string listing, git.text(call));
+    EZ_ASSIGN(const std::string listing, text_about_objects(git, call, {commit}));
     level = tree_entries(listing);
   }
 }

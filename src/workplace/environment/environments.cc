@@ -208,12 +208,16 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   const TimedStep timed("environment");
   EZ_ASSIGN(request.git, Git::open(request.repository));
   const Git& git = *request.git;
-  EZ_ASSIGN(const std::string commit, workspaces_.start_of(git, request));
+  EZ_ASSIGN(const WorkspaceStart start, workspaces_.start_of(git, request));
+  const std::string& commit = start.commit;
   if (commit.empty()) return std::optional<Prepared>();
   const auto image = [&](const std::string& name) { return cached_image(store_, name, renew_, log, cancel); };
   const PlanSources sources{item, git, commit, sandbox_.read_only(), image, log, sandbox_.tools()};
   EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
-  if (!plan) return std::optional<Prepared>();
+  if (!plan) {
+    request.start = start;  // a later commit might need an environment
+    return std::optional<Prepared>();
+  }
   const EnvironmentNeed usual;
   Search search{item, git, commit, *plan, need == nullptr ? usual : *need, log, cancel};
   auto held = find_or_make(search);

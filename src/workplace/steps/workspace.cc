@@ -29,15 +29,17 @@ WorkspaceRequest view_of(const protocol::WorkItem& item, const std::string& comm
 
 Result<Workspace> create_workspace(const Job& job, const WorkspaceRequest& request,
                                    EnvironmentResponse& environment, bool quiet) {
-  auto created = job.host.workspaces.create(request, std::exchange(environment.ground, std::nullopt));
+  WorkspaceRequest of_job = request;
+  of_job.cancel = &job.cancel;
+  auto created = job.host.workspaces.create(of_job, std::exchange(environment.ground, std::nullopt));
   if (created.ok() && !quiet) {
     for (const std::string& text : created->notes()) job.log.note(text);
   }
   return created;
 }
 
-void remove_workspace(const Job& job, Workspace workspace) {
-  if (const Status gone = job.host.workspaces.remove(std::move(workspace)); !gone.ok())
+void remove_workspace(const Job& job, Workspace workspace, const Commit* just_made) {
+  if (const Status gone = job.host.workspaces.remove(std::move(workspace), just_made); !gone.ok())
     job.log.note(gone.error().to_string());
 }
 

@@ -15,6 +15,6 @@ namespace ez::agents {
 [[nodiscard]] Result<Workspace> create_workspace(const Job& job, const WorkspaceRequest& request,
                                                  EnvironmentResponse& environment, bool quiet = false);
 // A failure is only logged: the next worker that starts here clears what is left.
-void remove_workspace(const Job& job, Workspace workspace);
+void remove_workspace(const Job& job, Workspace workspace, const Commit* just_made = nullptr);
 
 }  // namespace ez::agents

@@ -1,0 +1,22 @@
+// What git says about objects never changes, so one process asks once: the attempts of a run list the same
+// commit, and several steps of an attempt compare the same trees.
+//
+// Threads: any. The cache holds at most kMaxObjectCacheBytes, and is emptied when it is full.
+#pragma once
+
+#include <initializer_list>
+#include <string>
+#include <string_view>
+
+#include "git/workspace/git.h"
+
+namespace ez::agents {
+
+inline constexpr std::size_t kMaxObjectCacheBytes = 8 * 1024 * 1024;
+
+// As Git::text(), for a call without input whose output depends only on its arguments. `objects` are those
+// that it names; unless all are full ids, git is always asked.
+[[nodiscard]] Result<std::string> text_about_objects(const Git& git, const GitCall& call,
+                                                     std::initializer_list<std::string_view> objects);
+
+}  // namespace ez::agents
