@@ -78,6 +78,7 @@ def fill(repository: Path, scenario: Scenario) -> None:
         (repository / "test_shop.py").write_text(TEST.format(name="empty", prices=[], total=0))
     git(repository, "add", "-A")
     git(repository, "-c", "gc.auto=0", "commit", "-qm", "Add the files")
+    git(repository, "gc", "--quiet")  # packed, as a clone is
 
 
 def tasks_of(scenario: Scenario, counter: Path) -> list[dict[str, object]]:

@@ -34,11 +34,6 @@ Status make_bare(const std::string& folder, const std::string& sample, bool is_c
 
 }  // namespace
 
-bool is_object_id(std::string_view text) {
-  return (text.size() == 40 || text.size() == 64) &&
-         text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
-}
-
 std::string object_format(std::string_view id) { return id.size() == 64 ? "sha256" : "sha1"; }
 
 std::vector<std::string> split_lines(std::string_view text) {

@@ -13,7 +13,6 @@ namespace ez::agents {
 inline constexpr std::chrono::hours kLongestTransfer{2};
 inline constexpr std::chrono::minutes kBranchLockWait{1};
 
-[[nodiscard]] bool is_object_id(std::string_view text);
 // "sha1" or "sha256", by the length of an id.
 [[nodiscard]] std::string object_format(std::string_view id);
 // Those that are not empty.

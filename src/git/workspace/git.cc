@@ -215,6 +215,11 @@ Error not_opened(const std::string& path, const std::string& said) {
 
 }  // namespace
 
+bool is_object_id(std::string_view text) {
+  return (text.size() == 40 || text.size() == 64) &&
+         text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
 Result<Git> Git::open(const std::string& repository) {
   Git git;
   git.program_ = find_program("git", kPath);

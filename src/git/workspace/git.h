@@ -119,6 +119,9 @@ class Git {
   std::vector<std::pair<std::string, std::string>> overrides_;  // configuration
 };
 
+// Whether that is the full id of an object.
+[[nodiscard]] bool is_object_id(std::string_view text);
+
 // A commit of ez itself, as author and committer.
 inline constexpr std::string_view kGitName = "Ez Aigent";
 inline constexpr std::string_view kGitEmail = "ez@localhost";

@@ -4,8 +4,6 @@
 #include <map>
 #include <mutex>
 
-#include "git/mirror/bare.h"
-
 namespace ez::agents {
 
 Result<std::string> text_about_objects(const Git& git, const GitCall& call,

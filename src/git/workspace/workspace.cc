@@ -297,7 +297,12 @@ Status WorkspaceManager::fill(const Workspace& workspace) const {
   return filled.ok() ? Status() : Status(filled.error());
 }
 
-Result<WorkspaceStart> WorkspaceManager::start_of(const Git& git, const WorkspaceRequest& request) {
+Result<std::string> WorkspaceManager::start_of(const Git& git, const WorkspaceRequest& request) {
+  EZ_ASSIGN(WorkspaceStart start, find_start(git, request));
+  return std::move(start.commit);
+}
+
+Result<WorkspaceStart> WorkspaceManager::find_start(const Git& git, const WorkspaceRequest& request) {
   WorkspaceStart start;
   if (request.commit.empty()) {
     EZ_ASSIGN(start.branch, find_run_branch(git, request.origin()));
@@ -350,7 +355,10 @@ Result<Workspace> WorkspaceManager::create_from(Workspace workspace, bool may_re
   if (ready.ok() && request.mode != WorkspaceMode::kNone) {
     ready = add_worktree(workspace, reused);
     if (ready.ok()) ready = write_owner(workspace, 0);
-    if (ready.ok()) ready = workspace.ground_ ? stand_on_ground(workspace) : fill(workspace);
+    if (ready.ok())
+      ready = reused              ? fill_used(workspace)
+              : workspace.ground_ ? stand_on_ground(workspace)
+                                  : fill(workspace);
     if (ready.ok()) ready = fill_large(workspace);
     if (ready.ok()) ready = fill_modules(workspace);
   }

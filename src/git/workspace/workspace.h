@@ -68,7 +68,7 @@ struct WorkspaceRequest {
   std::string run_head = "";              // as RunOrigin::head
   std::int64_t run_created_ms = 0;        // as RunOrigin::created_ms
   std::optional<Git> git = std::nullopt;  // the repository, where it has been opened for this request already
-  std::optional<WorkspaceStart> start = std::nullopt;  // likewise: what start_of() has just said
+  std::optional<WorkspaceStart> start = std::nullopt;  // likewise: what find_start() has just said
   const Cancellation* cancel = nullptr;                // ends the wait of create() for a worktree
   [[nodiscard]] RunOrigin origin() const { return {run, run_branch, run_head, base, run_created_ms}; }
 };
@@ -268,6 +268,7 @@ class WorkspaceManager {
     // repository: it then writes only the files that differ. Of all repositories together; 0 keeps none.
     std::size_t max_idle = 4;
     // So many more are kept for `spare_age`: the slots of a worker, whose next items need them at once.
+    // Of large trees fewer are kept.
     std::size_t max_spare = 0;
     std::chrono::milliseconds spare_age{10'000};
     environments::Cloning cloning = environments::Cloning::kCopy;  // that works below the root
@@ -285,7 +286,8 @@ class WorkspaceManager {
   [[nodiscard]] Result<Workspace> create(const WorkspaceRequest& request,
                                          std::optional<WorkspaceGround> ground = std::nullopt);
   // The commit with which that workspace would begin.
-  [[nodiscard]] static Result<WorkspaceStart> start_of(const Git& git, const WorkspaceRequest& request);
+  [[nodiscard]] static Result<std::string> start_of(const Git& git, const WorkspaceRequest& request);
+  [[nodiscard]] static Result<WorkspaceStart> find_start(const Git& git, const WorkspaceRequest& request);
   // Takes a workspace in which a setup has ended apart: its files become those of a prepared environment, in
   // that empty folder on the same file system. Notes for the task's log.
   [[nodiscard]] Result<std::vector<std::string>> become_ground(Workspace workspace,
@@ -347,6 +349,7 @@ class WorkspaceManager {
   [[nodiscard]] Result<Workspace> create_from(Workspace workspace, bool may_reuse);
   [[nodiscard]] Status add_worktree(Workspace& workspace, bool reused);
   [[nodiscard]] Status fill(const Workspace& workspace) const;
+  [[nodiscard]] Status fill_used(const Workspace& workspace) const;
   [[nodiscard]] Status clone_ground(Workspace& workspace) const;
   [[nodiscard]] Status stand_on_ground(Workspace& workspace) const;
   [[nodiscard]] Result<std::string> tree_of_changes(const Workspace& workspace) const;

@@ -99,15 +99,16 @@ class Taking {
     if (overrun) EZ_TRY(leave_out_large());
     EZ_TRY(take_large(git_, workspace_, call_.git_dir));
     EZ_TRY(add());
-    EZ_ASSIGN(std::string tree, ask({"write-tree"}));
+    EZ_ASSIGN(std::string tree, write_tree());
     EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git_, workspace_.start(), tree));
     EZ_TRY(keep_unconverted(changes));
     EZ_TRY(drop_ignored_links(changes));
     EZ_TRY(take_from_modules());
     if (!commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
     if (edits_.empty() && commit_.in_modules.empty()) return tree;
+    commit_.is_settled = false;
     EZ_TRY(change_index());
-    return ask({"write-tree"});
+    return write_tree();
   }
 
  private:
@@ -117,6 +118,8 @@ class Taking {
     call.input = std::move(input);
     return git_.text(call);
   }
+  // Every entry comes from a commit or was just stored, so git need not look for each object again.
+  Result<std::string> write_tree() const { return ask({"write-tree", "--missing-ok"}); }
   Result<std::vector<std::string>> list(std::vector<std::string> arguments) const {
     EZ_ASSIGN(const std::string out, ask(std::move(arguments)));
     return split_zero(out);

@@ -17,6 +17,12 @@
 #include "sandbox/files.h"
 
 namespace ez::agents {
+namespace {
+
+constexpr std::uint64_t kMaxSpareBytes = 128ULL << 20;  // a worker that stops has to remove them
+constexpr std::chrono::seconds kTrustedIdleTime{1};
+
+}  // namespace
 
 WorkspaceManager::~WorkspaceManager() {
   expiry_ = {};
@@ -48,6 +54,13 @@ void WorkspaceManager::drop_idle() {
   {
     std::lock_guard lock(mutex_);
     idle.swap(idle_);
+  }
+  // The records go first: a process that is killed while it removes large trees leaves none in a repository.
+  for (const Workspace& workspace : idle) {
+    const Git& git = *workspace.git_;
+    const auto lock = git.lock_branches(options_.lock_wait);
+    if (!lock.ok()) break;
+    if (is_our_git_dir(workspace.git_dir_, git.common_dir())) (void)remove_tree(workspace.git_dir_);
   }
   for (Workspace& workspace : idle) {
     [[maybe_unused]] const Status best_effort = discard(workspace);  // recover() finds what stays
@@ -98,8 +111,18 @@ Result<bool> WorkspaceManager::borrow_worktree(Workspace& workspace, bool may_re
   workspace.owner_ = std::move(found->owner_);
   workspace.ignored_ = std::move(found->ignored_);
   workspace.ignored_since_ = std::move(found->ignored_since_);
+  workspace.idle_since_ = found->idle_since_;
   if (found->request_.run != workspace.request_.run) forget_ignored(workspace);
   return true;
+}
+
+// A worktree that has just come back is as its index says, so git need not look at every file again. One that
+// has lain for longer may have lost files to a program that cleans the disk.
+Status WorkspaceManager::fill_used(const Workspace& workspace) const {
+  const bool is_recent = std::chrono::steady_clock::now() - workspace.idle_since_ < kTrustedIdleTime;
+  if (is_recent && workspace.git_->text(workspace.git_call({"read-tree", "-m", "-u", workspace.start_})).ok())
+    return {};
+  return fill(workspace);
 }
 
 // Removes what git does not track, also what .gitignore keeps out.
@@ -108,7 +131,7 @@ Status WorkspaceManager::clear_untracked(const Workspace& workspace) const {
   return cleaned.ok() ? Status() : Status(cleaned.error());
 }
 
-// Leaves only what fill() turns into a fresh checkout, with HEAD detached; an error means unfit.
+// As after a fresh checkout of start_, with HEAD detached; an error means unfit.
 // `is_settled`: as Commit::is_settled.
 Status WorkspaceManager::restore(Workspace& workspace, bool is_settled) const {
   const Git& git = *workspace.git_;
@@ -142,9 +165,12 @@ bool WorkspaceManager::park(Workspace& workspace, const Commit* just_made) {
   if (workspace.request_.mode == WorkspaceMode::kNone || !workspace.ready_ || workspace.ground_) return false;
   if (!workspace.large_.empty()) return false;  // git is told not to look at these files
   if (workspace.loan_) workspace.loan_->end_work();
-  const std::size_t most = options_.max_idle + options_.max_spare;
+  std::size_t most = options_.max_idle;
   {
     std::lock_guard lock(mutex_);
+    const auto size = typical_bytes_.find(workspace.request_.repository);
+    if (size != typical_bytes_.end())
+      most += std::min<std::uint64_t>(options_.max_spare, kMaxSpareBytes / (size->second + 1));
     if (idle_.size() >= most) return false;
   }
   // A check that failed may have spoilt it.

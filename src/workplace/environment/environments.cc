@@ -208,7 +208,7 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   const TimedStep timed("environment");
   EZ_ASSIGN(request.git, Git::open(request.repository));
   const Git& git = *request.git;
-  EZ_ASSIGN(const WorkspaceStart start, workspaces_.start_of(git, request));
+  EZ_ASSIGN(const WorkspaceStart start, workspaces_.find_start(git, request));
   const std::string& commit = start.commit;
   if (commit.empty()) return std::optional<Prepared>();
   const auto image = [&](const std::string& name) { return cached_image(store_, name, renew_, log, cancel); };
