@@ -164,7 +164,8 @@ class Workspace {
   UniqueFd owner_;
   std::shared_ptr<WorktreeLoan> loan_;  // not shared: the type is incomplete here
   std::chrono::steady_clock::time_point idle_since_;
-  bool ready_ = false;  // the tree is complete: only then may what differs from the commit count as work
+  std::string idle_commit_;  // what a used worktree held when it was taken
+  bool ready_ = false;       // the tree is complete: only then may what differs from the commit count as work
 };
 
 struct Commit {

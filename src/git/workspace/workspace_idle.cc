@@ -112,16 +112,18 @@ Result<bool> WorkspaceManager::borrow_worktree(Workspace& workspace, bool may_re
   workspace.ignored_ = std::move(found->ignored_);
   workspace.ignored_since_ = std::move(found->ignored_since_);
   workspace.idle_since_ = found->idle_since_;
+  workspace.idle_commit_ = std::move(found->start_);
   if (found->request_.run != workspace.request_.run) forget_ignored(workspace);
   return true;
 }
 
-// A worktree that has just come back is as its index says, so git need not look at every file again. One that
-// has lain for longer may have lost files to a program that cleans the disk.
+// A worktree that has just come back is as its commit says, so git need not look at every file again. One
+// that has lain for longer may have lost files to a program that cleans the disk.
 Status WorkspaceManager::fill_used(const Workspace& workspace) const {
   const bool is_recent = std::chrono::steady_clock::now() - workspace.idle_since_ < kTrustedIdleTime;
-  if (is_recent && workspace.git_->text(workspace.git_call({"read-tree", "-m", "-u", workspace.start_})).ok())
-    return {};
+  const GitCall move =
+      workspace.git_call({"read-tree", "-m", "-u", workspace.idle_commit_, workspace.start_});
+  if (is_recent && workspace.git_->text(move).ok()) return {};
   return fill(workspace);
 }
 
