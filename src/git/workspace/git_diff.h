@@ -19,6 +19,10 @@ struct Change {
   std::string new_blob;
 };
 
+// For `git -c`, with commands that mostly write trees. Trees compress poorly, and git
+// compresses them later, when it packs them.
+inline constexpr const char* kPlainTrees = "core.looseCompression=0";
+
 inline constexpr std::string_view kRegularMode = "100644";
 inline constexpr std::string_view kProgramMode = "100755";
 inline constexpr std::string_view kLinkMode = "120000";

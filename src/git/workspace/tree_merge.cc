@@ -165,7 +165,7 @@ Result<MergeProblem> TreeMerger::merge(const std::string& ours, const std::strin
     EZ_ASSIGN(view_, attribute_view(git_, ours, scratch_));
   }
   GitCall call = *view_;
-  call.arguments = {"merge-tree", "--write-tree", "--messages", "-z", ours, theirs};
+  call.arguments = {"-c", kPlainTrees, "merge-tree", "--write-tree", "--messages", "-z", ours, theirs};
   EZ_ASSIGN(const ProcessOutcome merged, git_.run(call));
   const std::string tree = merged.out.substr(0, merged.out.find('\0'));
   if ((merged.exit_code != 0 && merged.exit_code != 1) || tree.empty())

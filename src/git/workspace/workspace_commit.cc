@@ -97,14 +97,14 @@ class Taking {
   Result<std::string> take(bool overrun) {
     EZ_TRY(remove_planted());
     if (overrun) EZ_TRY(leave_out_large());
-    EZ_TRY(take_large(git_, workspace_, call_.git_dir));
+    EZ_ASSIGN(const bool has_large, take_large(git_, workspace_, call_.git_dir));
     EZ_TRY(add());
     EZ_ASSIGN(std::string tree, write_tree());
     EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git_, workspace_.start(), tree));
     EZ_TRY(keep_unconverted(changes));
     EZ_TRY(drop_ignored_links(changes));
     EZ_TRY(take_from_modules());
-    if (!commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
+    if (has_large || !commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
     if (edits_.empty() && commit_.in_modules.empty()) return tree;
     commit_.is_settled = false;
     EZ_TRY(change_index());
@@ -119,7 +119,7 @@ class Taking {
     return git_.text(call);
   }
   // Every entry comes from a commit or was just stored, so git need not look for each object again.
-  Result<std::string> write_tree() const { return ask({"write-tree", "--missing-ok"}); }
+  Result<std::string> write_tree() const { return ask({"-c", kPlainTrees, "write-tree", "--missing-ok"}); }
   Result<std::vector<std::string>> list(std::vector<std::string> arguments) const {
     EZ_ASSIGN(const std::string out, ask(std::move(arguments)));
     return split_zero(out);

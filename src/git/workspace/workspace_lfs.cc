@@ -258,8 +258,8 @@ Status fill_module_large(const Workspace& workspace, std::size_t number, std::ve
 }
 
 // Before `git add`: the large files that were changed, added or removed.
-Status take_large(const Git& git, const Workspace& workspace, const std::string& git_dir) {
-  if (!mentions_lfs(git, workspace.tree())) return {};
+Result<bool> take_large(const Git& git, const Workspace& workspace, const std::string& git_dir) {
+  if (!mentions_lfs(git, workspace.tree())) return false;
   EZ_ASSIGN(const std::string others,
             git.text(tree_call(workspace, git_dir,
                                {"ls-files", "--modified", "--others", "--exclude-standard", "-z"})));
@@ -311,10 +311,10 @@ Status take_large(const Git& git, const Workspace& workspace, const std::string&
         [[maybe_unused]] const std::string said,
         git.text(tree_call(workspace, git_dir, {"update-index", "-z", "--index-info"}, std::move(edits))));
   }
-  if (marked.empty()) return {};
-  const auto done = git.text(tree_call(
-      workspace, git_dir, {"update-index", "--assume-unchanged", "-z", "--stdin"}, with_zeros(marked)));
-  return done.ok() ? Status() : Status(done.error());
+  if (marked.empty()) return false;
+  EZ_TRY(git.text(tree_call(workspace, git_dir, {"update-index", "--assume-unchanged", "-z", "--stdin"},
+                            with_zeros(marked))));
+  return true;
 }
 
 }  // namespace ez::agents

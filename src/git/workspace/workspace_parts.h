@@ -27,7 +27,8 @@ inline constexpr std::size_t kMaxKnownRepositories = 1024;
 [[nodiscard]] Status fill_module_large(const Workspace& workspace, std::size_t number,
                                        std::vector<std::string>& notes);
 
-// Makes pointers of the large files (LFS) that were changed, before git looks at the tree.
-[[nodiscard]] Status take_large(const Git& git, const Workspace& workspace, const std::string& git_dir);
+// Makes pointers of the large files (LFS) that were changed, before git looks at the tree. Whether there are
+// any.
+[[nodiscard]] Result<bool> take_large(const Git& git, const Workspace& workspace, const std::string& git_dir);
 
 }  // namespace ez::agents

@@ -99,7 +99,8 @@ TEST_F(UsedWorktreeTest, NothingIsCarriedOverWithOrWithoutACommit) {
        {"echo new > added; echo more >> README; rm src/a.txt", "mkdir -p empty/er",
         "echo '*.o' > .gitignore; touch a.o; chmod 600 a.o", "rm README; mkdir README; touch README/inner",
         "rm -r src; ln -s /etc src", "mkdir src/.git; touch src/.git/config", "chmod 755 README",
-        "chmod 700 src", "ln README other", "rm README; mkfifo README", "echo x > 'git~1'"}) {
+        "chmod 700 src", "ln README other", "rm README; mkfifo README", "echo x > 'git~1'",
+        "echo '*.bin filter=lfs' > .gitattributes; echo large > a.bin"}) {
     for (const bool commits : {true, false}) {
       Workspace workspace = create(manager, "t" + std::to_string(++number));
       if (fresh.empty()) fresh = user_shell(workspace.tree(), list);
