@@ -22,11 +22,18 @@ namespace {
 constexpr std::uint64_t kMaxSpareBytes = 128ULL << 20;  // a worker that stops has to remove them
 constexpr std::chrono::seconds kTrustedIdleTime{1};
 
+// Before the tree goes, which may take long: a process that is killed then leaves nothing in the repository.
+void drop_record(const Git& git, const std::string& git_dir, std::chrono::milliseconds wait) {
+  const auto lock = git.lock_branches(wait);
+  if (!lock.ok() || !is_our_git_dir(git_dir, git.common_dir())) return;
+  [[maybe_unused]] const Status best_effort = remove_tree(git_dir);
+}
+
 }  // namespace
 
 WorkspaceManager::~WorkspaceManager() {
-  expiry_ = {};
   drop_idle();
+  expiry_ = {};
 }
 
 void WorkspaceManager::expire_spare(const std::stop_token& stop) {
@@ -44,6 +51,7 @@ void WorkspaceManager::expire_spare(const std::stop_token& stop) {
     Workspace expired = std::move(*next);
     idle_.erase(next);
     lock.unlock();
+    drop_record(*expired.git_, expired.git_dir_, options_.lock_wait);
     [[maybe_unused]] const Status best_effort = discard(expired);  // recover() finds what stays
     lock.lock();
   }
@@ -55,13 +63,8 @@ void WorkspaceManager::drop_idle() {
     std::lock_guard lock(mutex_);
     idle.swap(idle_);
   }
-  // The records go first: a process that is killed while it removes large trees leaves none in a repository.
-  for (const Workspace& workspace : idle) {
-    const Git& git = *workspace.git_;
-    const auto lock = git.lock_branches(options_.lock_wait);
-    if (!lock.ok()) break;
-    if (is_our_git_dir(workspace.git_dir_, git.common_dir())) (void)remove_tree(workspace.git_dir_);
-  }
+  for (const Workspace& workspace : idle)
+    drop_record(*workspace.git_, workspace.git_dir_, options_.lock_wait);
   for (Workspace& workspace : idle) {
     [[maybe_unused]] const Status best_effort = discard(workspace);  // recover() finds what stays
   }
