@@ -105,7 +105,8 @@ Result<bool> WorkspaceManager::borrow_worktree(Workspace& workspace, bool may_re
   }
   std::optional<Workspace> found;
   const auto take = [&] { return (found = take_idle(workspace)).has_value(); };
-  EZ_ASSIGN(workspace.loan_, supply->borrow(take, cancel));
+  const bool checks_work = !workspace.request_.commit.empty();
+  EZ_ASSIGN(workspace.loan_, supply->borrow(take, checks_work, cancel));
   if (!found) return false;
   workspace.id_ = std::move(found->id_);
   workspace.root_ = std::move(found->root_);

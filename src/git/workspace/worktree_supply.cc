@@ -33,11 +33,11 @@ void WorktreeSupply::wake_first() {
 }
 
 Result<std::shared_ptr<WorktreeLoan>> WorktreeSupply::borrow(const std::function<bool()>& take_idle,
-                                                             const Cancellation* cancel) {
+                                                             bool goes_first, const Cancellation* cancel) {
   constexpr std::chrono::milliseconds kPauseOfFirst{20};
   constexpr std::chrono::milliseconds kPauseOfOthers{250};  // they only look for their cancellation
   std::unique_lock lock(mutex_);
-  const auto own = queue_.emplace(queue_.end());
+  const auto own = queue_.emplace(goes_first ? std::next(queue_.begin(), going_first_++) : queue_.end());
   std::optional<bool> is_new;
   while (!is_new) {
     const bool is_first = own == queue_.begin();
@@ -52,6 +52,7 @@ Result<std::shared_ptr<WorktreeLoan>> WorktreeSupply::borrow(const std::function
     }
   }
   queue_.erase(own);
+  if (goes_first) --going_first_;
   wake_first();
   if (!is_new) return Error(Code::TaskCancelled, "cancelled while it waited for a worktree");
   ++demand_.lent;

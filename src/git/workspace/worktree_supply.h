@@ -45,9 +45,9 @@ class WorktreeLoan;
 class WorktreeSupply : public std::enable_shared_from_this<WorktreeSupply> {
  public:
   // Blocks until `take_idle` gives true or a checkout may begin. `take_idle` is called under a lock, and must
-  // be quick. TASK_CANCELLED.
+  // be quick. `goes_first`: it finishes earlier work, and passes those that begin new work. TASK_CANCELLED.
   [[nodiscard]] Result<std::shared_ptr<WorktreeLoan>> borrow(const std::function<bool()>& take_idle,
-                                                             const Cancellation* cancel);
+                                                             bool goes_first, const Cancellation* cancel);
 
  private:
   friend class WorktreeLoan;
@@ -57,6 +57,7 @@ class WorktreeSupply : public std::enable_shared_from_this<WorktreeSupply> {
 
   std::mutex mutex_;
   std::list<std::condition_variable> queue_;
+  std::ptrdiff_t going_first_ = 0;  // at its front
   WorktreeDemand demand_;
   Clock::time_point checkout_began_;
   std::optional<Clock::time_point> returned_;

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <set>
+#include <thread>
 
 #include "git/workspace/workspace.h"
 #include "sandbox/test_support.h"
@@ -58,7 +59,7 @@ TEST(WorktreeSupply, ACancellationEndsTheWaitAndAFailedCheckoutFreesItsTurn) {
   const auto supply = std::make_shared<WorktreeSupply>();
   Cancellation cancel;
   cancel.cancel();
-  const auto borrow = [&](bool idle) { return supply->borrow([idle] { return idle; }, &cancel); };
+  const auto borrow = [&](bool idle) { return supply->borrow([idle] { return idle; }, false, &cancel); };
   std::vector<std::shared_ptr<WorktreeLoan>> running;
   auto loan = borrow(false);
   for (; loan.ok(); loan = borrow(false)) running.push_back(std::move(*loan));
@@ -67,6 +68,30 @@ TEST(WorktreeSupply, ACancellationEndsTheWaitAndAFailedCheckoutFreesItsTurn) {
   ASSERT_FALSE(running.empty());
   running.pop_back();
   EXPECT_TRUE(borrow(false).value()->is_new());
+}
+
+TEST(WorktreeSupply, AMergePassesAnAttemptThatWaits) {
+  const auto supply = std::make_shared<WorktreeSupply>();
+  Cancellation over;
+  over.cancel();
+  const auto none = [] { return false; };
+  std::vector<std::shared_ptr<WorktreeLoan>> running;
+  for (auto loan = supply->borrow(none, false, &over); loan.ok(); loan = supply->borrow(none, false, &over))
+    running.push_back(std::move(*loan));
+  Cancellation waits;
+  Cancellation leaves;
+  const std::jthread attempt([&] {
+    const auto look = [&] {
+      waits.cancel();
+      return false;
+    };
+    EXPECT_FALSE(supply->borrow(look, false, &leaves).ok());
+  });
+  EXPECT_TRUE(waits.wait_for(20s));
+  const auto idle = [] { return true; };
+  EXPECT_FALSE(supply->borrow(idle, false, &over).ok());
+  EXPECT_TRUE(supply->borrow(idle, true, &over).ok());
+  leaves.cancel();
 }
 
 class UsedWorktreeTest : public ::testing::Test {
