@@ -24,6 +24,7 @@
 #include "git/workspace/git_diff.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
+#include "git/workspace/worktree_supply.h"
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
 
@@ -96,16 +97,18 @@ class Taking {
   Result<std::string> take(bool overrun) {
     EZ_TRY(remove_planted());
     if (overrun) EZ_TRY(leave_out_large());
-    EZ_TRY(take_large(git_, workspace_, call_.git_dir));
+    EZ_ASSIGN(const bool has_large, take_large(git_, workspace_, call_.git_dir));
     EZ_TRY(add());
-    EZ_ASSIGN(std::string tree, ask({"write-tree"}));
+    EZ_ASSIGN(std::string tree, write_tree());
     EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git_, workspace_.start(), tree));
     EZ_TRY(keep_unconverted(changes));
     EZ_TRY(drop_ignored_links(changes));
     EZ_TRY(take_from_modules());
+    if (has_large || !commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
     if (edits_.empty() && commit_.in_modules.empty()) return tree;
+    commit_.is_settled = false;
     EZ_TRY(change_index());
-    return ask({"write-tree"});
+    return write_tree();
   }
 
  private:
@@ -115,6 +118,8 @@ class Taking {
     call.input = std::move(input);
     return git_.text(call);
   }
+  // Every entry comes from a commit or was just stored, so git need not look for each object again.
+  Result<std::string> write_tree() const { return ask({"-c", kPlainTrees, "write-tree", "--missing-ok"}); }
   Result<std::vector<std::string>> list(std::vector<std::string> arguments) const {
     EZ_ASSIGN(const std::string out, ask(std::move(arguments)));
     return split_zero(out);
@@ -129,8 +134,9 @@ class Taking {
   // Git would open a repository planted below the tree with that repository's own configuration. Its files
   // are kept, as ordinary ones.
   Status remove_planted() {
-    EZ_ASSIGN(const std::vector<std::string> planted, nested_git(tree_));
-    for (const std::string& path : planted) {
+    EZ_ASSIGN(const TreeSurvey survey, survey_tree(tree_));
+    commit_.is_settled = survey.is_plain;
+    for (const std::string& path : survey.nested_git) {
       EZ_TRY(remove_tree(tree_ + "/" + path));
       note("removed " + path + ": a nested repository's files are committed as ordinary files");
     }
@@ -440,6 +446,7 @@ Status WorkspaceManager::store_commit(Workspace& workspace, const std::string& i
 Result<Commit> WorkspaceManager::commit(Workspace& workspace, const std::string& message, bool overrun) {
   EZ_CHECK(workspace.request_.mode == WorkspaceMode::kWrite, "commit in a workspace that is not for writing");
   const TimedStep timed("commit");
+  if (workspace.loan_) workspace.loan_->end_work();
   const Git& git = *workspace.git_;
   Commit commit;
   EZ_TRY(mend_record(workspace));
@@ -475,6 +482,7 @@ Status WorkspaceManager::commit_tree(Workspace& workspace, const std::string& tr
                                      const std::string& message, Commit& commit) {
   const Git& git = *workspace.git_;
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, workspace.start_, tree));
+  commit.tree = tree;
   if (changes.empty()) return {};
   commit.changed_files = static_cast<std::int64_t>(changes.size());
   GitCall call;
