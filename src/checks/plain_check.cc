@@ -1,6 +1,7 @@
 #include "checks/plain_check.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "checks/verdict_turn.h"
 #include "checks/workspace_state.h"
@@ -11,6 +12,17 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxStampedEntries = 500'000;
+constexpr std::chrono::milliseconds kQuickCheck{300};
+constexpr std::uintmax_t kLargeIndexBytes = 256 * 1024;  // about 3,000 files
+
+// Then it takes longer to prove that the workspace equals its commit than to run the check again.
+bool is_quick_in_large_tree(const Workplace& place, std::string_view script) {
+  VerdictCache* verdicts = place.job().host.verdicts;
+  if (verdicts == nullptr || !verdicts->is_quick(script)) return false;
+  std::error_code failed;
+  const auto bytes = std::filesystem::file_size(place.workspace().git_call().git_dir + "/index", failed);
+  return !failed && bytes > kLargeIndexBytes;
+}
 
 // Only then can the merge have the tree of this work.
 bool began_at_run_head(const Workspace& workspace) {
@@ -30,6 +42,8 @@ PlainCheck::Verdict PlainCheck::run() {
   }
   place_.log().note("verify: " + check_name(place_.item().verify));
   CheckRun first = run_in_place();
+  if (VerdictCache* verdicts = place_.job().host.verdicts)
+    verdicts->set_quick(place_.item().verify, first.process.duration < kQuickCheck);
   last_ = {first.verdict(), std::move(first.text), first.failed_with, first.process.duration};
   const bool runs_elsewhere = (first.passed() || first.failed_with) && may_need_new_environment();
   if (runs_elsewhere) {
@@ -45,7 +59,8 @@ CheckRun PlainCheck::run_in_place() {
   const Job& job = place_.job();
   Workspace& workspace = place_.workspace();
   CheckCommand command{job.item.verify};
-  const bool may_serve = outside_stamp(job, command.script) && began_at_run_head(workspace);
+  const bool may_serve = !is_quick_in_large_tree(place_, command.script) &&
+                         outside_stamp(job, command.script) && began_at_run_head(workspace);
   const std::string commit = may_serve ? commit_equal_to(place_) : "";
   const RunInPlace check = [&](Workplace& place) {
     return run_check_with_outputs(place, command.script, commit, repeated_);

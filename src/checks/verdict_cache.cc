@@ -77,6 +77,22 @@ void VerdictCache::add_flaky(const std::string& repository) {
   flaky_.insert(repository);
 }
 
+bool VerdictCache::is_quick(std::string_view script) {
+  const std::lock_guard lock(mutex_);
+  return quick_.contains(std::hash<std::string_view>{}(script));
+}
+
+void VerdictCache::set_quick(std::string_view script, bool quick) {
+  const std::lock_guard lock(mutex_);
+  if (quick_.size() >= kMaxVerdicts) quick_.clear();
+  const std::size_t hash = std::hash<std::string_view>{}(script);
+  if (quick) {
+    quick_.insert(hash);
+  } else {
+    quick_.erase(hash);
+  }
+}
+
 bool has_been_flaky(const Job& job) {
   return job.host.verdicts != nullptr && job.host.verdicts->is_flaky(flaky_key(job));
 }

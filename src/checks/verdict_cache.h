@@ -64,6 +64,9 @@ class VerdictCache {
 
   [[nodiscard]] bool is_flaky(const std::string& repository);
   void add_flaky(const std::string& repository);
+  // Whether the script was quick when it last ran.
+  [[nodiscard]] bool is_quick(std::string_view script);
+  void set_quick(std::string_view script, bool quick);
 
  private:
   const UniqueFd inotify_;  // one for all checks, because a user may have only a few
@@ -71,6 +74,7 @@ class VerdictCache {
   std::map<std::string, std::shared_ptr<VerdictSlot>> slots_;
   std::deque<std::string> order_;  // of slots_, the oldest first
   std::set<std::string> flaky_;
+  std::set<std::size_t> quick_;  // hashes of scripts
 };
 
 // Whether this worker has seen a check of the job's repository both fail and pass on one tree.

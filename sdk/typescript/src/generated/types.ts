@@ -1868,6 +1868,8 @@ export type RegisterAgentBody = {
   capacity?: number;
   /** Fences of the earlier agent of this name that this one goes on with. */
   leases?: Array<number>;
+  /** It takes merges whatever its type, and candidates of the merge queue. */
+  merges?: boolean;
   /** That the server may choose from. */
   models?: Array<string>;
   name: string;
@@ -2016,6 +2018,8 @@ export type RepositoryState = {
   path?: string;
   /** Equal for those who have the very same folder at that path. */
   place?: string;
+  /** What a candidate of the merge queue takes. */
+  queued_commits?: Array<string>;
   /** Ids by full name. */
   refs?: Record<string, string>;
   /** Its name in this repository. */
@@ -2049,7 +2053,13 @@ export type Result = {
   base?: string;
   /** Of the attempt. */
   branch?: string;
+  /** It answers an item with merge.changes. */
+  candidate?: boolean;
   changed_files?: number;
+  /** Of a candidate: run, task, attempt, head, evidence and remarks of each of its own changes. */
+  changes?: Array<Record<string, unknown>>;
+  /** What its checks take. */
+  check_ms?: number;
   /** Of the attempt's work. */
   commit?: string;
   /** Cut at 16 KiB. */
@@ -3026,7 +3036,7 @@ export type WorkItem = {
   };
   /** MCP servers by name: command and env, or url and headers; tools, timeout_ms. */
   mcp?: Record<string, Record<string, unknown>>;
-  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. With final_check, commit is only checked; green_at is where the search for the cause of a red check begins. */
+  /** Of kind merge: branch, commit, into, message, verify, and resolver where the task has one: agent, run_command, prompt, tries, timeout_ms. With final_check, commit is only checked; green_at is where the search for the cause of a red check begins. For agents that register with merges: changes, trial, checks, hand_back and verdict (docs/reference/worker-api.md). */
   merge?: Record<string, unknown>;
   namespace?: string;
   /** JSON Schema of what a model has to give as its output. */
