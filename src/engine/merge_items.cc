@@ -45,6 +45,26 @@ protocol::QueuedChange change_of(const QueuedWork& work) {
           passed ? json_or_null(place.evidence()) : Value()};
 }
 
+using Variables = std::vector<std::pair<std::string, std::string>>;
+
+Variables variables_of(const QueuedWork& work) {
+  Variables variables;
+  for (const auto& [name, text] : definition_of(work).env) {
+    const auto value = core::render(*work.run, &work.task(), text, Template::Quoting::kPlain);
+    variables.emplace_back(name, value.ok() ? *value : "");  // its attempt has had them all
+  }
+  return variables;
+}
+
+Variables shared_variables(const std::vector<const QueuedWork*>& members) {
+  Variables shared = variables_of(*members.back());
+  for (const QueuedWork* member : members) {
+    const Variables own = variables_of(*member);
+    std::erase_if(shared, [&](const auto& variable) { return std::ranges::count(own, variable) == 0; });
+  }
+  return shared;
+}
+
 // The distinct checks of one lease.
 class CheckList {
  public:
@@ -56,16 +76,24 @@ class CheckList {
     return {};
   }
 
-  // It runs in the place of the run's last change; in that of each, if it asks which task it runs for.
-  Status require_gate(const QueuedWork& last, std::span<const QueuedWork> own) {
-    const std::optional<Template>& gate = last.run->definition().gate;
+  // It runs once for the changes of a run that it cannot tell apart, with the variables that they share. So
+  // no change passes thanks to a variable of its neighbour.
+  Status require_gate(const core::Run& run, std::span<const QueuedWork> own) {
+    const std::optional<Template>& gate = run.definition().gate;
     if (!gate) return {};
-    const bool for_each_task = core::depends_on_task(gate->source());
-    for (auto work = own.rbegin(); work != own.rend(); ++work) {
-      if (work->run->id != last.run->id) continue;
-      EZ_ASSIGN(protocol::MergeCheck * check, add(for_each_task ? *work : last, gate));
+    std::map<std::string, std::vector<const QueuedWork*>> groups;
+    for (const QueuedWork& work : own) {
+      if (work.run->id == run.id) groups[as_seen_by_gate(work)].push_back(&work);
+    }
+    for (const auto& [key, members] : groups) {
+      const QueuedWork& last = *members.back();
+      const Variables shared = shared_variables(members);
+      const bool has_all = shared.size() == definition_of(last).env.size();
+      EZ_ASSIGN(protocol::MergeCheck * check, add(last, gate, has_all ? nullptr : &shared));
       check->required = check->gate = true;
-      check->tasks.back() = full_name(*work);
+      for (const QueuedWork* member : members) {
+        if (member != &last) check->tasks.push_back(full_name(*member));
+      }
     }
     return {};
   }
@@ -87,11 +115,25 @@ class CheckList {
   }
 
  private:
-  Result<protocol::MergeCheck*> add(const QueuedWork& work, const std::optional<Template>& script) {
-    const std::string identity = script ? identity_of(work, script) : "";
+  std::string as_seen_by_gate(const QueuedWork& work) {
+    const std::optional<Template>& gate = work.run->definition().gate;
+    const std::optional<Template>& verify = definition_of(work).verify;
+    if (core::depends_on_task(gate->source()) || (verify && verify->source() == gate->source()))
+      return identity_of(work, gate);
+    std::string seen = surroundings_of(work);
+    for (const auto& [name, value] : variables_of(work)) {
+      if (gate->source().find(name) != std::string::npos) seen += "\n" + name + "=" + to_json(Value(value));
+    }
+    return seen;
+  }
+
+  // `only`: the variables that it gets in the place of the task's.
+  Result<protocol::MergeCheck*> add(const QueuedWork& work, const std::optional<Template>& script,
+                                    const Variables* only = nullptr) {
+    const std::string identity = script ? identity_of(work, script) + (only != nullptr ? " shared" : "") : "";
     auto place = places_.find(identity);
     if (place == places_.end()) {
-      EZ_ASSIGN(protocol::MergeCheck check, script ? make(work, *script) : protocol::MergeCheck());
+      EZ_ASSIGN(protocol::MergeCheck check, script ? make(work, *script, only) : protocol::MergeCheck());
       place = places_.emplace(identity, item_.merge.checks.size()).first;
       item_.merge.checks.push_back(std::move(check));
     }
@@ -100,27 +142,33 @@ class CheckList {
     return &check;
   }
 
-  std::string identity_of(const QueuedWork& work, const std::optional<Template>& script) {
+  const std::string& surroundings_of(const QueuedWork& work) {
     const auto [known, first] = surroundings_.try_emplace(&definition_of(work));
     if (first) {
       known->second = core::check_surroundings(definition_of(work));
       for (const core::ShippedFile& file : work.run->workflow->files)
         known->second += "\n" + file.sha256 + file.path;
     }
-    return core::check_identity(*work.run, work.task(), script, known->second);
+    return known->second;
   }
 
-  Result<protocol::MergeCheck> make(const QueuedWork& work, const Template& script) const {
+  std::string identity_of(const QueuedWork& work, const std::optional<Template>& script) {
+    return core::check_identity(*work.run, work.task(), script, surroundings_of(work));
+  }
+
+  Result<protocol::MergeCheck> make(const QueuedWork& work, const Template& script,
+                                    const Variables* only) const {
     protocol::MergeCheck check;
     const bool is_gate = work.run->definition().gate && &script == &*work.run->definition().gate;
     EZ_ASSIGN(check.script,
               core::render(*work.run, is_gate ? nullptr : &work.task(), script, Template::Quoting::kShell));
-    if (work.run->id == holder_.run->id && work.index == holder_.index) return check;
+    if (work.run->id == holder_.run->id && work.index == holder_.index && only == nullptr) return check;
     // This also refuses untrusted text in its check and its gate.
     EZ_ASSIGN(protocol::WorkItem other, check_item(*work.run, work.index, work.ancestors));
     other.fence = item_.fence;
     other.heartbeat_ms = item_.heartbeat_ms;
     other.attempt = std::max<std::uint64_t>(other.attempt, 1);
+    if (only != nullptr) other.env = *only;
     other.merge.verify = check.script;
     other.merge.resolver.reset();
     other.prompt = {};
@@ -168,9 +216,10 @@ void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<con
     }
   }
   // What cannot go back to its agent lands, and meets these checks on the final tree, where a person can
-  // agree that one is outdated.
+  // agree that one is outdated. An attempt is left for the repair there.
   const bool in_force = std::ranges::any_of(own, [&](const QueuedWork& work) {
-    return work.run->id == last.run->id && core::may_hand_back(*work.run, work.task());
+    return work.run->id == last.run->id && core::may_hand_back(*work.run, work.task()) &&
+           work.task().failures + 2 < definition_of(work).retry.max_attempts;
   });
   for (const QueuedWork& work : earlier) {
     const bool waived = core::final_verdict(work.task()).find("waived_by") != nullptr;
@@ -186,7 +235,7 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
     EZ_TRY(list.require_own(work));
     last_of_runs[work.run->id] = &work;
   }
-  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last, own));
+  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last->run, own));
   for (const auto& [id, last] : last_of_runs) offer_earlier_checks(list, *last, ahead, own);
   return {};
 }

@@ -88,7 +88,8 @@ class BuiltIn(Talking):
         gate = threading.Event()
         # The check passes where the agent has worked, and fails on the merged tree.
         self.begin([Step("echo one > a.txt; touch ~/worked", until="/ez/merge|step-0-ran"), Step(until="/ez/merge"), Step("echo two > a.txt", gate=gate)],
-                   verify="test -e ~/worked || grep two a.txt", protect="none", resolver={"agent": {"type": self.agent}})
+                   verify="test -e ~/worked || grep two a.txt", protect="none", resolver={"agent": {"type": self.agent}},
+                   retry={"max_attempts": 1})
         self.wait_for_step(2)
         self.ez("tell", self.run_id, "t", "keep both")
         gate.set()

@@ -59,7 +59,7 @@ class MergeQueueTest(unittest.TestCase):
         return f"{COUNTED}; until [ -e {self.shown}/go ]; do sleep 0.05; done"
 
     def test_one_slot_checks_all_changes_once_and_lands_each_with_its_own_commit(self):
-        run = self.start(touches(*"abcdef"), gate=COUNTED)
+        run = self.start([{**task, "env": {"OWN": task["id"]}} for task in touches(*"abcdef")], gate=COUNTED)
         self.worker()
         tasks = self.end(run)
         self.assertEqual(self.landed(), list("abcdef"))
@@ -105,6 +105,21 @@ class MergeQueueTest(unittest.TestCase):
         run = self.start(touches("a", "refused", "b"), gate='[ "$EZ_TASK" != refused ]')
         self.worker()
         self.assertEqual((self.end(run)["refused"]["state"], self.landed()), ("failed", ["a", "b"]))
+
+    def test_no_change_passes_the_gate_thanks_to_a_variable_of_its_neighbour(self):
+        (self.repository / "gate.sh").write_text('[ -n "$QUICK" ] || [ ! -e bad ]\n')
+        git(self.repository, "add", "-A")
+        git(self.repository, "commit", "-qm", "a gate")
+        run = self.start([*touches("bad"), *touches("quick", env={"QUICK": "1"})], gate="sh gate.sh")
+        self.worker()
+        self.assertEqual((self.end(run)["bad"]["state"], self.landed()), ("failed", ["quick"]))
+
+    def test_a_gate_that_was_red_before_is_named_and_uses_up_no_attempts(self):
+        run = self.start(touches("a"), attempts=3, gate="test -e never")
+        self.worker()
+        task = self.end(run)["a"]
+        self.assertEqual((task["state"], task["attempt"]), ("failed", 1))
+        self.assertRegex(task["error"]["message"], "the gate failed .* without this change too")
 
     def test_a_check_that_holds_only_for_a_while_does_not_keep_a_script_from_landing(self):
         run = self.start([{"id": "a", "run": "touch a", "verify": "[ ! -e b ]"}, *touches("b", "c")])
@@ -157,7 +172,7 @@ class MergeQueueTest(unittest.TestCase):
     def test_a_change_that_breaks_a_landed_check_goes_back_before_it_lands(self):
         price = agent_task("price", "echo 100 > price", "grep -qx 100 price")
         label = agent_task("label", 'touch label; grep -q "breaks the check of price" $PROMPT || echo 1 > price', "test -f label")
-        run = self.start([price, {**label, "dependencies": ["price"]}], attempts=2)
+        run = self.start([price, {**label, "dependencies": ["price"]}], attempts=3)
         self.worker(kind="author")
         self.assertEqual((self.end(run)["label"]["attempt"], self.landed()), (2, ["price", "label"]))
         self.assertEqual(git(self.repository, "show", "landed:price"), "100\n")

@@ -47,16 +47,16 @@ class Queue(unittest.TestCase):
 
     def start(self, *tasks: str) -> None:
         self.call("POST", "/v1/workflows", {"source": workflow(self.repository, self.shown, tasks)})
-        self.id = self.call("POST", "/v1/runs", {"workflow": "queue", "idempotency_key": tasks[0]})["run"]
+        self.run_id = self.call("POST", "/v1/runs", {"workflow": "queue", "idempotency_key": tasks[0]})["run"]
 
     def tasks(self) -> dict[str, dict]:
-        return {task["id"]: task for task in self.call("GET", f"/v1/runs/{self.id}")["tasks"]}
+        return {task["id"]: task for task in self.call("GET", f"/v1/runs/{self.run_id}")["tasks"]}
 
     def states(self) -> list[str]:
         return [task["state"] for task in self.tasks().values()]
 
     def logs(self) -> str:
-        return ez("logs", self.id, data=self.data()).stdout
+        return ez("logs", self.run_id, data=self.data()).stdout
 
     def wait_for_the_gate(self) -> None:
         wait_until(lambda: HELD in self.logs(), "a check on a merged tree", PATIENCE, 0.1)
@@ -87,15 +87,15 @@ class Queue(unittest.TestCase):
 
     def assert_landed(self, *good: str) -> None:
         """Each change once and in its order, with no second attempt, and the record agrees with the branch."""
-        wait_until(lambda: self.call("GET", f"/v1/runs/{self.id}")["finished_at"], "the end of the run", PATIENCE)
+        wait_until(lambda: self.call("GET", f"/v1/runs/{self.run_id}")["finished_at"], "the end of the run", PATIENCE)
         tasks = self.tasks()
         self.assertEqual({name: (task["state"], task["attempt"]) for name, task in tasks.items()},
                          {name: ("succeeded" if name in good else "failed", 1) for name in tasks}, self.logs())
         self.assertEqual(merged_tasks(self.repository), list(good))
         self.assertEqual(git(self.repository, "diff", "--name-only", "main", "result").split(), sorted(good))
         merges = git(self.repository, "rev-list", "--reverse", "--first-parent", "main..result").split()
-        self.assertEqual([self.call("GET", f"/v1/runs/{self.id}/tasks/{name}")["merged_head"] for name in good], merges)
-        self.assertEqual(self.call("GET", f"/v1/runs/{self.id}")["head"], merges[-1])
+        self.assertEqual([self.call("GET", f"/v1/runs/{self.run_id}/tasks/{name}")["merged_head"] for name in good], merges)
+        self.assertEqual(self.call("GET", f"/v1/runs/{self.run_id}")["head"], merges[-1])
 
     def survive(self, moment: Callable, fault: Callable[[], object]) -> None:
         self.start("a", "b", "c", "bad")
@@ -187,7 +187,7 @@ class OlderVersions(OnOneServer):
         self.worker(self.server.start().url, "new")
         self.start("a", "b", "c")
         self.wait_for_the_gate()
-        first = self.id
+        first = self.run_id
         self.worker(self.server.url, "old", PREVIOUS)
         self.start("d", "e")
         wait_until(lambda: self.states() == ["merge_ready", "merge_queued"], "a trial", PATIENCE)
@@ -196,14 +196,14 @@ class OlderVersions(OnOneServer):
         self.assertNotIn("merge queue:", self.logs())
         self.call("POST", f"/v1/runs/{first}/resume", {})
         self.open_the_gate()
-        self.assertEqual([self.server.wait_for_run(run, PATIENCE)["state"] for run in (first, self.id)], ["succeeded"] * 2)
+        self.assertEqual([self.server.wait_for_run(run, PATIENCE)["state"] for run in (first, self.run_id)], ["succeeded"] * 2)
         self.assertEqual(merged_tasks(self.repository), ["d", "a", "b", "c", "e"])
 
     def test_merges_that_wait_in_an_older_data_directory_go_on(self) -> None:
         self.server.binary = PREVIOUS
         tasks = [{"id": name, "workspace": "write", "run": f"touch {name}", "verify": f"test -e {name}"} for name in "abc"]
         self.server.start().register(json.dumps({"name": "old", "repository": str(self.repository), "branch": "result", "tasks": tasks}))
-        self.id = self.server.start_run("old")
+        self.run_id = self.server.start_run("old")
         held = HeldTasks(self.server, self.shown, 1)  # it takes the only slot before a merge can
         old = self.worker(self.server.url, binary=PREVIOUS)
         wait_until(lambda: self.states() == ["merge_ready", "merge_queued", "merge_queued"], "three changes that wait", PATIENCE)

@@ -24,6 +24,16 @@ int section_level(Language format, const SourceLine& line) {
   return format == Language::kProse && level <= 6 && text[level] == ' ' ? static_cast<int>(level) : 0;
 }
 
+// Of the title that this line underlines; 0: it is no underline.
+int underlined_level(const SourceLine& title, const SourceLine& line) {
+  const std::string_view text = line.trimmed();
+  if (line.in_string || line.indent != 0 || title.indent != 0 || title.section != 0 || text.size() < 3 ||
+      text.find_first_not_of(text[0]) != std::string_view::npos)
+    return 0;
+  const std::size_t sign = std::string_view("=-~^").find(text[0]);
+  return sign == std::string_view::npos ? 0 : static_cast<int>(sign) + 1;
+}
+
 }  // namespace
 
 std::string_view without_blanks(std::string_view text) {
@@ -65,6 +75,8 @@ SourceLines::SourceLines(std::string_view path, std::string_view text) {
     line.continued = !prose && !lines_.empty() && lines_.back().trimmed().ends_with('\\');
     line.section = section_level(format, line);
     if (prose) {
+      if (const int level = lines_.empty() ? 0 : underlined_level(lines_.back(), line))
+        lines_.back().section = level;
       fenced = fenced != line.trimmed().starts_with("```");
     } else {
       for (const char c : line.code) {

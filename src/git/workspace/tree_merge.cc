@@ -31,7 +31,7 @@ void append_hunks(std::string& out, const std::string& path, const std::string& 
       append_bounded(out, "@@ line " + std::to_string(line_number) + "\n");
     }
     if (inside) {
-      append_bounded(out, line);
+      append_bounded(out, line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
       append_bounded(out, "\n");
     }
     if (line.starts_with(">>>>>>> ")) inside = false;

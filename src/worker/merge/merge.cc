@@ -104,8 +104,10 @@ class Merge {
       if (!checked.ok()) lost_tests_ = checked.error().message();
     }
     if (merged.settled && !checked.ok()) {
-      job_.log.note("the conflict is not settled by rules (" + merged.settled->how +
-                    "): " + checked.error().message());
+      job_.log.note("the conflict is not settled by rules: " + checked.error().message());
+      unsettled_ = "The texts can be merged (" + merged.settled->how + "), but then " +
+                   checked.error().message() + ":\n" +
+                   shortened(verdict_.printed, checks::kMaxCheckText / 16) + "\n";
     } else if (resolver_ && !checked.ok()) {
       resolver_->check_failed(checked.error(), verdict_.printed);
     }
@@ -123,18 +125,31 @@ class Merge {
     return {};
   }
 
+  [[nodiscard]] std::string what_failed(bool was_red) const {
+    if (was_red) return "The gate, which all work has to pass, fails with this work and without it";
+    if (verdict_.by_gate) return "The gate, which all work has to pass, fails with this work";
+    if (verdict_.broken.empty()) return "Its check failed together with the work of other tasks";
+    return "Its work breaks the check of " + verdict_.broken +
+           ", which is merged. If that check is outdated on purpose, say so and keep your change: a person "
+           "decides";
+  }
+
   void report(const Error& error) {
-    conclude(job_, error, result_);
     result_.remarks.clear();
-    if (error.code() != Code::VerifyFailed || is_recorded(item_)) return;
+    const bool red = error.code() == Code::VerifyFailed;
+    const bool was_red = red && verdict_.by_gate && !result_.final && checks_.gate_fails_on(ours_);
+    conclude(job_,
+             was_red ? Error(Code::VerifyFailed, error.message() + "; it fails without this change too, on " +
+                                                     ours_.substr(0, 12))
+                     : error,
+             result_);
+    // The work may be meant to repair the gate, so its agent hears of it once.
+    result_.final = result_.final || (was_red && !hands_back_);
+    if (!red || is_recorded(item_)) return;
     const std::string& printed = verdict_.printed;
-    result_.findings =
-        (verdict_.broken.empty() ? "Its check failed together with the work of other tasks:\n\n"
-                                 : "Its work breaks the check of " + verdict_.broken +
-                                       ", which is merged. If that check is outdated on purpose, say so and "
-                                       "keep your change: a person decides.\n\n") +
-        shortened(printed.empty() ? error.message() : printed, checks::kMaxCheckText / 4) +
-        (item_.prompt.empty() ? "" : other_intents(ours_));
+    result_.findings = what_failed(was_red) + ":\n\n" +
+                       shortened(printed.empty() ? error.message() : printed, checks::kMaxCheckText / 4) +
+                       (item_.prompt.empty() ? "" : other_intents(ours_));
   }
 
   void report(const MergeResult& merged) {
@@ -164,9 +179,10 @@ class Merge {
       const std::size_t shown = std::min(verdict_.printed.size(), checks::kMaxCheckText / 2);
       result_.conflict = merged.conflict + "\n" + verdict_.printed.substr(verdict_.printed.size() - shown);
     } else {
-      conclude(job_, Error(Code::MergeConflict, commit + " does not merge into " + into), result_);
+      const std::string tried = unsettled_.empty() ? "" : "; with both sides kept, a check fails";
+      conclude(job_, Error(Code::MergeConflict, commit + " does not merge into " + into + tried), result_);
       job_.log.append(merged.conflict);
-      result_.conflict = merged.conflict;
+      result_.conflict = unsettled_ + merged.conflict;
     }
     result_.outcome = protocol::Outcome::kConflict;
     if (const Status briefed = brief_person(attempt_, result_); !briefed.ok())
@@ -178,7 +194,8 @@ class Merge {
     return "Its work passed the check, but conflicts with work that was merged meanwhile. The workspace has "
            "that "
            "work now: make your change on top of it, and keep what both tasks were asked for.\n" +
-           other_intents(merged.base) + "\n" + shortened(merged.conflict, protocol::kMaxFindings / 2);
+           other_intents(merged.base) + "\n" +
+           shortened(unsettled_ + merged.conflict, protocol::kMaxFindings / 2);
   }
 
   [[nodiscard]] std::string other_intents(const std::string& ours) const {
@@ -199,6 +216,7 @@ class Merge {
   MergeVerdict verdict_;                  // the last one
   std::string ours_;                      // what that was merged into
   std::vector<std::string> conflicting_;  // files
+  std::string unsettled_;                 // why what rules made of the conflict was not taken
   std::string lost_tests_;                // why the resolver's last result was not taken, if for that
 };
 

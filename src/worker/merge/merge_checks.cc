@@ -31,15 +31,18 @@ Value MergeVerdict::to_value(const std::string& tree) const {
                     {"output", shortened(printed, kMaxKeptOutput)},
                     {"exit_code", exit_code ? Value(*exit_code) : Value()},
                     {"took_ms", took_ms},
-                    {"broken", broken}};
+                    {"broken", broken},
+                    {"by_gate", by_gate}};
 }
 
 MergeVerdict MergeVerdict::of_value(const Value& failed) {
   const std::int64_t exit_code = failed.int_or("exit_code", 0);
   return {Error(Code::VerifyFailed, std::string(failed.string_or("error", "the check failed"))),
           std::string(failed.string_or("output", "")),
-          exit_code == 0 ? std::nullopt : std::optional(exit_code), failed.int_or("took_ms", 0),
-          std::string(failed.string_or("broken", ""))};
+          exit_code == 0 ? std::nullopt : std::optional(exit_code),
+          failed.int_or("took_ms", 0),
+          std::string(failed.string_or("broken", "")),
+          failed.bool_or("by_gate", false)};
 }
 
 MergeChecks::MergeChecks(const AttemptRequest& attempt)
@@ -113,10 +116,13 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   const checks::MergedCheck& ran = ran_[index] =
       checks::check_merged(other ? job_.of(*other) : job_, commit, script);
   if (check.required) verdict.took_ms += ran.took.count();
-  verdict.status = ran.run.verdict(check.required ? "the check failed on the merged tree"
-                                                  : "the check of " + owner + " failed on the merged tree");
+  const bool is_gate = is_only_gate(check);
+  const std::string name = is_gate ? "the gate" : check.required ? "the check" : "the check of " + owner;
+  verdict.status = ran.run.verdict(name + " failed on the merged tree");
   if (verdict.status.ok()) return;
-  verdict.printed = check.required ? ran.run.text : "$ " + check.script + "\n" + ran.run.text;
+  // An agent knows the command of its own check.
+  verdict.printed = check.required && !is_gate ? ran.run.text : "$ " + check.script + "\n" + ran.run.text;
+  verdict.by_gate = is_gate;
   verdict.exit_code = ran.run.failed_with;
   if (!check.required) verdict.broken = owner;
 }
@@ -155,6 +161,19 @@ MergeVerdict MergeChecks::run(const std::string& commit, const std::string& befo
   }
   if (!is_recorded(job_.item)) run_while_cheap(commit, before, verdict);
   return verdict;
+}
+
+bool MergeChecks::is_only_gate(const protocol::MergeCheck& check) const {
+  return check.gate && check.script != static_cast<const std::string&>(job_.item.verify);
+}
+
+bool MergeChecks::gate_fails_on(const std::string& commit) {
+  const auto gate = std::ranges::find_if(checks_, [&](const auto& one) { return is_only_gate(one); });
+  if (gate == checks_.end()) return false;
+  job_.log.note("the same without the change:");
+  MergeVerdict without;
+  run_one(static_cast<std::size_t>(gate - checks_.begin()), commit, without);
+  return !without.status.ok() && without.status.error().code() == Code::VerifyFailed;
 }
 
 Value MergeChecks::evidence(const std::string& change) const {

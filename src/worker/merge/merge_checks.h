@@ -17,6 +17,7 @@ struct MergeVerdict {
   std::optional<std::int64_t> exit_code = {};
   std::int64_t took_ms = 0;  // of the checks that had to run, cached ones as they once took
   std::string broken = "";   // the task whose check is red, when that is not of the merged changes
+  bool by_gate = false;      // it is the gate that is red
 
   // As evidence that the server keeps for the plain merge, and back again.
   [[nodiscard]] Value to_value(const std::string& tree) const;
@@ -38,10 +39,13 @@ class MergeChecks {
 
   // Stops at the first check that does not pass. `before`: the commit without the changes.
   [[nodiscard]] MergeVerdict run(const std::string& commit, const std::string& before);
+  // Whether a gate that is no change's own check is red on that commit.
+  [[nodiscard]] bool gate_fails_on(const std::string& commit);
   // What the last run() says about that change (docs/formats/proof.md); null: it has no check.
   [[nodiscard]] Value evidence(const std::string& change) const;
 
  private:
+  [[nodiscard]] bool is_only_gate(const protocol::MergeCheck& check) const;
   [[nodiscard]] Result<protocol::WorkItem> item_of(const protocol::MergeCheck& check) const;
   void run_one(std::size_t index, const std::string& commit, MergeVerdict& verdict);
   void run_while_cheap(const std::string& commit, const std::string& before, MergeVerdict& verdict);

@@ -31,7 +31,8 @@ struct PlainText {
   bool unended = false;
 };
 
-PlainText plain_text(std::string_view text) {
+// `of_crlf`: it is a version of a text with CR LF, to which a tool may have added lines with LF.
+PlainText plain_text(std::string_view text, bool of_crlf = false) {
   PlainText plain;
   plain.has_mark = text.starts_with(kUtf8Mark);
   if (plain.has_mark) text.remove_prefix(kUtf8Mark.size());
@@ -40,7 +41,7 @@ PlainText plain_text(std::string_view text) {
     ++ends;
     if (at > 0 && text[at - 1] == '\r') ++with_return;
   }
-  plain.crlf = ends > 0 && with_return == ends;
+  plain.crlf = with_return > 0 && (with_return == ends || of_crlf);
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (!plain.crlf || !text.substr(at).starts_with("\r\n")) plain.text += text[at];
   }
@@ -248,7 +249,9 @@ TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3
   const checks::FileRole role = checks::ProtectedPaths({}, "", "").role_of(path);
   const MergedFile file{path, checks::format_of(path), role == checks::FileRole::kLock,
                         role == checks::FileRole::kBuild};
-  const std::array<PlainText, 3> plain{plain_text(texts[0]), plain_text(texts[1]), plain_text(texts[2])};
+  const PlainText before = plain_text(texts[0]);
+  const std::array<PlainText, 3> plain{before, plain_text(texts[1], before.crlf),
+                                       plain_text(texts[2], before.crlf)};
   const checks::SourceLines base(path, plain[0].text), ours(path, plain[1].text), theirs(path, plain[2].text);
   TextMerge merged = LineMerge(file, {base.lines(), ours.lines(), theirs.lines()}, has_base).merge();
   if (merged.problems.empty()) {

@@ -46,6 +46,19 @@ TEST(TextMerge, WhatBothSidesAddIsKeptOnce) {
             "\n## Next\n\n- a\n\n- b\n");
 }
 
+TEST(TextMerge, AnUnderlinedTitleThatBothAddIsKeptOnce) {
+  for (const char* path : {"NEWS.rst", "NEWS.md"}) {
+    EXPECT_EQ(between(path, "", "Next\n====\n\n- a\n\n", "Next\n====\n\n- b\n\n", "1.0\n===\n\n- old\n"),
+              "Next\n====\n\n- a\n\n- b\n\n");
+    EXPECT_EQ(between(path, "", "One\n===\n\n- a\n\n", "Two\n===\n\n- b\n\n", "1.0\n===\n\n- old\n"),
+              "One\n===\n\n- a\n\nTwo\n===\n\n- b\n\n");
+  }
+}
+
+TEST(TextMerge, AddedLinesGetTheLineEndsOfTheirFile) {
+  EXPECT_EQ(between("NEWS.md", "- old\r\n", "- a\n", "- b\n"), "- a\r\n- b\r\n");
+}
+
 TEST(TextMerge, LinesStayWithWhatTheyBelongTo) {
   EXPECT_EQ(between("t.py", "def a():\n    one()\n", "\ndef b():\n    pass\n", "    two()\n"),
             "    two()\n\ndef b():\n    pass\n");
