@@ -406,4 +406,10 @@ Result<Value> parse_json(std::string_view text, const JsonLimits& limits) {
   return Parser(text, limits).parse();
 }
 
+Value parsed_or_null(std::string_view text) {
+  if (text.empty()) return {};
+  auto value = parse_json(text);
+  return value.ok() ? std::move(*value) : Value();
+}
+
 }  // namespace ez

@@ -23,6 +23,8 @@ struct JsonLimits {
 // range of int64 or double (an integer that does not fit int64 becomes a double; a number too small for a
 // double becomes zero). Errors: JSON_INVALID with line and column (in characters, from 1), PAYLOAD_TOO_LARGE.
 [[nodiscard]] Result<Value> parse_json(std::string_view text, const JsonLimits& limits = {});
+// For a text that was checked when it was stored, and may be empty.
+[[nodiscard]] Value parsed_or_null(std::string_view text);
 
 // Compact text, keys in order, shortest form of doubles that reads back equal; the same Value gives the same
 // bytes. parse_json() of it gives an equal Value whose numbers have the same kinds (a whole double is written

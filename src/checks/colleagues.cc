@@ -17,7 +17,7 @@ protocol::WorkItem side_item(const protocol::WorkItem& item) {
   side.instructions = Value::Map{{"none", true}};  // the work that it judges may have changed them
   side.knowledge.clear();
   side.artifacts.clear();
-  side.checks = side.output_schema = side.mcp = {};
+  side.checks = side.output_schema = side.mcp = side.goal = {};
   return side;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "expression/expression.h"
 
 namespace ez::cli {
 namespace {
@@ -47,12 +48,7 @@ constexpr std::string_view kAsksForSubject =
 
 // A YAML scalar for a key that takes templates: `text` as it is, then the template `more`.
 std::string literal_template(const std::string& text, const std::string& more = "") {
-  std::string escaped;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text.compare(i, 3, "${{") == 0) escaped += '$';
-    escaped += text[i];
-  }
-  return to_json(Value(escaped + more));
+  return to_json(Value(Template::escape(text) + more));
 }
 
 std::string do_task_id(std::size_t index) {

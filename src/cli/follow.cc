@@ -207,7 +207,8 @@ class RunFollower {
     const auto data = parse_json(event.data);
     const auto view = api_.get(run_target(run_, "?tasks=false"));
     if (!data.ok() || !view.ok()) return;
-    note(stamped(notice_line(data->string_or("kind", ""), *view)));
+    if (const std::string line = notice_line(data->string_or("kind", ""), *view); !line.empty())
+      note(stamped(line));
     std::lock_guard lock(mutex_);
     details_wanted_ = true;
     detail_wake_.notify_all();

@@ -30,6 +30,8 @@ Status carry_out(Context& context, const pb::Command& command) {
       break;
     case pb::Command::kLandMerge:
       return apply_land_merge(context, command.land_merge());
+    case pb::Command::kChangeGoal:
+      return apply_change_goal(context, command.change_goal());
     case pb::Command::kExpireLeases:
       apply_expire_leases(context, command.expire_leases());
       break;

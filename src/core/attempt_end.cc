@@ -2,10 +2,12 @@
 
 #include "core/auction.h"
 #include "core/budget.h"
+#include "core/budget_shares.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/delay.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/held_work.h"
 #include "core/merge_leases.h"
 #include "core/merges.h"
@@ -126,6 +128,16 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     take_artifacts(run.tasks.write(index).edit(), command);
   const bool unvoted = !run.definition_of(run.tasks[index]).quorum.is_null() &&
                        !note_vote(context.state, run.workflow->namespace_name, command.evidence());
+  if (const auto refused = judge_goal_attempt(context, run, index, command)) {
+    pb::ReportResult failed = command;
+    failed.clear_remarks();
+    failed.set_outcome(pb::ReportResult::FAILED);
+    failed.set_final(refused->final);
+    failed.set_error_code(refused->code);
+    failed.set_error_message(refused->message);
+    failed.set_findings("What was handed in was not taken: " + refused->message);
+    return executed(context, run, lease, failed);
+  }
   if (take_question(context, run, lease, command)) return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
@@ -137,6 +149,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   }
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
     if (put_off(context, run, index, lease, command, error_of(command))) return;
+    if (wait_for_larger_share(context, run, lease, command, error_of(command))) return;
     if (!command.findings().empty() || !run.tasks[index].get().findings.empty())
       run.tasks.write(index).edit().findings = bounded(command.findings(), kMaxFindingsBytes);
     return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),
@@ -279,6 +292,7 @@ void retry_task(Context& context, Run& run, std::uint32_t index) {
   task.failures = 0;
   task.losses = 0;
   task.delays = 0;
+  task.share_level = 0;
   task.scheduled_ms = context.now_ms;
   enqueue(context, run, index);
 }

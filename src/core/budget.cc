@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "core/budget_shares.h"
 #include "core/compensation.h"
+#include "core/goal_run.h"
 #include "core/selection.h"
 
 namespace ez::core {
@@ -13,7 +15,8 @@ constexpr std::int64_t kMaxCost = INT64_MAX / 4;
 
 bool takes_all(const Run& run, const Task& task) {
   const orchestration::Task& definition = run.definition_of(task);
-  return !definition.budget_microusd && (definition.agent.type != "exec" || definition.workflow);
+  return !definition.budget_microusd && (definition.agent.type != "exec" || definition.workflow) &&
+         share_of(run, task) == 0;
 }
 
 // A line of what it was for: who worked on which task.
@@ -56,8 +59,9 @@ void spend_reserve(Context& context, Run& run, Lease& lease, std::int64_t microu
   if (run.budget_microusd == 0) return;
   EZ_CHECK(run.reserved_microusd >= microusd, "a reserve was spent that nobody held");
   run.reserved_microusd -= microusd;
-  // A task that takes all that is left goes once nothing is set aside any more.
-  if (microusd > 0 && run.reserved_microusd == 0) context.freed_keys.push_back(budget_key(run.id));
+  // A task that takes all that is left goes once nothing is set aside any more, and shares get smaller.
+  if (microusd > 0 && (run.reserved_microusd == 0 || run.budget_shares > 1))
+    context.freed_keys.push_back(budget_key(run.id));
 }
 
 // The lease's reserve is free again.
@@ -68,16 +72,28 @@ void free_reserve(Context& context, Run& run, const Lease& lease) {
   context.freed_keys.push_back(budget_key(run.id));
 }
 
-// What could be lent to the lease of a merge.
+// What could be lent to the lease of a merge, or of a task that shares the budget.
 std::int64_t lendable(const Run& run, const Lease& lease) {
-  const auto& resolver = run.definition_of(run.tasks[lease.task]).resolver;
-  if (!lease.merge || !resolver || run.budget_microusd == 0 || run.tasks[lease.task].rechecks) return 0;
   const std::int64_t free = run.budget_microusd - run.cost_microusd - run.reserved_microusd;
+  if (!lease.merge) return !lease.cancelled && shares_budget(run, run.tasks[lease.task]) ? free : 0;
+  const auto& resolver = run.definition_of(run.tasks[lease.task]).resolver;
+  if (!resolver || run.budget_microusd == 0 || run.tasks[lease.task].rechecks) return 0;
   const std::int64_t cap = resolver->budget_microusd.value_or(kMaxCost) - lease.lent_microusd;
   return std::max<std::int64_t>(std::min(free, cap), 0);
 }
 
+void lend(Run& run, Lease& lease, std::int64_t microusd) {
+  lease.reserve_microusd += microusd;
+  lease.lent_microusd += microusd;
+  run.reserved_microusd += microusd;
+}
+
 }  // namespace
+
+void cover_reported_cost(Run& run, Lease& lease, std::int64_t microusd) {
+  if (lease.merge || lease.metered || microusd <= lease.reserve_microusd) return;
+  lend(run, lease, std::min(microusd - lease.reserve_microusd, lendable(run, lease)));
+}
 
 std::int64_t may_cost(const Run& run, const Lease& lease) {
   if (lease.reserve_microusd == kNoReserve) return kNoReserve;
@@ -108,6 +124,7 @@ std::string budget_key(RunId run) { return "b\n" + to_text(run); }
 bool reserve_fits(const Run& run, const Task& task) {
   const std::int64_t left = run.budget_microusd - run.cost_microusd - run.reserved_microusd;
   if (takes_all(run, task)) return run.reserved_microusd == 0 && left > 0;
+  if (const std::int64_t share = share_of(run, task); share != 0) return share_fits(run, share);
   return *run.definition_of(task).budget_microusd <= left;
 }
 
@@ -118,7 +135,7 @@ void take_reserve(Run& run, Task& task) {
     const std::int64_t kept = run.definition().resolver_microusd;
     task.reserve_microusd = left > kept ? left - kept : left;
   } else {
-    task.reserve_microusd = *run.definition_of(task).budget_microusd;
+    task.reserve_microusd = run.definition_of(task).budget_microusd.value_or(share_of(run, task));
   }
   run.reserved_microusd += task.reserve_microusd;
 }
@@ -138,13 +155,12 @@ std::int64_t move_reserve(const Run& run, Task& task) {
 }
 
 std::int64_t draw_allowance(State& state, Run& run, Lease& lease, std::int64_t need, std::int64_t want) {
-  const std::int64_t missing = std::max(need, want) + lease.open_microusd - lease.reserve_microusd;
-  const std::int64_t lent = std::min(missing, lendable(run, lease));
-  if (need > 0 && lent > 0 && lease.reserve_microusd + lent - lease.open_microusd >= need) {
-    lease.reserve_microusd += lent;
-    lease.lent_microusd += lent;
-    run.reserved_microusd += lent;
-  }
+  // Others borrow from the same money, so a task gets only what its call needs.
+  const std::int64_t asked = lease.merge ? std::max(need, want) : need;
+  const std::int64_t lent =
+      std::min(asked + lease.open_microusd - lease.reserve_microusd, lendable(run, lease));
+  if (need > 0 && lent > 0 && lease.reserve_microusd + lent - lease.open_microusd >= need)
+    lend(run, lease, lent);
   const std::int64_t limit = lease.reserve_microusd == kNoReserve ? kMaxCost : lease.reserve_microusd;
   const std::int64_t drawn = std::min(std::max(need, want), limit - lease.open_microusd);
   if (need <= 0 || drawn < need) return 0;
@@ -220,24 +236,32 @@ void warn_of_cost(Context& context, Run& run) {
 }
 
 void check_budget(Context& context, Run& run) {
-  if (run.budget_microusd == 0 || run.state != RunState::kRunning || run.reserved_microusd != 0) return;
+  if (run.budget_microusd == 0 || run.state != RunState::kRunning) return;
   const auto line = context.state.throttles.find(budget_key(run.id));
   if (line == context.state.throttles.end() || line->second.waiting.empty()) return;
-  const Task& first = run.tasks[line->second.waiting.begin()->task];
-  if (reserve_fits(run, first)) return;  // hand_out_places() lets it in
+  set_budget_shares(context, run);
+  const std::uint32_t index = line->second.waiting.begin()->task;
+  const Task& first = run.tasks[index];
+  if (run.reserved_microusd != 0 || reserve_fits(run, first)) return;  // hand_out_places() lets it in
   const std::int64_t left = run.budget_microusd - run.cost_microusd;
   const auto& wanted = run.definition_of(first).budget_microusd;
   TaskError error{"BUDGET_EXCEEDED", "task " + run.key_of(first) + " may cost " +
                                          (wanted ? dollars(*wanted) : std::string("something")) +
                                          ", but of " + dollars(run.budget_microusd) + " only " +
                                          dollars(left) + " are left"};
+  // A planner's wrong guess does not end the goal.
+  if (const goals::Step* step = step_of(run, index); step != nullptr && step->budget_microusd > left)
+    return fail_task(context, run, index, std::move(error));
   exceed_budget(context, run, std::move(error));
 }
 
 void exceed_budget(Context& context, Run& run, TaskError error) {
   announce(context, run, RunNotice::kBudgetExceeded);
   if (run.definition().when_exceeded == orchestration::WhenExceeded::kFail) {
-    return fail_run(context, run, std::move(error));
+    if (!run.goal || run.goal->finished) return fail_run(context, run, std::move(error));
+    goals::Goal goal = *run.goal;
+    goals::stop_goal(goal, goals::Stop::kBudget);
+    return set_goal(context, run, std::move(goal));
   }
   pause_run(context, run);
   run.budget_paused = true;

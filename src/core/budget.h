@@ -2,8 +2,9 @@
 // that attempts side by side never spend more than the run has.
 //
 // A task's reserve is its own `budget`; without one, nothing for agents of the type exec, and for all others
-// everything that is left, so that such an attempt runs alone among those that cost something. The reserve
-// belongs to the task while it is ready and to its lease afterwards, until the agent answers or is lost.
+// a share (budget_shares.h), or everything that is left where no other task could use it meanwhile. The
+// reserve belongs to the task while it is ready and to its lease afterwards, until the agent answers or is
+// lost.
 #pragma once
 
 #include <cstdint>
@@ -51,6 +52,8 @@ void forfeit_allowance(Context& context, Run& run, Lease& lease);
 // The same for all leases of a run that ends.
 void forfeit_allowances(Context& context, Run& run);
 
+// An agent that shares the budget says that it has spent so much: what exceeds its share is borrowed.
+void cover_reported_cost(Run& run, Lease& lease, std::int64_t microusd);
 // The attempt behind the lease is over and said what it cost. Gives what of it exceeds the lease's reserve,
 // which is not counted: a run's cost stays within its budget whatever an agent claims.
 std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_t spent_microusd);

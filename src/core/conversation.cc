@@ -102,7 +102,8 @@ std::uint32_t answer_question(Context& context, Run& run, std::uint32_t index, c
 }
 
 void expire_question(Context& context, Run& run, std::uint32_t index) {
-  const std::string fallback = conversation_of(run.tasks[index]).question().default_answer();
+  std::string fallback = conversation_of(run.tasks[index]).question().default_answer();
+  if (fallback.empty() && run.goal) fallback = "decide yourself";
   if (fallback.empty()) return move(context, run, index, TaskEvent::kPause);
   answer_question(context, run, index, "ez", "Nobody answered in time, so your default holds: " + fallback);
 }

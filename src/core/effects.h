@@ -26,7 +26,7 @@ struct Reply {
   enum class Result : std::uint8_t { kNone, kAccepted, kDuplicate, kStale } result = Result::kNone;
   std::vector<Lease> granted;  // Assign
   std::string task;            // SendSignal: who took it; empty: it is kept
-  std::uint32_t said = 0;      // TellTask: the number of the message
+  std::uint32_t said = 0;      // TellTask, ChangeGoal: the number of the message or wish
   std::int64_t microusd = 0;   // DrawAllowance: what was drawn
 };
 
@@ -37,6 +37,7 @@ enum class RunNotice : std::uint8_t {
   kDeadlineWarning,  // so has time
   kBudgetExceeded,   // the money left does not suffice for what comes next
   kMigrated,         // the run has another version now: its tasks are numbered anew
+  kPlanChanged,      // its goal has other tasks or wishes now; the numbers of tasks stay
 };
 
 // A change that people and consoles follow. `task` is kNoInstance for changes of the run itself.

@@ -33,11 +33,6 @@ bool is_author(const orchestration::Workflow& workflow, const orchestration::Tas
          !orchestration::is_publishing_task(workflow, task.id);
 }
 
-Value parsed_or_null(const std::string& json) {
-  auto value = parse_json(json.empty() ? "null" : json);
-  return value.ok() ? std::move(*value) : Value();
-}
-
 FinalCheck& edit_final_check(Run& run) {
   const auto copy = std::make_shared<FinalCheck>(*run.final_check);
   run.final_check = copy;
@@ -61,8 +56,8 @@ std::string final_commit(const Run& run) {
 }
 
 bool is_final_check_due(const Context& context, const Run& run) {
-  if (context.semantics < 6 || run.repository.empty() || run.final_check || run.rollback || !run.admitted ||
-      is_terminal(run.state) || final_commit(run).empty())
+  if (context.semantics < 6 || run.repository.empty() || run.final_check || run.goal || run.rollback ||
+      !run.admitted || is_terminal(run.state) || final_commit(run).empty())
     return false;
   const auto& authors = run.workflow->authors;
   const auto is_over = [&](std::uint32_t index) { return is_terminal(run.tasks[index].state); };

@@ -7,6 +7,7 @@
 #include "core/conversation.h"
 #include "core/family.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/selection.h"
@@ -240,7 +241,7 @@ class Scan {
     std::uint32_t missing = 0;
     if (task.instance == kNoInstance && task.state == TaskState::kWaiting) {
       for (const std::uint32_t dependency : run.definition_of(task).dependencies) {
-        if (!is_terminal(run.tasks[dependency].state)) ++missing;
+        if (!releases_dependents(run, dependency)) ++missing;
       }
       expect(missing == task.missing, name + ": missing dependencies are counted wrongly");
       expect(missing > 0 || !run.admitted || waits_for_final_check(run, index), name + " waits for nothing");

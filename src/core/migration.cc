@@ -5,6 +5,10 @@
 #include <set>
 
 #include "base/json.h"
+#include "core/final_check.h"
+#include "core/goal_run.h"
+#include "core/ready.h"
+#include "core/run_plan.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/file/schema.h"
 
@@ -110,6 +114,7 @@ bool same(const std::optional<orchestration::Concurrency>& a,
 Status check_run(const Run& run, const WorkflowVersion& to) {
   const auto& a = run.definition();
   const auto& b = *to.definition;
+  if (!b.goal.is_null()) return refused(run, to, "it is a goal");
   if (!same(a.concurrency, b.concurrency)) return refused(run, to, "it has another concurrency key or limit");
   if (source_of(a.repository) != source_of(b.repository) || source_of(a.branch) != source_of(b.branch) ||
       source_of(a.base) != source_of(b.base)) {
@@ -128,10 +133,66 @@ Result<Value> bind(const Run& run, const WorkflowVersion& to) {
   return bound;
 }
 
+// The run's tasks as the new version has them, and where each of the old ones went.
+struct Moved {
+  TaskTable tasks;
+  std::vector<std::uint32_t> place;  // by old index; kNoInstance: gone
+};
+
+Moved move_tasks(const Run& run, const MigrationPlan& plan) {
+  Moved out;
+  out.place.assign(run.tasks.size(), kNoInstance);
+  const auto& definitions = plan.to->definition->tasks;
+  for (std::uint32_t i = 0; i < definitions.size(); ++i) {
+    const std::uint32_t origin = plan.origin[i];
+    Task task;
+    // Also of one that has not begun: attempts of an earlier restart keep their numbers.
+    if (origin != kNoInstance) {
+      task = run.tasks[origin];
+      out.place[origin] = i;
+    }
+    const bool was_undo = origin != kNoInstance && run.definition().tasks[origin].compensates.has_value();
+    task.definition = i;
+    if (definitions[i].compensates) task.state = TaskState::kSkipped;
+    if (!definitions[i].compensates && was_undo) task.state = TaskState::kWaiting;
+    out.tasks.add(std::move(task));
+  }
+  for (std::uint32_t i = 0; i < definitions.size(); ++i) {
+    const Task group = out.tasks[i];
+    if (group.child_count == 0) continue;
+    out.tasks.write(i).first_child = out.tasks.size();
+    for (std::uint32_t child = 0; child < group.child_count; ++child) {
+      Task instance = run.tasks[group.first_child + child];
+      instance.definition = i;
+      out.place[group.first_child + child] = out.tasks.add(std::move(instance));
+    }
+  }
+  return out;
+}
+
+void count(Run& run) {
+  run.counts.fill(0);
+  run.open = 0;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Task& task = run.tasks[i];
+    ++run.counts[static_cast<int>(task.state)];
+    if (!is_terminal(task.state)) ++run.open;
+  }
+}
+
+// Tasks that have not begun wait for what is not over; those that wait for nothing begin.
+void wait_anew(Context& context, Run& run) {
+  for (std::uint32_t i = 0; i < run.definition().tasks.size(); ++i) {
+    if (run.tasks[i].state != TaskState::kWaiting) continue;
+    if (recount_missing(run, i) == 0 && run.admitted) context.activate.push_back(i);
+  }
+}
+
 }  // namespace
 
 Result<MigrationPlan> plan_migration(const State& state, const Run& run, std::uint32_t to_version,
                                      bool compare_all) {
+  EZ_TRY(refuse_for_goal(run));
   const WorkflowVersion& from = *run.workflow;
   MigrationPlan plan;
   plan.to = state.find_workflow(from.namespace_name, from.definition->name, to_version);
@@ -178,6 +239,32 @@ Result<MigrationPlan> plan_migration(const State& state, const Run& run, std::ui
       plan.changed.push_back(task.id);
   }
   return plan;
+}
+
+void move_run(Context& context, Run& run, const MigrationPlan& plan) {
+  State& state = context.state;
+  if (!run.final_check || run.final_check->repairing.empty()) stop_final_check(context, run);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].due_ms != 0) state.timers.erase({run.tasks[i].due_ms, run.id, i});
+    underive_places(state, run, i, context.freed_keys);
+  }
+  Moved moved = move_tasks(run, plan);
+  run.workflow = plan.to;
+  run.inputs = plan.inputs;
+  plan_run(state, run, terms_of(run));
+  run.tasks = std::move(moved.tasks);
+  for (std::uint32_t& index : run.merge_queue) index = moved.place[index];
+  for (auto& [fence, lease] : state.leases) {
+    if (lease.run != run.id) continue;
+    // That of a cancelled one may be gone; nobody looks it up any more.
+    lease.task = lease.task < moved.place.size() ? moved.place[lease.task] : kNoInstance;
+  }
+  count(run);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].due_ms != 0) state.timers.insert({run.tasks[i].due_ms, run.id, i});
+    derive_places(state, run, i);
+  }
+  wait_anew(context, run);
 }
 
 Value migration_view(const Run& run, const MigrationPlan& plan) {

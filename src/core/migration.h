@@ -11,7 +11,7 @@
 
 #include "base/result.h"
 #include "base/value.h"
-#include "core/state.h"
+#include "core/progress.h"
 
 namespace ez::core {
 
@@ -28,6 +28,9 @@ struct MigrationPlan {
 // pb::MigrateRun.
 [[nodiscard]] Result<MigrationPlan> plan_migration(const State& state, const Run& run,
                                                    std::uint32_t to_version, bool compare_all);
+
+// Carries it out. Call settle() afterwards.
+void move_run(Context& context, Run& run, const MigrationPlan& plan);
 
 // {"from", "to", "kept", "added", "removed", "changed"}, each list at most 1000 long.
 [[nodiscard]] Value migration_view(const Run& run, const MigrationPlan& plan);

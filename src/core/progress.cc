@@ -6,6 +6,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/merges.h"
 #include "core/rate.h"
 #include "core/ready.h"
@@ -286,6 +287,11 @@ const Task& end_task(Context& context, Run& run, std::uint32_t index, TaskEvent 
 
 // Nothing is open any more.
 void end_run(Context& context, Run& run) {
+  if (run.goal && !goals::is_met(*run.goal)) {
+    const bool rejected = run.goal->stop == goals::Stop::kRejected;
+    return stop_run(context, run, rejected ? RunState::kCancelled : RunState::kFailed,
+                    {rejected ? "REJECTED" : "GOAL_NOT_MET", goals::shortfall_text(*run.goal), true});
+  }
   for (std::uint32_t i = 0; i < run.tasks.size() && context.semantics >= 4; ++i) {
     const Task& task = run.tasks[i];
     if (task.child_count != 0 || !was_refused(run, task)) continue;
@@ -294,7 +300,7 @@ void end_run(Context& context, Run& run) {
   }
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
-    if (task.state != TaskState::kCancelled) continue;
+    if (task.state != TaskState::kCancelled || step_of(run, i) != nullptr) continue;
     return fail_run(context, run, {"TASK_CANCELLED", "task " + run.key_of(task) + " was cancelled"});
   }
   if (TaskError error = give_outputs(run); !error.code.empty())
@@ -404,6 +410,7 @@ void complete(Context& context, Run& run, std::uint32_t index, TaskEvent event) 
     if (--group.missing == 0) finish_group(context, run, task.definition);
     return;
   }
+  if (!releases_dependents(run, index)) return;
   for (const std::uint32_t dependent : run.definition_of(task).dependents) {
     // A task that was done again, while what follows kept its results.
     if (run.tasks[dependent].state != TaskState::kWaiting) continue;
@@ -482,7 +489,7 @@ void cancel_task(Context& context, Run& run, std::uint32_t index) {
 std::uint32_t recount_missing(Run& run, std::uint32_t index) {
   std::uint32_t missing = 0;
   for (const std::uint32_t dependency : run.definition_of(run.tasks[index]).dependencies) {
-    if (!is_terminal(run.tasks[dependency].state)) ++missing;
+    if (!releases_dependents(run, dependency)) ++missing;
   }
   return run.tasks.write(index).missing = missing;
 }
@@ -534,7 +541,9 @@ void settle(Context& context, Run& run) {
     advance_final_check(context, run);
     if (!context.activate.empty()) continue;
     check_budget(context, run);
-    if (is_terminal(run.state) || run.open != 0 || is_checking(run)) break;
+    if (advance_goal(context, run)) continue;
+    if (is_terminal(run.state) || run.open != 0 || is_checking(run) || (run.goal && !run.goal->finished))
+      break;
     if (rolls_back(run)) {
       if (!go_on_rollback(context, run)) break;
       continue;
@@ -542,6 +551,7 @@ void settle(Context& context, Run& run) {
     end_run(context, run);
   }
   if (!is_terminal(run.state)) return;
+  close_goal(run);
   forfeit_allowances(context, run);  // nobody will account for it any more
   run.finished_ms = context.now_ms;
   context.state.set_timer(run.id, kRunTimer, run.deadline_ms, 0);

@@ -18,6 +18,10 @@
 #include "orchestration/file/definition.h"
 #include "orchestration/labels.h"
 
+namespace ez::orchestration::goals {
+struct Goal;
+}  // namespace ez::orchestration::goals
+
 namespace ez::core {
 
 namespace pb {
@@ -54,6 +58,9 @@ struct WorkflowVersion {
   std::vector<std::uint32_t> authors;  // tasks that may change the final tree (final_check.h)
   NamespaceId name_space = 0;
   QueueId queue = 0;
+  std::uint32_t sharers = 0;  // budget_shares.h
+  // Not null: this is one run's expansion of that version (goal_run.h), and has no text.
+  std::shared_ptr<const WorkflowVersion> registered;
 };
 
 struct Artifact {
@@ -149,10 +156,11 @@ struct Task {
   std::uint32_t instance = kNoInstance;  // number within its for_each
   TaskState state = TaskState::kWaiting;
   bool approved = false;
-  bool paid = false;      // its next start was taken out of its rate
-  bool seeded = false;    // taken over from the run that this one resumes
-  bool rechecks = false;  // it has succeeded, and its check is ready or leased for the final tree
-  std::uint8_t held = 0;  // places held: bit 0 max_parallel, 1 concurrency key, 2 budget
+  bool paid = false;             // its next start was taken out of its rate
+  bool seeded = false;           // taken over from the run that this one resumes
+  bool rechecks = false;         // it has succeeded, and its check is ready or leased for the final tree
+  std::uint8_t held = 0;         // places held: bit 0 max_parallel, 1 concurrency key, 2 budget
+  std::uint8_t share_level = 0;  // how often its share of the budget was too small (budget_shares.h)
   std::uint32_t attempt = 0;
   std::uint32_t failures = 0;
   std::uint32_t losses = 0;   // in a row
@@ -261,6 +269,7 @@ struct Run {
   std::int64_t cost_microusd = 0;
   std::int64_t budget_microusd = 0;    // 0: no limit; the cost and what is reserved never pass it
   std::int64_t reserved_microusd = 0;  // by ready tasks and leases
+  std::uint32_t budget_shares = 0;     // tasks that may share the budget at once (budget_shares.h)
   Cow<CostTable> costs;                // what the cost is made of; empty: nothing yet
   std::uint8_t warned = 0;             // core/budget.h
   bool budget_paused = false;          // it is paused until the budget is raised
@@ -284,6 +293,7 @@ struct Run {
   std::shared_ptr<const std::vector<Migration>> migrations;  // likewise; oldest first
   std::shared_ptr<const pb::RunPlan> plan;                   // likewise; run_plan.h
   std::shared_ptr<const pb::QueueRecord> queue_record;       // likewise; merge_line.h
+  std::shared_ptr<const orchestration::goals::Goal> goal;    // likewise; goal_run.h
   std::vector<std::uint32_t> merge_queue;                    // tasks whose changes wait to land, oldest first
   Cow<Mail> mail;                                            // empty: no signal ever came
   std::shared_ptr<const Lineage> lineage;                    // null: no task started it

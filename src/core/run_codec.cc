@@ -1,6 +1,7 @@
 #include "core/run_codec.h"
 
 #include "base/json.h"
+#include "core/goal_run.h"
 #include "core/trace_ids.h"
 
 namespace ez::core {
@@ -167,6 +168,7 @@ void encode_task(const Task& task, pb::Task& out) {
   out.set_seeded(task.seeded);
   out.set_rechecks(task.rechecks);
   out.set_reserve_microusd(task.reserve_microusd);
+  out.set_share_level(task.share_level);
   out.set_paid(task.paid);
   if (task.detail) {
     out.set_has_detail(true);
@@ -203,6 +205,7 @@ Result<Task> decode_task(const pb::Task& in, const orchestration::Workflow& defi
   task.seeded = in.seeded();
   task.rechecks = in.rechecks();
   task.reserve_microusd = in.reserve_microusd();
+  task.share_level = static_cast<std::uint8_t>(in.share_level());
   task.paid = in.paid();
   if (in.has_detail()) {
     EZ_ASSIGN(task.detail, decode_detail(in));
@@ -334,6 +337,8 @@ void encode_run(const Run& run, pb::Run& out) {
   out.set_principal(run.principal);
   out.set_resumed_from(run.resumed_from.value);
   out.set_budget_microusd(run.budget_microusd);
+  out.set_budget_shares(run.budget_shares);
+  if (run.goal) out.set_goal(to_json(goals::to_value(*run.goal)));
   out.set_reserved_microusd(run.reserved_microusd);
   out.set_warned(run.warned);
   out.set_budget_paused(run.budget_paused);
@@ -423,6 +428,8 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   run.principal = in.principal();
   run.resumed_from = RunId{in.resumed_from()};
   run.budget_microusd = in.budget_microusd();
+  run.budget_shares = in.budget_shares();
+  if (!in.goal().empty()) EZ_TRY(restore_goal(run, in.goal()));
   run.reserved_microusd = in.reserved_microusd();
   run.warned = static_cast<std::uint8_t>(in.warned());
   run.budget_paused = in.budget_paused();

@@ -1,6 +1,7 @@
 #include "core/snapshot.h"
 
 #include "base/sha256.h"
+#include "core/goal_run.h"
 #include "core/rate.h"
 #include "core/run_codec.h"
 #include "core/schedule_codec.h"
@@ -192,6 +193,7 @@ class Decoder {
           return Error(Code::SnapshotDamaged, to_text(run.id) + " appears twice");
         }
         const RunId id = run.id;
+        intern_goal_classes(state_, run);
         state_.add_run(Cow<Run>(std::move(run)));
         state_.derive_run(*state_.find_run(id));
         break;

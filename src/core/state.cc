@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/budget_shares.h"
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
@@ -143,6 +144,7 @@ void State::add_workflow(std::shared_ptr<WorkflowVersion> version) {
   }
   version->used_outputs = orchestration::used_outputs(*version->definition);
   version->authors = find_authors(*version->definition);
+  version->sharers = count_sharers(*version->definition);
   auto& versions = workflows[{version->namespace_name, version->definition->name}];
   version->name_space = namespace_of(version->namespace_name);
   if (versions.empty()) {

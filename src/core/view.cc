@@ -6,6 +6,7 @@
 #include "core/compensation.h"
 #include "core/conversation.h"
 #include "core/final_check.h"
+#include "core/goal_view.h"
 #include "core/held_work.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -172,7 +173,7 @@ Value run_summary(const Run& run) {
        {TaskState::kApproval, TaskState::kConflict, TaskState::kPaused, TaskState::kQuestion}) {
     waiting += run.counts[static_cast<int>(state)];
   }
-  return Value(
+  Value summary(
       Value::Map{{"id", Value(to_text(run.id))},
                  {"namespace", Value(run.workflow->namespace_name)},
                  {"workflow", Value(run.definition().name)},
@@ -204,6 +205,8 @@ Value run_summary(const Run& run) {
                  {"scheduled_at", time_view(run.schedule_ms)},
                  {"resumed_from", run.resumed_from.valid() ? Value(to_text(run.resumed_from)) : Value()},
                  {"parent", parent_view(run)}});
+  if (run.goal) summary.set("goal", goal_summary(run));
+  return summary;
 }
 
 Value run_view(const Run& run) {

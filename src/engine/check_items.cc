@@ -5,6 +5,7 @@
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
+#include "engine/goal_items.h"
 #include "orchestration/file/check_rules.h"
 
 namespace ez::engine {
@@ -53,9 +54,17 @@ Value rules_of_repair(const orchestration::Task& definition) {
 
 }  // namespace
 
+Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead) {
+  EZ_ASSIGN(const std::string own, script_of(run, nullptr, *run.definition().gate, "gate"));
+  const std::string requirements = requirement_checks(run, ahead);
+  if (requirements.empty()) return own;
+  return "# the requirements that hold\n" + check_step(own) + requirements;
+}
+
 Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& flow) {
   if (!run.definition().gate) return {};
-  EZ_ASSIGN(const std::string gate, script_of(run, nullptr, *run.definition().gate, "gate"));
+  EZ_ASSIGN(const std::string gate, gate_script(run, {}));
+  if (gate.empty()) return {};
   EZ_TRY(keep_from_shell(flow, *run.definition().gate, gate, "gate"));
   const std::string own = item.merge.verify;
   item.merge.verify = own.empty() || own == gate

@@ -18,4 +18,8 @@ namespace ez::engine {
 [[nodiscard]] Status add_broken_checks(protocol::WorkItem& item, const core::Run& run,
                                        const core::Task& task);
 
+// Of a run that has a gate. For a goal also the requirements that hold, or will once the tasks `ahead` have
+// landed.
+[[nodiscard]] Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead);
+
 }  // namespace ez::engine

@@ -7,6 +7,7 @@
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
+#include "engine/check_items.h"
 #include "engine/work_item.h"
 
 namespace ez::engine {
@@ -15,11 +16,6 @@ namespace {
 // Of changes that have landed or are ahead, the newest.
 constexpr std::size_t kMaxEarlierTasks = 256;
 constexpr std::size_t kMaxEarlierBytes = 256 * 1024;
-
-Value json_or_null(const std::string& json) {
-  auto value = parse_json(json.empty() ? "null" : json);
-  return value.ok() ? std::move(*value) : Value();
-}
 
 const orchestration::Task& definition_of(const QueuedWork& work) {
   return work.run->definition_of(work.task());
@@ -42,7 +38,7 @@ protocol::QueuedChange change_of(const QueuedWork& work) {
           merge_message(*work.run, task),
           definition_of(work).prompt.has_value(),
           work.ahead,
-          passed ? json_or_null(place.evidence()) : Value()};
+          passed ? parsed_or_null(place.evidence()) : Value()};
 }
 
 using Variables = std::vector<std::pair<std::string, std::string>>;
@@ -68,7 +64,8 @@ Variables shared_variables(const std::vector<const QueuedWork*>& members) {
 // The distinct checks of one lease.
 class CheckList {
  public:
-  CheckList(protocol::WorkItem& item, const QueuedWork& holder) : item_(item), holder_(holder) {}
+  CheckList(protocol::WorkItem& item, const QueuedWork& holder, std::span<const QueuedWork> ahead)
+      : item_(item), holder_(holder), ahead_(ahead) {}
 
   Status require_own(const QueuedWork& work) {
     EZ_ASSIGN(protocol::MergeCheck * check, add(work, definition_of(work).verify));
@@ -111,7 +108,7 @@ class CheckList {
     if (check.required) return;
     check.in_force = check.in_force || (in_force && core::is_check_binding(*work.run, work.task()));
     if (check.took_ms == 0)
-      check.took_ms = json_or_null(work.task().get().merge_evidence).int_or("took_ms", 0);
+      check.took_ms = parsed_or_null(work.task().get().merge_evidence).int_or("took_ms", 0);
   }
 
  private:
@@ -153,15 +150,27 @@ class CheckList {
   }
 
   std::string identity_of(const QueuedWork& work, const std::optional<Template>& script) {
-    return core::check_identity(*work.run, work.task(), script, surroundings_of(work));
+    // The gates of two goals have the same text, and other requirements.
+    return core::check_identity(*work.run, work.task(), script, surroundings_of(work)) +
+           (work.run->goal ? to_text(work.run->id) + (&script == &work.run->definition().gate ? " gate" : "")
+                           : "");
+  }
+
+  [[nodiscard]] std::vector<std::uint32_t> ahead_in(const core::Run& run) const {
+    std::vector<std::uint32_t> tasks;
+    for (const QueuedWork& work : ahead_) {
+      if (work.run->id == run.id) tasks.push_back(work.index);
+    }
+    return tasks;
   }
 
   Result<protocol::MergeCheck> make(const QueuedWork& work, const Template& script,
                                     const Variables* only) const {
     protocol::MergeCheck check;
     const bool is_gate = work.run->definition().gate && &script == &*work.run->definition().gate;
-    EZ_ASSIGN(check.script,
-              core::render(*work.run, is_gate ? nullptr : &work.task(), script, Template::Quoting::kShell));
+    EZ_ASSIGN(check.script, is_gate
+                                ? gate_script(*work.run, ahead_in(*work.run))
+                                : core::render(*work.run, &work.task(), script, Template::Quoting::kShell));
     if (work.run->id == holder_.run->id && work.index == holder_.index && only == nullptr) return check;
     // This also refuses untrusted text in its check and its gate.
     EZ_ASSIGN(protocol::WorkItem other, check_item(*work.run, work.index, work.ancestors));
@@ -180,6 +189,7 @@ class CheckList {
   inline static const std::optional<Template> kNoCheck;
   protocol::WorkItem& item_;
   const QueuedWork& holder_;
+  const std::span<const QueuedWork> ahead_;
   std::map<std::string, std::size_t> places_;  // in merge.checks, by identity
   std::map<const orchestration::Task*, std::string> surroundings_;
   std::size_t earlier_bytes_ = 0;
@@ -207,6 +217,7 @@ std::vector<QueuedWork> earlier_changes(const QueuedWork& last, std::span<const 
 
 void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<const QueuedWork> ahead,
                           std::span<const QueuedWork> own) {
+  if (last.run->goal) return;  // its gate has what stays in force
   const std::vector<QueuedWork> earlier = earlier_changes(last, ahead);
   std::set<std::string> superseded;
   for (const std::span<const QueuedWork> part : {own, std::span(earlier)}) {
@@ -229,7 +240,7 @@ void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<con
 
 Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<const QueuedWork> ahead,
                   std::span<const QueuedWork> own) {
-  CheckList list(item, holder);
+  CheckList list(item, holder, ahead);
   std::map<RunId, const QueuedWork*> last_of_runs;
   for (const QueuedWork& work : own) {
     EZ_TRY(list.require_own(work));
@@ -249,7 +260,8 @@ Status add_merge_queue(protocol::WorkItem& item, const QueuedWork& holder,
   const core::pb::QueuePlace& place = core::place_of(task);
   if (candidate.empty()) {
     item.merge.hand_back = core::may_hand_back(*holder.run, task);
-    if (place.verdict() == core::pb::QueuePlace::FAILED) item.merge.verdict = json_or_null(place.evidence());
+    if (place.verdict() == core::pb::QueuePlace::FAILED)
+      item.merge.verdict = parsed_or_null(place.evidence());
     return core::is_repairing(*holder.run, task) ? Status() : add_checks(item, holder, {}, {&holder, 1});
   }
   item.merge.trial = place.trial();

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 
+#include "core/goal_run.h"
 #include "core/merge_line.h"
 
 namespace ez::engine {
@@ -30,6 +31,13 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     core::pb::Label* label = command.add_labels();
     label->set_name(name);
     label->set_value(value);
+  }
+  if (run.goal) {
+    const std::string head = core::moment_of(run, 0).head;
+    command.set_goal(to_json(orchestration::goals::continuation(*run.goal, {})));
+    command.set_resume_base(head.empty() ? run.base : head);
+    command.set_start_commit(head);
+    return command;
   }
   std::string base = run.base;
   std::pair<std::uint64_t, std::int64_t> base_order;
@@ -105,6 +113,7 @@ Result<core::pb::StartRun> restart_command(const core::Run& run, const std::vect
   if (!core::is_terminal(run.state)) {
     return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");
   }
+  EZ_TRY(core::refuse_for_goal(run));
   if (run.rollback) {
     return Error(Code::WrongState, to_text(run.id) + " was rolled back: nothing of it can be kept",
                  "Start it from the beginning with `ez retry RUN`.");

@@ -11,6 +11,7 @@
 #include "core/variables.h"
 #include "core/view.h"
 #include "engine/check_items.h"
+#include "engine/goal_items.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
@@ -128,8 +129,6 @@ Status set_texts(WorkItem& item, const core::Run& run, const core::Task& task, U
   EZ_TRY(render(item.verify, run, task, flow, definition.verify, Template::Quoting::kShell, "verify"));
   EZ_TRY(render(item.run_command, run, task, flow, definition.run, Template::Quoting::kShell, "run"));
   EZ_TRY(render(item.prompt, run, task, flow, definition.prompt, Template::Quoting::kPlain, "prompt"));
-  if (const std::string& said = task.get().comment; item.prompt.given() && !said.empty())
-    item.prompt += "\n\nA person says about this task:\n\n" + said;
   item.env.reserve(definition.env.size());
   for (const auto& [name, text] : definition.env) {
     auto rendered = core::render(run, &task, text, Template::Quoting::kPlain);
@@ -161,7 +160,7 @@ void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
   item.prompt = {};
   item.model_gateway = {};
-  item.checks = item.quorum = item.output_schema = item.mcp = {};
+  item.checks = item.quorum = item.output_schema = item.mcp = item.goal = {};
   item.artifacts.clear();
   item.workspace.mode = orchestration::to_text(WorkspaceMode::kRead);
 }
@@ -238,6 +237,10 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
     if (Value derived = flow.derived_data(); !derived.is_null())
       item.conversation.set("untrusted", std::move(derived));
   }
+  add_dependencies(item, run, definition);
+  EZ_TRY(add_goal(item, run, lease, flow));
+  if (const std::string& said = task.get().comment; item.prompt.given() && !said.empty())
+    item.prompt += "\n\nA person says about this task:\n\n" + said;
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);
   if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;
@@ -251,7 +254,6 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   // How the last attempt that was made ended. Those that were put off are none.
   if (!lease.merge) item.findings = task.get().findings;
-  add_dependencies(item, run, definition);
   item.artifacts = definition.artifacts;
   item.files.reserve(run.workflow->files.size());
   for (const core::ShippedFile& file : run.workflow->files)

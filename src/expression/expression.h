@@ -57,6 +57,9 @@ class Template {
  public:
   [[nodiscard]] static Result<Template> parse(std::string_view text, const ExpressionLimits& limits = {});
 
+  // The source of a template that renders as that text.
+  [[nodiscard]] static std::string escape(std::string_view text);
+
   // How an inserted value is written: kPlain as it is, kShell quoted as one POSIX shell word. Strings are
   // inserted as they are, everything else as JSON.
   enum class Quoting { kPlain, kShell };

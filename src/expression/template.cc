@@ -120,18 +120,19 @@ Result<std::string> Template::render(const Variables& variables, Quoting quoting
   return out;
 }
 
+std::string Template::escape(std::string_view text) {
+  std::string out;
+  for (std::size_t at = text.find(kOpening); at != std::string_view::npos; at = text.find(kOpening)) {
+    out.append(text.substr(0, at)).append("$").append(kOpening);
+    text.remove_prefix(at + kOpening.size());
+  }
+  return out.append(text);
+}
+
 std::string Template::source() const {
   std::string out;
   for (std::size_t i = 0; i < std::max(pieces_.size(), expressions_.size()); ++i) {
-    if (i < pieces_.size()) {
-      std::size_t from = 0;
-      for (std::size_t at = pieces_[i].find(kOpening); at != std::string::npos;
-           at = pieces_[i].find(kOpening, from)) {
-        out.append(pieces_[i], from, at - from).append("$").append(kOpening);
-        from = at + kOpening.size();
-      }
-      out.append(pieces_[i], from);
-    }
+    if (i < pieces_.size()) out += escape(pieces_[i]);
     if (i >= expressions_.size()) continue;
     // A comment at the end would swallow the braces.
     const std::string& source = expressions_[i].source();

@@ -20,14 +20,9 @@ std::string reported_line(std::string_view text, std::size_t max_bytes = kMaxRep
   return single_line(without_secrets(text), max_bytes);
 }
 
-Value json_or_null(std::string_view text) {
-  const Result<Value> read = parse_json(text);
-  return read.ok() ? *read : Value();
-}
-
 Value report_of(const core::Task& task, std::uint32_t attempt) {
   const auto found = task.get().knowledge.find(attempt);
-  return found == task.get().knowledge.end() ? Value() : json_or_null(found->second);
+  return found == task.get().knowledge.end() ? Value() : parsed_or_null(found->second);
 }
 
 // For attempts that reported nothing.
@@ -105,7 +100,7 @@ void add_solution(const core::Run& run, std::uint32_t index, TaskFacts& facts) {
   const core::Task& task = run.tasks[index];
   // Of work that a person approved on its branch, the merge alone is known.
   facts.commit = task.get().commit.empty() ? task.get().head : task.get().commit;
-  facts.check_protected = json_or_null(task.get().evidence).bool_or("protected", false);
+  facts.check_protected = parsed_or_null(task.get().evidence).bool_or("protected", false);
   if (run.costs) {
     core::CostKey first;
     first.task = index;

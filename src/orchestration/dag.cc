@@ -168,4 +168,12 @@ std::vector<bool> are_upstream(const std::vector<Task>& tasks,
   return answers;
 }
 
+std::size_t first_unordered(const std::vector<Task>& tasks, const std::vector<std::uint32_t>& some) {
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> questions;
+  for (std::size_t i = 1; i < some.size(); ++i) questions.emplace_back(some[i], some[i - 1]);
+  const std::vector<bool> answers = are_upstream(tasks, questions);
+  const auto gap = std::find(answers.begin(), answers.end(), false);
+  return gap == answers.end() ? some.size() : static_cast<std::size_t>(gap - answers.begin());
+}
+
 }  // namespace ez::orchestration

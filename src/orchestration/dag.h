@@ -30,4 +30,9 @@ void link_tasks(std::vector<Task>& tasks);
 [[nodiscard]] std::vector<bool> are_upstream(
     const std::vector<Task>& tasks, const std::vector<std::pair<std::uint32_t, std::uint32_t>>& questions);
 
+// Of some tasks in topological order: the place of the first that is not upstream of the next; their number
+// when they form one chain.
+[[nodiscard]] std::size_t first_unordered(const std::vector<Task>& tasks,
+                                          const std::vector<std::uint32_t>& some);
+
 }  // namespace ez::orchestration

@@ -203,6 +203,7 @@ void describe(Io& io, Item& item) {
   io.value("mcp", item.mcp);
   io.value("conversation", item.conversation);
   io.value("instructions", item.instructions);
+  io.value("goal", item.goal, Unset::kLeftOut);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
   io.value("environment", item.environment);
   io.text("knowledge", item.knowledge);

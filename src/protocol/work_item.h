@@ -125,6 +125,7 @@ struct WorkItem {
   Value mcp;            // servers by name; null: none
   Value conversation;   // its rules, what was said, the session to go on with; null: nothing of these
   Value instructions;   // standing instructions that the task adds and leaves out; null: none
+  Value goal;           // its role in a goal, and what that needs; null: it has none
   OptionalText run_command;
   OptionalText prompt;
   std::vector<std::pair<std::string, std::string>> env;

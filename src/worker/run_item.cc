@@ -1,6 +1,7 @@
 #include "worker/run_item.h"
 
 #include "checks/final_check.h"
+#include "worker/goal/goal_runner.h"
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/steps/knowledge.h"
@@ -13,6 +14,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
                               const Cancellation& cancel) {
   Result<std::unique_ptr<Runner>> runner = std::unique_ptr<Runner>();
   if (item.kind == protocol::WorkKind::kExecute) runner = ports.agents.make(item);
+  if (runner.ok() && *runner != nullptr) runner = in_goal_role(item, std::move(*runner));
   if (!runner.ok()) {
     protocol::TaskResult result = failure_of(item, protocol::Outcome::kFailed, runner.error());
     result.final = true;

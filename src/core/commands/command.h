@@ -15,6 +15,7 @@ Status apply_register_agent(Context& context, const pb::RegisterAgent& command);
 Status apply_remove_agent(Context& context, const pb::RemoveAgent& command);
 Status apply_assign(Context& context, const pb::Assign& command);
 Status apply_land_merge(Context& context, const pb::LandMerge& command);
+Status apply_change_goal(Context& context, const pb::ChangeGoal& command);
 Status apply_restart_task(Context& context, const pb::RestartTask& command);
 Status apply_adjust_budget(Context& context, const pb::AdjustBudget& command);
 Status apply_set_namespace(Context& context, const pb::SetNamespace& command);

@@ -1,5 +1,6 @@
 #include "core/commands/command.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/merges.h"
 #include "core/ready.h"
 #include "core/reopen.h"
@@ -27,6 +28,7 @@ std::vector<std::uint32_t> again(const Run& run, std::uint32_t chosen, bool redo
 }
 
 Status check_restart_task(const Run& run, const std::vector<std::uint32_t>& tasks) {
+  EZ_TRY(refuse_for_goal(run));
   const Task& chosen = run.tasks[tasks[0]];
   if (run.rollback || run.definition_of(chosen).compensates) {
     return Error(Code::WrongState, run.rollback ? to_text(run.id) + " is rolled back"

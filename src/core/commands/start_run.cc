@@ -2,7 +2,9 @@
 #include "base/sha256.h"
 #include "config/text.h"
 #include "core/budget.h"
+#include "core/budget_shares.h"
 #include "core/commands/command.h"
+#include "core/goal_run.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/start.h"
@@ -124,6 +126,10 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   EZ_TRY(take_terms(context.state, command.terms(), run));
   if (!command.resume_base().empty()) run.base = command.resume_base();
   run.start_commit = command.start_commit();
+  if (!command.goal().empty() && !run.definition().goal.is_null()) {
+    EZ_ASSIGN(const Value earlier, parse_json(command.goal()));
+    EZ_TRY(open_goal(context, run, earlier));
+  }
   return admit(context.state, run);
 }
 
@@ -173,6 +179,11 @@ void launch_run(Context& context, Run draft, std::int64_t deadline_ms) {
   State& state = context.state;
   ++state.next_run;
   const RunId id = draft.id;
+  // A plan that was registered has been tried by the parser.
+  if (!draft.goal && !draft.definition().goal.is_null() && !open_goal(context, draft, {}).ok())
+    draft.error = {"PLAN_INVALID", "the plan of the goal cannot be used", true};
+  intern_goal_classes(state, draft);
+  if (draft.goal) plan_run(state, draft, terms_of(draft));
   const auto& tasks = draft.definition().tasks;
   for (std::uint32_t i = 0; i < tasks.size(); ++i) {
     Task task;
@@ -193,7 +204,12 @@ void launch_run(Context& context, Run draft, std::int64_t deadline_ms) {
     state.set_timer(id, kRunTimer, run.deadline_ms, deadline_ms);
     state.set_timer(id, kRunWarnTimer, run.warn_ms, deadline_warning_ms(run));
   }
-  enter(context, run);
+  set_budget_shares(context, run);
+  if (run.error.code.empty()) {
+    enter(context, run);
+  } else {
+    stop_run(context, run, RunState::kFailed, TaskError(run.error));
+  }
   if (!is_terminal(run.state)) announce(context, run);
   settle(context, run);
 }

@@ -9,10 +9,7 @@ namespace ez::orchestration {
 namespace {
 
 // Sets aside all that is left of the run's budget while it works; core/budget.cc has the rule.
-bool takes_all(const Task& task) {
-  return !task.compensates && !task.automatic && !task.budget_microusd &&
-         (task.workflow || task.agent.type != "exec");
-}
+bool takes_all(const Task& task) { return !task.compensates && !task.budget_microusd && task.workflow; }
 
 // Two tasks that nothing puts into an order, or one of which several work at once; by index, the same twice
 // for the latter. Empty: they follow each other anyway.
@@ -24,13 +21,8 @@ std::vector<std::uint32_t> side_by_side(const Workflow& workflow) {
     if (task.for_each && task.max_parallel != 1) return {index, index};
     takers.push_back(index);
   }
-  // They are one chain when each is upstream of the next.
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> questions;
-  for (std::size_t i = 1; i < takers.size(); ++i) questions.emplace_back(takers[i], takers[i - 1]);
-  const std::vector<bool> answers = are_upstream(workflow.tasks, questions);
-  const auto gap = std::find(answers.begin(), answers.end(), false);
-  if (gap == answers.end()) return {};
-  const auto at = static_cast<std::size_t>(gap - answers.begin());
+  const std::size_t at = first_unordered(workflow.tasks, takers);
+  if (at == takers.size()) return {};
   return {takers[at], takers[at + 1]};
 }
 

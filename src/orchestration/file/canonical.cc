@@ -269,6 +269,7 @@ void describe_head(Io& io, T& workflow) {
   io.object_if_set("concurrency", workflow.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
   io.value_if_set("publish", workflow.publish);
+  io.value_if_set("goal", workflow.goal);
   io.named_if_set("outputs", workflow.outputs);
   io.named_if_set("queries", workflow.queries);
 }
@@ -329,6 +330,7 @@ std::string link(Workflow& workflow) {
   }
   if (topological_order(workflow.tasks).size() != workflow.tasks.size()) return "dependencies";
   if (!link_compensations(workflow).empty()) return "compensate";
+  if (!workflow.goal.is_null() && !workflow.tasks[0].prompt) return "goal";
   link_tasks(workflow.tasks);
   return "";
 }

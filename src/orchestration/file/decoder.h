@@ -138,6 +138,8 @@ void read_network(Decoder& decoder, const Fields& sandbox, Sandbox& out);
 void read_repositories(Decoder& decoder, const Fields& fields, Workflow& workflow);
 void read_task_repositories(Decoder& decoder, const Fields& fields, const Workflow& workflow, Task& task);
 
+// decode_goal.cc: after the tasks.
+void read_goal(Decoder& decoder, const Fields& fields, Workflow& workflow);
 // decode_publish.cc: last, since it adds tasks behind those of the file.
 void read_publish(Decoder& decoder, const Fields& fields, Workflow& workflow);
 

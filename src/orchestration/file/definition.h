@@ -259,6 +259,7 @@ struct Workflow {
   NamedExpressions outputs;                // evaluated when a run has succeeded
   NamedExpressions queries;                // evaluated when somebody asks
   Value publish;                           // as decode_publish.cc writes it; null: nothing is published
+  Value goal;                              // as decode_goal.cc writes it; null: the tasks are all there is
   std::vector<Task> tasks;
   bool rolls_back = false;   // computed: a task says on_failure: rollback
   bool starts_runs = false;  // computed: a task starts another workflow

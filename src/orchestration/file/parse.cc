@@ -54,6 +54,7 @@ class WorkflowReader {
     workflow_.queries = read_named_expressions(decoder_, fields_, "queries");
     workflow_.outputs = read_named_expressions(decoder_, fields_, "outputs");
     read_tasks();
+    read_goal(decoder_, fields_, workflow_);
     read_publish(decoder_, fields_, workflow_);
     workflow_.inputs = std::move(decoder_.inputs);
     return std::move(workflow_);

@@ -204,6 +204,8 @@ Status Conversation::offer_tool(ToolBox& box) {
     if (!may_ask())
       return tool_error("no more questions are allowed: decide yourself, and say so at the end");
     if (has_asked()) return tool_error("one question at a time");
+    if (!place_.item().goal.is_null() && input.string_or("default", "").empty())
+      return tool_error("the question needs a default");
     if (input.string_or("question", "").empty() || to_json(input).size() > protocol::kMaxErrorBytes)
       return tool_error("the question is empty, or has more than 4 KiB with its choices");
     input.set("attempt", static_cast<std::int64_t>(place_.item().attempt));

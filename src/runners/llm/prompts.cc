@@ -123,6 +123,9 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
 }
 
 std::string check_prompt(const protocol::WorkItem& item, const Error& failure, const std::string& text) {
+  if (item.verify.empty() && !item.goal.is_null())
+    return "Not done: " + failure.message() + ".\n\n" + shortened(text, 16 * 1024) +
+           "\n\nCorrect that, and call finish again.";
   return "The task's check has failed: " + failure.message() + ".\n\nThe check:\n\n" +
          shortened(item.verify, kMaxShownOutput) + "\n\nThe end of what it printed:\n\n" +
          shortened(text, 16 * 1024) + "\n\nMend the work, not the check, and call finish again.";

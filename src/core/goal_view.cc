@@ -1,0 +1,184 @@
+#include "core/goal_view.h"
+
+#include <algorithm>
+
+#include "base/clock.h"
+#include "core/goal_run.h"
+#include "core/variables.h"
+#include "core/view.h"
+#include "core/view_number.h"
+
+namespace ez::core {
+namespace {
+
+Value text_or_none(std::string_view text) { return text.empty() ? Value() : Value(text); }
+
+template <typename T>
+Value id_at(const std::vector<T>& list, goals::Index index) {
+  return index == goals::kNone ? Value() : Value(list[index].id);
+}
+
+template <typename T>
+Value::List ids_at(const std::vector<T>& list, const std::vector<goals::Index>& indexes) {
+  Value::List ids;
+  for (const goals::Index index : indexes) ids.emplace_back(list[index].id);
+  return ids;
+}
+
+Value::List milestones_view(const goals::Goal& goal) {
+  Value::List out;
+  for (goals::Index i = 0; i < goal.milestones.size(); ++i) {
+    std::size_t all = 0, unmet = 0;
+    for (const goals::Requirement& requirement : goal.requirements) {
+      if (requirement.milestone != i || requirement.state == goals::Standing::kDropped) continue;
+      ++all;
+      if (goals::is_unmet(requirement)) ++unmet;
+    }
+    const bool planned = std::ranges::count(goal.steps, i, &goals::Step::milestone) != 0;
+    out.push_back(Value::Map{{"id", goal.milestones[i].id},
+                             {"title", goal.milestones[i].title},
+                             {"state", all != 0 && unmet == 0 ? "reached"
+                                       : planned              ? "planned"
+                                                              : "sketched"},
+                             {"requirements", number(all)},
+                             {"unmet", number(unmet)}});
+  }
+  return out;
+}
+
+Value::List steps_view(const Run& run) {
+  const goals::Goal& goal = *run.goal;
+  const std::vector<bool> live = goals::live_steps(goal);
+  std::vector<std::int64_t> costs(run.tasks.size());
+  if (run.costs) {
+    for (const auto& [key, sum] : *run.costs) {
+      if (key.task < costs.size()) costs[key.task] += sum.microusd;
+    }
+  }
+  Value::List out;
+  for (goals::Index i = 0; i < std::min<std::size_t>(goal.steps.size(), run.tasks.size()); ++i) {
+    const goals::Step& step = goal.steps[i];
+    const Task& task = run.tasks[i];
+    const bool works = step.role == goals::Role::kWork;
+    const bool timed = task.started_ms != 0 && task.finished_ms != 0;
+    out.push_back(Value::Map{{"id", step.id},
+                             {"role", to_text(step.role)},
+                             {"title", text_or_none(step.title)},
+                             {"state", to_text(task.state)},
+                             {"outcome", to_text(step.outcome)},
+                             {"blocked", step.outcome == goals::Outcome::kOpen && !live[i]},
+                             {"note", text_or_none(step.note)},
+                             {"prompt", works ? text_or_none(step.prompt) : Value()},
+                             {"run", text_or_none(step.run)},
+                             {"verify", text_or_none(step.verify)},
+                             {"agent", text_or_none(step.agent)},
+                             {"size", text_or_none(step.size)},
+                             {"review", step.review},
+                             {"milestone", id_at(goal.milestones, step.milestone)},
+                             {"requirements", ids_at(goal.requirements, step.requirements)},
+                             {"dependencies", ids_at(goal.steps, goals::needs_of(goal, step))},
+                             {"replaced_by", ids_at(goal.steps, step.replaced_by)},
+                             {"cost_microusd", costs[i]},
+                             {"duration_ms", timed ? Value(task.finished_ms - task.started_ms) : Value()}});
+  }
+  return out;
+}
+
+Value::List wishes_view(const goals::Goal& goal) {
+  Value::List out;
+  for (const goals::Wish& wish : goal.wishes) {
+    out.push_back(Value::Map{{"number", number(out.size() + 1)},
+                             {"text", text_or_none(wish.text)},
+                             {"by", text_or_none(wish.by)},
+                             {"state", to_text(wish.state)},
+                             {"task", id_at(goal.steps, wish.step)},
+                             {"note", text_or_none(wish.note)},
+                             {"summary", text_or_none(wish.summary)},
+                             {"lines", Value::List(wish.lines.begin(), wish.lines.end())},
+                             {"edits", wish.edits}});
+  }
+  return out;
+}
+
+Value::List plan_history_view(const goals::Goal& goal) {
+  Value::List out;
+  for (const goals::Change& change : goal.changes) {
+    out.push_back(Value::Map{{"at", format_time(change.at_ms)},
+                             {"by", text_or_none(change.by)},
+                             {"why", text_or_none(change.why)},
+                             {"summary", text_or_none(change.summary)},
+                             {"lines", Value::List(change.lines.begin(), change.lines.end())}});
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string goal_description(const Run& run) {
+  const Template& text = *run.workflow->registered->definition->tasks[0].prompt;
+  auto rendered = render(run, nullptr, text, Template::Quoting::kPlain);
+  return rendered.ok() ? std::move(rendered).value() : text.source();
+}
+
+Value goal_summary(const Run& run) {
+  const goals::Goal& goal = *run.goal;
+  std::size_t all = 0, holding = 0, unmet = 0;
+  for (const goals::Requirement& requirement : goal.requirements) {
+    const bool is_unmet = goals::is_unmet(requirement);
+    if ((requirement.optional && !is_unmet) || requirement.state == goals::Standing::kDropped) continue;
+    ++all;
+    if (is_unmet) ++unmet;
+    if (requirement.state == goals::Standing::kHolds) ++holding;
+  }
+  const bool met = goal.finished && goals::is_met(goal) && goal.stop != goals::Stop::kDeadline &&
+                   goal.stop != goals::Stop::kInterrupted;
+  return Value::Map{{"requirements", number(all)},
+                    {"holding", number(holding)},
+                    {"unmet", number(unmet)},
+                    {"rounds", goal.rounds},
+                    {"met", goal.finished ? Value(met) : Value()},
+                    {"stop", met ? Value() : text_or_none(to_text(goal.stop))},
+                    {"shortfall", goal.finished && !met ? Value(goals::shortfall_text(goal)) : Value()}};
+}
+
+Value::List requirements_view(const Run& run) {
+  const goals::Goal& goal = *run.goal;
+  std::vector<Value::List> owners(goal.requirements.size());
+  for (const goals::Step& step : goal.steps) {
+    if (step.role != goals::Role::kWork || step.outcome == goals::Outcome::kDropped) continue;
+    for (const goals::Index index : step.requirements) owners[index].emplace_back(step.id);
+  }
+  Value::List out;
+  for (const goals::Requirement& requirement : goal.requirements) {
+    out.push_back(Value::Map{{"id", requirement.id},
+                             {"text", requirement.text},
+                             {"how", text_or_none(requirement.how)},
+                             {"milestone", id_at(goal.milestones, requirement.milestone)},
+                             {"state", to_text(requirement.state)},
+                             {"note", text_or_none(requirement.note)},
+                             {"optional", requirement.optional},
+                             {"set_aside", requirement.set_aside},
+                             {"check", requirement.accepted ? Value(requirement.check) : Value()},
+                             {"check_rewrites", requirement.rewrites},
+                             {"seen_to_fail", requirement.probe},
+                             {"verdict", requirement.verdict},
+                             {"source", requirement.source},
+                             {"tasks", std::move(owners[out.size()])}});
+  }
+  return out;
+}
+
+Value goal_view(const Run& run) {
+  const goals::Goal& goal = *run.goal;
+  return Value::Map{{"run", run_summary(run)},
+                    {"description", goal_description(run)},
+                    {"planner", goal.planner},
+                    {"agents", Value::List(goal.agents.begin(), goal.agents.end())},
+                    {"requirements", requirements_view(run)},
+                    {"milestones", milestones_view(goal)},
+                    {"tasks", steps_view(run)},
+                    {"changes", wishes_view(goal)},
+                    {"history", plan_history_view(goal)}};
+}
+
+}  // namespace ez::core

@@ -1,0 +1,98 @@
+#include "engine/goal_items.h"
+
+#include <set>
+
+#include "base/clock.h"
+#include "base/shortened.h"
+#include "core/budget.h"
+#include "core/goal_run.h"
+#include "core/goal_view.h"
+#include "orchestration/goal/briefs.h"
+#include "orchestration/goal/requirements_file.h"
+
+namespace ez::engine {
+namespace {
+
+namespace goals = orchestration::goals;
+
+constexpr std::size_t kMaxRecordedDescription = 64 * 1024;
+
+std::string means_text(const core::Run& run) {
+  std::string text;
+  if (run.budget_microusd != 0) {
+    const std::int64_t cents = (run.budget_microusd - run.cost_microusd) / 10'000;
+    text = core::dollars(cents * 10'000) + " of the budget are left. ";
+  }
+  return run.deadline_ms == 0 ? text : text + "The deadline is " + format_time(run.deadline_ms) + ".";
+}
+
+Value check_request(const goals::Goal& goal, const goals::Step& step) {
+  const goals::Requirement& requirement = goal.requirements[step.requirements[0]];
+  return Value::Map{{"requirement", requirement.id},
+                    {"script", step.agent.empty() ? Value(requirement.check) : Value()},
+                    {"commit", step.commit},
+                    {"may_hold", requirement.guard},
+                    {"optional", requirement.optional}};
+}
+
+Value verify_request(const goals::Goal& goal, const goals::Step& step) {
+  Value::List checks;
+  for (const goals::Index index : step.requirements) {
+    const goals::Requirement& requirement = goal.requirements[index];
+    if (!requirement.accepted) continue;
+    checks.push_back(Value::Map{{"requirement", requirement.id},
+                                {"script", goals::check_script(requirement)},
+                                {"held", requirement.state == goals::Standing::kHolds}});
+  }
+  return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
+}
+
+Value record_request(const core::Run& run) {
+  Value::List boxes;
+  for (const goals::Requirement& requirement : run.goal->requirements) {
+    if (requirement.source.is_null()) continue;
+    boxes.emplace_back(requirement.source).set("ticked", requirement.state == goals::Standing::kHolds);
+  }
+  const std::string description = shortened(core::goal_description(run), kMaxRecordedDescription);
+  return Value::Map{{"text", goals::requirements_text(*run.goal, description)}, {"boxes", std::move(boxes)}};
+}
+
+}  // namespace
+
+Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
+                UntrustedFlow& flow) {
+  const goals::Step* step = core::step_of(run, lease.task);
+  if (step == nullptr) return {};
+  const goals::Goal& goal = *run.goal;
+  for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
+  if (lease.merge) return {};
+  if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
+  if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
+  if (step->role == goals::Role::kVerify) item.goal = verify_request(goal, *step);
+  if (step->role == goals::Role::kRecord) item.goal = record_request(run);
+  item.goal.set("role", to_text(step->role));
+  if (step->agent.empty()) return {};
+  EZ_ASSIGN(const std::string description,
+            flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
+  item.goal.set("description", description);
+  item.prompt = goals::brief_of(goal, lease.task, description, means_text(run));
+  return {};
+}
+
+std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead) {
+  if (!run.goal) return "";
+  std::set<goals::Index> completed;
+  for (const std::uint32_t index : ahead) {
+    if (const goals::Step* step = core::step_of(run, index))
+      completed.insert(step->requirements.begin(), step->requirements.end());
+  }
+  std::string script;
+  for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
+    const goals::Requirement& requirement = run.goal->requirements[i];
+    if (requirement.state == goals::Standing::kHolds || (requirement.accepted && completed.contains(i)))
+      script += goals::check_script(requirement);
+  }
+  return script;
+}
+
+}  // namespace ez::engine

@@ -1,0 +1,22 @@
+// What the agents of a goal are told. These texts are made for each lease and are not stored. Pure.
+#pragma once
+
+#include "orchestration/goal/goal.h"
+
+namespace ez::orchestration::goals {
+
+inline constexpr std::string_view kCheckFile = "check.sh";                     // in /ez/out
+inline constexpr std::string_view kUncheckableFile = "cannot-be-checked.txt";  // likewise
+
+// The whole prompt of a step that has an agent. `means`: a sentence about the money and time that are left.
+[[nodiscard]] std::string brief_of(const Goal& goal, Index step, const std::string& description,
+                                   const std::string& means);
+
+}  // namespace ez::orchestration::goals
+
+namespace ez::orchestration {
+
+// planner.md of this folder.
+[[nodiscard]] std::string_view goal_planner_text();
+
+}  // namespace ez::orchestration

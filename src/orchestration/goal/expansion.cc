@@ -1,0 +1,154 @@
+#include "orchestration/goal/expansion.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "config/text.h"
+#include "orchestration/dag.h"
+#include "orchestration/file/check_rules.h"
+
+namespace ez::orchestration::goals {
+namespace {
+
+// A worker that knows goals does not run it.
+constexpr std::string_view kWorkerTooOld = "echo 'goals need `ez agent` of this version'; exit 1";
+
+Template literal(std::string_view text) { return *Template::parse(Template::escape(text)); }
+
+class Expansion {
+ public:
+  Expansion(const Workflow& registered, const Goal& goal)
+      : registered_(registered), model_(registered.tasks[0]), goal_(goal) {}
+
+  [[nodiscard]] Task task_of(Index index) const {
+    const Step& step = goal_.steps[index];
+    Task task;
+    task.id = step.id;
+    task.name = step.title.empty() ? step.id : step.title;
+    task.on_failure = OnFailure::kContinue;
+    task.texts = model_.texts;
+    if (step.role == Role::kApprove) {
+      task.approval = Approval{"", literal(step.prompt)};
+      return task;
+    }
+    task.workspace =
+        step.role == Role::kWork || step.role == Role::kRecord ? WorkspaceMode::kWrite : WorkspaceMode::kRead;
+    task.env = model_.env;
+    task.secrets = model_.secrets;
+    task.sandbox = model_.sandbox;
+    task.environment = model_.environment;
+    task.timeout = model_.timeout;
+    task.retry = model_.retry;
+    task.retry.lost = WhenLost::kRetry;
+    task.priority =
+        step.role == Role::kWork || step.role == Role::kCheck ? model_.priority : Priority::kCritical;
+    if (step.agent.empty()) {
+      task.run = literal(step.role == Role::kWork ? step.run : kWorkerTooOld);
+      task.knowledge = "off";
+    } else {
+      add_agent(task, index);
+    }
+    if (step.role == Role::kWork) add_checks(task, step);
+    return task;
+  }
+
+  // They follow the last step, which is over.
+  void add_publishing(std::vector<Task>& tasks) const {
+    const auto shift = static_cast<std::uint32_t>(tasks.size()) - 1;
+    for (std::size_t i = 1; i < registered_.tasks.size(); ++i) {
+      Task& task = tasks.emplace_back(registered_.tasks[i]);
+      std::erase(task.dependencies, 0U);
+      for (std::uint32_t& dependency : task.dependencies) dependency += shift;
+      if (task.prompt && !task.verify) task.verify = literal("true");  // the gate has the requirements
+    }
+  }
+
+ private:
+  [[nodiscard]] AgentNeed need_of(const std::string& agent) const {
+    const std::size_t slash = agent.find('/');
+    AgentNeed need = model_.agent;
+    if (agent.substr(0, slash) != need.type) need.choices.clear();
+    need.type = agent.substr(0, slash);
+    need.model = slash == std::string::npos ? "" : agent.substr(slash + 1);
+    return need;
+  }
+
+  void add_agent(Task& task, Index index) const {
+    const Step& step = goal_.steps[index];
+    task.agent = need_of(step.agent);
+    task.automatic = task.agent.type == kAutoType;
+    task.worth_microusd = model_.worth_microusd;
+    task.mcp = model_.mcp;
+    task.instructions = model_.instructions;
+    task.knowledge = model_.knowledge;
+    task.budget_microusd = model_.budget_microusd;
+    if (step.budget_microusd > 0)
+      task.budget_microusd = std::min(step.budget_microusd, model_.budget_microusd.value_or(INT64_MAX));
+    task.prompt = literal(step.role == Role::kWork ? step.prompt : step.title);  // briefs.h adds the rest
+    task.conversation = model_.conversation;
+    task.conversation.set("questions", step.questions);
+    const Wish* wish = step.role == Role::kPlan ? goal_.wish_of(index) : nullptr;
+    if (wish != nullptr && wish->agreed) task.conversation.set("wait_ms", 1);  // each default holds at once
+  }
+
+  void add_checks(Task& task, const Step& step) const {
+    task.dependencies = needs_of(goal_, step);
+    std::string script;
+    if (!step.verify.empty()) {
+      std::string word;
+      append_shell_word(word, step.verify);
+      script = Template::escape(check_script("the task's own check", word));
+    }
+    for (std::size_t i = 0; i < step.checks.size(); ++i) {
+      script += check_script("the check of requirement " + goal_.requirements[step.requirements[i]].id,
+                             "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}");
+    }
+    const auto verify = Template::parse(script);
+    task.verify = verify.ok() ? *verify : literal("false");
+    CheckRules rules = check_rules_of(model_.checks);
+    if (step.review && !rules.review) rules.review.emplace();
+    if (step.candidates > 1) rules.candidates.assign(static_cast<std::size_t>(step.candidates), "");
+    task.checks = check_rules_value(rules);  // also for a script, which is as untrusted as an agent
+    task.overlap = model_.overlap;
+    task.resolver = model_.resolver;
+    if (task.resolver || !task.prompt || task.automatic) return;
+    const auto resolver = std::make_shared<Resolver>();
+    resolver->agent = task.agent;
+    resolver->agent.capabilities.clear();
+    task.resolver = resolver;
+  }
+
+  const Workflow& registered_;
+  const Task& model_;
+  const Goal& goal_;
+};
+
+}  // namespace
+
+Result<Workflow> expand(const Workflow& registered, const Goal& goal) {
+  const Expansion expansion(registered, goal);
+  Workflow workflow = registered;
+  workflow.tasks.clear();
+  workflow.tasks.reserve(goal.steps.size());
+  for (Index i = 0; i < goal.steps.size(); ++i) workflow.tasks.push_back(expansion.task_of(i));
+  if (goal.published) {
+    expansion.add_publishing(workflow.tasks);
+  } else {
+    workflow.publish = {};
+  }
+  // The checks of the requirements that hold are added for each merge (engine/goal_items.h).
+  if (!workflow.gate) workflow.gate = literal("");
+  workflow.rolls_back = false;
+  workflow.by_id.resize(workflow.tasks.size());
+  std::iota(workflow.by_id.begin(), workflow.by_id.end(), 0U);
+  std::ranges::sort(workflow.by_id, {},
+                    [&](std::uint32_t i) -> const std::string& { return workflow.tasks[i].id; });
+  const auto is_named = [](const Task& task) { return config::is_name(task.id); };
+  if (!std::ranges::all_of(workflow.tasks, is_named) ||
+      topological_order(workflow.tasks).size() != workflow.tasks.size())
+    return Error(Code::SnapshotDamaged, "the tasks of a goal have a cycle or a wrong id");
+  link_tasks(workflow.tasks);
+  return workflow;
+}
+
+}  // namespace ez::orchestration::goals

@@ -1,0 +1,192 @@
+// A goal: requirements, and the steps that lead to them (docs/workflows/goals.md). Plain data with queries;
+// edits.h changes the plan, course.h takes results and decides what comes next.
+//
+// Steps and requirements are only appended, so their indexes never change. Step N is task N of the run.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/value.h"
+
+namespace ez::orchestration::goals {
+
+inline constexpr std::size_t kMaxRequirements = 1'000;
+inline constexpr std::size_t kMaxMilestones = 100;
+inline constexpr std::size_t kMaxPlanSteps = 5'000;  // tasks and checks, those that were dropped included
+inline constexpr std::size_t kMaxPlanBytes = 4 * 1024 * 1024;  // of all texts in edits
+inline constexpr std::size_t kMaxCheckBytes = 12 * 1024;
+inline constexpr std::size_t kMaxAllCheckBytes = 2 * 1024 * 1024;
+inline constexpr std::size_t kMaxWishBytes = 64 * 1024;
+inline constexpr std::size_t kMaxWishes = 50;
+inline constexpr std::int64_t kMaxRounds = 100;
+inline constexpr std::int64_t kMaxStalledRounds = 3;
+inline constexpr std::int64_t kMaxQuestions = 5;  // about one wish
+inline constexpr std::string_view kRequirementsPath = ".ez/requirements.md";
+inline constexpr std::string_view kFindingRemark = "finding";
+inline constexpr std::string_view kSuiteId = "suite";
+
+using Index = std::uint32_t;
+inline constexpr Index kNone = UINT32_MAX;
+
+// The numbers of these are stored.
+enum class Standing : std::uint8_t { kOpen, kHolds, kBroken, kUncheckable, kWaived, kDropped };
+enum class Role : std::uint8_t { kPlan, kApprove, kCheck, kWork, kVerify, kRecord };
+enum class Outcome : std::uint8_t { kOpen, kDone, kFailed, kDropped };
+enum class WishState : std::uint8_t { kPending, kProposed, kAccepted, kRejected, kFailed };
+// Why no more work is planned.
+enum class Stop : std::uint8_t {
+  kNot,
+  kBudget,
+  kDeadline,
+  kStalled,
+  kRounds,
+  kSetAside,
+  kUnplanned,
+  kRejected,
+  kInterrupted
+};
+
+struct Requirement {
+  std::string id;
+  std::string text;
+  std::string how;  // the interfaces through which a check can tell
+  Index milestone = kNone;
+  Standing state = Standing::kOpen;
+  std::string note;       // why it has that state
+  std::string check;      // a script
+  bool accepted = false;  // the check was seen to fail
+  bool guard = false;     // it may hold before any work
+  bool optional = false;  // it counts only once it has held
+  bool set_aside = false;
+  bool has_held = false;
+  bool awaits_verdict = false;  // its task is done, but no merge has run the check
+  Index check_step = kNone;
+  std::int64_t renewals = 0;  // checks after the first
+  std::int64_t rewrites = 0;  // those of them that replaced an accepted one
+  std::string base;           // the commit at which it was added
+  Value probe;                // how the check was seen to fail
+  Value verdict;              // {commit, passed, task, …} of the last run of the check; null: none
+  Value source;               // {file, line, text} of its box in a specification; null: none
+};
+
+struct Milestone {
+  std::string id;
+  std::string title;
+};
+
+struct Step {
+  Role role = Role::kWork;
+  Outcome outcome = Outcome::kOpen;
+  std::string id;
+  std::string title;
+  std::string prompt;  // of a check: what its writer is told besides. Of an approval: its message
+  std::string run;
+  std::string verify;
+  std::string agent;  // "type" or "type/model"; empty: no agent is asked
+  std::string size;
+  Index milestone = kNone;
+  std::vector<Index> dependencies;
+  std::vector<Index> replaced_by;
+  std::vector<Index> requirements;
+  std::vector<Index> checks;  // of work: the step that has the check of each of its requirements
+  bool review = false;
+  std::int64_t candidates = 0;
+  std::int64_t budget_microusd = 0;
+  std::int64_t questions = 0;
+  std::string commit;  // on which checks run; empty: the start of the run
+  std::string note;    // why it failed or was dropped
+};
+
+// What a person asks for. The description of the goal is a wish without text.
+struct Wish {
+  std::string text;
+  std::string by;
+  bool agreed = false;  // its plan needs no approval
+  bool first = false;   // the run was started for it
+  WishState state = WishState::kPending;
+  std::string note;  // what the planner has to know of an earlier try
+  std::int64_t asked = 0;
+  std::int64_t failures = 0;
+  Index step = kNone;  // that plans it, or waits for its approval
+  Value edits;         // while it is proposed
+  std::string summary;
+  std::vector<std::string> lines;  // what its plan changes
+};
+
+// Why the planner is woken.
+struct Reason {
+  std::string kind;  // wish, task_failed, check_refused, finding, broken, milestone
+  std::string task;
+  std::string text;
+};
+
+struct Change {
+  std::int64_t at_ms = 0;
+  std::string by;  // a person, or the planner's task
+  std::string why;
+  std::string summary;
+  std::vector<std::string> lines;
+};
+
+struct Goal {
+  std::vector<std::string> agents;  // that its tasks may have; never empty
+  std::string planner;
+  bool publishes = false;
+  std::vector<Milestone> milestones;
+  std::vector<Requirement> requirements;
+  std::vector<Step> steps;
+  std::vector<Wish> wishes;
+  std::vector<Change> changes;
+  std::vector<Reason> reasons;  // for the next round
+  std::vector<Reason> round;    // of the round that is under way
+  std::int64_t rounds = 0;
+  std::int64_t idle_rounds = 0;   // in a row after which no requirement held for the first time
+  std::int64_t quiet_rounds = 0;  // of any kind since one did
+  std::int64_t text_bytes = 0;
+  Stop stop = Stop::kNot;
+  std::string stop_note;
+  bool due = false;        // something has changed that advance() has not seen
+  bool closing = false;    // the last record is written, or over
+  bool published = false;  // the tasks of `publish` follow the steps
+  bool finished = false;
+
+  [[nodiscard]] Index find_step(std::string_view id) const;
+  [[nodiscard]] Index find_requirement(std::string_view id) const;
+  [[nodiscard]] Index find_milestone(std::string_view id) const;
+  // The wish that this step plans or asks about; null: none.
+  [[nodiscard]] const Wish* wish_of(Index step) const;
+  // Gives it an id that begins with its own and is free.
+  Index add_step(Step step);
+};
+
+// It keeps the goal from being met.
+[[nodiscard]] bool is_unmet(const Requirement& requirement);
+// There is a requirement, none is unmet, and no wish is left unplanned.
+[[nodiscard]] bool is_met(const Goal& goal);
+// What the step waits for: its checks, and its dependencies or what has replaced them.
+[[nodiscard]] std::vector<Index> needs_of(const Goal& goal, const Step& step);
+// By step: it is open, and waits for nothing that has failed.
+[[nodiscard]] std::vector<bool> live_steps(const Goal& goal);
+// Why the goal is not met, with the requirements that do not hold.
+[[nodiscard]] std::string shortfall_text(const Goal& goal);
+
+// A script that fails when that check does. `word`: the check as one shell word.
+[[nodiscard]] std::string check_script(std::string_view label, std::string_view word);
+[[nodiscard]] std::string check_script(const Requirement& requirement);
+
+[[nodiscard]] std::string_view to_text(Standing standing);
+[[nodiscard]] std::string_view to_text(Role role);
+[[nodiscard]] std::string_view to_text(Outcome outcome);
+[[nodiscard]] std::string_view to_text(WishState state);
+[[nodiscard]] std::string_view to_text(Stop stop);
+
+// The stored form, which the planner's worker gets too. Errors: SNAPSHOT_DAMAGED.
+[[nodiscard]] Value to_value(const Goal& goal);
+[[nodiscard]] Result<Goal> goal_of(const Value& value);
+
+}  // namespace ez::orchestration::goals

@@ -1,0 +1,218 @@
+// The stored form of a goal: JSON without the members that have their default.
+#include <algorithm>
+#include <type_traits>
+
+#include "orchestration/goal/goal.h"
+
+namespace ez::orchestration::goals {
+namespace {
+
+template <typename T, typename Kind>
+concept Is = std::is_same_v<std::remove_const_t<T>, Kind>;
+
+void members(auto& io, Is<Requirement> auto& it) {
+  io("id", it.id);
+  io("text", it.text);
+  io("how", it.how);
+  io("milestone", it.milestone);
+  io("state", it.state);
+  io("note", it.note);
+  io("check", it.check);
+  io("accepted", it.accepted);
+  io("guard", it.guard);
+  io("optional", it.optional);
+  io("set_aside", it.set_aside);
+  io("has_held", it.has_held);
+  io("awaits_verdict", it.awaits_verdict);
+  io("check_step", it.check_step);
+  io("renewals", it.renewals);
+  io("rewrites", it.rewrites);
+  io("base", it.base);
+  io("probe", it.probe);
+  io("verdict", it.verdict);
+  io("source", it.source);
+}
+
+void members(auto& io, Is<Milestone> auto& it) {
+  io("id", it.id);
+  io("title", it.title);
+}
+
+void members(auto& io, Is<Step> auto& it) {
+  io("role", it.role);
+  io("outcome", it.outcome);
+  io("id", it.id);
+  io("title", it.title);
+  io("prompt", it.prompt);
+  io("run", it.run);
+  io("verify", it.verify);
+  io("agent", it.agent);
+  io("size", it.size);
+  io("milestone", it.milestone);
+  io("dependencies", it.dependencies);
+  io("replaced_by", it.replaced_by);
+  io("requirements", it.requirements);
+  io("checks", it.checks);
+  io("review", it.review);
+  io("candidates", it.candidates);
+  io("budget_microusd", it.budget_microusd);
+  io("questions", it.questions);
+  io("commit", it.commit);
+  io("note", it.note);
+}
+
+void members(auto& io, Is<Wish> auto& it) {
+  io("text", it.text);
+  io("by", it.by);
+  io("agreed", it.agreed);
+  io("first", it.first);
+  io("state", it.state);
+  io("note", it.note);
+  io("asked", it.asked);
+  io("failures", it.failures);
+  io("step", it.step);
+  io("edits", it.edits);
+  io("summary", it.summary);
+  io("lines", it.lines);
+}
+
+void members(auto& io, Is<Reason> auto& it) {
+  io("kind", it.kind);
+  io("task", it.task);
+  io("text", it.text);
+}
+
+void members(auto& io, Is<Change> auto& it) {
+  io("at_ms", it.at_ms);
+  io("by", it.by);
+  io("why", it.why);
+  io("summary", it.summary);
+  io("lines", it.lines);
+}
+
+void members(auto& io, Is<Goal> auto& it) {
+  io("agents", it.agents);
+  io("planner", it.planner);
+  io("publishes", it.publishes);
+  io("milestones", it.milestones);
+  io("requirements", it.requirements);
+  io("steps", it.steps);
+  io("wishes", it.wishes);
+  io("changes", it.changes);
+  io("reasons", it.reasons);
+  io("round", it.round);
+  io("rounds", it.rounds);
+  io("idle_rounds", it.idle_rounds);
+  io("quiet_rounds", it.quiet_rounds);
+  io("text_bytes", it.text_bytes);
+  io("stop", it.stop);
+  io("stop_note", it.stop_note);
+  io("due", it.due);
+  io("closing", it.closing);
+  io("published", it.published);
+  io("finished", it.finished);
+}
+
+constexpr Standing last_of(Standing) { return Standing::kDropped; }
+constexpr Role last_of(Role) { return Role::kRecord; }
+constexpr Outcome last_of(Outcome) { return Outcome::kDropped; }
+constexpr WishState last_of(WishState) { return WishState::kFailed; }
+constexpr Stop last_of(Stop) { return Stop::kInterrupted; }
+
+template <typename T>
+concept IsList = requires {
+  typename T::value_type;
+}
+&&!Is<T, std::string>;
+
+// Null: it is left out.
+template <typename T>
+Value stored(const T& member) {
+  if constexpr (std::is_enum_v<T>) {
+    return to_text(member);
+  } else if constexpr (Is<T, Index>) {
+    return member == kNone ? Value() : Value(std::int64_t{member});
+  } else if constexpr (Is<T, Value>) {
+    return member;
+  } else if constexpr (std::is_integral_v<T> || Is<T, std::string>) {
+    return member == T() ? Value() : Value(member);
+  } else if constexpr (IsList<T>) {
+    Value::List items;
+    for (const auto& item : member) items.push_back(stored(item));
+    return items.empty() ? Value() : Value(std::move(items));
+  } else {
+    Value::Map map;
+    auto write = [&map](const char* name, const auto& inner) {
+      if (Value value = stored(inner); !value.is_null()) map.emplace_back(name, std::move(value));
+    };
+    members(write, member);
+    return map;
+  }
+}
+
+template <typename T>
+bool load(const Value& value, T& member) {
+  if (value.is_null()) return true;
+  if constexpr (std::is_enum_v<T>) {
+    for (int i = 0; i <= static_cast<int>(last_of(member)); ++i) {
+      member = static_cast<T>(i);
+      if (value == Value(to_text(member))) return true;
+    }
+    return false;
+  } else if constexpr (Is<T, Value>) {
+    member = value;
+    return true;
+  } else if constexpr (Is<T, bool>) {
+    member = value == Value(true);
+    return value.is_bool();
+  } else if constexpr (std::is_integral_v<T>) {
+    if (value.is_int()) member = static_cast<T>(value.as_int());
+    return value.is_int();
+  } else if constexpr (Is<T, std::string>) {
+    if (value.is_string()) member = value.as_string();
+    return value.is_string();
+  } else if constexpr (IsList<T>) {
+    const auto load_item = [&member](const Value& item) { return load(item, member.emplace_back()); };
+    return value.is_list() && std::ranges::all_of(value.as_list(), load_item);
+  } else {
+    bool good = value.is_map();
+    auto read = [&](const char* name, auto& inner) {
+      if (const Value* found = value.find(name)) good = load(*found, inner) && good;
+    };
+    members(read, member);
+    return good;
+  }
+}
+
+// A record may have been imported.
+bool has_sound_indexes(const Goal& goal) {
+  const auto in = [](Index index, const auto& list) { return index == kNone || index < list.size(); };
+  const auto all_in = [](const std::vector<Index>& indexes, const auto& list) {
+    return std::ranges::all_of(indexes, [&](Index index) { return index < list.size(); });
+  };
+  const auto sound_step = [&](const Step& step) {
+    return in(step.milestone, goal.milestones) && all_in(step.dependencies, goal.steps) &&
+           all_in(step.replaced_by, goal.steps) && all_in(step.checks, goal.steps) &&
+           all_in(step.requirements, goal.requirements) &&
+           (step.role != Role::kWork || step.checks.size() == step.requirements.size()) &&
+           (step.role != Role::kCheck || step.requirements.size() == 1);
+  };
+  const auto sound_requirement = [&](const Requirement& requirement) {
+    return in(requirement.milestone, goal.milestones) && in(requirement.check_step, goal.steps);
+  };
+  return !goal.agents.empty() && std::ranges::all_of(goal.steps, sound_step) &&
+         std::ranges::all_of(goal.requirements, sound_requirement) &&
+         std::ranges::all_of(goal.wishes, [&](const Wish& wish) { return in(wish.step, goal.steps); });
+}
+
+}  // namespace
+
+Value to_value(const Goal& goal) { return stored(goal); }
+
+Result<Goal> goal_of(const Value& value) {
+  Goal goal;
+  if (load(value, goal) && has_sound_indexes(goal)) return goal;
+  return Error(Code::SnapshotDamaged, "the record of a goal is damaged, or of a newer version");
+}
+
+}  // namespace ez::orchestration::goals

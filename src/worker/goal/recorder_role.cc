@@ -1,0 +1,59 @@
+// Writes the requirements file, and sets the boxes of specifications to what holds.
+#include <map>
+
+#include "orchestration/goal/boxes.h"
+#include "orchestration/goal/goal.h"
+#include "sandbox/files.h"
+#include "worker/goal/roles.h"
+
+namespace ez::agents {
+namespace {
+
+namespace goals = orchestration::goals;
+
+constexpr std::size_t kMaxSpecificationBytes = 4 * 1024 * 1024;
+
+Status write_requirements(const std::string& tree, std::string_view text) {
+  const std::string path(goals::kRequirementsPath);
+  if (passes_link(tree, path)) return Error(Code::ArtifactInvalid, "there is a link on the way to " + path);
+  EZ_TRY(make_folders(tree + "/" + path.substr(0, path.rfind('/'))));
+  return write_file(tree + "/" + path, text);
+}
+
+// A specification may lie outside the repository.
+Status write_boxes(const Workplace& place, const std::string& path, const std::vector<goals::Box>& boxes) {
+  const std::string& tree = place.workspace().tree();
+  if (!protocol::is_safe_path(path) || passes_link(tree, path)) return {};
+  const auto file = open_beneath(tree, path);
+  if (!file.ok()) {
+    place.log().note(path + " is not in the repository, so its boxes are not ticked");
+    return {};
+  }
+  EZ_ASSIGN(const std::string before, read_all(file->get(), kMaxSpecificationBytes));
+  const std::string after = goals::with_boxes(before, boxes);
+  return after == before ? Status() : write_file(tree + "/" + path, after);
+}
+
+class RecorderRole final : public Runner {
+ public:
+  Status work(const RunnerRequest& request, RunnerResponse&) override {
+    const Workplace& place = request.place;
+    const Value& asked = place.item().goal;
+    EZ_TRY(write_requirements(place.workspace().tree(), asked.string_or("text", "")));
+    std::map<std::string, std::vector<goals::Box>> files;
+    if (const Value* boxes = asked.find("boxes"); boxes != nullptr && boxes->is_list()) {
+      for (const Value& box : boxes->as_list()) {
+        files[std::string(box.string_or("file", ""))].push_back(
+            {box.int_or("line", 0), std::string(box.string_or("text", "")), box.bool_or("ticked", false)});
+      }
+    }
+    for (const auto& [path, boxes] : files) EZ_TRY(write_boxes(place, path, boxes));
+    return {};
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Runner> recorder_role() { return std::make_unique<RecorderRole>(); }
+
+}  // namespace ez::agents

@@ -1,0 +1,70 @@
+#include "worker/goal/roles.h"
+
+#include "checks/clean_check.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::chrono::minutes kRequirementCheckTime{10};
+
+}  // namespace
+
+Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
+  Workplace& place = request.place;
+  EZ_TRY(show_file(place, "goal.md", place.item().goal.string_or("description", "")));
+  EZ_TRY(begin(place));
+  request_.emplace(request).add_tools = [this, others = request.add_tools](ToolBox& box) -> Status {
+    if (others) EZ_TRY(others(box));
+    return add_tools(box);
+  };
+  EZ_TRY(agent_->work(*request_, response));
+  while (true) {
+    Status taken = take(place, response);
+    if (taken.ok() ||
+        (taken.error().code() != Code::PlanInvalid && taken.error().code() != Code::CheckRefused))
+      return taken;
+    place.log().note(taken.error().message());
+    const Error refused(taken.error().code(), "what you handed in was not taken");
+    EZ_ASSIGN(const bool again, agent_->fix(*request_, response, refused, taken.error().message()));
+    if (!again) return taken;
+  }
+}
+
+Result<bool> AgentRole::fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
+                            const std::string& text) {
+  return agent_->fix(*request_, response, failure, text);
+}
+
+void AgentRole::finish(const RunnerRequest& request, RunnerResponse& response) {
+  agent_->finish(request_ ? *request_ : request, response);
+}
+
+Status show_file(Workplace& place, const std::string& name, std::string_view text) {
+  const std::string path = place.ez_dir() + "/" + name;
+  EZ_TRY(write_file(path, text));
+  place.show({path, "/ez/" + name, false});
+  return {};
+}
+
+Result<std::optional<std::string>> handed_in(const Workplace& place, std::string_view name) {
+  const auto file = open_beneath(place.ez_dir() + "/out", std::string(name));
+  if (!file.ok()) return std::optional<std::string>();
+  auto text = read_all(file->get(), protocol::kMaxOutputBytes);
+  if (!text.ok()) return text.error().in("/ez/out/" + std::string(name));
+  return std::optional(std::move(*text));
+}
+
+Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script, bool limited) {
+  protocol::WorkItem item = place.item();
+  const std::string commit(item.goal.string_or("commit", ""));
+  item.goal = {};
+  item.run_command.clear();
+  item.verify = script;
+  checks::CheckOptions options;
+  if (limited) options.timeout = kRequirementCheckTime;
+  return checks::run_clean_check(place.job().of(item), commit.empty() ? place.workspace().start() : commit,
+                                 options);
+}
+
+}  // namespace ez::agents

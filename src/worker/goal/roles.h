@@ -1,0 +1,45 @@
+// The roles of goal_runner.h, and what they share. Threads: as for a Runner.
+#pragma once
+
+#include "checks/run_check.h"
+#include "runners/llm/tool_box.h"
+#include "runners/work/runner.h"
+
+namespace ez::agents {
+
+// A role that an agent fills. What it hands in is looked at, and goes back to it while it has fixes left.
+class AgentRole : public Runner {
+ public:
+  explicit AgentRole(std::unique_ptr<Runner> agent) : agent_(std::move(agent)) {}
+
+  Status work(const RunnerRequest& request, RunnerResponse& response) final;
+  Result<bool> fix(const RunnerRequest& request, RunnerResponse& response, const Error& failure,
+                   const std::string& text) final;
+  void finish(const RunnerRequest& request, RunnerResponse& response) override;
+
+ protected:
+  [[nodiscard]] virtual Status begin(Workplace&) { return {}; }
+  [[nodiscard]] virtual Status add_tools(ToolBox&) { return {}; }
+  // PLAN_INVALID and CHECK_REFUSED are for the agent to fix.
+  [[nodiscard]] virtual Status take(Workplace&, RunnerResponse&) { return {}; }
+
+ private:
+  const std::unique_ptr<Runner> agent_;
+  std::optional<RunnerRequest> request_;  // with the role's tools
+};
+
+[[nodiscard]] std::unique_ptr<Runner> planner_role(std::unique_ptr<Runner> agent);
+[[nodiscard]] std::unique_ptr<Runner> check_writer_role(std::unique_ptr<Runner> agent);
+[[nodiscard]] std::unique_ptr<Runner> given_check_role();
+[[nodiscard]] std::unique_ptr<Runner> verifier_role();
+[[nodiscard]] std::unique_ptr<Runner> recorder_role();
+
+// Makes that text /ez/NAME for the place's commands.
+[[nodiscard]] Status show_file(Workplace& place, const std::string& name, std::string_view text);
+// /ez/out/NAME; nullopt when it is absent or no regular file. PAYLOAD_TOO_LARGE.
+[[nodiscard]] Result<std::optional<std::string>> handed_in(const Workplace& place, std::string_view name);
+// Runs a script on the commit that the item's `goal` names, in a workspace of its own.
+[[nodiscard]] Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script,
+                                                          bool limited);
+
+}  // namespace ez::agents
