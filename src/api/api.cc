@@ -76,6 +76,7 @@ void Api::add_routes(Router& router) {
   add_namespace_routes(router, context);
   add_migrate_routes(router, context);
   add_goal_routes(router, context);
+  add_goal_start_routes(router, context);
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);

@@ -2,10 +2,13 @@
 #include "api/context.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "core/effort.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
 #include "engine/resume.h"
+#include "models/gateway/gateway.h"
 #include "orchestration/goal/edits.h"
+#include "planning/goal_estimate.h"
 
 namespace ez::api {
 namespace {
@@ -24,29 +27,65 @@ void with_goal(Context& context, const DeferredPtr& answer, RunId run, Permissio
   });
 }
 
+using Efforts = std::map<std::string, core::UsualEffort>;
+
+Result<Value> view_with_estimates(const Services& services, const core::Run& run, const Efforts& efforts) {
+  EZ_ASSIGN(const orchestration::AgentTypes types,
+            services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
+  const models::PriceTable& prices =
+      services.gateway != nullptr ? *services.gateway->config().prices : models::PriceTable::builtin();
+  const auto history = [&](const goals::Step& step) -> std::optional<planning::StepEffort> {
+    const auto found = efforts.find(core::effort_key(run, step));
+    if (found == efforts.end()) return std::nullopt;
+    return planning::StepEffort{found->second.microusd, found->second.ms};
+  };
+  Value view = core::goal_view(run);
+  view.set("estimate", planning::estimate_goal(*run.goal, 0, history, types, prices));
+  Value::List changes = view.find("changes")->as_list();
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    if (run.goal->wishes[i].state != goals::WishState::kProposed) continue;
+    goals::Goal changed = *run.goal;
+    if (!goals::apply_edits(changed, run.goal->wishes[i].edits, {goals::Authority::kWish, "", ""}).ok())
+      continue;
+    const auto first = static_cast<goals::Index>(run.goal->steps.size());
+    changes[i].set("estimate", planning::estimate_goal(changed, first, history, types, prices));
+  }
+  view.set("changes", std::move(changes));
+  return view;
+}
+
 Status show_goal(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_goal(context, answer, run, Permission::kRunRead, [answer](const core::Run& found) {
-    answer->json(200, core::goal_view(found));
-    return Status();
+  context.services.engine.read([&context, answer, run](const core::State& state) {
+    with_goal(context, answer, run, Permission::kRunRead,
+              [&context, answer, efforts = state.experience.efforts](const core::Run& found) {
+                answer->result(200, view_with_estimates(context.services, found, efforts));
+                return Status();
+              });
   });
   return {};
 }
 
 // A goal that is over goes on in a new run.
+Result<core::pb::Command> continuing(const Deferred& answer, const core::Run& run, const Value& earlier) {
+  EZ_TRY(answer.permit(Permission::kRunStart, run.workflow->namespace_name,
+                       security::Object{run.definition().name, answer.principal()}));
+  core::pb::Command command;
+  *command.mutable_start_run() = engine::continue_command(run);
+  command.mutable_start_run()->set_goal(to_json(earlier));
+  command.mutable_start_run()->set_principal(answer.principal());
+  return command;
+}
+
 Status propose_wish(Context& context, const DeferredPtr& answer, const core::Run& run,
                     const goals::Wish& wish) {
   core::pb::Command command;
   std::size_t number = 0;
   if (core::is_terminal(run.state)) {
-    EZ_TRY(answer->permit(Permission::kRunStart, run.workflow->namespace_name,
-                          security::Object{run.definition().name, answer->principal()}));
     const Value earlier = goals::continuation(*run.goal, wish);
     number = earlier.bool_or("complete", false) ? 1 : 2;
-    *command.mutable_start_run() = engine::continue_command(run);
-    command.mutable_start_run()->set_goal(to_json(earlier));
-    command.mutable_start_run()->set_principal(answer->principal());
+    EZ_ASSIGN(command, continuing(*answer, run, earlier));
   } else {
     core::pb::ChangeGoal& change = *command.mutable_change_goal();
     change.set_run(run.id.value);
@@ -82,41 +121,57 @@ Status change_goal(Context& context, Request& request, const DeferredPtr& answer
   return {};
 }
 
+struct HandEdits {
+  Value edits;
+  std::string reason;
+  bool preview = false;
+};
+
+Status propose_edits(Context& context, const DeferredPtr& answer, const core::Run& run,
+                     const HandEdits& given) {
+  // Its scripts see the goal's secrets.
+  EZ_TRY(answer->permit(Permission::kWorkflowWrite, run.workflow->namespace_name,
+                        security::Object{run.definition().name}));
+  core::pb::Command command;
+  goals::Goal tried = *run.goal;
+  if (core::is_terminal(run.state)) {
+    Value earlier = goals::continuation(*run.goal, {});
+    EZ_ASSIGN(tried, goals::start_goal(*run.workflow->registered->definition, earlier, {}));
+    earlier.set("edits", given.edits);
+    earlier.set("reason", given.reason);
+    earlier.set("by", answer->principal());
+    EZ_ASSIGN(command, continuing(*answer, run, earlier));
+  } else {
+    core::pb::ChangeGoal& change = *command.mutable_change_goal();
+    change.set_run(run.id.value);
+    change.set_principal(answer->principal());
+    change.set_text(given.reason);
+    change.set_edits(to_json(given.edits));
+  }
+  EZ_ASSIGN(const auto lines, goals::edit_by_hand(tried, given.edits, answer->principal(), given.reason, {}));
+  const auto tell = [answer, lines, preview = given.preview](RunId id) {
+    answer->json(200, Value(Value::Map{{"run", to_text(id)},
+                                       {"lines", Value::List(lines.begin(), lines.end())},
+                                       {"preview", preview}}));
+  };
+  if (given.preview) {
+    tell(run.id);
+  } else {
+    propose(context, answer, std::move(command), [tell](const core::Reply& reply) { tell(reply.run); });
+  }
+  return {};
+}
+
 Status edit_goal(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
-  const Value edits = fields.list("edits", goals::kMaxEdits);
-  const std::string reason = fields.text("reason", kMaxCommentBytes);
-  const bool preview = fields.flag("preview", false);
-  if (edits.as_list().empty()) fields.fail("edits", "is missing or empty");
+  const HandEdits given{fields.list("edits", goals::kMaxEdits), fields.text("reason", kMaxCommentBytes),
+                        fields.flag("preview", false)};
+  if (given.edits.as_list().empty()) fields.fail("edits", "is missing or empty");
   EZ_TRY(fields.done());
-  with_goal(context, answer, run, Permission::kRunControl, [=, &context](const core::Run& found) -> Status {
-    // Its scripts see the goal's secrets.
-    EZ_TRY(answer->permit(Permission::kWorkflowWrite, found.workflow->namespace_name,
-                          security::Object{found.definition().name}));
-    if (core::is_terminal(found.state)) {
-      return Error(
-          Code::WrongState, over_text(run, found.state),
-          "`ez goal change` goes on with it in a new run; so does `ez goal` on its branch, after you "
-          "have edited .ez/requirements.md.");
-    }
-    goals::Goal tried = *found.goal;
-    EZ_ASSIGN(const auto lines, goals::edit_by_hand(tried, edits, answer->principal(), reason, {}));
-    const Value view = Value::Map{{"lines", Value::List(lines.begin(), lines.end())}, {"preview", preview}};
-    if (preview) {
-      answer->json(200, view);
-      return {};
-    }
-    core::pb::Command command;
-    core::pb::ChangeGoal& change = *command.mutable_change_goal();
-    change.set_run(run.value);
-    change.set_principal(answer->principal());
-    change.set_text(reason);
-    change.set_edits(to_json(edits));
-    propose(context, answer, std::move(command),
-            [answer, view](const core::Reply&) { answer->json(200, view); });
-    return {};
+  with_goal(context, answer, run, Permission::kRunControl, [&context, answer, given](const core::Run& found) {
+    return propose_edits(context, answer, found, given);
   });
   return {};
 }

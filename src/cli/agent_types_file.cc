@@ -19,6 +19,12 @@ Result<orchestration::AgentTypes> load_agent_types(const std::string& path) {
   return Error(Code::AgentTypesInvalid, what);
 }
 
+Result<orchestration::AgentTypes> load_usual_agent_types(const std::string& data) {
+  std::error_code failed;
+  const std::string file = data + "/agents.yaml";
+  return load_agent_types(std::filesystem::exists(file, failed) ? file : "");
+}
+
 Status check_shown(const std::vector<std::string>& folders) {
   for (const std::string& folder : folders) {
     std::error_code absent;

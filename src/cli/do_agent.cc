@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
 #include <set>
 
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "planning/goal_workflow.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "sandbox/tool_chains.h"
@@ -17,19 +17,6 @@ namespace ez::cli {
 namespace {
 
 using orchestration::AgentType;
-
-// A subscription costs nothing more, so it comes before a key.
-constexpr std::string_view kUsualAgents[] = {"claude-code-subscription",
-                                             "codex-subscription",
-                                             "gemini-cli-subscription",
-                                             "claude-code",
-                                             "codex",
-                                             "gemini-cli",
-                                             "claude",
-                                             "gpt",
-                                             "gemini",
-                                             "deepseek",
-                                             "mistral"};
 
 constexpr std::string_view kWaysToAnAgent =
     "Any one of these is enough:\n"
@@ -42,9 +29,7 @@ constexpr std::string_view kWaysToAnAgent =
 class AgentSearch {
  public:
   Status read(const std::string& data, Api* server) {
-    std::error_code failed;
-    const std::string file = data + "/agents.yaml";
-    EZ_ASSIGN(types_, load_agent_types(std::filesystem::exists(file, failed) ? file : ""));
+    EZ_ASSIGN(types_, load_usual_agent_types(data));
     if (server == nullptr) {
       EZ_ASSIGN(models_, load_local_models(data));
       return {};
@@ -75,7 +60,7 @@ class AgentSearch {
     for (const AgentType& type : types_.types) {
       if (built_in.find(type.name) == nullptr) order.push_back(&type);
     }
-    for (const std::string_view name : kUsualAgents) {
+    for (const std::string_view name : planning::usual_agents()) {
       if (const AgentType* type = types_.find(name)) order.push_back(type);
     }
     std::vector<std::string> reasons;

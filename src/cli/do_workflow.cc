@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "config/text.h"
 #include "expression/expression.h"
 
 namespace ez::cli {
@@ -55,11 +56,6 @@ std::string do_task_id(std::size_t index) {
   return index == 0 ? "change" : "change" + std::to_string(index + 1);
 }
 
-std::string exact_dollars(std::int64_t microusd) {
-  return std::to_string(microusd / 1'000'000) + "." +
-         std::to_string(1'000'000 + microusd % 1'000'000).substr(1);
-}
-
 std::string environment_lines(const Project& project) {
   if (project.setup.empty()) return "";
   std::string out = "environment:\n  network: [" + project.registry + "]\n  setup: |\n";
@@ -88,9 +84,8 @@ std::string task_lines(const DoWorkflow& about, std::size_t index) {
   // Without a share each, the first would reserve everything; and one that fails must not stop the others.
   if (count > 1) out += "    on_failure: pause\n";
   if (count > 1 && about.budget_microusd > 0)
-    out +=
-        "    budget: {cost_usd: " + exact_dollars(std::max<std::int64_t>(about.budget_microusd / count, 1)) +
-        "}\n";
+    out += "    budget: {cost_usd: " +
+           config::exact_dollars(std::max<std::int64_t>(about.budget_microusd / count, 1)) + "}\n";
   const std::string note = checked ? "${{ tasks." + std::string(kBaselineTask) + ".output.note }}" : "";
   out += "    prompt: " +
          literal_template(about.sentences[index], "\n\n" + note + std::string(kAsksForSubject)) + "\n";
@@ -102,7 +97,8 @@ std::string task_lines(const DoWorkflow& about, std::size_t index) {
 std::string do_workflow_text(const DoWorkflow& about) {
   std::string out = "name: do\ninputs:\n  repo: {type: git}\n";
   out += "repository: ${{ inputs.repo }}\n" + environment_lines(about.project);
-  if (about.budget_microusd > 0) out += "budget: {cost_usd: " + exact_dollars(about.budget_microusd) + "}\n";
+  if (about.budget_microusd > 0)
+    out += "budget: {cost_usd: " + config::exact_dollars(about.budget_microusd) + "}\n";
   if (about.pull_request) {
     const std::string& first = about.sentences.front();
     out += "publish:\n  pull_request: {title: " + literal_template(first.substr(0, first.find('\n'))) +

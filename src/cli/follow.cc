@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <cstdlib>
 #include <deque>
@@ -67,7 +68,7 @@ class RunFollower {
         show(screen ? &*screen : nullptr);
         if (signal == 0 && screen) signal = rest_of_frame();
       }
-      if (signal == 0 && stands()) last_words_ = describe_end();  // while calls are possible
+      if (signal == 0 && stands() && !asks_) last_words_ = describe_end();  // while calls are possible
       if (signal != 0 || stands()) api_.cancel();
       {
         std::lock_guard lock(mutex_);
@@ -82,6 +83,7 @@ class RunFollower {
       say_goodbye();
       return Followed{true, picture_.state};
     }
+    if (asks_) return Followed{false, picture_.state, true, true};
     if (!stands() && !failure_.ok()) return failure_.error();
     if (!last_words_) last_words_ = describe_end();
     if (!last_words_->ok()) return last_words_->error();
@@ -220,6 +222,12 @@ class RunFollower {
     {
       std::lock_guard lock(mutex_);
       state = picture_.find(id)->state;
+    }
+    if (choice_.until_it_asks && (state == "approval" || state == "question")) {
+      asks_ = true;
+      std::lock_guard lock(mutex_);
+      stands_ = true;
+      return;
     }
     const bool needs_reason = state == "failed" || state == "backoff" || waits_for_person(state);
     if (lines() && needs_reason) {  // events do not carry errors and messages
@@ -482,6 +490,7 @@ class RunFollower {
   const FollowChoice choice_;
   StopSignals signals_;
   FrameLimits limits_;
+  std::atomic<bool> asks_{false};
   std::mutex mutex_;
   std::condition_variable detail_wake_;
   // Guarded by mutex_ while the threads live:

@@ -15,14 +15,16 @@ struct FollowChoice {
   bool approve = false;  // answers approvals with yes (not conflicts and paused tasks), and says so
   // Nobody can be asked here: ends when the run waits for nothing but a person who settles what went wrong.
   bool until_it_stands = false;
-  bool says_end = true;  // false: the caller sums the run up
-  Dangers told_dangers;  // by the forecast at the start
+  bool until_it_asks = false;  // ends as soon as a task waits for an answer or an approval
+  bool says_end = true;        // false: the caller sums the run up
+  Dangers told_dangers;        // by the forecast at the start
 };
 
 struct Followed {
   bool interrupted = false;  // a signal came; the run goes on
   std::string state;         // of the run at the end
   bool stands = false;       // it is not over; see until_it_stands
+  bool asks = false;         // likewise, by until_it_asks
 };
 
 // Live when standard output is a terminal, unless --plain, NO_COLOR or --json say otherwise.

@@ -23,7 +23,7 @@ struct Group {
 // The first group is for somebody who has used none of them yet.
 const std::vector<Group>& groups() {
   static const std::vector<Group> all{
-      {"Begin here", {"do", "init", "run", "show", "logs", "up"}},
+      {"Begin here", {"do", "goal", "init", "run", "show", "logs", "up"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},
@@ -61,6 +61,7 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
+      {"goal", "Have agents work until requirements hold: `ez goal TEXT`, show, change"},
       {"cluster", "Servers that share one log: status, step-down, remove"},
       {"tls", "Workers with certificates: invite, list, revoke"},
       {"encryption", "The keys of the data on disk: look, rotate"},

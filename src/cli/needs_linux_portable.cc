@@ -19,6 +19,7 @@ Command upgrade_command() { return on_linux("upgrade"); }
 Command recover_command() { return on_linux("recover"); }
 Command downgrade_command() { return on_linux("downgrade"); }
 Command do_command() { return on_linux("do"); }
+Command goal_start_command() { return on_linux("goal start"); }
 Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }
 Command validate_command() { return on_linux("validate"); }

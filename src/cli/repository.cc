@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "git/workspace/git.h"
 #include "sandbox/process.h"
 
 namespace ez::cli {
@@ -39,6 +40,27 @@ std::string repository_of(const std::string& folder) {
 
 bool has_commit(const std::string& repository) {
   return ask_git(repository, {"rev-parse", "--verify", "--quiet", "HEAD^{commit}"}).has_value();
+}
+
+Error no_commit_here(const std::string& top) {
+  return Error(Code::RepositoryInvalid,
+               top.empty() ? "this folder is in no git repository" : "this repository has no commit yet",
+               std::string(top.empty() ? "`git init && " : "`") +
+                   "git add -A && git commit -m 'First commit'` makes one; ez works on commits.");
+}
+
+Status make_first_commit(const std::string& folder) {
+  if (ask_git(folder, {"init", "--quiet"}) && ask_git(folder, {"add", "--all"})) {
+    std::vector<std::string> commit{"commit",      "--quiet", "--allow-empty", "--no-gpg-sign",
+                                    "--no-verify", "-m",      "First commit"};
+    if (!ask_git(folder, {"var", "GIT_COMMITTER_IDENT"})) {
+      commit.insert(commit.begin(), {"-c", "user.name=" + std::string(agents::kGitName), "-c",
+                                     "user.email=" + std::string(agents::kGitEmail)});
+    }
+    if (ask_git(folder, std::move(commit))) return {};
+  }
+  return Error(Code::GitFailed, "git could not make a first commit in " + folder,
+               "Try `git init && git commit --allow-empty -m 'First commit'` there.");
 }
 
 std::optional<std::vector<std::string>> changes_in(const std::string& repository, const std::string& except) {

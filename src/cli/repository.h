@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/result.h"
+
 namespace ez::cli {
 
 // The top folder of the repository that holds `folder`; empty: there is none, or no git.
@@ -13,6 +15,10 @@ namespace ez::cli {
 
 // Whether it has a commit to work on.
 [[nodiscard]] bool has_commit(const std::string& repository);
+// REPOSITORY_INVALID with the way out. `top`: as repository_of() gave it.
+[[nodiscard]] Error no_commit_here(const std::string& top);
+// Makes the folder a repository, unless it is one, and commits what is in it. GIT_FAILED.
+[[nodiscard]] Status make_first_commit(const std::string& folder);
 
 // Paths, from the top folder, of what differs from the last commit or is new, without `except` (absolute). At
 // most kMaxChanges; nothing when git does not say so within a few seconds.

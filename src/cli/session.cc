@@ -111,6 +111,13 @@ Result<config::Endpoint> machine_endpoint(const Arguments& arguments) {
   return endpoint;
 }
 
+Result<std::unique_ptr<Api>> Session::connect_if_running(const Arguments& arguments) const {
+  const auto found = endpoint(arguments);
+  if (found.ok()) return connect(*found);
+  if (found.error().code() != Code::ServerUnreachable) return found.error();
+  return std::unique_ptr<Api>();
+}
+
 Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
   auto found = endpoint(arguments);
   if (found.ok()) return connect(*found);

@@ -43,6 +43,8 @@ class Session {
   // SERVER_UNREACHABLE when no server is named and none runs on the data directory.
   [[nodiscard]] static Result<config::Endpoint> endpoint(const Arguments& arguments);
   [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Arguments& arguments);
+  // Null when no server is named and none runs on the data directory.
+  [[nodiscard]] Result<std::unique_ptr<Api>> connect_if_running(const Arguments& arguments) const;
   // All requests are in the endpoint's namespace.
   [[nodiscard]] Result<std::unique_ptr<Api>> connect(const config::Endpoint& endpoint) const;
 

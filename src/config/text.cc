@@ -161,4 +161,9 @@ std::string model_family(std::string_view model) {
   return family;
 }
 
+std::string exact_dollars(std::int64_t microusd) {
+  return std::to_string(microusd / 1'000'000) + "." +
+         std::to_string(1'000'000 + microusd % 1'000'000).substr(1);
+}
+
 }  // namespace ez::config

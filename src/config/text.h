@@ -21,6 +21,8 @@ inline constexpr std::int64_t kMaxMoneyMicrousd = 1'000'000'000'000'000;   // a 
 
 // "100", "0.05", "12.345678": dollars with at most 6 decimals to micro-dollars, exactly. nullopt otherwise.
 [[nodiscard]] std::optional<std::int64_t> parse_microusd(std::string_view text);
+// "12.500000", which that reads back.
+[[nodiscard]] std::string exact_dollars(std::int64_t microusd);
 
 // A decimal number with at most 3 decimals, times 1000, exactly: "0.3" is 300. nullopt otherwise or above
 // 10^9.

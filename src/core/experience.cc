@@ -19,6 +19,11 @@ void encode_experience(const Experience& experience, pb::ExperienceRecord& out) 
   for (const auto& [key, passed] : experience.baselines) fill(out.add_baselines(), key, passed ? 1 : 0);
   for (const auto& [key, usual] : experience.durations)
     fill(out.add_durations(), key, usual.ms)->set_count(usual.count);
+  for (const auto& [key, usual] : experience.efforts) {
+    pb::ExperienceRecord::Entry* entry = fill(out.add_efforts(), key, usual.ms);
+    entry->set_count(usual.count);
+    entry->set_microusd(usual.microusd);
+  }
   for (const std::string& type : experience.types) out.add_types(type);
 }
 
@@ -34,6 +39,8 @@ void decode_experience(const pb::ExperienceRecord& in, State& state) {
   for (const auto& entry : in.away()) experience.away_until_ms[entry.key()] = entry.value();
   for (const auto& entry : in.baselines()) experience.baselines.emplace_back(entry.key(), entry.value() != 0);
   for (const auto& entry : in.durations()) experience.durations[entry.key()] = {entry.value(), entry.count()};
+  for (const auto& entry : in.efforts())
+    experience.efforts[entry.key()] = {entry.microusd(), entry.value(), entry.count()};
   for (const std::string& type : in.types()) {
     experience.types.insert(type);
     (void)state.agent_type_of(type);

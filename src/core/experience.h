@@ -29,6 +29,12 @@ struct UsualDuration {
   std::uint64_t count = 0;
 };
 
+struct UsualEffort {
+  std::int64_t microusd = 0;
+  std::int64_t ms = 0;
+  std::uint64_t count = 0;
+};
+
 struct Experience {
   using ScoreKey = std::pair<std::string, std::string>;  // namespace, agent
 
@@ -39,9 +45,12 @@ struct Experience {
   std::map<std::string, std::int64_t> away_until_ms;              // by agent: its provider does not serve
   std::vector<std::pair<std::string, bool>> baselines;            // whether the check passed; oldest first
   std::map<std::string, UsualDuration> durations;                 // by namespace, workflow and task
+  std::map<std::string, UsualEffort> efforts;                     // by effort_key (effort.h)
   std::set<std::string> types;  // that were chosen: they stay known, like those that workflows name
 
-  [[nodiscard]] bool empty() const { return revision == 0 && durations.empty() && voters.empty(); }
+  [[nodiscard]] bool empty() const {
+    return revision == 0 && durations.empty() && voters.empty() && efforts.empty();
+  }
 };
 
 void encode_experience(const Experience& experience, pb::ExperienceRecord& out);

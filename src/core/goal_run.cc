@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
+#include "core/effort.h"
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/migration.h"
@@ -186,6 +187,7 @@ bool advance_goal(Context& context, Run& run) {
   const goals::Moment moment = moment_of(run, context.now_ms);
   for (const std::uint32_t index : ended) {
     if (goal.steps[index].outcome != goals::Outcome::kOpen) continue;  // a plan has just dropped it
+    note_effort(context.state, run, index);
     goals::end_step(goal, index, ending_of(run, run.tasks[index]), moment);
     if (run.tasks[index].get().whole_bytes == 0) continue;
     TaskDetail& detail = run.tasks.write(index).edit();

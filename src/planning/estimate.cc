@@ -1,6 +1,7 @@
 #include "planning/estimate.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/check.h"
 #include "base/json.h"
@@ -29,27 +30,6 @@ const Value& member(const Value& of, std::string_view key) {
   return found == nullptr ? none : *found;
 }
 
-void price_task(TaskEstimate& out, const orchestration::AgentType& type, const models::PriceTable& prices) {
-  const Value& size = member(member(usual_effort(), "sizes"), out.size);
-  const Value& factor = member(member(usual_effort(), "types"), out.agent);
-  const std::int64_t tokens_percent = factor.int_or("tokens_percent", 100);
-  models::Usage usage;
-  usage.input_tokens = percent(size.int_or("input_tokens", 0), tokens_percent);
-  usage.cache_read_tokens = percent(size.int_or("cached_tokens", 0), tokens_percent);
-  usage.output_tokens = percent(size.int_or("output_tokens", 0), tokens_percent);
-  out.tokens = (usage.input_tokens + usage.cache_read_tokens + usage.output_tokens) * out.instances;
-  out.minutes =
-      std::max<std::int64_t>(1, percent(size.int_or("minutes", 0), factor.int_or("minutes_percent", 100)));
-  out.model = type.models.empty() ? "" : type.models.front();
-  const Result<models::Price> price = prices.find("", out.model);
-  out.priced = price.ok();
-  if (price.ok()) {
-    models::Price one_call = *price;
-    one_call.long_above = 0;  // the tokens are those of many calls
-    out.cost_microusd = models::cost_microusd(one_call, usage) * out.instances;
-  }
-}
-
 TaskEstimate estimate_task(const Task& task, const Plan& plan,
                            const std::vector<orchestration::AgentType>& types,
                            const models::PriceTable& prices) {
@@ -71,7 +51,9 @@ TaskEstimate estimate_task(const Task& task, const Plan& plan,
   }
   const auto size = plan.sizes.find(task.id);
   out.size = to_text(size == plan.sizes.end() ? Size::kMedium : size->second);
-  price_task(out, *type, prices);
+  out.model = type->models.empty() ? "" : type->models.front();
+  const Result<models::Price> price = prices.find("", out.model);
+  price_task(out, price.ok() ? std::optional(*price) : std::nullopt);
   return out;
 }
 
@@ -108,6 +90,30 @@ void find_longest_path(const orchestration::Workflow& workflow, Estimate& out) {
 
 }  // namespace
 
+void price_task(TaskEstimate& out, const std::optional<models::Price>& price) {
+  const Value& size = member(member(usual_effort(), "sizes"), out.size);
+  const Value& factor = member(member(usual_effort(), "types"), out.agent);
+  const std::int64_t tokens_percent = factor.int_or("tokens_percent", 100);
+  models::Usage usage;
+  usage.input_tokens = percent(size.int_or("input_tokens", 0), tokens_percent);
+  usage.cache_read_tokens = percent(size.int_or("cached_tokens", 0), tokens_percent);
+  usage.output_tokens = percent(size.int_or("output_tokens", 0), tokens_percent);
+  out.tokens = (usage.input_tokens + usage.cache_read_tokens + usage.output_tokens) * out.instances;
+  out.minutes =
+      std::max<std::int64_t>(1, percent(size.int_or("minutes", 0), factor.int_or("minutes_percent", 100)));
+  out.priced = price.has_value();
+  if (price) {
+    models::Price one_call = *price;
+    one_call.long_above = 0;  // the tokens are those of many calls
+    out.cost_microusd = models::cost_microusd(one_call, usage) * out.instances;
+  }
+}
+
+std::pair<std::int64_t, std::int64_t> cost_range(std::int64_t microusd) {
+  return {percent(microusd, usual_effort().int_or("low_percent", 100)),
+          percent(microusd, usual_effort().int_or("high_percent", 100))};
+}
+
 Estimate estimate_plan(const Plan& plan, const std::vector<orchestration::AgentType>& types,
                        const models::PriceTable& prices) {
   Estimate out;
@@ -122,8 +128,7 @@ Estimate estimate_plan(const Plan& plan, const std::vector<orchestration::AgentT
       out.unpriced.push_back(one.model);
     out.tasks.push_back(std::move(one));
   }
-  out.cost_low_microusd = percent(out.cost_microusd, usual_effort().int_or("low_percent", 100));
-  out.cost_high_microusd = percent(out.cost_microusd, usual_effort().int_or("high_percent", 100));
+  std::tie(out.cost_low_microusd, out.cost_high_microusd) = cost_range(out.cost_microusd);
   find_longest_path(*plan.workflow, out);
   return out;
 }

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "planning/planner.h"
@@ -36,6 +38,11 @@ struct Estimate {
   std::int64_t guessed_lists = 0;     // for_each tasks whose number of items is a guess
   std::string prices_dated;
 };
+
+// Fills in tokens, minutes and cost, from its agent, size and instances.
+void price_task(TaskEstimate& out, const std::optional<models::Price>& price);
+// The least and the most that is likely.
+[[nodiscard]] std::pair<std::int64_t, std::int64_t> cost_range(std::int64_t microusd);
 
 [[nodiscard]] Estimate estimate_plan(const Plan& plan, const std::vector<orchestration::AgentType>& types,
                                      const models::PriceTable& prices);

@@ -41,7 +41,7 @@ class GoalCase(unittest.TestCase):
         cls.shown = cls.box.root / "scripts"
         cls.shown.mkdir()
         cls.box.data.mkdir()
-        command = ["bash", "-ec", 'PROMPT=$0; . "$SCRIPTS/$EZ_TASK"; echo done', "{prompt_file}"]
+        command = ["bash", "-ec", f'PROMPT=$0; . "${{SCRIPTS:-{cls.shown}}}/$EZ_TASK"; echo done', "{prompt_file}"]
         types = {name: {"runner": "cli", "models": [model], "limits": {"checks": 1}, "cli": {"events": "text", "command": command}}
                  for name, model in (("author", "one-1"), ("other", "two-1"))}
         (cls.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": types}))

@@ -50,10 +50,7 @@ Result<std::vector<std::string>> sentences_of(const Arguments& arguments) {
 Result<std::string> repository_here() {
   const std::string top = repository_of(".");
   if (!top.empty() && has_commit(top)) return top;
-  return Error(Code::RepositoryInvalid,
-               top.empty() ? "this folder is in no git repository" : "this repository has no commit yet",
-               std::string(top.empty() ? "`git init && " : "`") +
-                   "git add -A && git commit -m 'First commit'` makes one; ez works on commits.");
+  return no_commit_here(top);
 }
 
 std::string project_line(const Project& project, const std::string& top) {
@@ -66,14 +63,6 @@ Status save_workflow(const std::string& path, const DoWorkflow& about) {
   EZ_ASSIGN(const auto file, OutputFile::create(path));
   EZ_TRY(file->write(do_workflow_text(about)));
   return file->finish();
-}
-
-MadeRun made_run_of(const std::string& path, std::string source) {
-  MadeRun made;
-  made.file.path = path;
-  made.file.source = std::move(source);
-  made.file.parsed = orchestration::parse_workflow(made.file.source);
-  return made;
 }
 
 // A second run, on the server of the first.
@@ -143,12 +132,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   }
   say("check", about.verify.empty() ? "none: no tests were found; --verify names a command" : about.verify);
   say("project", project_line(about.project, top));
-  const auto endpoint = Session::endpoint(given);
-  if (!endpoint.ok() && endpoint.error().code() != Code::ServerUnreachable) return endpoint.error();
-  std::unique_ptr<Api> server;
-  if (endpoint.ok()) {
-    EZ_ASSIGN(server, session.connect(*endpoint));
-  }
+  EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   say("agent", agent.text);

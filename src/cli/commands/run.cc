@@ -1,6 +1,5 @@
 // ez run: from a workflow file to a run. Without a server it starts one for the time of the run.
 #include <algorithm>
-#include <filesystem>
 #include <optional>
 
 #include "base/json.h"
@@ -16,6 +15,7 @@
 #include "cli/server_file.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 
 namespace ez::cli {
@@ -116,15 +116,14 @@ Result<std::vector<std::string>> agent_types_of(const Arguments& arguments,
   std::vector<std::string> out{std::string(config::kTypesThatWork)};
   if (!file) return out;
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  std::error_code failed;
-  const std::string usual = data + "/agents.yaml";
-  EZ_ASSIGN(const orchestration::AgentTypes types,
-            load_agent_types(std::filesystem::exists(usual, failed) ? usual : ""));
-  for (const orchestration::Task& task : file->parsed.workflow->tasks) {
-    const bool listed = std::find(out.begin(), out.end(), task.agent.type) != out.end();
-    if (task.needs_agent() && !listed && task.agent.type != "exec" && types.find(task.agent.type) != nullptr)
-      out.push_back(task.agent.type);
-  }
+  EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
+  const auto add = [&](const std::string& type) {
+    if (type != "exec" && types.find(type) != nullptr && std::ranges::count(out, type) == 0)
+      out.push_back(type);
+  };
+  for (const orchestration::Task& task : file->parsed.workflow->tasks) add(task.agent.type);
+  for (const Value& agent : view_items(file->parsed.workflow->goal, "agents"))
+    add(agent.as_string().substr(0, agent.as_string().find('/')));
   return out;
 }
 
@@ -157,6 +156,20 @@ void end_server(Session& session, const Connection& connection, const Arguments&
                   }});
 }
 
+// Following ends with its calls cancelled, so each round has connections of its own.
+Result<Followed> follow_and_attend(Session& session, const config::Endpoint& endpoint, const std::string& run,
+                                   FollowChoice choice, const MadeRun* made) {
+  choice.until_it_asks = made != nullptr && made->attend;
+  while (true) {
+    EZ_ASSIGN(const auto follower, session.connect(endpoint));
+    EZ_ASSIGN(Followed end, follow_run(session, *follower, run, choice));
+    if (!end.asks) return end;
+    EZ_ASSIGN(const auto api, session.connect(endpoint));
+    EZ_ASSIGN(const bool answered, made->attend(*api, run));
+    if (!answered) return end;
+  }
+}
+
 // Without `file`, the run of --from.
 Result<int> start_and_follow(Session& session, const Arguments& arguments,
                              const std::optional<WorkflowFile>& file, const MadeRun* made) {
@@ -178,14 +191,12 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   }
   choice.until_it_stands = made != nullptr || !somebody_is_there();
   choice.says_end = made == nullptr;
-  const auto end = follow_run(session, *api, *started, choice);
+  const auto end = follow_and_attend(session, connection.endpoint, *started, choice, made);
   const auto status = [&]() -> Result<int> {
     if (!end.ok()) return end.error();
     if (end->interrupted) return kExitInterrupted;
     if (made == nullptr) return end->state == "succeeded" ? kExitOk : kExitNegative;
-    EZ_ASSIGN(const auto again,
-              session.connect(connection.endpoint));  // following may have cancelled the first
-    return made->sum_up(*again, *started);
+    return made->sum_up(*api, *started);
   }();
   // The next server would not show these folders to a run that goes on later.
   const bool needs_shown = end.ok() && end->stands && arguments.has("show");
@@ -206,6 +217,14 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
     if (!arguments.has("json")) print_warnings(*file, session.err);
   }
   return start_and_follow(session, arguments, file, nullptr);
+}
+
+MadeRun made_run_of(const std::string& path, std::string source) {
+  MadeRun made;
+  made.file.path = path;
+  made.file.source = std::move(source);
+  made.file.parsed = orchestration::parse_workflow(made.file.source);
+  return made;
 }
 
 Result<int> run_made(Session& session, const Arguments& arguments, const MadeRun& made) {

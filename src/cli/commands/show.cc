@@ -4,6 +4,7 @@
 #include "cli/commands/commands.h"
 #include "cli/conflict_text.h"
 #include "cli/frame.h"
+#include "cli/goal_text.h"
 #include "cli/queue_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -85,7 +86,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
     }
   }
   if (const std::string queue = merge_queue_line(view); !queue.empty()) session.out << queue << "\n";
-  session.out << batches_text(view);
+  session.out << batches_text(view) << goal_line(view);
   print_given(session, view);
   print_family(session, view);
   print_conflicts(session, view);

@@ -427,6 +427,10 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   const bool complete = given.bool_or("complete", false) && !lines.empty();
   if (!lines.empty())
     add_change(goal, {moment.now_ms, "", "the goal was started with these", "", std::move(lines)});
+  if (const Value* edits = earlier.find("edits")) {
+    EZ_TRY(edit_by_hand(goal, *edits, std::string(earlier.string_or("by", "")),
+                        std::string(earlier.string_or("reason", "")), moment));
+  }
   Wish wish;
   wish.first = true;
   wish.agreed = !rules.bool_or("approve", false);

@@ -13,7 +13,8 @@ struct Moment {
   bool merging = false;  // changes are on their way to the branch
 };
 
-// `earlier`: continuation() of the goal that this one goes on with; null: none. Errors: PLAN_INVALID.
+// `earlier`: continuation() of the goal that this one goes on with; null: none. It may also have a person's
+// `edits` and their `reason`. Errors: PLAN_INVALID.
 [[nodiscard]] Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Moment& moment);
 // What a new run needs to go on with a goal that has ended, and with one more wish unless that has no text.
 [[nodiscard]] Value continuation(const Goal& goal, const Wish& wish);

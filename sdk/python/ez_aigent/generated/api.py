@@ -207,6 +207,10 @@ class Api:
         """Revoke a key of the model gateway."""
         return cast("T.GatewayKey", self._transport.call("DELETE", f"/v1/gateway-keys/{segment(id)}", query={"namespace": namespace}, repeatable=repeatable))
 
+    def start_goal(self, body: T.StartGoalBody, *, namespace: str | None = None, repeatable: bool = False) -> T.StartGoalAnswer:
+        """Start a goal."""
+        return cast("T.StartGoalAnswer", self._transport.call("POST", "/v1/goals", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def get_fleet_health(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetFleetHealthAnswer:
         """Show what is unwell and what is done about it."""
         return cast("T.GetFleetHealthAnswer", self._transport.call("GET", "/v1/health", query={"namespace": namespace}, repeatable=repeatable))
@@ -474,6 +478,18 @@ class Api:
     def get_run_forecast(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunForecastAnswer:
         """What a run will cost and how long it will take."""
         return cast("T.GetRunForecastAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/forecast", query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_goal(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Goal:
+        """Show a goal."""
+        return cast("T.Goal", self._transport.call("GET", f"/v1/runs/{segment(run)}/goal", query={"namespace": namespace}, repeatable=repeatable))
+
+    def change_goal(self, run: str, body: T.ChangeGoalBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ChangeGoalAnswer:
+        """Ask for a change of a goal."""
+        return cast("T.ChangeGoalAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/goal/changes", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def edit_goal(self, run: str, body: T.EditGoalBody, *, namespace: str | None = None, repeatable: bool = False) -> T.EditGoalAnswer:
+        """Edit the plan of a goal."""
+        return cast("T.EditGoalAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/goal/edits", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def migrate_run(self, run: str, body: T.MigrateRunBody, *, namespace: str | None = None, repeatable: bool = False) -> T.MigrateRunAnswer:
         """Move a live run to another version of its workflow."""

@@ -68,6 +68,7 @@ ErrorCode = Literal[
     "FORGE_UNREACHABLE",
     "GATEWAY_MISSING",
     "GIT_FAILED",
+    "GOAL_NOT_MET",
     "HEADER_TOO_LARGE",
     "HISTORY_FAILED",
     "HOST_REFUSED",
@@ -404,6 +405,14 @@ Cancelled = TypedDict("Cancelled", {
 ChallengePasskeyAnswer = TypedDict("ChallengePasskeyAnswer", {
     "challenge": "str",
 })
+ChangeGoalAnswer = TypedDict("ChangeGoalAnswer", {
+    "change": "int",
+    "run": "str",
+})
+ChangeGoalBody = TypedDict("ChangeGoalBody", {
+    "text": "str",
+    "yes": NotRequired["bool"],
+})
 ChangeOwnPasswordBody = TypedDict("ChangeOwnPasswordBody", {
     "current": "str",
     "password": "str",
@@ -548,6 +557,16 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "numbers": NotRequired["list[int]"],
     "reason": NotRequired["str"],
     "topic": NotRequired["str"],
+})
+EditGoalAnswer = TypedDict("EditGoalAnswer", {
+    "lines": "list[str]",
+    "preview": "bool",
+    "run": "str",
+})
+EditGoalBody = TypedDict("EditGoalBody", {
+    "edits": "list[dict[str, Any]]",
+    "preview": NotRequired["bool"],
+    "reason": NotRequired["str"],
 })
 EditLessonBody = TypedDict("EditLessonBody", {
     "text": "str",
@@ -913,6 +932,83 @@ GetTlsAnswer = TypedDict("GetTlsAnswer", {
     "authority": NotRequired["str"],
     "enabled": "bool",
     "workers": "list[GetTlsAnswer_Workers_Item]",
+})
+Goal_History_Item = TypedDict("Goal_History_Item", {
+    "at": "str",
+    "by": "str | None",
+    "lines": "list[str]",
+    "summary": "str | None",
+    "why": "str | None",
+})
+Goal_Milestones_Item = TypedDict("Goal_Milestones_Item", {
+    "id": "str",
+    "requirements": "int",
+    "state": "Literal['sketched', 'planned', 'reached']",
+    "title": "str",
+    "unmet": "int",
+})
+Goal = TypedDict("Goal", {
+    "agents": "list[str]",
+    "changes": "list[GoalChange]",
+    "description": "str",
+    "estimate": "GoalEstimate",
+    "history": "list[Goal_History_Item]",
+    "milestones": "list[Goal_Milestones_Item]",
+    "planner": "str",
+    "requirements": "list[Requirement]",
+    "run": "Run",
+    "tasks": "list[GoalTask]",
+})
+GoalChange = TypedDict("GoalChange", {
+    "by": "str | None",
+    "edits": "list[dict[str, Any]] | None",
+    "estimate": NotRequired["GoalEstimate"],
+    "lines": "list[str]",
+    "note": "str | None",
+    "number": "int",
+    "state": "Literal['pending', 'proposed', 'accepted', 'rejected', 'failed']",
+    "summary": "str | None",
+    "task": "str | None",
+    "text": "str | None",
+})
+GoalEstimate = TypedDict("GoalEstimate", {
+    "basis": "Literal['history', 'usual']",
+    "cost_high_microusd": "int",
+    "cost_low_microusd": "int",
+    "cost_microusd": "int",
+    "duration_ms": "int",
+    "tasks": "int",
+    "unplanned": "int",
+})
+GoalSummary = TypedDict("GoalSummary", {
+    "holding": "int",
+    "met": "bool | None",
+    "requirements": "int",
+    "rounds": "int",
+    "shortfall": "str | None",
+    "stop": "str | None",
+    "unmet": "int",
+})
+GoalTask = TypedDict("GoalTask", {
+    "agent": "str | None",
+    "blocked": "bool",
+    "cost_microusd": "int",
+    "dependencies": "list[str]",
+    "duration_ms": "int | None",
+    "id": "str",
+    "milestone": "str | None",
+    "note": "str | None",
+    "outcome": "Literal['open', 'done', 'failed', 'dropped']",
+    "prompt": "str | None",
+    "replaced_by": "list[str]",
+    "requirements": "list[str]",
+    "review": "bool",
+    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record']",
+    "run": "str | None",
+    "size": "str | None",
+    "state": "str",
+    "title": "str | None",
+    "verify": "str | None",
 })
 HealthFinding = TypedDict("HealthFinding", {
     "kind": "str",
@@ -1620,6 +1716,22 @@ RepositoryState = TypedDict("RepositoryState", {
     "shallow": NotRequired["list[str]"],
     "tip": NotRequired["str"],
 })
+Requirement = TypedDict("Requirement", {
+    "check": "str | None",
+    "check_rewrites": "int",
+    "how": "str | None",
+    "id": "str",
+    "milestone": "str | None",
+    "note": "str | None",
+    "optional": "bool",
+    "seen_to_fail": "dict[str, Any] | None",
+    "set_aside": "bool",
+    "source": "dict[str, Any] | None",
+    "state": "Literal['open', 'holds', 'broken', 'cannot_be_checked', 'waived', 'dropped']",
+    "tasks": "list[str]",
+    "text": "str",
+    "verdict": "dict[str, Any] | None",
+})
 Resolution_Tries_Item_Error_1 = TypedDict("Resolution_Tries_Item_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -1778,6 +1890,7 @@ Run = TypedDict("Run", {
     "error": NotRequired["Run_Error_1 | None"],
     "final_check": NotRequired["Run_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
+    "goal": NotRequired["GoalSummary"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
@@ -1865,6 +1978,7 @@ RunFull = TypedDict("RunFull", {
     "error": NotRequired["RunFull_Error_1 | None"],
     "final_check": NotRequired["RunFull_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
+    "goal": NotRequired["GoalSummary"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
@@ -2130,6 +2244,23 @@ StartBatchBody = TypedDict("StartBatchBody", {
     "preview": NotRequired["bool"],
     "signal": NotRequired["str"],
     "where": NotRequired["StartBatchBody_Where"],
+})
+StartGoalAnswer = TypedDict("StartGoalAnswer", {
+    "created": "bool",
+    "notes": "list[str]",
+    "run": "str",
+})
+StartGoalBody = TypedDict("StartGoalBody", {
+    "agent": NotRequired["str"],
+    "agents": NotRequired["list[str]"],
+    "cost_budget": NotRequired["float"],
+    "deadline": NotRequired["str"],
+    "description": NotRequired["str"],
+    "files": NotRequired["dict[str, str]"],
+    "pull_request": NotRequired["bool"],
+    "repository": "str",
+    "suite": NotRequired["str"],
+    "yes": NotRequired["bool"],
 })
 StartRunBody = TypedDict("StartRunBody", {
     "agent": NotRequired["str"],
@@ -2447,6 +2578,7 @@ WorkItem = TypedDict("WorkItem", {
     "environment": NotRequired["Any"],
     "fence": "int",
     "files": NotRequired["list[File]"],
+    "goal": NotRequired["dict[str, Any]"],
     "index": NotRequired["int"],
     "inputs": NotRequired["dict[str, Any]"],
     "instructions": NotRequired["dict[str, Any]"],

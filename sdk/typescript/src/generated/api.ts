@@ -250,6 +250,11 @@ export class Api {
     return this.transport.call("DELETE", `/v1/gateway-keys/${segment(id)}`, { query, ...options });
   }
 
+  /** Start a goal. */
+  startGoal(body: T.StartGoalBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.StartGoalAnswer> {
+    return this.transport.call("POST", `/v1/goals`, { body, query, ...options });
+  }
+
   /** Show what is unwell and what is done about it. */
   getFleetHealth(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetFleetHealthAnswer> {
     return this.transport.call("GET", `/v1/health`, { query, ...options });
@@ -583,6 +588,21 @@ export class Api {
   /** What a run will cost and how long it will take. */
   getRunForecast(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetRunForecastAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/forecast`, { query, ...options });
+  }
+
+  /** Show a goal. */
+  getGoal(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Goal> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/goal`, { query, ...options });
+  }
+
+  /** Ask for a change of a goal. */
+  changeGoal(run: string, body: T.ChangeGoalBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ChangeGoalAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/goal/changes`, { body, query, ...options });
+  }
+
+  /** Edit the plan of a goal. */
+  editGoal(run: string, body: T.EditGoalBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.EditGoalAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/goal/edits`, { body, query, ...options });
   }
 
   /** Move a live run to another version of its workflow. */

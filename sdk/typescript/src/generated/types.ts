@@ -67,6 +67,7 @@ export type ErrorCode =
   | "FORGE_UNREACHABLE"
   | "GATEWAY_MISSING"
   | "GIT_FAILED"
+  | "GOAL_NOT_MET"
   | "HEADER_TOO_LARGE"
   | "HISTORY_FAILED"
   | "HOST_REFUSED"
@@ -467,6 +468,19 @@ export type ChallengePasskeyAnswer = {
   challenge: string;
 };
 
+export type ChangeGoalAnswer = {
+  /** Its number in the goal's changes. */
+  change: number;
+  run: string;
+};
+
+export type ChangeGoalBody = {
+  /** At most 64 KiB. */
+  text: string;
+  /** Its plan needs no approval; takes approval.decide. */
+  yes?: boolean;
+};
+
 export type ChangeOwnPasswordBody = {
   current: string;
   /** At least 12 characters. */
@@ -653,6 +667,20 @@ export type DiscardDeadLettersBody = {
   reason?: string;
   /** Of topics that match. */
   topic?: string;
+};
+
+export type EditGoalAnswer = {
+  lines: Array<string>;
+  preview: boolean;
+  run: string;
+};
+
+export type EditGoalBody = {
+  /** docs/formats/plan-edits.json has their schemas. */
+  edits: Array<Record<string, unknown>>;
+  /** Only answer with what would be done. */
+  preview?: boolean;
+  reason?: string;
 };
 
 export type EditLessonBody = {
@@ -1078,6 +1106,100 @@ export type GetTlsAnswer = {
     name: string;
     state: "invited" | "joined";
   }>;
+};
+
+export type Goal = {
+  agents: Array<string>;
+  /** What people asked for. */
+  changes: Array<GoalChange>;
+  description: string;
+  estimate: GoalEstimate;
+  /** How the plan changed, oldest first. */
+  history: Array<{
+    at: string;
+    by: string | null;
+    lines: Array<string>;
+    summary: string | null;
+    why: string | null;
+  }>;
+  milestones: Array<{
+    id: string;
+    requirements: number;
+    state: "sketched" | "planned" | "reached";
+    title: string;
+    unmet: number;
+  }>;
+  planner: string;
+  requirements: Array<Requirement>;
+  run: Run;
+  tasks: Array<GoalTask>;
+};
+
+export type GoalChange = {
+  by: string | null;
+  /** While it is proposed. */
+  edits: Array<Record<string, unknown>> | null;
+  estimate?: GoalEstimate;
+  /** What its plan adds, changes and removes. */
+  lines: Array<string>;
+  note: string | null;
+  number: number;
+  state: "pending" | "proposed" | "accepted" | "rejected" | "failed";
+  summary: string | null;
+  /** That plans it, or waits for its approval. */
+  task: string | null;
+  /** Null for the goal's description. */
+  text: string | null;
+};
+
+export type GoalEstimate = {
+  basis: "history" | "usual";
+  cost_high_microusd: number;
+  cost_low_microusd: number;
+  cost_microusd: number;
+  /** With enough agents. */
+  duration_ms: number;
+  tasks: number;
+  /** Open requirements without a task, which are not in it. */
+  unplanned: number;
+};
+
+export type GoalSummary = {
+  holding: number;
+  /** Null until the goal has ended. */
+  met: boolean | null;
+  requirements: number;
+  /** Of planning. */
+  rounds: number;
+  /** Of a goal that is not met, for people. */
+  shortfall: string | null;
+  /** Why no more work was planned: budget, deadline, no_progress, rounds, set_aside, unplanned, rejected or interrupted. */
+  stop: string | null;
+  unmet: number;
+};
+
+export type GoalTask = {
+  agent: string | null;
+  /** It waits for a task that has failed. */
+  blocked: boolean;
+  cost_microusd: number;
+  dependencies: Array<string>;
+  duration_ms: number | null;
+  id: string;
+  milestone: string | null;
+  note: string | null;
+  outcome: "open" | "done" | "failed" | "dropped";
+  prompt: string | null;
+  replaced_by: Array<string>;
+  requirements: Array<string>;
+  review: boolean;
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record";
+  run: string | null;
+  size: string | null;
+  /** That of the run's task. */
+  state: string;
+  title: string | null;
+  verify: string | null;
 };
 
 export type HealthFinding = {
@@ -2032,6 +2154,31 @@ export type RepositoryState = {
   tip?: string;
 };
 
+export type Requirement = {
+  /** The script, once it was seen to fail. */
+  check: string | null;
+  check_rewrites: number;
+  /** How to tell that it holds. */
+  how: string | null;
+  id: string;
+  milestone: string | null;
+  /** Why it has that state. */
+  note: string | null;
+  /** The project's tests, which count once they have passed. */
+  optional: boolean;
+  /** task, written_by, commit, held_before. */
+  seen_to_fail: Record<string, unknown> | null;
+  /** The planner has given up on it. */
+  set_aside: boolean;
+  /** Its box in a specification: file, line, text. */
+  source: Record<string, unknown> | null;
+  state: "open" | "holds" | "broken" | "cannot_be_checked" | "waived" | "dropped";
+  tasks: Array<string>;
+  text: string;
+  /** Of the last run of its check: commit, passed, task. */
+  verdict: Record<string, unknown> | null;
+};
+
 export type Resolution = {
   agent_type: string;
   tries: Array<{
@@ -2224,6 +2371,7 @@ export type Run = {
   } | null;
   /** When it ended. */
   finished_at?: string | null;
+  goal?: GoalSummary;
   /** Commit after the last merge. */
   head?: string | null;
   /** The pause that keeps new tasks from starting; null when none does. */
@@ -2612,6 +2760,35 @@ export type StartBatchBody = {
     text?: string;
     workflow?: string;
   };
+};
+
+export type StartGoalAnswer = {
+  created: boolean;
+  /** What was not understood in the files, with path and line. */
+  notes: Array<string>;
+  run: string;
+};
+
+export type StartGoalBody = {
+  /** The type, or type/model, that plans; absent: the first that a worker can run. */
+  agent?: string;
+  /** Those that do the work; absent: the planner's. */
+  agents?: Array<string>;
+  /** Dollars. */
+  cost_budget?: number;
+  /** Such as 24h. */
+  deadline?: string;
+  /** What is wanted; at most 256 KiB. May be left out with files. */
+  description?: string;
+  /** Specifications by their path in the repository, .ez/requirements.md too. */
+  files?: Record<string, string>;
+  pull_request?: boolean;
+  /** A path on the server, or an address. It needs a commit. */
+  repository: string;
+  /** The project's tests. */
+  suite?: string;
+  /** The planner's defaults and its plan need no person. */
+  yes?: boolean;
 };
 
 export type StartRunBody = {
@@ -3019,6 +3196,8 @@ export type WorkItem = {
   /** Fencing token; goes into everything that is said about this work. */
   fence: number;
   files?: Array<File>;
+  /** Its role in a goal, and what that role needs. */
+  goal?: Record<string, unknown>;
   index?: number;
   inputs?: Record<string, unknown>;
   /** add, omit and text, as in the workflow. */

@@ -1,0 +1,160 @@
+// ez goal: from a description or a specification to a branch on which its requirements hold.
+#include <algorithm>
+#include <cmath>
+
+#include "base/ascii.h"
+#include "base/split.h"
+#include "cli/agent_types_file.h"
+#include "cli/commands/commands.h"
+#include "cli/commands/run_file.h"
+#include "cli/do_agent.h"
+#include "cli/do_apply.h"
+#include "cli/goal_dialogue.h"
+#include "cli/goal_files.h"
+#include "cli/goal_text.h"
+#include "cli/local_models.h"
+#include "cli/project_tools.h"
+#include "cli/repository.h"
+#include "cli/run_terms.h"
+#include "cli/text.h"
+#include "cli/view_items.h"
+#include "planning/goal_workflow.h"
+
+namespace ez::cli {
+namespace {
+
+Value environment_of_project(const Project& project) {
+  if (project.setup.empty()) return {};
+  std::string setup;
+  for (const std::string& line : project.setup) setup += line + "\n";
+  Value::List ecosystems;
+  for (const std::string& name : split_between(project.registry, ',')) ecosystems.emplace_back(strip(name));
+  return Value::Map{{"network", std::move(ecosystems)}, {"setup", setup}};
+}
+
+Result<planning::GoalRequest> read_goal_request(const Arguments& given, GoalPlace& place) {
+  planning::GoalRequest request;
+  const std::string text = given.text("TEXT");
+  const bool of_file = text.starts_with('@') && !text.starts_with("@@");
+  if (!of_file) request.description = strip(text.substr(text.starts_with('@') ? 1 : 0));
+  const bool is_word =
+      std::ranges::all_of(request.description, [](unsigned char c) { return c > ' ' && c < 0x80; });
+  if (given.has("TEXT") && !of_file && is_word) {
+    return Error(
+        Code::InvalidArgument,
+        request.description.empty() ? "the description is empty" : "the description is a single word",
+        "Say in quotes what is wanted, or name a file as @FILE. `ez goal --help` lists the subcommands.");
+  }
+  EZ_ASSIGN(const double usd,
+            dollars_option(given, "budget", static_cast<double>(planning::kUsualGoalBudget) / 1e6));
+  request.budget_microusd = std::llround(usd * 1e6);
+  request.deadline = given.text("deadline");
+  request.yes = given.has("yes");
+  request.pull_request = given.has("pr");
+  EZ_ASSIGN(place, look_at_goal_place(of_file ? text.substr(1) : ""));
+  request.files = place.files;
+  const Project project = look_at_project(place.top);
+  request.suite = strip(given.text("verify", project.test.empty() ? "" : project.verify));
+  request.environment = environment_of_project(project);
+  return request;
+}
+
+// What the planner is, for people.
+Result<std::string> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
+                                     planning::GoalRequest& request) {
+  const auto name_of = [](const FoundAgent& found) {
+    return found.type + (found.model.empty() ? "" : "/" + found.model);
+  };
+  request.agents = given.list("types");
+  for (const std::string& agent : request.agents) {
+    if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
+  }
+  const bool first_plans = !request.agents.empty() && request.agents[0] != orchestration::kAutoType;
+  EZ_ASSIGN(const FoundAgent planner,
+            find_agent(given.text("agent", first_plans ? request.agents[0] : ""), data, server));
+  request.planner = name_of(planner);
+  EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
+  const auto local = load_local_models(data);
+  EZ_TRY(planning::check_goal_budget(request, types,
+                                     local.ok() ? *local->prices : models::PriceTable::builtin()));
+  return planner.text;
+}
+
+Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, const std::string& run) {
+  EZ_ASSIGN(const Value view, api.get(run_target(run, "/goal")));
+  if (!given.has("json")) {
+    session.out << goal_ending_text(view, goal_limits());
+    const auto opened = given.has("pr") ? api.get(run_target(run, "/pull-requests")) : Result<Value>(Value());
+    if (opened.ok()) {
+      for (const Value& request : view_items(*opened, "requests"))
+        session.out << "  " << printable(request.string_or("url", "")) << "\n";
+    }
+  }
+  return view.find("run")->string_or("state", "") == "succeeded" ? kExitOk : kExitNegative;
+}
+
+Result<int> start_goal(Session& session, const Arguments& given) {
+  if (given.has("json") && !given.has("yes"))
+    return Error(Code::InvalidArgument, "--json cannot ask for your yes to the plan", "Say --yes as well.");
+  GoalPlace place;
+  EZ_ASSIGN(planning::GoalRequest request, read_goal_request(given, place));
+  EZ_ASSIGN(const std::string data, Session::data_dir(given));
+  EZ_ASSIGN(const auto server, session.connect_if_running(given));
+  request.planner = orchestration::kAutoType;
+  EZ_TRY(planning::goal_workflow(request));  // what is wrong with the text comes first
+  if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));
+  EZ_ASSIGN(const std::string planner, find_goal_agents(given, data, server.get(), request));
+  EZ_ASSIGN(planning::GoalWorkflow workflow, planning::goal_workflow(request));
+  if (place.is_new) EZ_TRY(make_first_commit(place.top));
+
+  const auto say = [&](std::string_view title, const std::string& text) {
+    if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
+  };
+  say("folder", place.top + (place.is_new ? " (a new git repository)" : ""));
+  if (!request.suite.empty()) say("tests", request.suite);
+  say("planner", planner);
+  say("budget",
+      money_text(request.budget_microusd) + (request.deadline.empty() ? "" : ", " + request.deadline));
+  for (const std::string& note : workflow.notes) session.err << "note: " << printable(note) << "\n";
+
+  Arguments arguments = given.only(
+      {"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show", "with-changes"});
+  arguments.add("follow", "");
+  arguments.add("input", "repo=" + place.top);
+  if (!server) {
+    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
+  }
+  MadeRun made = made_run_of("ez goal", std::move(workflow.source));
+  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
+  if (!request.yes)
+    made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
+  return run_made(session, arguments, made);
+}
+
+}  // namespace
+
+Command goal_start_command() {
+  return {"goal start",
+          "Describe a product or a change, and have agents work until its requirements hold",
+          "  ez goal 'A todo list as a web service, in Node.js without packages' --budget 10\n"
+          "  ez goal @SPEC.md --deadline 8h --yes\n"
+          "  ez goal @specs/001-search/tasks.md --types claude,gpt --pr\n"
+          "  ez goal                  # goes on with .ez/requirements.md\n",
+          {{"--budget", "USD", "the most that it may cost (20)"},
+           {"--deadline", "TIME", "the longest that it may take, such as 24h"},
+           {"--agent", "TYPE", "the agent type, or TYPE/MODEL, that plans (the first that is found)"},
+           {"--types", "A,B", "agent types that do the work, or auto (the planner's)", true},
+           {"--verify", "COMMAND", "the project's tests, in place of those that are found"},
+           {"-y,--yes", "", "take the defaults of the planner's questions, and its plan"},
+           {"--pr", "", "push the branch and open a pull request"},
+           {"--with-changes", "", "work on what is not committed too"},
+           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+            true},
+           {"--plain", "", "one line a change instead of the live view"},
+           {"--json", "", "the run at its end, as JSON; needs --yes"}},
+          {{"TEXT", "what is wanted; @PATH reads a file, or a folder of specifications", false}},
+          true,
+          start_goal};
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,40 @@
+#include "core/effort.h"
+
+#include <algorithm>
+
+#include "core/goal_run.h"
+
+namespace ez::core {
+namespace {
+
+constexpr std::uint64_t kEffortMemory = 20;  // steps
+
+}  // namespace
+
+std::string effort_key(const Run& run, const goals::Step& step) {
+  const std::string_view kind = step.role != goals::Role::kWork ? to_text(step.role)
+                                : step.size.empty()             ? std::string_view("medium")
+                                                                : std::string_view(step.size);
+  return run.workflow->namespace_name + " " + step.agent + " " + std::string(kind);
+}
+
+void note_effort(State& state, const Run& run, std::uint32_t index) {
+  const Task& task = run.tasks[index];
+  const goals::Step& step = run.goal->steps[index];
+  if (step.agent.empty() || task.attempt == 0 || task.state == TaskState::kCancelled) return;
+  const std::string key = effort_key(run, step);
+  auto& efforts = state.experience.efforts;
+  if (efforts.size() >= kMaxExperiences && !efforts.contains(key)) return;
+  std::int64_t microusd = 0,
+               ms = task.state == TaskState::kSucceeded ? task.finished_ms - task.started_ms : 0;
+  for (const AttemptRecord& attempt : task.get().attempts) ms += attempt.finished_ms - attempt.started_ms;
+  if (run.costs) {
+    for (const auto& [line, sum] : *run.costs) microusd += line.task == index ? sum.microusd : 0;
+  }
+  UsualEffort& usual = efforts[key];
+  const auto weight = static_cast<std::int64_t>(std::min(++usual.count, kEffortMemory));
+  usual.microusd += (microusd - usual.microusd) / weight;
+  usual.ms += (ms - usual.ms) / weight;
+}
+
+}  // namespace ez::core

@@ -1,0 +1,16 @@
+// What the steps of goals took, by namespace, agent and size: the ground of their estimates.
+#pragma once
+
+#include "core/state.h"
+
+namespace ez::orchestration::goals {
+struct Step;
+}  // namespace ez::orchestration::goals
+
+namespace ez::core {
+
+[[nodiscard]] std::string effort_key(const Run& run, const orchestration::goals::Step& step);
+// That step of the run's goal has ended. All its attempts count, also when it has failed.
+void note_effort(State& state, const Run& run, std::uint32_t index);
+
+}  // namespace ez::core

@@ -1,0 +1,79 @@
+#include "planning/goal_estimate.h"
+
+#include <algorithm>
+#include <set>
+
+#include "orchestration/dag.h"
+#include "planning/estimate.h"
+
+namespace ez::planning {
+namespace {
+
+namespace goals = orchestration::goals;
+
+StepEffort usual_step_effort(const goals::Step& step, const orchestration::AgentTypes& types,
+                             const models::PriceTable& prices) {
+  TaskEstimate usual;
+  usual.agent = step.agent.substr(0, step.agent.find('/'));
+  usual.size = step.role != goals::Role::kWork ? "small" : step.size.empty() ? "medium" : step.size;
+  price_task(usual, price_of_agent(step.agent, types, prices));
+  return {usual.cost_microusd * std::max<std::int64_t>(step.candidates, 1), usual.minutes * 60'000};
+}
+
+// With enough agents.
+std::int64_t longest_chain_ms(const goals::Goal& goal, std::vector<std::int64_t> ends) {
+  std::vector<orchestration::Task> graph(goal.steps.size());
+  for (std::size_t i = 0; i < graph.size(); ++i) graph[i].dependencies = goals::needs_of(goal, goal.steps[i]);
+  std::int64_t longest = 0;
+  for (const std::uint32_t index : orchestration::topological_order(graph)) {
+    std::int64_t start = 0;
+    for (const std::uint32_t needed : graph[index].dependencies) start = std::max(start, ends[needed]);
+    longest = std::max(longest, ends[index] += start);
+  }
+  return longest;
+}
+
+}  // namespace
+
+std::optional<models::Price> price_of_agent(const std::string& agent, const orchestration::AgentTypes& types,
+                                            const models::PriceTable& prices) {
+  const std::size_t slash = agent.find('/');
+  const orchestration::AgentType* type = types.find(agent.substr(0, slash));
+  if (type == nullptr || !type->cli.sign_in.empty() || type->models.empty()) return std::nullopt;
+  auto price = prices.find("", slash == std::string::npos ? type->models.front() : agent.substr(slash + 1));
+  return price.ok() ? std::optional(std::move(*price)) : std::nullopt;
+}
+
+Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHistory& history,
+                    const orchestration::AgentTypes& types, const models::PriceTable& prices) {
+  const std::vector<bool> live = goals::live_steps(goal);
+  std::vector<std::int64_t> durations(goal.steps.size());
+  std::set<goals::Index> owned;
+  std::int64_t cost = 0, tasks = 0, known = 0;
+  for (goals::Index i = 0; i < goal.steps.size(); ++i) {
+    const goals::Step& step = goal.steps[i];
+    if (live[i]) owned.insert(step.requirements.begin(), step.requirements.end());
+    if (!live[i] || i < first || step.agent.empty()) continue;
+    const std::optional<StepEffort> seen = history(step);
+    const StepEffort effort = seen ? *seen : usual_step_effort(step, types, prices);
+    ++tasks;
+    if (seen) ++known;
+    cost += effort.microusd;
+    durations[i] = effort.ms;
+  }
+  std::int64_t unplanned = 0;
+  for (goals::Index i = 0; i < goal.requirements.size(); ++i) {
+    if (goals::is_unmet(goal.requirements[i]) && !goal.requirements[i].set_aside && !owned.contains(i))
+      ++unplanned;
+  }
+  const auto [low, high] = cost_range(cost);
+  return Value::Map{{"cost_microusd", cost},
+                    {"cost_low_microusd", low},
+                    {"cost_high_microusd", high},
+                    {"duration_ms", longest_chain_ms(goal, std::move(durations))},
+                    {"tasks", tasks},
+                    {"unplanned", unplanned},
+                    {"basis", 2 * known > tasks ? "history" : "usual"}};
+}
+
+}  // namespace ez::planning

@@ -1,0 +1,33 @@
+// What the open work of a goal may cost and how long it may take: from what such steps took on this server,
+// or else from the usual size of tasks and the prices (estimate.h). Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "models/prices.h"
+#include "orchestration/agent_types/agent_types.h"
+#include "orchestration/goal/goal.h"
+
+namespace ez::planning {
+
+struct StepEffort {
+  std::int64_t microusd = 0;
+  std::int64_t ms = 0;
+};
+// The mean of earlier steps like that one; nullopt: there were none.
+using EffortHistory = std::function<std::optional<StepEffort>(const orchestration::goals::Step&)>;
+
+// {cost_microusd, cost_low_microusd, cost_high_microusd, duration_ms, tasks, unplanned, basis} of the steps
+// from `first` on that can run. `unplanned` counts the open requirements that have no task yet, which are not
+// in it.
+[[nodiscard]] Value estimate_goal(const orchestration::goals::Goal& goal, orchestration::goals::Index first,
+                                  const EffortHistory& history, const orchestration::AgentTypes& types,
+                                  const models::PriceTable& prices);
+
+// Of "type" or "type/model". Nullopt: it works on a subscription, or no price is known.
+[[nodiscard]] std::optional<models::Price> price_of_agent(const std::string& agent,
+                                                          const orchestration::AgentTypes& types,
+                                                          const models::PriceTable& prices);
+
+}  // namespace ez::planning
