@@ -1,7 +1,5 @@
 #include "cli/do_workflow.h"
 
-#include <algorithm>
-
 #include "base/json.h"
 #include "config/text.h"
 #include "expression/expression.h"
@@ -76,16 +74,12 @@ std::string baseline_lines(const DoWorkflow& about) {
 std::string task_lines(const DoWorkflow& about, std::size_t index) {
   const std::string id = do_task_id(index);
   const bool checked = !about.verify.empty();
-  const auto count = static_cast<std::int64_t>(about.sentences.size());
   std::string out = "  - id: " + id + "\n";
   if (checked) out += "    dependencies: [" + std::string(kBaselineTask) + "]\n";
   out += "    agent: {type: " + to_json(Value(about.agent_type)) +
          (about.agent_model.empty() ? "" : ", model: " + to_json(Value(about.agent_model))) + "}\n";
-  // Without a share each, the first would reserve everything; and one that fails must not stop the others.
-  if (count > 1) out += "    on_failure: pause\n";
-  if (count > 1 && about.budget_microusd > 0)
-    out += "    budget: {cost_usd: " +
-           config::exact_dollars(std::max<std::int64_t>(about.budget_microusd / count, 1)) + "}\n";
+  // One that fails must not stop the others.
+  if (about.sentences.size() > 1) out += "    on_failure: pause\n";
   const std::string note = checked ? "${{ tasks." + std::string(kBaselineTask) + ".output.note }}" : "";
   out += "    prompt: " +
          literal_template(about.sentences[index], "\n\n" + note + std::string(kAsksForSubject)) + "\n";

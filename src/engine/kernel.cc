@@ -10,9 +10,19 @@
 #include "engine/run_blobs.h"
 #include "engine/schedule_planner.h"
 #include "engine/work_result.h"
+#include "orchestration/file/parse.h"
 
 namespace ez::engine {
 namespace {
+
+constexpr std::uint32_t kGoalSemantics = 8;
+
+// Older members of a cluster would take it for a workflow with one task.
+bool registers_goal(const core::pb::Command& command) {
+  if (!command.has_register_workflow()) return false;
+  const auto workflow = orchestration::from_canonical(command.register_workflow().canonical());
+  return workflow.ok() && !(*workflow)->goal.is_null();
+}
 
 constexpr std::size_t kBatchBytes = 1024 * 1024;
 constexpr std::size_t kBatchCommands = 2048;
@@ -105,6 +115,10 @@ void Kernel::propose(core::pb::Command command, Done done) {
   if (queue_.size() + in_flight_ >= kMaxPending) {
     ++counters_.refused;
     return done(Error(Code::Overloaded, std::to_string(kMaxPending) + " commands wait for the log already"));
+  }
+  if (options_.semantics < kGoalSemantics && registers_goal(command)) {
+    return done(Error(Code::WrongState, "goals need all members of the cluster to have this version",
+                      "`ez cluster status` shows their versions."));
   }
   if (command.has_report_result() && !command.report_result().output_whole().empty())
     fit_whole_output(state_, *command.mutable_report_result());

@@ -142,6 +142,10 @@ TEST_P(BusConformance, PeekShowsAndTakesNothing) {
   auto consumer = join(topic(), "workers");
   publish_numbers(topic(), 5);
   auto seen = peek_and_wait(*bus_, topic(), 3);
+  // What is on its way from a broker to the consumer is in neither place.
+  const auto until = std::chrono::steady_clock::now() + kPatience;
+  while (seen.ok() && seen->size() < 3 && std::chrono::steady_clock::now() < until)
+    seen = peek_and_wait(*bus_, topic(), 3);
   ASSERT_TRUE(seen.ok()) << seen.error().to_string();
   const auto shown = payloads_in_any_order(*seen);
   const std::vector<std::string> all{"0", "1", "2", "3", "4"};

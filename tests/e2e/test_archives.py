@@ -21,7 +21,12 @@ class Archives(unittest.TestCase):
                     if archive.name != "semantics-4.tar.zst":
                         self.assertIn("Keep them short.", str(server.call("GET", "/v1/runs/r5/tasks/notes/conversation")))
                         self.assertIn("Run the generator first.", ez("knowledge", "list", data=server.data).stdout)
-                    if int(archive.name.split("-")[1].split(".")[0]) >= 7:
+                    semantics = int(archive.name.split("-")[1].split(".")[0])
+                    if semantics >= 8:
+                        goals = [server.call("GET", f"/v1/runs/{run}/goal") for run in ("r8", "r9")]
+                        self.assertEqual([[one["state"] for one in goal["requirements"]] for goal in goals], [["holds", "holds"], ["holds", "open"]])
+                        self.assertEqual([goal["run"]["state"] for goal in goals], ["succeeded", "running"])
+                    if semantics >= 7:
                         self.assertEqual(server.run("r6")["state"], "succeeded")
                         self.assertEqual(server.run("r7")["counts"]["merge_queued"], 5)
                 finally:

@@ -86,10 +86,21 @@ class BudgetTest(unittest.TestCase):
         task = next(task for task in view["tasks"] if task["id"] == item["task"])
         self.assertEqual((task["state"], task["error"]["code"]), ("paused", "BUDGET_EXCEEDED"))
 
+    def test_tasks_without_a_budget_work_side_by_side_and_one_may_cost_more_than_its_share(self):
+        self.server.register("name: shared\nbudget: {cost_usd: 10}\ndefaults: {agent: {type: claude}}\n"
+                             "tasks: [{id: a, prompt: x}, {id: b, prompt: x}, {id: c, prompt: x}]\n")
+        run = self.server.start_run("shared")
+        items = self.agent.take(3)
+        self.assertEqual([item["budget_microusd"] for item in items], [2_500_000] * 3)
+        for item, dollars in zip(items, (4, 1, 5), strict=True):
+            self.agent.report(item, dollars * DOLLAR)
+        view = self.server.wait_for_run(run)
+        self.assertEqual((view["state"], view["cost_microusd"]), ("succeeded", 10 * DOLLAR))
+
     def test_a_budget_without_parts_is_warned_of(self):
         file = self.box.root / "parts.yaml"
         file.write_text("name: parts\nbudget: {cost_usd: 10}\ntasks:\n"
-                        "  - {id: a, agent: {type: claude}, prompt: x}\n  - {id: b, agent: {type: claude}, prompt: x}\n")
+                        "  - {id: a, workflow: {name: other}}\n  - {id: b, workflow: {name: other}}\n")
         for words in (("workflow", "validate"), ("workflow", "register"), ("run",)):
             done = ez(*words, str(file), data=self.box.data)
             self.assertEqual(done.returncode, 0, done.stderr)

@@ -142,6 +142,9 @@ class Clusters(ClusterCase):
             second.ez("cluster", "step-down")
         self.assertEqual([self.cluster.status()[field] for field in ("leader", "semantics")], [first.name, 4])
         self.assertIn("WRONG_STATE", ez("cluster", "remove", second.name, data=first.data).stderr)
+        goal = first.data / "goal.yaml"
+        goal.write_text("{name: g, repository: /srv/r, goal: {}, tasks: [{id: g, agent: {type: claude}, prompt: x}]}")
+        self.assertIn("goals need all members", ez("workflow", "register", str(goal), data=first.data).stderr)
         second.stop()
         self.assertRegex(first.ez("cluster", "status"), rf"(?s)semantics 4.*{second.name} +away")
         self.assertIn("no other member", ez("cluster", "step-down", data=first.data).stderr)
