@@ -21,8 +21,9 @@ Result<Value> plan_for(const Services& services, planning::PlanRequest request, 
   request.model = choice.model;
   request.types = choice.types;
   EZ_ASSIGN(const planning::Plan plan, planning::make_plan(model, request, [](const std::string&) {}));
-  Value view = planning::plan_view(plan, planning::estimate_plan(plan, choice.types, model.prices()),
-                                   choice.model, model.spent_microusd());
+  Value view = planning::plan_view(
+      plan, planning::estimate_plan(plan, planning::with_auto_type(choice.types), model.prices()),
+      choice.model, model.spent_microusd());
   view.set("source", plan.source);
   return view;
 }

@@ -41,6 +41,11 @@ constexpr std::string_view kWaysToAnAgent =
 
 class AgentSearch {
  public:
+  void use(orchestration::AgentTypes types, std::function<bool(const std::string&)> has_key) {
+    types_ = std::move(types);
+    has_key_ = std::move(has_key);
+  }
+
   Status read(const std::string& data, Api* server) {
     std::error_code failed;
     const std::string file = data + "/agents.yaml";
@@ -102,6 +107,7 @@ class AgentSearch {
 
   // A running server shows its keys by the built-in agents that it serves.
   [[nodiscard]] bool has_key_for(const std::string& model) const {
+    if (has_key_) return has_key_(model);
     if (models_) return models_->resolve(model).ok();
     return std::ranges::any_of(types_.types, [&](const AgentType& other) {
       return other.runner == "llm" && served_->contains(other.name) &&
@@ -135,8 +141,9 @@ class AgentSearch {
   }
 
   orchestration::AgentTypes types_;
-  std::optional<models::ModelsConfig> models_;   // without a server
-  std::optional<std::set<std::string>> served_;  // with one
+  std::function<bool(const std::string&)> has_key_;  // in place of the next two
+  std::optional<models::ModelsConfig> models_;       // without a server
+  std::optional<std::set<std::string>> served_;      // with one
 };
 
 }  // namespace
@@ -144,6 +151,13 @@ class AgentSearch {
 Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server) {
   AgentSearch search;
   EZ_TRY(search.read(data, server));
+  return asked.empty() ? search.first() : search.named(asked);
+}
+
+Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
+                                    std::function<bool(const std::string&)> has_key) {
+  AgentSearch search;
+  search.use(std::move(types), std::move(has_key));
   return asked.empty() ? search.first() : search.named(asked);
 }
 

@@ -1,10 +1,12 @@
 // Which agent a person has: a command-line agent with its sign-in or a key, or a key for the built-in one.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "base/result.h"
 #include "cli/api_port.h"
+#include "orchestration/agent_types/agent_types.h"
 
 namespace ez::cli {
 
@@ -19,5 +21,8 @@ struct FoundAgent {
 // ones. `server`: one that runs already, whose workers then decide; may be null. AGENT_TYPE_UNKNOWN,
 // AGENT_PROGRAM_MISSING with all that was looked for, and the errors of agents.yaml and models.yaml.
 [[nodiscard]] Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server);
+// The same on this machine, among those types. `has_key` is asked with the name of a model.
+[[nodiscard]] Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
+                                                  std::function<bool(const std::string&)> has_key);
 
 }  // namespace ez::cli

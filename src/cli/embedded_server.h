@@ -27,6 +27,12 @@ struct StartedServer {
                                                  const std::vector<std::string>& agent_types,
                                                  const std::vector<std::string>& shown = {});
 
+// The same on a temporary data directory, with the models of that file (empty: those of the environment). It
+// stops when the calling thread ends.
+[[nodiscard]] Result<StartedServer> start_private_server(const std::string& data,
+                                                         const std::string& agent_type,
+                                                         const std::string& models_file);
+
 // What becomes of a server that this call started: it stops, unless runs need it. `standing`: a run that
 // waits for a person and needs none meanwhile; empty: none. `keep`: without a look. `say` tells the person
 // when it goes on, and what went wrong.

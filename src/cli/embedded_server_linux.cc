@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -63,10 +64,8 @@ Result<StartedServer> wait_for_other(const std::string& data, const Error& refus
   return refused;
 }
 
-}  // namespace
-
-Result<StartedServer> start_server(const std::string& data, const std::vector<std::string>& agent_types,
-                                   const std::vector<std::string>& shown) {
+Result<StartedServer> spawn_server(const std::string& data, const std::vector<std::string>& options,
+                                   bool ends_with_us) {
   EZ_ASSIGN(const std::string program, own_program());
   std::error_code failed;
   std::filesystem::create_directories(data, failed);
@@ -77,10 +76,7 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   const std::string log = data + "/ez.log";
   std::vector<std::string> words{program,       "up",         "--data", data,          "--listen",
                                  "127.0.0.1:0", "--log-file", log,      "--report-fd", report_fd};
-  std::string types;
-  for (const std::string& type : agent_types) types += (types.empty() ? "" : ",") + type;
-  if (!types.empty()) words.insert(words.end(), {"--agent-types", types});
-  for (const std::string& path : shown) words.insert(words.end(), {"--show", path});
+  words.insert(words.end(), options.begin(), options.end());
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
@@ -94,6 +90,7 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   }
   if (child == 0) {
     leave_terminal();
+    if (ends_with_us) ::prctl(PR_SET_PDEATHSIG, SIGTERM);
     ::fcntl(report[1], F_SETFD, 0);
     ::execv(executable.c_str(), argv.data());
     ::_exit(127);
@@ -112,6 +109,25 @@ Result<StartedServer> start_server(const std::string& data, const std::vector<st
   Error error = error_of(line.substr(7));
   if (error.code() == Code::DataDirLocked) return wait_for_other(data, error);
   return error;
+}
+
+}  // namespace
+
+Result<StartedServer> start_server(const std::string& data, const std::vector<std::string>& agent_types,
+                                   const std::vector<std::string>& shown) {
+  std::vector<std::string> words;
+  std::string types;
+  for (const std::string& type : agent_types) types += (types.empty() ? "" : ",") + type;
+  if (!types.empty()) words.insert(words.end(), {"--agent-types", types});
+  for (const std::string& path : shown) words.insert(words.end(), {"--show", path});
+  return spawn_server(data, words, false);
+}
+
+Result<StartedServer> start_private_server(const std::string& data, const std::string& agent_type,
+                                           const std::string& models_file) {
+  std::vector<std::string> words{"--agent-types", agent_type, "--agents", "1"};
+  if (!models_file.empty()) words.insert(words.end(), {"--models", models_file});
+  return spawn_server(data, words, true);
 }
 
 void end_own_server(const StartedServer& server, Api* api, const EndOfServer& end) {

@@ -1,8 +1,8 @@
-// From a description to a workflow file, by a model: `ez new`.
+// From a description to a workflow file, by a model or an agent: `ez new`.
 //
-// The model is asked for a structured answer (answer.json) by a tool that it has to call. What it gives is
-// checked like any workflow file, and by the planner's own rules; the mistakes go back to it, at most
-// PlanRequest::tries times in all, and nothing that does not pass ever leaves this room.
+// A proposer (proposer.h) gives a structured answer (answer.json). Its file is checked like any workflow file
+// and by the rules of plans (plan_rules.h). Mistakes go back to it, for at most PlanRequest::tries answers in
+// all; a plan that does not pass is never returned.
 //
 // Threads: one at a time for each model; blocks.
 #pragma once
@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,12 +43,25 @@ class PlannerModel {
 enum class Size : std::uint8_t { kSmall, kMedium, kLarge };
 [[nodiscard]] std::string_view to_text(Size size);
 
+// What the planner knows of the repository.
+struct PlanRepository {
+  std::string overview;  // for its prompt; empty: no repository is known
+  Value::List tools;     // that read it, as the Messages dialect defines tools
+  // Calls one of them. The message of an error is the tool's answer.
+  std::function<Result<std::string>(const std::string& tool, const Value& input)> read;
+};
+
 struct PlanRequest {
   std::string description;
   std::string guidance;                         // of a template; empty: none
   std::string model;                            // that plans
   std::vector<orchestration::AgentType> types;  // that tasks may have, besides exec
+  bool only_these_types = false;                // the person has named them, so ez may not choose others
   std::uint32_t tries = 4;                      // answers of the model, the first one included
+  std::int64_t limit_microusd = 0;              // reading ends when half of it is spent; 0: no limit
+  PlanRepository repository;
+  // Names of the inputs, besides `repo`, of a run that is to follow; none: no run follows.
+  std::optional<std::vector<std::string>> inputs;
 };
 
 struct Plan {
@@ -66,9 +80,18 @@ using Progress = std::function<void(const std::string&)>;
 [[nodiscard]] Result<Plan> make_plan(PlannerModel& model, const PlanRequest& request,
                                      const Progress& progress);
 
-// Which agent type plans, and which tasks may have: those that a model serves. `planner` empty: the first of
-// a usual order that can. `wanted` empty: all. Errors: MODEL_NOT_FOUND (it names the variables that keys are
-// looked for in), AGENT_TYPE_UNKNOWN.
+// The agent types that tasks may have: those of `wanted`, or all built-in agents that have a key, and
+// `agent`, a command-line agent that is known to work (may be empty). AGENT_TYPE_UNKNOWN.
+[[nodiscard]] Result<std::vector<orchestration::AgentType>> offered_types(
+    const PlannerModel& model, const orchestration::AgentTypes& types, const std::vector<std::string>& wanted,
+    const std::string& agent);
+
+// For estimates: those types and `auto`, which is priced like the first of them.
+[[nodiscard]] std::vector<orchestration::AgentType> with_auto_type(
+    std::vector<orchestration::AgentType> types);
+
+// Whose model plans, and offered_types(). `planner` empty: the first of a usual order that has a key. Errors:
+// MODEL_NOT_FOUND (it names the variables that keys are looked for in), AGENT_TYPE_UNKNOWN.
 struct PlannerChoice {
   std::string type;   // that plans
   std::string model;  // the first of its models that is served

@@ -3,11 +3,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <deque>
+#include <set>
 
 #include "base/json.h"
 #include "base/json_schema.h"
+#include "planning/empty_check.h"
 #include "planning/estimate.h"
+#include "planning/plan_rules.h"
 #include "planning/texts.h"
 
 namespace ez::planning {
@@ -40,7 +44,7 @@ tasks:
     agent: {type: gpt}
     workspace: write
     prompt: Draw ${{ item }}.
-    verify: "true"
+    verify: test -s ${{ item }}.svg
   - id: whole
     dependencies: [page, pictures]
     workspace: read
@@ -97,7 +101,6 @@ TEST(Planner, ThePromptsAreInTheTreeAndWhole) {
   const auto schema = parse_json(answer_schema_text());
   ASSERT_TRUE(schema.ok());
   EXPECT_TRUE(JsonSchema::compile(*schema).ok());
-  EXPECT_THAT(std::string(planner_prompt_text()), HasSubstr("propose_workflow"));
   ASSERT_NE(find_template("saas"), nullptr);
   EXPECT_THAT(std::string(find_template("saas")->text), HasSubstr("tenant"));
   EXPECT_EQ(find_template("none"), nullptr);
@@ -113,7 +116,10 @@ TEST(Planner, TheExampleInThePromptIsValid) {
     at = end + 1;
   }
   const auto parsed = orchestration::parse_workflow(file);
-  EXPECT_TRUE(parsed.ok()) << file << (parsed.diagnostics.empty() ? "" : parsed.diagnostics[0].to_string());
+  ASSERT_TRUE(parsed.ok()) << file << (parsed.diagnostics.empty() ? "" : parsed.diagnostics[0].to_string());
+  PlanRequest request;
+  request.types = orchestration::builtin_agent_types().types;
+  EXPECT_THAT(broken_plan_rules(*parsed.workflow, request), testing::IsEmpty());
 }
 
 TEST(Planner, AGoodAnswerIsAPlan) {
@@ -209,6 +215,165 @@ TEST(Planner, AnAnswerThatDoesNotFitTheSchemaIsAMistake) {
   model.answers.emplace_back(proposal(kGoodFile));
   ASSERT_TRUE(make_plan(model, plan_request(), [](const std::string&) {}).ok());
   EXPECT_THAT(last_words(model), HasSubstr("/sizes/0"));
+}
+
+TEST(Planner, AModelThatOnlyReadsIsStopped) {
+  ScriptedPlanner model;
+  for (int i = 0; i < 100; ++i) {
+    model.answers.push_back(
+        parse_json(R"({"content":[{"type":"tool_use","id":"r","name":"read_file","input":{"path":"a"}}]})"));
+  }
+  PlanRequest request = plan_request(2);
+  request.repository.tools.emplace_back(Value::Map{{"name", "read_file"}});
+  request.repository.read = [](const std::string&, const Value&) -> Result<std::string> {
+    return std::string("text");
+  };
+  EXPECT_EQ(make_plan(model, request, [](const std::string&) {}).error().code(), Code::PlanInvalid);
+  EXPECT_EQ(model.requests.size(), 24u + 2u);
+  EXPECT_EQ(model.requests.front().find("tool_choice")->string_or("type", ""), "any");
+  EXPECT_EQ(model.requests.back().find("tool_choice")->string_or("name", ""), "propose_workflow");
+  EXPECT_THAT(last_words(model), HasSubstr("Nothing more can be read"));
+}
+
+// `top`: lines of the file; `task`: members of its only task.
+std::string broken_rules_of(const std::string& top, const std::string& task,
+                            const PlanRequest& request = plan_request()) {
+  const auto parsed = orchestration::parse_workflow(
+      "name: w\ninputs: {repo: {type: git}}\nrepository: ${{inputs.repo}}\n" + top +
+      "\ndefaults: {agent: {type: claude}}\ntasks: [{id: a, prompt: x, verify: make test, " + task + "}]\n");
+  if (!parsed.ok()) return "invalid at line " + std::to_string(parsed.diagnostics[0].line);
+  std::string all;
+  for (const std::string& rule : broken_plan_rules(*parsed.workflow, request)) all += rule + "\n";
+  return all;
+}
+
+TEST(PlanRules, APlanMayUseTheWholeProduct) {
+  EXPECT_EQ(
+      broken_rules_of("gate: make check\nresolver: {agent: {type: gpt}}\npublish: {pull_request: {}}\n"
+                      "environment: {setup: npm ci, network: [npm], image: 'node:22', "
+                      "services: {postgres: {}}}",
+                      "agent: {type: auto}, review: {}, candidates: [claude, gpt], budget: {cost_usd: 1}"),
+      "");
+}
+
+TEST(PlanRules, APlanGivesItselfNoRights) {
+  const std::vector<std::array<const char*, 3>> cases{
+      {"", "secrets: [token]", "`secrets`"},
+      {"", "sandbox: {network: true}", "`sandbox.network`"},
+      {"", "sandbox: {network: [npm]}", "`sandbox.network`"},
+      {"", "compensate: {run: x, secrets: [token]}", "`secrets`"},
+      {"", "mcp: {m: {command: [m]}}", "MCP"},
+      {"", "approval: {role: viewer}", "`approval.role`"},
+      {"", "agent: {type: claude, capabilities: [production]}", "capabilities"},
+      {"", "agent: {type: [claude, cobol]}", "type cobol"},
+      {"", "review: {agents: [cobol]}", "type cobol"},
+      {"", "environment: {setup: x, secrets: [token]}", "`environment.secrets`"},
+      {"environment: {setup: x, network: [files.example.org]}", "", "files.example.org"},
+      {"environment: {image: /srv/base}", "", "`image`"},
+      {"environment: {image: example.org/base}", "", "`image`"},
+      {"resolver: {agent: {type: cobol}}", "", "type cobol"},
+      {"branch: main", "", "`branch`"},
+      {"files: private", "", "`files`"},
+      {"namespace: other", "", "`namespace`"},
+      {"gate: make check || true", "", "`gate` cannot fail"},
+      {"publish: {pull_request: {}, follow_up: {allow: [eve]}}", "", "`follow_up.allow`"},
+      {"publish: {pull_request: {}, follow_up: {verify: 'true'}}", "", "cannot fail"}};
+  for (const auto& [top, task, said] : cases)
+    EXPECT_THAT(broken_rules_of(top, task), HasSubstr(said)) << top << task;
+  PlanRequest request = plan_request();
+  request.only_these_types = true;
+  request.inputs = std::vector<std::string>{"port"};
+  EXPECT_THAT(broken_rules_of("", "agent: {type: auto}", request),
+              testing::AllOf(HasSubstr("`agent.type`"), HasSubstr("the input port")));
+}
+
+TEST(EmptyCheck, ScriptsThatCannotFail) {
+  for (const char* script : {"",
+                             "true",
+                             ":",
+                             "exit 0",
+                             "/bin/true",
+                             "echo ok",
+                             "# later\n",
+                             "echo 'a; b' > log 2>&1",
+                             "ls -la",
+                             "npm test || true",
+                             "npm test || :",
+                             "npm test || exit 0",
+                             "npm test || echo failed",
+                             "npm test &",
+                             "npm test && echo ok || echo failed",
+                             "npm test && echo ok; true",
+                             "exit 0; npm test",
+                             "! false",
+                             "set +e; npm test; exit 0",
+                             "set +o pipefail\nnpm test | tee log",
+                             "(cd a && npm test) || true",
+                             "{ make; make test; } || true",
+                             "if npm test; then echo ok; else echo failed; fi",
+                             "true || npm test",
+                             "sh -c 'npm test; true'",
+                             "test 1 = 1",
+                             "[ -d . ]",
+                             "[[ -n yes ]]",
+                             "echo $(npm test)",
+                             "CI=1 true",
+                             "python3 -c \"print('ok')\"",
+                             "node -e 'process.exit(0)'",
+                             "node --version",
+                             "sleep 1; pwd",
+                             "trap 'exit 0' EXIT; npm test",
+                             "for f in a b; do node $f || true; done",
+                             "npm test ||\n  true",
+                             "cat <<END\nnpm test\nEND\n",
+                             "timeout 5 true",
+                             "echo ${{ inputs.repo }}",
+                             "find . -name '*.js'"})
+    EXPECT_TRUE(cannot_fail(script)) << script;
+}
+
+TEST(EmptyCheck, ScriptsThatCanFail) {
+  for (const char* script : {"npm test",
+                             "npm test; true",
+                             "npm test\necho ok\nexit 0",
+                             "npm test && echo ok",
+                             "npm test | tee log",
+                             "make clean || true\nmake test",
+                             "npm test || exit 1",
+                             "npm test || exit",
+                             "! grep -r TODO src",
+                             "npm test || { echo failed; exit 1; }",
+                             "test -s a.js",
+                             "[ \"$(./a)\" = 42 ]",
+                             "[[ -f a && -f b ]]",
+                             "if ! npm test; then exit 1; fi",
+                             "if [ -f a ]; then npm test; fi",
+                             "out=$(./a)",
+                             "ls dist/a.js",
+                             "set +e; npm test; status=$?; exit $status",
+                             "set +e\nnpm test",
+                             "sh -c 'npm test'",
+                             "./a --version",
+                             "python3 -c 'import app'",
+                             "node -e \"require('./a')\"",
+                             "for f in a b; do node $f; done",
+                             "cat a",
+                             "./serve &\nsleep 1\ncurl -f localhost",
+                             "f() { npm test; }; f",
+                             "case $a in b) exit 1;; esac",
+                             "git diff --exit-code",
+                             "python3 - <<END\nimport app\nEND\n",
+                             "echo a | ./a",
+                             "(( $(./a) > 1 ))",
+                             "fi",
+                             "trap 'kill $pid' EXIT; npm test",
+                             "wc -l < a",
+                             "test -s ${{ item }}",
+                             "false"})
+    EXPECT_FALSE(cannot_fail(script)) << script;
+  std::string deep;
+  for (int i = 0; i < 10'000; ++i) deep += "( ";
+  EXPECT_FALSE(cannot_fail(deep));
 }
 
 TEST(Planner, WhoPlansIsWhoHasAKey) {

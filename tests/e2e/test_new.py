@@ -1,6 +1,8 @@
 """`ez new` on the real binary: from a description to a file, with cassettes written by hand and with a provider on a socket."""
 import json
 import os
+import signal
+import subprocess
 import threading
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -23,9 +25,9 @@ PRICES = {"dated": "2026-11-22", "models": [
 
 
 class Provider:
-    """Answers with prepared files in the Messages dialect, and keeps what it was asked."""
+    """Answers with prepared files, or lists of calls of other tools, in the Messages dialect, and keeps what it was asked."""
 
-    def __init__(self, files: list[str]):
+    def __init__(self, files: list):
         self.asked: list[dict] = []
         provider = self
 
@@ -34,7 +36,11 @@ class Provider:
 
             def do_POST(self):
                 provider.asked.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-                body = json.dumps(planner_cassette.answer(files[len(provider.asked) - 1])).encode()
+                answer = planner_cassette.answer(given := files[len(provider.asked) - 1])
+                if isinstance(given, list):
+                    answer["content"] = [{"type": "tool_use", "id": f"call_{n}", "name": name, "input": arguments}
+                                         for n, (name, arguments) in enumerate(given)]
+                body = json.dumps(answer).encode()
                 self.send_response(200)
                 self.send_header("Content-Type", "application/json")
                 self.send_header("Content-Length", str(len(body)))
@@ -59,7 +65,10 @@ class NewTest(unittest.TestCase):
         self.addCleanup(self.box.close)
         self.here = self.box.root / "here"
         self.here.mkdir()
-        for name in KEYS:
+        self.temporary = self.box.root / "temporary"
+        self.temporary.mkdir()
+        self.variables = {"HOME": str(self.box.root), "TMPDIR": str(self.temporary)}  # nobody is signed in to an agent there
+        for name in (*KEYS, "CLAUDE_CODE_OAUTH_TOKEN"):
             self.addCleanup(lambda name=name, value=os.environ.get(name): value and os.environ.__setitem__(name, value))
             os.environ.pop(name, None)
 
@@ -67,7 +76,7 @@ class NewTest(unittest.TestCase):
         if files is not None:
             cassette = planner_cassette.write(self.box.root / "plan.jsonl", files)
             arguments = (*arguments, "--cassette", str(cassette), "--cassette-mode", "strict")
-        return ez("new", *arguments, data=self.box.data, cwd=self.here, env=env)
+        return ez("new", *arguments, data=self.box.data, cwd=self.here, env=self.variables | (env or {}))
 
     def configure(self, provider: Provider):
         self.box.data.mkdir()
@@ -122,6 +131,9 @@ class NewTest(unittest.TestCase):
                                 (("a shop", "--run", "--json", "--yes"), "--json"),
                                 (("a shop", "--max-cost", "no"), "--max-cost"),
                                 (("a shop", "--tries", "0"), "tries"),
+                                (("a shop", "--run", "--yes"), "in no git repository"),
+                                (("a shop", "--input", "repo=nowhere"), "REPOSITORY_INVALID"),
+                                (("a shop", "--input", f"repo=file://{self.here}/nowhere"), "cannot be read"),
                                 (("@nowhere.md",), "nowhere.md")):
             with self.subTest(arguments=arguments):
                 done = self.new(*arguments, env=key)
@@ -166,6 +178,70 @@ class NewTest(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("succeeded", done.stdout)
         self.assertEqual(git(repository, "show", "ez/r1:page.txt"), "page\n")
+
+    def test_in_an_empty_folder_it_makes_the_repository(self):
+        done = self.new("a shop", "--run", "--yes", files=[GOOD.replace("test -s page.txt", "test -s page.txt || true"), GOOD])
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("task page: its `verify` cannot fail", done.stderr)
+        self.assertEqual(git(self.here, "show", "ez/r1:page.txt"), "page\n")
+
+    def test_the_model_reads_the_last_commit(self):
+        self.here = make_repository(self.here / "repo")
+        (self.here / "AGENTS.md").write_text("Prices are integers.\n")
+        git(self.here, "add", "-A")
+        git(self.here, "commit", "-qm", "rules")
+        (self.here / ".env").write_text("PASSWORD=uncommitted\n")
+        calls = [("search", {"pattern": "^17$|PASSWORD"}), ("read_file", {"path": ".env"}), ("write_file", {"path": "a", "content": ""})]
+        provider = Provider([calls, GOOD, GOOD])
+        self.addCleanup(provider.close)
+        self.configure(provider)
+        for more in ((), ("--input", f"repo=file://{self.here}#main")):
+            done = self.new("a shop", "--json", "--tries", "1", *more, env={"EZ_TEST_KEY": "sk-test-0123456789"})
+            self.assertEqual(json.loads(done.stdout).get("answers"), 1, done.stdout)
+        first, second, by_address = provider.asked
+        self.assertEqual([tool["name"] for tool in first["tools"]], ["propose_workflow", "list_files", "read_file", "search"])
+        for part in ("numbers.txt", "# A repository", "Prices are integers."):
+            self.assertIn(part, json.dumps(first["messages"]))
+        self.assertEqual(by_address["messages"], first["messages"])
+        results = second["messages"][-1]["content"]
+        self.assertEqual([result.get("is_error", False) for result in results], [False, True, True])
+        self.assertIn("numbers.txt:18: 17", json.dumps(results[0]))
+        self.assertNotIn("uncommitted", json.dumps(provider.asked))
+        self.assertEqual(list(self.temporary.iterdir()), [])
+
+    def sign_in_to_agent(self, script: str) -> None:
+        """An agent on a subscription: it has a sign-in, and no key is set."""
+        self.box.data.mkdir()
+        (self.box.root / ".own-sign-in").write_text("signed in")
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"own": {"runner": "cli", "cli": {
+            "events": "text", "sign_in": [".own-sign-in"], "command": ["bash", "-ec", script + "\necho done", "{prompt_file}"]}}}}))
+
+    def test_a_command_line_agent_plans_without_a_key(self):
+        self.here = make_repository(self.here / "repo")
+        good = GOOD.replace("claude", "own") + "# " + "long " * 4000 + "\n"
+        for name, file in (("bad", good.replace("test -s page.txt", "exit 0")), ("good", good)):
+            (self.here / f"{name}.json").write_text(json.dumps({"file": file, "summary": "It sells things.", "sizes": []}))
+        git(self.here, "add", "-A")
+        git(self.here, "commit", "-qm", "answers")
+        self.sign_in_to_agent("""grep -q 'a shop of [$][{][{] chairs' $0; echo changed > README.md; answer=bad
+            if grep -q 'task page: .* cannot fail' $0 && grep -q 'exit 0' /ez/files/last-plan.yaml; then answer=good; fi
+            cp $answer.json $EZ_OUTPUT""")
+        done = self.new("a shop of ${{ chairs", "--json")
+        report = json.loads(done.stdout)
+        self.assertEqual((report.get("planner"), report.get("answers")), ("own", 2), done.stdout)
+        self.assertEqual((self.here / "shop.yaml").read_text(), good)
+        self.assertEqual(git(self.here, "status", "--porcelain"), "?? shop.yaml\n")
+        self.assertEqual([*self.temporary.iterdir(), *self.box.data.iterdir()], [self.box.data / "agents.yaml"])
+
+    def test_an_interrupted_agent_leaves_nothing(self):
+        self.sign_in_to_agent("sleep 600")
+        planning = subprocess.Popen([EZ, "new", "a shop", "--data", str(self.box.data)], cwd=self.here, env=os.environ | self.variables,
+                                    stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(planning.kill)
+        wait_until(lambda: any("input.json" in names for _, _, names in os.walk(self.temporary)), "the planner's task")
+        planning.send_signal(signal.SIGTERM)
+        self.assertEqual(planning.wait(120), 130)
+        self.assertEqual([*self.temporary.iterdir(), *self.here.iterdir()], [])
 
     def test_it_asks_before_it_runs(self):
         repository = make_repository(self.box.root / "repo")

@@ -4,7 +4,7 @@ import shutil
 import sys
 import unittest
 
-from harness import ROOT, Sandbox
+from harness import ROOT, Sandbox, git, make_repository
 from llm_provider import PRICES, SECRET, Provider
 from sdks import NPM_INSTALL, SdkCase, build_typescript, git_address, output_of, run
 from sinks import Sink
@@ -25,6 +25,16 @@ span.end();
 telemetry.meter.createCounter("starts").add(1);
 console.log(await (await fetch(`http://127.0.0.1:${process.env.OTEL_EXPORTER_PROMETHEUS_PORT}/metrics`)).text());
 await telemetry.shutdown();
+"""
+LANDING = """
+import { OrchestrationEngine } from "ez-aigent";
+const [engine, agent] = [new OrchestrationEngine(), { type: "writer" }];
+const workflow = engine.createWorkflow({ name: "parts", tasks: [{ id: "a", agent }, { id: "b", agent, dependencies: ["a"] }] });
+for (const [folder, repository] of JSON.parse(process.env.PLACES)) {
+  process.chdir(folder);
+  const run = await engine.execute(workflow, { costBudget: 100, deadline: "24h", repository: repository ?? undefined });
+  console.log(run.state, run.tasks[1].artifacts.some(({ name }) => name === "workspace/b.txt") ? "artifact" : run.branch);
+}
 """
 
 
@@ -93,6 +103,20 @@ class TypeScriptSdk(SdkCase):
         view = server.run("r1")
         self.assertEqual((view["state"], view["counts"]["succeeded"], view["budget_microusd"]), ("succeeded", 4, 100_000_000))
         self.assertEqual({tuple(row) for row in said["similarSolutions"]}, {("a", "t", "score")})
+
+    def test_the_work_of_an_orchestration_lands_where_it_can(self) -> None:
+        here, named = (make_repository(self.box.root / "allowed" / name) for name in ("here", "named"))
+        refused = make_repository(self.box.root / "refused")
+        self.box.data.mkdir()
+        (self.box.data / "security.yaml").write_text(json.dumps({"repositories": {"roots": [str(here.parent)]}}))
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"writer": {"runner": "cli", "cli": {
+            "events": "text", "command": ["bash", "-ec", "echo made > $EZ_TASK.txt; echo done", "{prompt_file}"]}}}}))
+        server = self.start_server(1, extra=["--agent-types", "exec,writer"])
+        places = json.dumps([(str(here), None), (str(here), "../named"), (str(refused), None)])
+        said = output_of(["node", "--input-type=module", "-e", LANDING], self.built, EZ_DATA=server.data, PLACES=places)
+        self.assertEqual(said.splitlines(), ["succeeded ez/r1", "succeeded ez/r2", "succeeded artifact"])
+        self.assertEqual((git(here, "show", "ez/r1:a.txt", "ez/r1:b.txt"), git(named, "show", "ez/r2:b.txt")), ("made\nmade\n", "made\n"))
+        self.assertEqual(git(here, "status", "--porcelain"), "")
 
     def test_the_benchmark_does_every_task_once(self) -> None:
         figures = json.loads(output_of(["node", "bench/flow.js", "50"], self.built, EZ_DATA=self.start_server().data))

@@ -49,7 +49,8 @@ class TrueStatus(unittest.TestCase):
         self.assertIn("README.md", git(repository, "ls-tree", "--name-only", "ez/r1"))
 
     def test_what_an_agent_writes_without_a_commit_is_kept(self) -> None:
-        script = "mkdir -p src node_modules; echo new > src/a.js; echo changed > README.md; touch node_modules/x; ln -s src link; test $EZ_TASK != fails"
+        script = "[ $EZ_TASK = read ] || grep -q 'kept as artifacts' $0\n"
+        script += "mkdir -p src node_modules; echo new > src/a.js; echo changed > README.md; touch node_modules/x; ln -s src link; test $EZ_TASK != fails"
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"writer": {"runner": "cli", "cli": {
             "events": "text", "command": ["bash", "-ec", script + "; echo done", "{prompt_file}"]}}}}))
         server = self.serve("--agent-types", "exec,writer,exec")
@@ -63,7 +64,7 @@ class TrueStatus(unittest.TestCase):
         self.assertEqual(kept, {"none": both, "read": both, "fails": both, "next": set()})
         self.assertEqual(view["tasks"][3]["state"], "succeeded")
         self.assertEqual(self.ez("artifacts", "r1", "--get", "read/workspace/README.md", "--out", "-"), "changed\n")
-        self.assertRegex(self.ez("show", "r1"), r"note  none: .*nothing was merged.*2 files\n.*were not kept, such as link")
+        self.assertRegex(self.ez("show", "r1"), r"note  none: .*nothing was merged.*without node_modules: 2 files\n.*were not kept, such as link")
 
     def test_options_that_would_end_the_worker_are_refused(self) -> None:
         for option, value, said in (("--agent-types", "exec,claud", "named claud"), ("--capabilities", "x" * 64, "--capabilities")):

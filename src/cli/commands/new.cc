@@ -1,7 +1,8 @@
-// new: a workflow file from a description, by a model that plans. Shows it, says what it may cost, and asks
-// before it runs.
+// new: a workflow file from a description, by a model or an agent that reads the repository. Shows it, says
+// what it may cost, and asks before it runs.
 #include <unistd.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <filesystem>
@@ -13,10 +14,15 @@
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/run_file.h"
+#include "cli/do_agent.h"
+#include "cli/new_agent.h"
+#include "cli/new_repository.h"
+#include "cli/repository.h"
 #include "cli/saved_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
+#include "orchestration/file/check_rules.h"
 #include "orchestration/graph.h"
 #include "planning/estimate.h"
 #include "planning/texts.h"
@@ -76,10 +82,11 @@ Result<std::int64_t> limit_of(const Arguments& arguments) {
   return static_cast<std::int64_t>(std::llround(usd * 1e6));
 }
 
-Result<std::unique_ptr<planning::PlannerModel>> open_planner(Session& session, const Arguments& arguments) {
+Result<std::unique_ptr<planning::PlannerModel>> open_planner(Session& session, const Arguments& arguments,
+                                                             std::int64_t limit_microusd) {
   config::PlannerOptions options;
   EZ_ASSIGN(options.data, Session::data_dir(arguments));
-  EZ_ASSIGN(options.limit_microusd, limit_of(arguments));
+  options.limit_microusd = limit_microusd;
   const auto absolute = [](const std::string& path) {
     return path.empty() ? path : fs::absolute(path).string();
   };
@@ -137,6 +144,12 @@ void print_estimate(std::ostream& out, const planning::Estimate& estimate, const
   if (estimate.people > 0)
     out << "Time that people take to decide (" << estimate.people << " approvals) is not in it.\n";
   if (estimate.guessed_lists > 0) out << "Lists of for_each tasks are counted as three items each.\n";
+  const bool has_colleagues = std::ranges::any_of(plan.workflow->tasks, [](const orchestration::Task& task) {
+    const orchestration::CheckRules rules = orchestration::check_rules_of(task.checks);
+    return rules.review || rules.write || !rules.candidates.empty() || task.race > 1 ||
+           !task.quorum.is_null();
+  });
+  if (has_colleagues) out << "Reviewers, test writers and further candidates cost extra.\n";
   for (const std::string& model : estimate.unpriced)
     out << "No price is known for " << printable(model) << ": what it costs is not in the sum.\n";
 }
@@ -158,6 +171,8 @@ void print_plan(Session& session, const planning::Plan& plan, const planning::Es
     std::istringstream lines(plan.summary);
     for (std::string line; std::getline(lines, line);) session.out << printable(line) << "\n";
   }
+  if (!plan.workflow->publish.is_null())
+    session.out << "\nThe run pushes its branch and opens a pull request.\n";
   print_estimate(session.out, estimate, plan);
 }
 
@@ -168,11 +183,20 @@ bool ask_to_run(Session& session, const std::string& path) {
   return line == "y" || line == "Y" || line == "yes";
 }
 
-Result<int> finish_new(Session& session, const Arguments& arguments, const std::string& path) {
-  const bool can_ask = ::isatty(STDIN_FILENO) == 1 && is_live_terminal();
+Status make_missing_repository(Session& session, PlannedRepository& repository) {
+  if (!std::exchange(repository.is_empty_folder, false)) return {};
+  EZ_TRY(make_first_commit(repository.place));
+  session.err << "ez new: made a git repository in " << printable(repository.place) << "\n";
+  return {};
+}
+
+Result<int> finish_new(Session& session, const Arguments& arguments, const std::string& path,
+                       PlannedRepository& repository) {
+  const bool can_ask = ::isatty(STDIN_FILENO) == 1 && is_live_terminal() && !repository.place.empty();
   const bool wanted = arguments.has("run") || (can_ask && !arguments.has("yes"));
   if (wanted && (arguments.has("yes") || ask_to_run(session, path))) {
     session.out.flush();
+    EZ_TRY(make_missing_repository(session, repository));
     Arguments run = arguments.only({"server", "token-file", "ca-file", "data", "namespace", "input"});
     run.add("FILE", path);
     run.add("follow", "");
@@ -183,70 +207,147 @@ Result<int> finish_new(Session& session, const Arguments& arguments, const std::
   return kExitOk;
 }
 
-Result<int> new_workflow(Session& session, const Arguments& arguments) {
-  EZ_TRY(check_new(arguments));
+Result<planning::PlanRequest> plan_request_of(const Arguments& arguments) {
   planning::PlanRequest request;
   EZ_ASSIGN(request.description, description_of(arguments));
   EZ_ASSIGN(request.guidance, guidance_of(arguments));
   EZ_ASSIGN(const std::int64_t tries, arguments.number("tries", 4, 1, planning::kMaxPlanTries));
   request.tries = static_cast<std::uint32_t>(tries);
-  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  EZ_ASSIGN(request.limit_microusd, limit_of(arguments));
+  request.only_these_types = arguments.has("types");
+  if (!arguments.has("run")) return request;
+  request.inputs.emplace();
+  for (const std::string& pair : arguments.all("input")) {
+    if (!pair.starts_with("repo=")) request.inputs->push_back(pair.substr(0, pair.find('=')));
+  }
+  return request;
+}
+
+// The file of that option, or the data directory's where it has one; otherwise empty.
+std::string settings_file(const Arguments& arguments, std::string_view option, const std::string& usual) {
   std::error_code failed;
-  const std::string usual = data + "/agents.yaml";
-  EZ_ASSIGN(const orchestration::AgentTypes types,
-            load_agent_types(arguments.text("agents-file", fs::exists(usual, failed) ? usual : "")));
-  EZ_ASSIGN(const auto model, open_planner(session, arguments));
-  EZ_ASSIGN(const planning::PlannerChoice choice,
-            planning::choose_planner(*model, types, arguments.text("agent"), arguments.list("types")));
-  request.model = arguments.text("model", choice.model);
-  request.types = choice.types;
-  const bool json = arguments.has("json");
-  EZ_ASSIGN(const planning::Plan plan, planning::make_plan(*model, request, [&](const std::string& text) {
-              if (!json)
-                session.err << "ez new: " << text << (text.back() == '\n' ? "" : " …\n") << std::flush;
-            }));
-  const planning::Estimate estimate = planning::estimate_plan(plan, choice.types, model->prices());
+  if (arguments.has(option)) return fs::absolute(arguments.text(option), failed).string();
+  return fs::exists(usual, failed) ? usual : "";
+}
+
+// Sets the request's model and types. Gives a command-line agent when one is named or no model has a key;
+// none when a model of this process plans.
+Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
+                                                     const planning::PlannerModel& model,
+                                                     planning::PlanRequest& request) {
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  PlanningAgent agent{arguments.text("agent"), arguments.text("model"),
+                      settings_file(arguments, "agents-file", data + "/agents.yaml"),
+                      settings_file(arguments, "models", data + "/models.yaml")};
+  EZ_ASSIGN(const orchestration::AgentTypes types, load_agent_types(agent.agents_file));
+  const auto choice = planning::choose_planner(model, types, agent.type, arguments.list("types"));
+  if (!choice.ok() && choice.error().code() != Code::ModelNotFound) return choice.error();
+  const bool wants_program = agent.type.empty() ? !choice.ok() : types.find(agent.type)->runner == "cli";
+  // A recording holds the calls of this process.
+  if (wants_program && !arguments.has("cassette")) {
+    const std::string asked =
+        agent.type + (agent.type.empty() || agent.model.empty() ? "" : "/" + agent.model);
+    const auto found =
+        find_local_agent(asked, types, [&](const std::string& name) { return model.serves(name); });
+    if (found.ok()) {
+      request.model = agent.type = found->type;
+      EZ_ASSIGN(request.types, planning::offered_types(model, types, arguments.list("types"), agent.type));
+      return std::optional(std::move(agent));
+    }
+    if (!choice.ok()) {
+      return Error(
+          Code::ModelNotFound, choice.error().message() + "; " + found.error().message(),
+          std::string(choice.error().hint()) +
+              " Claude Code, Codex and Gemini CLI plan without a key once you have signed in to them.");
+    }
+  }
+  if (!choice.ok()) return choice.error();
+  request.model = arguments.text("model", choice->model);
+  request.types = choice->types;
+  return std::optional<PlanningAgent>();
+}
+
+struct Planned {
+  planning::Plan plan;
+  planning::Estimate estimate;
+  std::string planner;
+  std::int64_t spent_microusd = 0;
+  PlannedRepository repository;
+};
+
+Result<Planned> plan_from(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(planning::PlanRequest request, plan_request_of(arguments));
+  PlanningFolder folder;
+  EZ_ASSIGN(const auto model, open_planner(session, arguments, request.limit_microusd));
+  EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_proposer(arguments, *model, request));
+  Planned planned;
+  EZ_ASSIGN(planned.repository, open_planned_repository(session, arguments, folder));
+  if (arguments.has("run")) EZ_TRY(make_missing_repository(session, planned.repository));
+  request.repository = std::exchange(planned.repository.view, {});
+  const auto progress = [&](const std::string& text) {
+    if (arguments.has("json")) return;
+    std::istringstream lines("ez new: " + text + (text.back() == '\n' ? "" : " …"));
+    for (std::string line; std::getline(lines, line);) session.err << printable(line) << std::endl;
+  };
+  if (agent) {
+    AgentProposer proposer(session, folder, *agent, request);
+    EZ_ASSIGN(planned.plan, planning::make_plan(proposer, request, progress));
+    planned.spent_microusd = proposer.spent_microusd();
+  } else {
+    EZ_ASSIGN(planned.plan, planning::make_plan(*model, request, progress));
+    planned.spent_microusd = model->spent_microusd();
+  }
+  planned.planner = request.model;
+  planned.estimate =
+      planning::estimate_plan(planned.plan, planning::with_auto_type(request.types), model->prices());
+  return planned;
+}
+
+Result<int> new_workflow(Session& session, const Arguments& arguments) {
+  EZ_TRY(check_new(arguments));
+  EZ_ASSIGN(Planned planned, plan_from(session, arguments));
+  const planning::Plan& plan = planned.plan;
   EZ_ASSIGN(const std::string path, write_plan(arguments, plan));
-  const std::int64_t spent = model->spent_microusd();
-  if (json) {
-    Value view = planning::plan_view(plan, estimate, request.model, spent);
+  if (arguments.has("json")) {
+    Value view = planning::plan_view(plan, planned.estimate, planned.planner, planned.spent_microusd);
     view.set("file", path);
     session.out << to_json(view) << "\n";
     return kExitOk;
   }
-  print_plan(session, plan, estimate);
-  session.out << "Planning cost " << money_text(spent) << " (" << printable(request.model) << ", "
-              << plan.answers << (plan.answers == 1 ? " answer).\n" : " answers).\n");
-  return finish_new(session, arguments, path);
+  print_plan(session, plan, planned.estimate);
+  session.out << "Planning cost " << money_text(planned.spent_microusd) << " (" << printable(planned.planner)
+              << ", " << plan.answers << (plan.answers == 1 ? " answer).\n" : " answers).\n");
+  return finish_new(session, arguments, path, planned.repository);
 }
 
 }  // namespace
 
 Command new_command() {
-  return {
-      "new",
-      "Plan a workflow from a description, show what it may cost, and ask before it runs",
-      "  ez new 'a todo list as a web service, in Node.js without packages'\n"
-      "  ez new @idea.md --template saas --output board.yaml\n"
-      "  ez new 'add full-text search' --agent gpt --types gpt,deepseek --run --input repo=.\n",
-      {{"--template", "NAME", "guidance for a kind of product: saas"},
-       {"--agent", "TYPE", "the agent type whose model plans (the first of claude, gpt, … that has a key)"},
-       {"--model", "NAME", "the model that plans, instead of that type's"},
-       {"--types", "A,B", "agent types that its tasks may have (all that have a key)", true},
-       {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
-       {"-o,--output", "FILE", "where the workflow is written (its name.yaml); never over a file"},
-       {"--run", "", "run it when it is planned; asks first"},
-       {"-y,--yes", "", "do not ask: with --run run it, otherwise only write it"},
-       {"-i,--input", "NAME=VALUE", "an input of the run", true},
-       {"--tries", "N", "answers of the model until its file has no mistakes (4)"},
-       {"--max-cost", "USD", "what planning may cost (2)"},
-       {"--models", "FILE", "providers and models (<data>/models.yaml when it is there)"},
-       {"--cassette", "FILE", "record calls of models there, or answer them from it"},
-       {"--cassette-mode", "MODE", "record, replay or strict (replay)"},
-       {"--json", "", "as JSON; asks and runs nothing"}},
-      {{"DESCRIPTION", "what is wanted; @FILE reads it from a file"}},
-      true,
-      new_workflow};
+  return {"new",
+          "Plan a workflow from a description, show what it may cost, and ask before it runs",
+          "  ez new 'a todo list as a web service, in Node.js without packages'\n"
+          "  ez new @idea.md --template saas --output board.yaml\n"
+          "  ez new 'add full-text search' --agent gpt --types gpt,deepseek --run --input repo=.\n",
+          {{"--template", "NAME", "guidance for a kind of product: saas"},
+           {"--agent", "TYPE",
+            "the agent type that plans (the first that has a key, else one that is signed in)"},
+           {"--model", "NAME", "the model that plans, instead of that type's"},
+           {"--types", "A,B", "agent types that its tasks may have (all that have a key)", true},
+           {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
+           {"-o,--output", "FILE", "where the workflow is written (its name.yaml); never over a file"},
+           {"--run", "", "run it when it is planned; asks first"},
+           {"-y,--yes", "", "do not ask: with --run run it, otherwise only write it"},
+           {"-i,--input", "NAME=VALUE",
+            "an input of the run; repo is what the planner reads (the repository here)", true},
+           {"--tries", "N", "answers of the model until its file has no mistakes (4)"},
+           {"--max-cost", "USD", "what planning may cost (2)"},
+           {"--models", "FILE", "providers and models (<data>/models.yaml when it is there)"},
+           {"--cassette", "FILE", "record calls of models there, or answer them from it"},
+           {"--cassette-mode", "MODE", "record, replay or strict (replay)"},
+           {"--json", "", "as JSON; asks and runs nothing"}},
+          {{"DESCRIPTION", "what is wanted; @FILE reads it from a file"}},
+          true,
+          new_workflow};
 }
 
 }  // namespace ez::cli

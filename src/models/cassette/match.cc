@@ -23,6 +23,15 @@ constexpr std::string_view kAlwaysIgnored[] = {
     "metadata",      "user",  "safety_identifier",     "prompt_cache_key", "stream_options", "service_tier",
     "cache_control", "store", "prompt_cache_retention"};
 
+// Sentences of ez's own prompts, each with the wording that older recordings have and that the canonical form
+// keeps.
+const Substitutions& reworded_sentences() {
+  static const Substitutions sentences{
+      {"/workspace is empty; the files that you leave there are kept as artifacts.",
+       "/workspace is empty and thrown away afterwards."}};
+  return sentences;
+}
+
 Error bad_rules(std::string_view what) {
   return {Code::CassetteDamaged, "the rules of the cassette: " + std::string(what)};
 }
@@ -68,7 +77,8 @@ Result<MatchRules> MatchRules::parse(const Value& rules) {
 Value MatchRules::walk(const Value& value, const Substitutions& substitutions, int depth) const {
   if (depth > kMaxDepth) return {};
   if (value.is_string()) {
-    std::string text = substituted(value.as_string(), substitutions, false);
+    std::string text =
+        substituted(substituted(value.as_string(), reworded_sentences(), false), substitutions, false);
     for (const auto& pattern : patterns_->all) re2::RE2::GlobalReplace(&text, *pattern, "~");
     return Value(std::move(text));
   }

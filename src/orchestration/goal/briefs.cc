@@ -63,7 +63,7 @@ std::string task_lines(const Goal& goal) {
 
 std::string planner_brief(const Goal& goal, Index index, const std::string& description,
                           const std::string& means) {
-  std::string out(goal_planner_text());
+  std::string out = std::string(planning_advice_text()) + "\n" + std::string(goal_planner_text());
   if (goal.steps[index].questions > 0) {
     out += "\nWhere a wrong guess would waste the work, ask the person, at most " +
            std::to_string(goal.steps[index].questions) + " times and always with a default.";

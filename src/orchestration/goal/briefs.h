@@ -16,7 +16,8 @@ inline constexpr std::string_view kUncheckableFile = "cannot-be-checked.txt";  /
 
 namespace ez::orchestration {
 
-// planner.md of this folder.
+// planning_advice.md of this folder, for every planner, and planner.md, which follows it for that of a goal.
+[[nodiscard]] std::string_view planning_advice_text();
 [[nodiscard]] std::string_view goal_planner_text();
 
 }  // namespace ez::orchestration

@@ -9,6 +9,9 @@
 namespace ez::agents {
 namespace {
 
+// Of one dependency. A whole workspace would not fit into the command line of an agent.
+constexpr std::size_t kMaxNamedArtifacts = 100;
+
 void section(std::string& out, std::string_view title, const std::string& text) {
   out += "\n\n## " + std::string(title) + "\n\n" + text;
 }
@@ -80,8 +83,12 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
     if (!dependency.output_blob.empty()) earlier += ": its output is large, see /ez/input.json";
     if (says_something(dependency.output)) earlier += ": " + DataForAgent::text(dependency.output, untrusted);
     earlier += "\n";
-    for (const protocol::ArtifactRef& artifact : dependency.artifacts)
-      earlier += "  - /ez/dependencies/" + task + "/" + artifact.name + "\n";
+    const std::size_t count = dependency.artifacts.size();
+    for (std::size_t i = 0; i < count && i < kMaxNamedArtifacts; ++i)
+      earlier += "  - /ez/dependencies/" + task + "/" + dependency.artifacts[i].name + "\n";
+    if (count > kMaxNamedArtifacts)
+      earlier +=
+          "  - " + std::to_string(count - kMaxNamedArtifacts) + " more in /ez/dependencies/" + task + "\n";
   }
   if (!earlier.empty()) section(out, "Earlier tasks", earlier);
   if (!item.findings.empty()) {
@@ -95,7 +102,8 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   } else if (item.workspace.mode == "read") {
     place = "The repository is in /workspace, to be looked at: what you change there is thrown away.";
   } else {
-    place = "There is no repository. /workspace is empty and thrown away afterwards.";
+    place =
+        "There is no repository. /workspace is empty; the files that you leave there are kept as artifacts.";
   }
   if (!item.sandbox.hosts.empty()) {
     place += " Of the network, commands reach only this, through the proxy that is set:";

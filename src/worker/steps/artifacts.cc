@@ -1,6 +1,7 @@
 #include "worker/steps/artifacts.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/name_list.h"
 #include "base/path_glob.h"
@@ -16,14 +17,16 @@ constexpr std::string_view kLoosePrefix = "workspace/";
 constexpr std::string_view kGeneratedFolders[] = {
     ".git", "node_modules", ".venv", "venv", "__pycache__", ".pytest_cache", ".mypy_cache", ".ruff_cache"};
 
-bool is_in_generated_folder(const std::string& path) {
-  return std::ranges::any_of(path_parts(path), [](const std::string& part) {
-    return std::ranges::count(kGeneratedFolders, part) > 0;
-  });
+// Adds the name of that folder to `generated`.
+bool is_in_generated_folder(const std::string& path, std::set<std::string>& generated) {
+  const std::vector<std::string> parts = path_parts(path);
+  const auto found = std::ranges::find_first_of(parts, kGeneratedFolders);
+  if (found != parts.end()) generated.insert(*found);
+  return found != parts.end();
 }
 
 // New, changed and removed files, the shallow ones first.
-Result<std::vector<std::string>> loose_files_of(const Workspace& place) {
+Result<std::vector<std::string>> loose_files_of(const Workspace& place, std::set<std::string>& generated) {
   std::vector<std::string> paths;
   if (place.request().mode == WorkspaceMode::kNone) {
     FileList all = list_files(place.tree(), kMaxTreeFiles);
@@ -40,7 +43,7 @@ Result<std::vector<std::string>> loose_files_of(const Workspace& place) {
              std::ranges::count(place.modules(), path, &WorkspaceModule::path) > 0;
     });
   }
-  std::erase_if(paths, is_in_generated_folder);
+  std::erase_if(paths, [&](const std::string& path) { return is_in_generated_folder(path, generated); });
   std::ranges::stable_sort(paths, {}, [](const std::string& path) { return std::ranges::count(path, '/'); });
   return paths;
 }
@@ -56,7 +59,8 @@ void keep_loose_files(ArtifactsRequest& request, ArtifactsResponse& response) {
   if (job.item.prompt.empty() || mode == WorkspaceMode::kWrite || request.only_looks ||
       job.cancel.cancelled())
     return;
-  const auto paths = loose_files_of(workspace);
+  std::set<std::string> generated;
+  const auto paths = loose_files_of(workspace, generated);
   if (!paths.ok())
     return job.log.note("the files that it wrote cannot be listed: " + paths.error().message());
   std::vector<std::string> kept, dropped;
@@ -87,8 +91,10 @@ void keep_loose_files(ArtifactsRequest& request, ArtifactsResponse& response) {
     response.remarks.push_back({kind, text, {}});
   };
   if (!kept.empty()) {
+    const std::string without =
+        generated.empty() ? "" : ", without " + name_list({generated.begin(), generated.end()});
     remark("files_not_merged", why + ", so nothing was merged; kept as artifacts under " +
-                                   std::string(kLoosePrefix) + ": " + counted_files(kept));
+                                   std::string(kLoosePrefix) + without + ": " + counted_files(kept));
   }
   if (!dropped.empty()) {
     std::string names;
