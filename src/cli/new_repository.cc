@@ -70,11 +70,7 @@ Status fetch_planning_tree(const std::string& address, const PlanningFolder& fol
 }
 
 Status fill_planning_tree(const std::string& place, bool writes, const PlanningFolder& folder) {
-  if (place.empty()) {
-    return Error(
-        Code::RepositoryInvalid, "this folder is in no git repository, and is not empty",
-        "Name one with --input repo=PATH, or make one: git init && git add -A && git commit -m first.");
-  }
+  if (place.empty()) return no_commit_here(place);
   if (config::is_repository_address(place)) return fetch_planning_tree(place, folder);
   EZ_ASSIGN(const std::string commit, agents::check_start_point({place, "", "", writes}));
   EZ_ASSIGN(const agents::Git git, agents::Git::open(place));

@@ -69,7 +69,7 @@ class PlanRules {
     if (!workflow_.repository)
       return complain("the file has no `repository`: the agents have no place to work in");
     const auto repo = std::ranges::find(workflow_.inputs, "repo", &orchestration::Input::name);
-    if (workflow_.repository->source() != Template::parse("${{ inputs.repo }}")->source() ||
+    if (workflow_.repository->source() != ez::Template::parse("${{ inputs.repo }}")->source() ||
         repo == workflow_.inputs.end() || repo->type != orchestration::InputType::kGit)
       complain("write `repository: ${{ inputs.repo }}`, with the input `repo: {type: git}`");
   }
@@ -126,7 +126,7 @@ class PlanRules {
     }
   }
 
-  void check_script(const std::optional<Template>& script, const std::string& key) {
+  void check_script(const std::optional<ez::Template>& script, const std::string& key) {
     if (script && cannot_fail(script->source())) {
       complain("its `" + key +
                "` cannot fail, so it checks nothing: run tests or use the product, and keep their status");
