@@ -108,7 +108,7 @@ class TypeScriptSdk(SdkCase):
         here, named = (make_repository(self.box.root / "allowed" / name) for name in ("here", "named"))
         refused = make_repository(self.box.root / "refused")
         self.box.data.mkdir()
-        (self.box.data / "security.yaml").write_text(json.dumps({"repositories": {"roots": [str(here.parent)]}}))
+        (self.box.data / "security.yaml").write_text(json.dumps({"limits": {"repositories": [str(here.parent)]}}))
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"writer": {"runner": "cli", "cli": {
             "events": "text", "command": ["bash", "-ec", "echo made > $EZ_TASK.txt; echo done", "{prompt_file}"]}}}}))
         server = self.start_server(1, extra=["--agent-types", "exec,writer"])
