@@ -341,7 +341,7 @@ TEST(EmptyCheck, ScriptsThatCanFail) {
                              "make clean || true\nmake test",
                              "npm test || exit 1",
                              "npm test || exit",
-                             "! grep -r TODO src",
+                             "! grep -r eval src",
                              "npm test || { echo failed; exit 1; }",
                              "test -s a.js",
                              "[ \"$(./a)\" = 42 ]",

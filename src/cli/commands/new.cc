@@ -26,6 +26,7 @@
 #include "orchestration/graph.h"
 #include "planning/estimate.h"
 #include "planning/texts.h"
+#include "runners/programs/cli_runner.h"
 
 namespace ez::cli {
 namespace {
@@ -230,8 +231,8 @@ std::string settings_file(const Arguments& arguments, std::string_view option, c
   return fs::exists(usual, failed) ? usual : "";
 }
 
-// Sets the request's model and types. Gives a command-line agent when one is named or no model has a key;
-// none when a model of this process plans.
+// Sets the request's model and types. Gives a command-line agent when no model has a key, or when one is
+// named that needs none; otherwise a model of this process plans.
 Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
                                                      const planning::PlannerModel& model,
                                                      planning::PlanRequest& request) {
@@ -242,7 +243,11 @@ Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
   EZ_ASSIGN(const orchestration::AgentTypes types, load_agent_types(agent.agents_file));
   const auto choice = planning::choose_planner(model, types, agent.type, arguments.list("types"));
   if (!choice.ok() && choice.error().code() != Code::ModelNotFound) return choice.error();
-  const bool wants_program = agent.type.empty() ? !choice.ok() : types.find(agent.type)->runner == "cli";
+  const orchestration::AgentType* named = types.find(agent.type);
+  // With a key, one call of such a program reserves more than planning may usually cost.
+  const bool wants_program =
+      named == nullptr ? !choice.ok()
+                       : named->runner == "cli" && !(choice.ok() && agents::asks_gateway(named->cli));
   // A recording holds the calls of this process.
   if (wants_program && !arguments.has("cassette")) {
     const std::string asked =
