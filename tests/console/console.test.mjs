@@ -5,5 +5,6 @@ import "./actions.mjs";
 import "./commands.mjs";
 import "./by-hand.mjs";
 import "./review.mjs";
+import "./goal.mjs";
 import "./log.mjs";
 import "./live.mjs";

@@ -4,6 +4,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import goal_world
 from test_console import add_messages, environment
 from world import World
 
@@ -14,6 +15,7 @@ def main() -> int:
     folder = Path(sys.argv[1] if len(sys.argv) > 1 else "build/screenshots").resolve()
     with World() as world:
         runs = world.fill()
+        runs["goal"] = goal_world.under_way(world)
         add_messages(world)
         call = world.server.call
         call("POST", "/v1/accounts", {"kind": "service", "name": "deployer", "roles": ["operator"]})

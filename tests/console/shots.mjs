@@ -11,6 +11,7 @@ const PAGES = {
   start: "/start", form: "/start/ship", agents: "/agents", queues: "/queues", schedules: "/schedules", money: "/costs",
   plan: "/plan", health: "/health", conflict: `/runs/${runs.clash}/tasks/capitals`, accounts: "/security", keys: "/security/keys", secrets: "/security/secrets",
   audit: "/security/audit", account: "/account", conversation: `/runs/${runs.talk}/tasks/look?tab=conversation`, filters: "/runs?label=team%3Dstorage",
+  "new-goal": "/goal", goal: `/runs/${runs.goal}`, requirement: `/runs/${runs.goal}/goal/R1`, "goal-plan": `/runs/${runs.goal}/plan/import`, "goal-edit": `/runs/${runs.goal}/plan/index`,
   palette: `/runs/${runs.ship}`, "take-over": `/runs/${runs.clash}/tasks/capitals`, "new-key": "/security/keys",
 };
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
@@ -21,6 +22,7 @@ const FIRST = {
     await press(page, "Make a plan");
     await page.getByRole("table").waitFor();
   },
+  "goal-edit": (page) => press(page, "Change").then(() => press(page, "Preview")),
   palette: (page) => page.keyboard.press("Control+k").then(() => page.getByRole("option").first().waitFor()),
   "take-over": (page) => press(page, "Take over").then(() => page.getByRole("dialog").waitFor()),
   "new-key": (page) => press(page, "Make a key").then(() => page.getByLabel("Account", { exact: true }).fill("deployer")),

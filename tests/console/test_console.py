@@ -6,8 +6,9 @@ import subprocess
 import unittest
 from pathlib import Path
 
+import goal_world
 from tools import node_packages
-from world import LOUD, World, chromium, hostile
+from world import HOSTILE, LOUD, World, chromium, hostile
 
 from harness import EZ  # isort: skip  (world puts its folder on the path)
 
@@ -30,12 +31,12 @@ def add_messages(world: World) -> None:
     call("POST", "/v1/schedules/nightly", {"workflow": "nightly-checks", "cron": "0 3 * * *"})
 
 
-def browse(world: World, runs: dict) -> int:
+def browse(world: World, runs: dict, tests: str = "console.test.mjs") -> int:
     """The status of the tests. The server comes back at its address when they kill it."""
     server = world.server
     server.listen = server.url.removeprefix("http://")
     only = os.environ.get("EZ_CONSOLE_TESTS", ".")
-    with subprocess.Popen(["timeout", "900", "node", "--test-reporter=spec", f"--test-name-pattern={only}", HERE / "console.test.mjs"],
+    with subprocess.Popen(["timeout", "900", "node", "--test-reporter=spec", f"--test-name-pattern={only}", HERE / tests],
                           stdin=subprocess.DEVNULL, env=environment(world, runs)) as node:
         while True:
             try:
@@ -46,10 +47,18 @@ def browse(world: World, runs: dict) -> int:
 
 
 class Console(unittest.TestCase):
-    def test_a_person_at_the_console(self) -> None:
+    def setUp(self) -> None:
         node_packages()  # skips early
         if chromium() is None:
             self.skipTest("Chromium is not installed")
+
+    def test_goals(self) -> None:
+        with World() as world:
+            runs = {"goal": goal_world.under_way(world), "hostile": goal_world.under_way(world, "hostile", f" {HOSTILE} \u202eturned {'x' * 200}"),
+                    "large": goal_world.large(world)}
+            self.assertEqual(browse(world, runs, "goals.test.mjs"), 0, "the output above names the tests that failed")
+
+    def test_a_person_at_the_console(self) -> None:
         with World() as world:
             runs = world.fill()
             runs["hostile"] = world.run(hostile(), repository=True)

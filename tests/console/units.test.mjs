@@ -13,7 +13,7 @@ const { colourer } = await load("review/colours.ts");
 const { pieces } = await load("run/ansi.ts");
 const { LogWindow } = await load("run/log-window.ts");
 const { verdictOfTask } = await load("review/verdict.ts");
-const { layOut, criticalPath, HEIGHT } = await load("run/layout.ts");
+const { layOut, layOutInRows, criticalPath, HEIGHT } = await load("run/layout.ts");
 
 test("texts hide nothing", () => {
   assert.equal(plain("a\u0000b\u001b[31m\tc\nd"), "a␀b␛[31m\tc\nd");
@@ -94,4 +94,13 @@ test("a conflict comes apart into its sides, also without a base and when it is 
     { path: "a", line: "3", ours: ["ours", "--- b"], base: [], theirs: ["theirs", "======="] },
     { path: "a", line: "20", ours: ["one"], base: undefined, theirs: ["tw"] },
   ]);
+});
+
+test("tasks without edges stand in rows below the others", () => {
+  const alone = Array.from({ length: 40 }, (_, n) => ({ id: `t${n}`, dependencies: ["hidden"] }));
+  const { nodes, edges, height } = layOutInRows([...alone, { id: "a", dependencies: [] }, { id: "b", dependencies: ["a"] }]);
+  assert.equal(new Set(nodes.map(({ x, y }) => `${x} ${y}`)).size, 42);
+  assert.deepEqual(edges.map(({ from, to }) => [from, to]), [["a", "b"]]);
+  assert.ok(nodes.every(({ id, y }) => y + HEIGHT <= height && (id.startsWith("t") ? y > HEIGHT : y === 0)));
+  assert.ok(height < 15 * HEIGHT);
 });

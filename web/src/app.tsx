@@ -22,6 +22,7 @@ import { Schedules } from "./pages/schedules";
 import { SecurityPage } from "./pages/security";
 import { SignIn } from "./pages/sign-in";
 import { StartForm, Workflows } from "./pages/start";
+import { StartGoal } from "./pages/start-goal";
 import { useWaiting, Waiting, type Waits } from "./pages/waiting";
 import { Empty } from "./ui/basics";
 import { Dialogs } from "./ui/dialog";
@@ -36,8 +37,9 @@ function View({ place, waiting }: { place: Place; waiting: Waits }) {
   const [first = "", second = "", third = "", fourth = ""] = place.parts;
   if (first === "") return <Home waiting={waiting} />;
   if (first === "waiting") return <Waiting waiting={waiting} />;
-  if (first === "runs") return second === "" ? <Runs /> : <RunPage key={second} id={second} view={third} task={fourth} />;
+  if (first === "runs") return second === "" ? <Runs /> : <RunPage key={second} id={second} view={third} task={fourth} waiting={waiting} />;
   if (first === "start") return second === "" ? <Workflows /> : <StartForm key={second} name={second} />;
+  if (first === "goal") return <StartGoal />;
   if (first === "plan") return <PlanPage />;
   if (first === "health") return <HealthPage />;
   if (first === "agents") return <Agents />;

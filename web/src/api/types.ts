@@ -60,6 +60,7 @@ export interface Run {
   resumed_from?: string | null;
   concurrency_key?: string | null;
   held_by?: Pause | null;
+  goal?: { requirements: number; holding: number; unmet: number; rounds: number; shortfall: string | null };
 }
 export interface Resolution {
   agent_type: string;

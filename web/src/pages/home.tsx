@@ -7,7 +7,7 @@ import { useFollowed } from "../lib/followed";
 import { count, money } from "../lib/text";
 import { startOfToday } from "../lib/time";
 import { useTitle } from "../lib/title";
-import { Empty, Section, Trouble } from "../ui/basics";
+import { Empty, Figure, Section, Trouble } from "../ui/basics";
 import { anyLive, RunRows } from "./rows";
 import { Decision, useFresh, type Waits } from "./waiting";
 
@@ -23,16 +23,6 @@ interface Today {
 async function today(signal: AbortSignal): Promise<Today> {
   const { items, next_cursor } = await getPages<Run>("/v1/runs", { created_from: startOfToday() }, MOST_ADDED, signal);
   return { cost: items.reduce((sum, run) => sum + (run.cost_microusd ?? 0), 0), runs: items.length, more: next_cursor !== null };
-}
-
-function Figure({ name, value, href, note, tone }: { name: string; value: string; href: string; note?: string | undefined; tone?: string | undefined }) {
-  return (
-    <a class={`figure ${tone ?? ""}`} href={href}>
-      <span class="soft">{name}</span>
-      <strong>{value}</strong>
-      <span class="soft note">{note}</span>
-    </a>
-  );
 }
 
 export function Home({ waiting }: { waiting: Waits }) {
@@ -71,7 +61,7 @@ export function Home({ waiting }: { waiting: Waits }) {
       )}
       <Section title="Under way" aside={runs.length > SHOWN ? <a href="/runs?state=live">All of them</a> : undefined}>
         {runs.length > 0 && <RunRows runs={runs.slice(0, SHOWN)} label="Runs under way" />}
-        {live.data && runs.length === 0 && <Empty>Nothing runs. <a href="/start">Start a workflow</a>, or look at <a href="/runs">what has run</a>.</Empty>}
+        {live.data && runs.length === 0 && <Empty>Nothing runs. <a href="/start">Start a workflow</a> or <a href="/goal">a goal</a>, or look at <a href="/runs">what has run</a>.</Empty>}
       </Section>
       {broken.length > 0 && (
         <Section title="Went wrong today" aside={broken.length > SHOWN ? <a href="/runs?state=failed">All of them</a> : undefined}>

@@ -52,6 +52,7 @@ export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
                 <a class="row-link" href={path`/runs/${run.id}`}>
                   <b>{line(run.workflow, 60)}</b> <span class="id">{run.id}</span>
                 </a>
+                {run.goal && <span class="badge">{run.goal.requirements === 0 ? "goal" : `${run.goal.holding} of ${run.goal.requirements} hold`}</span>}
                 {run.waiting_for_person ? <span class="badge ask">{count(run.waiting_for_person, "decision")}</span> : null}
                 {run.error ? <span class="why-line">{line(run.error.message || run.error.code, 110)}</span> : <Labels run={run} />}
               </div></td>

@@ -1,7 +1,7 @@
 // One run: how it stands, what can be done, its graph and tasks, and what it left.
-import type { ComponentChildren } from "preact";
 import { get, path } from "../api/client";
 import type { Costs, FullRun, Page, RunArtifact } from "../api/types";
+import { GoalPage } from "../goal/page";
 import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { line, plain } from "../lib/text";
@@ -16,12 +16,13 @@ import { MergeQueue } from "../run/merge-queue";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
 import { useRun } from "../run/use-run";
-import { Button, Command, Copy, Empty, Lasted, Spent, Tabs, Time, Trouble } from "../ui/basics";
+import { Button, Command, Copy, Empty, Fact, Lasted, Spent, Tabs, Time, Trouble } from "../ui/basics";
 import { CostTable } from "../ui/costs";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
 import { State } from "../ui/state";
 import { Labels, Progress } from "./rows";
+import type { Waits } from "./waiting";
 
 function RunCosts({ run }: { run: FullRun }) {
   const costs = useLive(`costs ${run.id} ${run.cost_microusd ?? 0}`, (signal) => get<Costs>(path`/v1/runs/${run.id}/costs`, {}, signal));
@@ -41,10 +42,6 @@ function RunFiles({ run }: { run: FullRun }) {
       {files.data?.next_cursor && <p class="soft">The first 500 are shown; <code>{inNamespace(`ez artifacts ${run.id}`)}</code> lists all.</p>}
     </>
   );
-}
-
-function Fact({ name, children }: { name: string; children: ComponentChildren }) {
-  return <div><dt>{name}</dt><dd>{children}</dd></div>;
 }
 
 function About({ run }: { run: FullRun }) {
@@ -93,23 +90,28 @@ function Head({ run }: { run: FullRun }) {
   );
 }
 
-export function RunPage({ id, view, task }: { id: string; view: string; task: string }) {
+export function RunPage({ id, view: wanted, task, waiting }: { id: string; view: string; task: string; waiting: Waits }) {
   const { run, problem } = useRun(id);
   if (!run) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
   const chosen = run.tasks.find((one) => one.id === task);
+  const first = run.goal ? "goal" : "tasks";
+  const view = wanted === "" ? first : wanted;
   const tabs = [
-    { name: "Tasks", key: "" }, ...(run.repository ? [{ name: "Changes", key: "changes" }] : []), { name: "Costs", key: "costs" }, { name: "Files", key: "files" }, { name: "About", key: "about" },
-  ].map((tab) => ({ name: tab.name, href: path`/runs/${run.id}` + (tab.key === "" ? "" : `/${tab.key}`), current: (view === "tasks" ? "" : view) === tab.key }));
+    ...(run.goal ? [{ name: "Goal", key: "goal" }, { name: "Plan", key: "plan" }] : []),
+    { name: "Tasks", key: "tasks" }, ...(run.repository ? [{ name: "Changes", key: "changes" }] : []), { name: "Costs", key: "costs" }, { name: "Files", key: "files" }, { name: "About", key: "about" },
+  ].map((tab) => ({ name: tab.name, href: path`/runs/${run.id}` + (tab.key === first ? "" : `/${tab.key}`), current: view === tab.key }));
+  const ofGoal = view === "goal" || view === "plan";
   return (
     <>
       <Head run={run} />
-      <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez show ${run.id}`} /></div>
+      <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez ${ofGoal ? "goal " : ""}show ${run.id}`} /></div>
       <Trouble problem={problem} />
+      {ofGoal && <GoalPage run={run} view={view} selected={task} waiting={waiting} />}
       {view === "changes" && <RunReview run={run} />}
       {view === "costs" && <RunCosts run={run} />}
       {view === "files" && <RunFiles run={run} />}
       {view === "about" && <About run={run} />}
-      {(view === "" || view === "tasks") && (
+      {view === "tasks" && (
         <>
           <Graph run={run} selected={task} />
           {task !== "" && !chosen && <Empty>{run.id} has no task {plain(task)}.</Empty>}

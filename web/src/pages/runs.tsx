@@ -4,9 +4,10 @@ import { getPages } from "../api/pages";
 import type { Run } from "../api/types";
 import { option } from "../lib/command";
 import { useFollowed } from "../lib/followed";
-import { go, usePlace, withQuery } from "../lib/router";
+import { usePlace, withQuery } from "../lib/router";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Trouble } from "../ui/basics";
+import { Filter } from "../ui/filter";
 import { anyLive, RunRows } from "./rows";
 
 const STATES = ["", "live", "running", "queued", "paused", "finished", "succeeded", "failed", "cancelled"];
@@ -28,31 +29,6 @@ function labelsOf(typed: string[]): [string, string][] {
 
 const FIRST = 50; // runs
 const MORE = 100;
-const WAIT_MS = 250; // after the last key
-
-// `place`: among the values of a name that the address has several times.
-function Field({ name, label, hint, place = 0, wide = false }: { name: string; label: string; hint: string; place?: number; wide?: boolean }) {
-  const { query } = usePlace();
-  const given = query.getAll(name)[place] ?? "";
-  const [text, setText] = useState(given);
-  useEffect(() => { if (text.trim() !== given) setText(given); }, [given]);
-  useEffect(() => {
-    if (text.trim() === given) return;
-    const timer = setTimeout(() => {
-      const values = new URLSearchParams(location.search).getAll(name);
-      values[place] = text.trim();
-      go(withQuery({ [name]: values }), { replace: true });
-    }, WAIT_MS);
-    return () => clearTimeout(timer);
-  }, [text]);
-  return (
-    <label class={wide ? "field grow" : "field"}>
-      <span class={wide ? "unseen" : undefined}>{label}</span>
-      <input type="search" class={wide ? "search" : undefined} value={text} placeholder={hint}
-             onInput={(event) => setText(event.currentTarget.value)} />
-    </label>
-  );
-}
 
 export function Runs() {
   useTitle("Runs");
@@ -84,12 +60,12 @@ export function Runs() {
             <a key={state} href={withQuery({ state })} aria-current={(filter["state"] ?? "") === state ? "true" : undefined}>{state === "" ? "all" : state}</a>
           ))}
         </nav>
-        <Field name="text" label="Search runs" hint="Search: run, workflow, starter, error" wide />
+        <Filter name="text" label="Search runs" hint="Search: run, workflow, starter, error" wide />
         <details class="more" open={extra > 0}>
           <summary>Filters{extra > 0 && <span class="count">{extra}</span>}</summary>
           <div class="fields">
-            {FIELDS.map((field) => <Field key={field.name} {...field} />)}
-            {[...typed, ""].map((_, place) => <Field key={place} name="label" place={place} label={place === 0 ? "Label" : `And label ${place + 1}`} hint="team=storage" />)}
+            {FIELDS.map((field) => <Filter key={field.name} {...field} />)}
+            {[...typed, ""].map((_, place) => <Filter key={place} name="label" place={place} label={place === 0 ? "Label" : `And label ${place + 1}`} hint="team=storage" />)}
           </div>
         </details>
       </div>

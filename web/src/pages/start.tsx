@@ -18,7 +18,7 @@ export function Workflows() {
   const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal), POLL_MS);
   return (
     <>
-      <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>
+      <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/goal">Start a goal</a><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>
       <Trouble problem={found.problem} />
       {found.data?.items.length === 0 && <Empty>No workflow is registered. <code>ez run FILE</code> registers one and runs it; <code>ez new</code> writes one from a description.</Empty>}
       {found.data && found.data.items.length > 0 && (

@@ -1,7 +1,8 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
-import { get, path, post, Problem } from "../api/client";
+import { get, path, post } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
-import { option } from "../lib/command";
+import { literal, option } from "../lib/command";
+import { dollars } from "../lib/dollars";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import { conflictKind } from "../review/conflict-kind";
@@ -44,12 +45,10 @@ export function runActions(run: Run): Action[] {
     name: "Add money", icon: "costs", kind: "plain",
     question: {
       title: `Raise the budget of ${run.id}`, text: "A run that was paused for want of money goes on when it suffices.", confirm: "Raise it",
-      comment: "Dollars to add", required: true, command: (dollars) => `ez budget ${run.id} --add ${shell(dollars || "5")}`,
-      act: async (dollars) => {
-        const amount = Math.round(Number(dollars.replace(/^\$/, "")) * 1e6);
-        if (!(amount > 0)) throw new Problem(0, "", "Give an amount in dollars, for example 2.50.", "");
-        await post(path`/v1/runs/${run.id}/budget`, { add_microusd: amount });
-        return `${run.id} may spend ${dollars} dollars more`;
+      comment: "Dollars to add", required: true, command: (typed) => `ez budget ${run.id} --add ${shell(typed || "5")}`,
+      act: async (typed) => {
+        await post(path`/v1/runs/${run.id}/budget`, { add_microusd: Math.round(dollars(typed) * 1e6) });
+        return `${run.id} may spend ${typed} dollars more`;
       },
     },
   };
@@ -80,7 +79,8 @@ export function runActions(run: Run): Action[] {
   return [again, {
     name: "Retry", icon: "again", kind: "main",
     question: {
-      title: `Take ${run.id} up again?`, text: "A new run keeps every task that was completed and does the others.", confirm: "Start it",
+      title: `Take ${run.id} up again?`, confirm: "Start it",
+      text: run.goal ? "A new run starts from this one's branch and works on the requirements that do not hold." : "A new run keeps every task that was completed and does the others.",
       command: () => `ez retry ${run.id}`,
       act: async () => {
         const started = await post<{ run: string }>(path`/v1/runs/${run.id}/retry`);
@@ -98,8 +98,25 @@ function taskAction(run: string, task: string, verb: string, said: string, body:
   };
 }
 
-// Sends a task back to its agent; in a run that is over, in a new run.
-export function sendBack(run: Pick<Run, "id" | "state">, task: string, given = "", sent?: (run: string) => void): Question {
+export const changeCommand = (run: string, text: string): string => `ez goal change ${run} ${shell(literal(text || "TEXT"))}`;
+
+// Asks for a change of a goal and shows the goal, which is another run if this one is over. Gives what to say.
+export async function changeGoal(run: string, text: string, sent?: (run: string) => void): Promise<string> {
+  const answer = await post<{ run: string }>(path`/v1/runs/${run}/goal/changes`, { text });
+  sent?.(answer.run);
+  go(path`/runs/${answer.run}`);
+  return answer.run === run ? "The planner works out the change" : `${answer.run} goes on with the goal`;
+}
+
+// Sends a task back to its agent; in a run that is over, in a new run. A goal does no task again: its planner gets the comment.
+export function sendBack(run: Pick<Run, "id" | "state" | "goal">, task: string, given = "", sent?: (run: string) => void): Question {
+  if (run.goal) {
+    return {
+      title: `Ask for a change of the work of ${task}?`, text: "The planner reads your comment and proposes a change of the goal.",
+      confirm: "Ask for the change", comment: "What should be different", required: true, given: `About the work of task ${task}:\n${given}`,
+      command: (comment) => changeCommand(run.id, comment), act: (comment) => changeGoal(run.id, comment, sent),
+    };
+  }
   const over = isOver(run.state);
   return {
     title: `Send ${task} back?`,
@@ -131,11 +148,16 @@ const AS_BEFORE = "as before";
 const isOther = (agent: string): boolean => agent !== "" && agent !== AS_BEFORE;
 const takesPrompts = (type: string | null): boolean => type !== null && type !== "exec";
 
+// The types of the registered agents that take prompts.
+export async function agentTypes(signal: AbortSignal): Promise<string[]> {
+  const types = (await get<Page<Agent>>("/v1/agents", { limit: 500 }, signal)).items.map((agent) => agent.type);
+  return [...new Set(types.filter(takesPrompts).sort())];
+}
+
 async function agentsFor(run: string, id: string, signal: AbortSignal): Promise<string[]> {
   const task = await get<Task>(path`/v1/runs/${run}/tasks/${id}`, {}, signal);
   if (!takesPrompts(task.agent_type)) return [];
-  const types = (await get<Page<Agent>>("/v1/agents", { limit: 500 }, signal)).items.map((agent) => agent.type);
-  return [AS_BEFORE, ...new Set(types.filter((type) => takesPrompts(type) && type !== task.agent_type).sort())];
+  return [AS_BEFORE, ...(await agentTypes(signal)).filter((type) => type !== task.agent_type)];
 }
 
 // Words for an agent. `number`: of the question that is answered, so that a later one does not get this answer.
@@ -187,12 +209,35 @@ export function decisions(run: string, task: string, kind: keyof typeof APPROVED
   return kind === "approval" ? [approve, reject] : [approve, retry, reject, byHand(run, task)];
 }
 
+// Of a goal's proposed plan or change. A rejection with a comment has it planned again.
+export function planDecisions(run: string, task: string): Action[] {
+  return [{
+    name: "Approve", icon: "check", kind: "main",
+    question: {
+      title: "Approve the plan?", text: "Its requirements and tasks are taken over, and the work begins.", confirm: "Approve",
+      command: () => `ez approve ${run} ${task}`, act: taskAction(run, task, "approve", "The plan is approved"),
+    },
+  }, {
+    name: "Say what to change", icon: "comment", kind: "plain",
+    question: {
+      title: "What should be different?", text: "The planner reads your comment and proposes another plan.", confirm: "Plan again", comment: "Comment", required: true,
+      command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", "The planner works on it again"),
+    },
+  }, {
+    name: "Reject", icon: "cross", kind: "danger",
+    question: {
+      title: "Reject the plan?", text: "Nothing of it is done. If the run was started for it, the run ends.", confirm: "Reject", danger: true,
+      command: () => `ez reject ${run} ${task}`, act: taskAction(run, task, "reject", "The plan is rejected"),
+    },
+  }];
+}
+
 const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded", "question"]);
 
 export function taskActions(run: Run, task: Task): Action[] {
   const left = run.repository && task.attempt > 0 && ["paused", "failed", "cancelled"].includes(task.state) ? [byHand(run.id, task.id)] : [];
   if (!isOver(run.state)) {
-    if (task.state === "approval") return decisions(run.id, task.id, "approval");
+    if (task.state === "approval") return run.goal && task.id.startsWith("approve-") ? planDecisions(run.id, task.id) : decisions(run.id, task.id, "approval");
     if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error));
     if (task.state === "paused") return [...decisions(run.id, task.id, "failure"), ...left];
     if (ACTIVE.has(task.state)) {
@@ -207,6 +252,7 @@ export function taskActions(run: Run, task: Task): Action[] {
   }
   const ended = ["succeeded", "failed", "skipped", "cancelled"].includes(task.state);
   if (!ended || task.instances !== null) return [];
+  if (run.goal && task.merged_head === null) return left;
   return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id) }, ...left];
 }
 

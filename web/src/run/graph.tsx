@@ -7,7 +7,7 @@ import { go } from "../lib/router";
 import { line } from "../lib/text";
 import { duration } from "../lib/time";
 import { toneOf, wordOf, type Tone } from "../ui/state";
-import { criticalPath, HEIGHT, layOut, WIDTH, type Edge, type Node } from "./layout";
+import { criticalPath, HEIGHT, layOut, layOutInRows, WIDTH, type Edge, type Node } from "./layout";
 
 const MARGIN = 20;
 const MOST_HEIGHT = 460;
@@ -53,16 +53,18 @@ function Edges({ edges, critical }: { edges: Edge[]; critical: Set<string> }) {
   return <><path class="edges" d={lines(false)} /><path class="edges critical" d={lines(true)} /></>;
 }
 
-export function Graph({ run, selected }: { run: FullRun; selected: string }) {
+export function Graph({ run, selected, link = (id) => path`/runs/${run.id}/tasks/${id}` }: { run: FullRun; selected: string; link?: (id: string) => string }) {
   const frame = useRef<SVGSVGElement>(null);
   const world = useRef<SVGGElement>(null);
   const view = useRef<View>({ x: MARGIN, y: MARGIN, zoom: 1 });
   const drag = useRef<{ x: number; y: number; moved: boolean } | null>(null);
+  const steered = useRef(false); // the person has moved it, so new tasks do not
   const [seen, setSeen] = useState<View & { width: number }>({ x: 0, y: 0, zoom: 1, width: 1200 });
 
   const tasks = run.tasks.filter((task) => task.group === null && !(task.compensates && task.state === "waiting"));
-  const shape = `${run.version} ${tasks.length}`;
-  const layout = useMemo(() => layOut(tasks), [shape]);
+  // The tasks of a goal change within one version of its workflow.
+  const shape = run.goal ? tasks.map((task) => `${task.id}:${task.dependencies.join()}`).join(" ") : `${run.version} ${tasks.length}`;
+  const layout = useMemo(() => (run.goal ? layOutInRows : layOut)(tasks), [shape]);
   const byId = new Map(tasks.map((task) => [task.id, task]));
   const instances = new Map<string, Task[]>();
   for (const task of run.tasks) {
@@ -91,20 +93,34 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
     move({ x: Math.max(MARGIN, (width - layout.width * zoom) / 2), y: MARGIN, zoom });
   };
   const zoomBy = (factor: number, x = (frame.current?.clientWidth ?? 0) / 2, y = height / 2, settled = true): void => {
+    steered.current = true;
     const { x: oldX, y: oldY, zoom: old } = view.current;
     const zoom = Math.min(2, Math.max(LEAST_ZOOM, old * factor));
     move({ x: x - ((x - oldX) * zoom) / old, y: y - ((y - oldY) * zoom) / old, zoom }, settled);
   };
+  const topFor = (node: Node | undefined, zoom: number): number =>
+    Math.min(MARGIN, Math.max(MOST_HEIGHT - MARGIN - layout.height * zoom, MOST_HEIGHT / 2 - (node?.y ?? 0) * zoom));
   // At first what can be read: all of it, or else the part that moves.
   const begin = (): void => {
     fit();
     const width = frame.current?.clientWidth ?? 1200;
-    if (view.current.zoom >= SMALL || layout.nodes.length > MOST_NEAR) return;
+    if (view.current.zoom >= SMALL || (layout.nodes.length > MOST_NEAR && !run.goal)) return;
     const at = layout.nodes.find((node) => ["run", "ask", "bad"].includes(toneOf(byId.get(node.id)?.state ?? "", true)));
     const least = width - MARGIN - layout.width * READABLE;
-    move({ x: Math.min(MARGIN, Math.max(least, MARGIN + WIDTH / 2 - (at?.x ?? 0) * READABLE)), y: MARGIN, zoom: READABLE });
+    const x = least > MARGIN ? (least + MARGIN) / 2 : Math.min(MARGIN, Math.max(least, MARGIN + WIDTH / 2 - (at?.x ?? 0) * READABLE));
+    move({ x, y: topFor(at ?? layout.nodes[0], READABLE), zoom: READABLE });
   };
-  useLayoutEffect(begin, [layout]);
+  useLayoutEffect(() => { if (!steered.current) begin(); }, [layout]);
+  // The selected task comes into view.
+  useLayoutEffect(() => {
+    const node = layout.nodes.find((one) => one.id === selected);
+    if (!node) return;
+    const width = frame.current?.clientWidth ?? 1200;
+    const { x, y, zoom } = view.current;
+    const [left, top] = [node.x * zoom + x, node.y * zoom + y];
+    if (left >= 0 && left + WIDTH * zoom <= width && top >= 0 && top + HEIGHT * zoom <= MOST_HEIGHT) return;
+    move({ x: width / 2 - (node.x + WIDTH / 2) * zoom, y: topFor(node, zoom), zoom });
+  }, [layout, selected]);
 
   useEffect(() => {
     const svg = frame.current;
@@ -156,6 +172,7 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
           if (!from || event.buttons === 0) return;
           if (!from.moved && Math.hypot(event.clientX - from.x, event.clientY - from.y) < 4) return;
           if (!from.moved) event.currentTarget.setPointerCapture(event.pointerId);
+          steered.current = true;
           move({ ...view.current, x: view.current.x + event.clientX - from.x, y: view.current.y + event.clientY - from.y }, false);
           drag.current = { x: event.clientX, y: event.clientY, moved: true };
         }}
@@ -169,7 +186,7 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
             const x = (event.clientX - box.left - view.current.x) / view.current.zoom;
             const y = (event.clientY - box.top - view.current.y) / view.current.zoom;
             const hit = layout.nodes.find((node) => x >= node.x && x <= node.x + WIDTH && y >= node.y && y <= node.y + HEIGHT);
-            if (hit) go(path`/runs/${run.id}/tasks/${hit.id}`);
+            if (hit) go(link(hit.id));
           }
           drag.current = null;
         }}
@@ -183,7 +200,7 @@ export function Graph({ run, selected }: { run: FullRun; selected: string }) {
             const text = note(task, instances.get(task.id) ?? [], took(task.id));
             return (
               <g key={task.id} transform={`translate(${node.x} ${node.y})`}>
-                <a href={path`/runs/${run.id}/tasks/${task.id}`} class={`node ${tone(task.id)}`} aria-current={selected === task.id ? "true" : undefined}>
+                <a href={link(task.id)} class={`node ${tone(task.id)}`} aria-current={selected === task.id ? "true" : undefined}>
                   <rect width={WIDTH} height={HEIGHT} rx="8" />
                   <circle cx="16" cy={HEIGHT / 2} r="4.5" />
                   <text x="30" y="18.5">{line(task.name, CHARACTERS)}</text>

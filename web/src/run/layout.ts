@@ -9,6 +9,7 @@ const GAP_Y = 14;
 const LANE = 10; // height of an edge that passes a layer
 const SWEEPS = 6;
 const MOST_LANES = 6000;
+const LEAST_COLUMNS = 5;
 
 export interface Node {
   id: string;
@@ -154,6 +155,23 @@ export function layOut(tasks: Item[]): Layout {
     width: Math.max(0, layers.length * (WIDTH + GAP_X) - GAP_X),
     height: all.reduce((most, place) => Math.max(most, place.y + place.height), 0),
   };
+}
+
+// The same, with the tasks that have no edge in rows below the others: as one layer they would be a long, thin column.
+export function layOutInRows(tasks: Item[]): Layout {
+  const ids = new Set(tasks.map((task) => task.id));
+  const joined = new Set(tasks.flatMap((task) => task.dependencies.flatMap((id) => (ids.has(id) ? [id, task.id] : []))));
+  const layout = layOut(tasks.filter((task) => joined.has(task.id)));
+  const alone = tasks.filter((task) => !joined.has(task.id));
+  const columns = Math.max(LEAST_COLUMNS, Math.ceil(Math.sqrt(alone.length / 2)));
+  const top = joined.size === 0 ? 0 : layout.height + 2 * GAP_Y;
+  alone.forEach(({ id }, index) => {
+    const node = { id, x: (index % columns) * (WIDTH + GAP_X), y: top + Math.floor(index / columns) * (HEIGHT + GAP_Y) };
+    layout.nodes.push(node);
+    layout.width = Math.max(layout.width, node.x + WIDTH);
+    layout.height = node.y + HEIGHT;
+  });
+  return layout;
 }
 
 // The chain of tasks that took longest: what would have to be quicker for the whole to be quicker.

@@ -87,7 +87,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         <div class="buttons">
           {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
         </div>
-        <a class="button bare" href={path`/runs/${run.id}`} aria-label="Close the task"><Icon name="cross" /></a>
+        <a class="button bare" href={path`/runs/${run.id}` + (run.goal ? "/tasks" : "")} aria-label="Close the task"><Icon name="cross" /></a>
       </header>
       <p class="why">{plain(why.data?.summary ?? task.message ?? "")}</p>
       <p class="facts">

@@ -97,6 +97,20 @@ export function Section({ title, count, aside, children }: {
   );
 }
 
+export function Fact({ name, children }: { name: string; children: ComponentChildren }) {
+  return <div><dt>{name}</dt><dd>{children}</dd></div>;
+}
+
+export function Figure({ name, value, href, note, tone }: { name: string; value: ComponentChildren; href: string; note?: ComponentChildren; tone?: string | undefined }) {
+  return (
+    <a class={`figure ${tone ?? ""}`} href={href}>
+      <span class="soft">{name}</span>
+      <strong>{value}</strong>
+      <span class="soft note">{note}</span>
+    </a>
+  );
+}
+
 export function Spent({ cost, budget }: { cost: number | undefined; budget?: number | null | undefined }) {
   if (cost === undefined) return <span class="faint">–</span>;
   if (!budget) return <span class={cost === 0 ? "number faint" : "number"}>{money(cost)}</span>;

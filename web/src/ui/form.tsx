@@ -3,24 +3,55 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { asProblem, Problem } from "../api/client";
 import { refresh } from "../lib/refresh";
-import { plain } from "../lib/text";
+import { line, plain } from "../lib/text";
 import { Button, Command, Copy } from "./basics";
 import { ask } from "./dialog";
 
 export type FieldValues = (name: string) => string;
 
-export function Field({ label, name, autocomplete = "off", given = "", optional = false, focus = false }: {
+export function Field({ label, name, autocomplete = "off", given = "", hint, optional = false, focus = false }: {
   label: string;
   name: string;
   autocomplete?: "off" | "username" | "current-password" | "new-password" | "one-time-code";
   given?: string;
+  hint?: string;
   optional?: boolean;
   focus?: boolean;
 }) {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => { if (focus) input.current?.focus(); }, []);
-  const common = { ref: input, name, autocomplete, defaultValue: given, required: !optional, spellcheck: false };
+  const common = { ref: input, name, autocomplete, defaultValue: given, placeholder: hint, required: !optional, spellcheck: false };
   return <label>{label}{autocomplete.endsWith("password") ? <input type="password" {...common} /> : <input autocapitalize="none" {...common} />}</label>;
+}
+
+export function Area({ label, name, given, hint, rows = 2, required = false, code = false }: {
+  label: string;
+  name: string;
+  given?: string | null | undefined;
+  hint?: string;
+  rows?: number;
+  required?: boolean;
+  code?: boolean;
+}) {
+  return <label>{label}<textarea name={name} class={code ? "code" : undefined} rows={rows} defaultValue={given ?? ""} placeholder={hint} required={required} spellcheck={!code} /></label>;
+}
+
+// `options`: values with their names. The first is chosen unless `given` is among them.
+export function Select({ label, name, options, given }: { label: string; name: string; options: [string, string][]; given?: string | null | undefined }) {
+  const [picked, setPicked] = useState(given);
+  const chosen = (options.find(([key]) => key === picked) ?? options[0])?.[0];
+  return (
+    <label>
+      {label}
+      <select name={name} value={chosen} onInput={(event) => setPicked(event.currentTarget.value)}>
+        {options.map(([key, text]) => <option key={key} value={key}>{line(text, 60)}</option>)}
+      </select>
+    </label>
+  );
+}
+
+export function Check({ label, name, given = false }: { label: string; name: string; given?: boolean | undefined }) {
+  return <label class="switch"><input type="checkbox" name={name} defaultChecked={given} />{label}</label>;
 }
 
 export function NewPasswordFields() {
@@ -56,7 +87,7 @@ export function Form({ confirm, command, act, quiet = false, children }: {
   const form = useRef<HTMLFormElement>(null);
   const [same, setSame] = useState("");
   const changed = (): void => { if (command && form.current) setSame(command(valuesOf(form.current))); };
-  useLayoutEffect(changed, []);
+  useLayoutEffect(changed, [children]);
   const send = (value: FieldValues): void => {
     setBusy(true);
     setProblem(undefined);

@@ -62,6 +62,7 @@ function Opened({ close }: { close: () => void }) {
     ...offered().map(({ owner, action }) => ({ name: action.name, note: owner, icon: action.icon, act: () => perform(action) })),
     ...PLACES.map((place) => ({ name: place.name, note: `g ${place.key}`, icon: place.icon, act: () => go(place.href) })),
     ...(workflows.data?.items ?? []).map((workflow): Entry => ({ name: `Start ${workflow.name}`, note: "workflow", icon: "start", act: () => go(path`/start/${workflow.name}`) })),
+    { name: "Start a goal", note: "goal", icon: "start", act: () => go("/goal") },
     { name: "Plan from a description", note: "workflow", icon: "start", act: () => go("/plan") },
     { name: "Dark or light", note: "theme", icon: "moon", act: switchTheme },
     { name: `Switch single keys ${singleKeysOn() ? "off" : "on"}`, note: "keyboard shortcuts", icon: "keys", act: switchSingleKeys },

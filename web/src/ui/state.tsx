@@ -56,8 +56,10 @@ export function Mark({ tone, size = 16 }: { tone: Tone; size?: number }) {
 }
 
 export function State({ state, ofTask = false, bare = false }: { state: string; ofTask?: boolean; bare?: boolean }) {
-  const tone = toneOf(state, ofTask);
-  const word = wordOf(state, ofTask);
+  return <Marked tone={toneOf(state, ofTask)} word={wordOf(state, ofTask)} bare={bare} />;
+}
+
+export function Marked({ tone, word, bare = false }: { tone: Tone; word: string; bare?: boolean }) {
   return (
     <span class={`state ${tone}`}>
       <Mark tone={tone} />

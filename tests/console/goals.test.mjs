@@ -1,0 +1,173 @@
+// The pages of goals in depth, over the runs of goal_world.py. The tests share one tab, in this order.
+import assert from "node:assert/strict";
+import { opened, testAccess } from "./axe.mjs";
+import { api, settled, signedIn, world } from "./browser.mjs";
+import { confirm, copied, dialog, go, page, press, runIs, see, shownRun, test, typed } from "./person.mjs";
+import { planner } from "./planner.mjs";
+
+const { runs } = world;
+const goalOf = (run = runs.goal) => api("GET", `/v1/runs/${run}/goal`);
+const byId = (list, id) => list.find((one) => one.id === id);
+const row = (table, text) => page.getByRole("table", { name: table }).getByRole("row").filter({ hasText: text }).first();
+const node = (name) => page.locator(".graph a", { hasText: name });
+const preview = () => press("Preview").then(() => dialog.getByRole("group", { name: "Preview" }).waitFor());
+
+async function edit(button, fields = {}) {
+  await press(button);
+  for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).fill(text);
+  await preview();
+  await press("Apply");
+  await dialog.waitFor({ state: "detached" });
+}
+
+const hostile = `/runs/${runs.hostile}`;
+testAccess([
+  ...["/goal", "/runs", `${hostile}/goal/R1`, `${hostile}/plan/schema`, `${hostile}/tasks`].map((path) => opened(path)),
+  opened(`${hostile}/plan/index`, () => press("Change").then(() => dialog.locator("summary").click()).then(preview)),
+  opened(`${hostile}/goal/R1`, () => press("Change").then(preview)),
+]);
+
+test("what people and agents write stays text", async () => {
+  for (const view of ["goal/R1", "plan/schema"]) {
+    await go(`${hostile}/${view}`);
+    await page.locator(".task").waitFor();
+    await page.getByText("Full texts").click();
+    await see("<img src=x", page.locator(".decision pre"));
+    assert.equal(await page.locator("main img, main script").count(), 0);
+    assert.doesNotMatch(await page.locator("main").innerText(), /\u202e/);
+  }
+});
+
+test("the list of runs leads to the goal, and a requirement shows its evidence", async () => {
+  await go("/runs?workflow=boards");
+  await see("1 of 4 hold");
+  await page.locator(".row-link").click();
+  await see("The old format is not documented.", row("Requirements", "R2"));
+  await row("Requirements", "R1").getByRole("link").focus();
+  await page.keyboard.press("Enter");
+  const { verdict, seen_to_fail } = byId((await goalOf()).requirements, "R1");
+  await see(`last passed on ${verdict.commit.slice(0, 10)}`, page.locator(":focus"));
+  await see(`seen to fail on ${seen_to_fail.commit.slice(0, 10)}`);
+  await page.getByRole("link", { name: "Close Requirement R1" }).click();
+  assert.match(await page.locator(":focus").innerText(), /^R1/);
+});
+
+test("a change is sent back, asks a question, and is approved with a key; its task appears", async () => {
+  const { asks, plans } = await planner("boards-planner");
+  await go(`/runs/${runs.goal}/plan`);
+  await see(/Estimate for \d+ tasks?: /);
+  await press("Say what to change");
+  await dialog.getByLabel("Comment").fill("With semicolons");
+  await press("Plan again");
+  assert.match((await asks({ text: "With a header line?", choices: ["yes", "no"], default: "yes" })).prompt, /With semicolons/);
+  await confirm("no", "Answer");
+  await plans("Semicolons.", { edit: "add_requirement", id: "R5", text: "CSV with semicolons." }, { edit: "add_task", id: "export", prompt: "Export.", requirements: ["R5"] });
+  await see("requirement R5: CSV with semicolons.");
+  await page.keyboard.press("a");
+  await press("Approve", dialog);
+  await node("export").waitFor();
+  await see("Why: Also export as CSV");
+});
+
+test("tasks are changed, added and dropped; a refused edit keeps what was typed", async () => {
+  await go(`/runs/${runs.goal}/plan`);
+  await node("Index the names").click();
+  await edit("Change", { Prompt: "Use trigrams.", Title: "Trigram index", Why: "Faster" });
+  await node("Trigram index").click();
+  const { tasks, history } = await goalOf();
+  const kept = ({ verify, dependencies, milestone, agent, candidates, budget_microusd }) => ({ verify, dependencies, milestone, agent, candidates, budget_microusd });
+  assert.deepEqual(kept(byId(tasks, "index-2")), { ...kept(byId(tasks, "index")), candidates: 2, budget_microusd: 1_500_000 });
+  assert.ok(byId(tasks, "search").dependencies.includes("index-2"));
+  assert.equal(history.at(-1).why, "Faster");
+
+  await press("Add a task after it");
+  await dialog.getByLabel("Prompt").fill("Measure it.");
+  await press("Preview");
+  await see("nothing would check its work", dialog);
+  await dialog.getByLabel("Its own check").fill("true");
+  await preview();
+  await dialog.getByLabel("Title").fill("Measure");
+  await preview(); // what is applied has been seen
+  await press("Apply");
+  await node("Measure").click();
+  await see("index-2", page.getByRole("region", { name: "Task task-1" }));
+  assert.equal(byId((await goalOf()).tasks, "task-1").prompt, "Measure it.");
+  await edit("Drop", { Why: "Not now" });
+  await node("Measure").waitFor({ state: "detached" });
+  await page.getByLabel("Outcome").selectOption("dropped");
+  await see("Not now", row("Planned tasks", "task-1"));
+});
+
+test("requirements are added, changed and dropped, and a failed task is retried", async () => {
+  await go(`/runs/${runs.goal}`);
+  await edit("Add a milestone", { "What works": "Colours" });
+  await see("sketched", row("Milestones", "Colours"));
+  await edit("Add a requirement", { "What has to be true": "Boards have colours." });
+  await row("Requirements", "R6").getByRole("link").click();
+  await edit("Change", { "What has to be true": "Boards have one colour." });
+  await row("Requirements", "Boards have one colour.").waitFor();
+  await edit("Drop", { Why: "Too much" });
+  await see("dropped", row("Requirements", "R6"));
+  await go(`/runs/${runs.goal}/plan/import`);
+  await edit("Retry");
+  await see("failed", row("Planned tasks", "import-2"));
+});
+
+test("a goal that is over is not edited, and a comment on its work starts a new run", async () => {
+  await go(`/runs/${runs.goal}/goal/R3`);
+  await confirm("Cancel", "Cancel the run");
+  await runIs("cancelled");
+  assert.equal(await page.getByRole("button", { name: /^(Waive|Add a)/ }).count(), 0);
+  await go(`/runs/${runs.goal}/tasks/schema`);
+  await confirm("Send back", "Ask for the change");
+  await see("About the work of task schema", page.getByRole("table", { name: "Changes that were asked for" }));
+  assert.notEqual(shownRun(), runs.goal);
+});
+
+test("a plan of 500 tasks is filtered, and the selected task is in view", async () => {
+  await page.goto(signedIn(`/runs/${runs.large}/plan/t250`));
+  const [frame, selected] = [await page.locator(".graph").boundingBox(), await page.locator(".graph [aria-current]").boundingBox()];
+  assert.ok(selected.x > frame.x && selected.x < frame.x + frame.width && selected.y > frame.y && selected.y < frame.y + frame.height);
+  assert.equal(await node("check").count(), 0);
+  await page.getByLabel("Milestone").selectOption("m4");
+  await see("Work100");
+  await page.getByLabel("Search tasks").fill("r499");
+  await page.waitForFunction(() => document.querySelectorAll(".graph a").length === 1);
+  await go(`/runs/${runs.large}/goal/R499`);
+  await see("t499", page.getByRole("region", { name: "Requirement R499" }));
+  await go(`/runs/${runs.large}`);
+  await page.getByLabel("What should change").fill("One more");
+  await press("Ask for the change");
+  await see("being planned");
+});
+
+test("a goal starts from a file in UTF-16; bad input is named and keeps the form", async () => {
+  await planner("file-planner");
+  await page.goto(signedIn("/goal"));
+  const choose = (buffer) => page.getByLabel("specification files").setInputFiles({ name: "SPEC.md", mimeType: "text/markdown", buffer });
+  await page.getByLabel("Repository").fill(world.repository);
+  await page.getByLabel("Agent").selectOption("file-planner");
+  await press("Start the goal");
+  await page.getByRole("alert").waitFor();
+  await choose(Buffer.from([0x89, 0x50, 0xff]));
+  await see("SPEC.md is not a text");
+  await choose(Buffer.from("\ufeffBoards für alle\r\n", "utf16le"));
+  await page.getByLabel("Path of SPEC.md").waitFor();
+  await page.getByLabel("Deadline").fill("soon");
+  await press("Start the goal");
+  await see(/deadline/, page.getByRole("alert"));
+  await page.getByLabel("Deadline").fill("2h");
+  await press("Start the goal");
+  await see("Boards für alle");
+  await see(/deadline in [12] h/);
+});
+
+test("the command that the form shows starts the same goal", async () => {
+  await go("/goal");
+  await settled(page);
+  for (const [label, text] of Object.entries({ "What is wanted": "@ada's boards", Repository: world.repository, Budget: "3", Deadline: "1h" })) await page.getByLabel(label).fill(text);
+  await page.getByLabel("Agent").selectOption("file-planner");
+  const { run } = JSON.parse(typed(`${await copied(page)} --detach --json`));
+  const goal = await goalOf(run);
+  assert.deepEqual([goal.description.trim(), goal.run.budget_microusd, goal.planner], ["@ada's boards", 3_000_000, "file-planner"]);
+});

@@ -1,0 +1,83 @@
+// What the API answers about a goal, as far as the console reads it.
+import type { Json, Run, TaskState } from "./types";
+
+export type Edit = { edit: string; id: string } & Record<string, Json>;
+
+export interface Estimate {
+  cost_microusd: number;
+  cost_low_microusd: number;
+  cost_high_microusd: number;
+  duration_ms: number;
+  tasks: number;
+  basis: "history" | "usual";
+}
+export interface Requirement {
+  id: string;
+  text: string;
+  how: string | null;
+  milestone: string | null;
+  state: "open" | "holds" | "broken" | "cannot_be_checked" | "waived" | "dropped";
+  note: string | null;
+  optional: boolean;
+  set_aside: boolean;
+  check: string | null;
+  check_rewrites: number;
+  seen_to_fail: { task: string; written_by: string | null; commit: string; held_before: boolean } | null;
+  verdict: { task: string; commit: string; passed: boolean } | null;
+  source: { file: string; line: number } | null;
+  tasks: string[];
+}
+export interface Milestone {
+  id: string;
+  title: string;
+  state: "reached" | "planned" | "sketched";
+  requirements: number;
+  unmet: number;
+}
+export interface GoalTask {
+  id: string;
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record";
+  title: string | null;
+  state: TaskState;
+  outcome: "open" | "done" | "failed" | "dropped";
+  blocked: boolean;
+  note: string | null;
+  prompt: string | null;
+  run: string | null;
+  verify: string | null;
+  agent: string | null;
+  size: string | null;
+  review: boolean;
+  candidates: number | null;
+  budget_microusd: number | null;
+  milestone: string | null;
+  requirements: string[];
+  dependencies: string[];
+  replaced_by: string[];
+  cost_microusd: number;
+  duration_ms: number | null;
+}
+// What a person has asked for. The goal's description is one without text.
+export interface GoalChange {
+  number: number;
+  text: string | null;
+  by: string | null;
+  state: "pending" | "proposed" | "accepted" | "rejected" | "failed";
+  task: string | null;
+  note: string | null;
+  summary: string | null;
+  lines: string[];
+  edits: Edit[] | null;
+  estimate?: Estimate | null;
+}
+export interface Goal {
+  run: Run;
+  description: string;
+  agents: string[];
+  requirements: Requirement[];
+  milestones: Milestone[];
+  tasks: GoalTask[];
+  changes: GoalChange[];
+  history: { at: string; by: string | null; why: string | null; summary: string | null; lines: string[] }[];
+  estimate?: Estimate | null;
+}
