@@ -1,4 +1,4 @@
-"""The generated part of both SDKs: types and one method an operation from openapi.json, and the error codes.
+"""The generated part of both SDKs: types and one method an operation from openapi.json, the error codes, and the edits of a plan.
 
 scripts/reference writes what `sources` gives. Event streams are written by hand, and the model gateway is for the
 vendors' own SDKs.
@@ -216,9 +216,18 @@ def python(document: Schema, schemas: dict[str, Schema], calls: list[Operation],
     }
 
 
+def plan_edits(root: Path) -> dict[str, Schema]:
+    """A type for each edit of a goal's plan, and PlanEdit for any of them."""
+    edits = json.loads((root / "docs/formats/plan-edits.json").read_text(encoding="utf-8"))
+    kinds = {pascal(name) + "Edit": {**edit, "properties": {"edit": {"enum": [name]}, **edit["properties"]}, "required": ["edit", *edit["required"]]}
+             for name, edit in edits.items()}
+    return {**kinds, "PlanEdit": {"oneOf": [{"$ref": name} for name in kinds]}}
+
+
 def sources(root: Path, document: Schema) -> dict[str, str]:
     """Texts by their path below `root`."""
     codes = sorted(re.findall(r'(?m)^EZ_ERROR\(\w+, "(\w+)"', (root / "src/base/error_catalog.def").read_text(encoding="utf-8")))
+    document = {**document, "components": {**document["components"], "schemas": document["components"]["schemas"] | plan_edits(root)}}
     schemas, calls = named_schemas(document, list(operations(document)))
     return {**{f"sdk/typescript/src/generated/{name}": text for name, text in typescript(schemas, calls, codes).items()},
             **{f"sdk/python/ez_aigent/generated/{name}": text for name, text in python(document, schemas, calls, codes).items()}}

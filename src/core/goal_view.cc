@@ -60,6 +60,7 @@ Value::List steps_view(const Run& run) {
     const goals::Step& step = goal.steps[i];
     const Task& task = run.tasks[i];
     const bool works = step.role == goals::Role::kWork;
+    const bool capped = step.budget_microusd > 0;
     const bool timed = task.started_ms != 0 && task.finished_ms != 0;
     out.push_back(Value::Map{{"id", step.id},
                              {"role", to_text(step.role)},
@@ -74,6 +75,8 @@ Value::List steps_view(const Run& run) {
                              {"agent", text_or_none(step.agent)},
                              {"size", text_or_none(step.size)},
                              {"review", step.review},
+                             {"candidates", std::max<std::int64_t>(step.candidates, 1)},
+                             {"budget_microusd", capped ? Value(step.budget_microusd) : Value()},
                              {"milestone", id_at(goal.milestones, step.milestone)},
                              {"requirements", ids_at(goal.requirements, step.requirements)},
                              {"dependencies", ids_at(goal.steps, goals::needs_of(goal, step))},

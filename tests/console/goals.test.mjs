@@ -1,8 +1,8 @@
 // The pages of goals in depth, over the runs of goal_world.py. The tests share one tab, in this order.
 import assert from "node:assert/strict";
 import { opened, testAccess } from "./axe.mjs";
-import { api, settled, signedIn, world } from "./browser.mjs";
-import { confirm, copied, dialog, go, page, press, runIs, see, shownRun, test, typed } from "./person.mjs";
+import { api, signedIn, world } from "./browser.mjs";
+import { confirm, copied, dialog, go, page, press, runIs, see, shownRun, test } from "./person.mjs";
 import { planner } from "./planner.mjs";
 
 const { runs } = world;
@@ -113,11 +113,13 @@ test("requirements are added, changed and dropped, and a failed task is retried"
   await see("failed", row("Planned tasks", "import-2"));
 });
 
-test("a goal that is over is not edited, and a comment on its work starts a new run", async () => {
+test("for a goal that is over, a waiver and a comment on its work each start a new run", async () => {
   await go(`/runs/${runs.goal}/goal/R3`);
   await confirm("Cancel", "Cancel the run");
   await runIs("cancelled");
-  assert.equal(await page.getByRole("button", { name: /^(Waive|Add a)/ }).count(), 0);
+  await edit("Waive", { Why: "Later" });
+  await runIs("running");
+  await see("waived", row("Requirements", "R3"));
   await go(`/runs/${runs.goal}/tasks/schema`);
   await confirm("Send back", "Ask for the change");
   await see("About the work of task schema", page.getByRole("table", { name: "Changes that were asked for" }));
@@ -157,17 +159,8 @@ test("a goal starts from a file in UTF-16; bad input is named and keeps the form
   await press("Start the goal");
   await see(/deadline/, page.getByRole("alert"));
   await page.getByLabel("Deadline").fill("2h");
+  assert.equal(await copied(page), "ez goal @SPEC.md --deadline 2h --agent file-planner");
   await press("Start the goal");
   await see("Boards für alle");
   await see(/deadline in [12] h/);
-});
-
-test("the command that the form shows starts the same goal", async () => {
-  await go("/goal");
-  await settled(page);
-  for (const [label, text] of Object.entries({ "What is wanted": "@ada's boards", Repository: world.repository, Budget: "3", Deadline: "1h" })) await page.getByLabel(label).fill(text);
-  await page.getByLabel("Agent").selectOption("file-planner");
-  const { run } = JSON.parse(typed(`${await copied(page)} --detach --json`));
-  const goal = await goalOf(run);
-  assert.deepEqual([goal.description.trim(), goal.run.budget_microusd, goal.planner], ["@ada's boards", 3_000_000, "file-planner"]);
 });

@@ -125,5 +125,36 @@ class Calls(SdkCase):
         self.assertEqual([one["reason"] for one in self.ez.api.list_dead_letters()["items"]], ["KeyError: 'payload'"])
 
 
+class Goals(SdkCase):
+    def test_a_goal_starts_once_and_is_planned_again_changed_edited_and_waived(self) -> None:
+        ez = self.enterContext(Client(data=self.start_server(1).data))
+        agent = ez.api.register_agent({"name": "planner", "type": "planner"})["agent"]
+        ez.api.register_agent({"name": "idle", "type": "idle"})  # never writes its check, so the goal stays open
+
+        def planned(name: str, change: int | None = None) -> dict:
+            item, = ez.api.work({"agent": agent, "want": 1, "wait_ms": 60_000})["tasks"]
+            with self.assertRaises(TimeoutError):
+                ez.goals.proposal(run, change, timeout=0.05)
+            edits = [{"edit": "add_requirement", "id": name, "text": name}, {"edit": "add_task", "id": name, "run": "true", "requirements": [name]}]
+            result = {key: item[key] for key in ("run", "task", "attempt", "fence", "kind")} | {"outcome": "succeeded", "output": {"edits": edits}}
+            ez.api.work({"agent": agent, "want": 0, "results": [result]})
+            return ez.goals.proposal(run, change, timeout=PATIENCE)
+
+        repository = str(make_repository(self.box.root / "shop"))
+        run, again = (ez.goals.start("A shop", repository, agent="planner", agents=["idle"], idempotency_key="once")["run"] for _ in range(2))
+        self.assertEqual(run, again)
+        ez.goals.reject(planned("wrong"), "Not that")
+        ez.goals.approve(planned("a"))
+        more = planned("b", ez.goals.change(run, "Also b")["change"])
+        self.assertEqual((more["state"], more["lines"][0]), ("proposed", "+ requirement b: b"))
+        ez.goals.reject(more)
+        with self.assertRaisesRegex(EzError, "WRONG_STATE: change 2 of r1 is rejected"):
+            ez.goals.approve(ez.goals.proposal(run, timeout=PATIENCE))
+        self.assertEqual(ez.goals.edit(run, [{"edit": "drop_requirement", "id": "a", "reason": "No"}], preview=True)["lines"], ["- requirement a: a (No)"])
+        ez.goals.waive(run, "a", "Seen")
+        goal = ez.goals.result(run, timeout=PATIENCE)
+        self.assertEqual((goal["run"]["goal"]["met"], [(one["id"], one["state"]) for one in goal["requirements"]]), (True, [("a", "waived")]))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -4,6 +4,7 @@ from .client import Client, paginate
 from .errors import EzError
 from .generated import types
 from .generated.types import Delivery, WorkItem
+from .goals import Proposal
 from .transport import Event
 
-__all__ = ["Attempt", "Client", "Delivery", "Event", "EzError", "FinalError", "WorkItem", "paginate", "types"]
+__all__ = ["Attempt", "Client", "Delivery", "Event", "EzError", "FinalError", "Proposal", "WorkItem", "paginate", "types"]

@@ -17,10 +17,10 @@ from .endpoint import find_endpoint
 from .errors import EzError
 from .generated import types as T
 from .generated.api import Api
+from .goals import FINAL_STATES, Goals
 from .transport import Backoff, Event, Transport, segment
 from .worker import Worker
 
-FINAL_STATES = ("succeeded", "failed", "cancelled")
 MAX_BATCH = 256
 MAX_BATCH_BYTES = 4_000_000
 
@@ -57,6 +57,7 @@ class Client:
         self._transport = Transport(lambda: find_endpoint(server, token, ca_file, data),
                                     namespace or os.environ.get("EZ_NAMESPACE"), retry_for)
         self.api = Api(self._transport)
+        self.goals = Goals(self._transport, self.api)
 
     def __enter__(self) -> Self:
         return self

@@ -78,10 +78,10 @@ class Transport:
                 self._idle.pop()[1].close()
 
     def call(self, method: str, path: str, body: object = None, *, query: Mapping[str, object], raw: bool = False,
-             repeatable: bool = False) -> object:
+             repeatable: bool = False, headers: Mapping[str, str] | None = None) -> object:
         """`repeatable`: a POST that does no harm twice is sent again also when its answer was lost."""
         repeatable = repeatable or method != "POST" or (isinstance(body, dict) and bool(body.get("idempotency_key")))
-        headers = {"Content-Type": "application/octet-stream" if isinstance(body, bytes) else "application/json"}
+        headers = {"Content-Type": "application/octet-stream" if isinstance(body, bytes) else "application/json", **(headers or {})}
         payload = body if body is None or isinstance(body, bytes) else json.dumps(body, allow_nan=False).encode()
         backoff = Backoff(self.retry_for)
         while True:

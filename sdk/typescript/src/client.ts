@@ -4,6 +4,7 @@ import type { ConnectionOptions } from "./endpoint.js";
 import { EzError } from "./errors.js";
 import { Api } from "./generated/api.js";
 import type * as T from "./generated/types.js";
+import { Goals } from "./goals.js";
 import { Starter } from "./starter.js";
 import { segment, type ServerEvent, Transport } from "./transport.js";
 import { type FinalState, Watcher } from "./watcher.js";
@@ -14,6 +15,7 @@ export type StartOptions = Omit<T.StartRunBody, "workflow" | "inputs"> & { trace
 export class Client {
   /** Every operation of the HTTP API, under its name in the OpenAPI document. */
   readonly api: Api;
+  readonly goals = new Goals(this);
   private readonly transport: Transport;
   private readonly starter: Starter;
   private readonly watcher: Watcher;

@@ -4,6 +4,7 @@ export type { ConsumeOptions, MessageHandler } from "./consumer.js";
 export type { ConnectionOptions } from "./endpoint.js";
 export { EzError } from "./errors.js";
 export type * from "./generated/types.js";
+export type { GoalOptions, Goals, Proposal } from "./goals.js";
 export { KnowledgeGraph, type KnowledgeGraphOptions } from "./knowledge-graph.js";
 export { type ExecuteOptions, OrchestrationEngine, type WorkflowDefinition } from "./orchestration.js";
 export { type Job, QueueManager, type QueueManagerOptions } from "./queue-manager.js";

@@ -167,3 +167,36 @@ test("TLS is verified", slow, async (t) => {
   assert.deepEqual((await new Client({ data: secure.data }).api.listRuns()).items, []);
   await assert.rejects(new Client({ server: secure.url }).api.listRuns(), { code: "TLS_FAILED" });
 });
+
+test("a goal starts once, is planned again, changed, edited and waived", slow, async (t) => {
+  const own = await new Server(1).start();
+  const client = new Client({ data: own.data });
+  const agent = (await client.api.registerAgent({ name: "planner", type: "planner" })).agent;
+  await client.api.registerAgent({ name: "idle", type: "idle" }); // never writes its check, so the goal stays open
+  t.after(() => own.remove());
+  const plans = async (id: string) => {
+    const { run, task, attempt, fence, kind } = (await client.api.work({ agent, want: 1, wait_ms: 60_000 })).tasks[0]!;
+    const edits = [{ edit: "add_requirement", id, text: id }, { edit: "add_task", id, run: "true", requirements: [id] }];
+    await client.api.work({ agent, want: 0, results: [{ run, task, attempt, fence, kind, outcome: "succeeded", output: { edits } }] });
+  };
+  const repository = `${own.data}/shop`;
+  execSync(`git init -q ${repository} && git -C ${repository} -c user.name=a -c user.email=a@b commit -q --allow-empty -m first`);
+  let calls = 0;
+  const losing = await own.behindProxy(t, (path) => (calls++ === 0 ? "lose" : path));
+  const { run, created } = await losing.goals.start("A shop", repository, { agent: "planner", agents: ["idle"], cost_budget: 3 });
+  assert.deepEqual([run, created], ["r1", false]);
+  const { goals } = client;
+  const planned = async (id: string, change?: number) => (await Promise.all([goals.proposal(run, { change }), plans(id)]))[0];
+  await goals.reject(await planned("wrong"), "Not that");
+  await goals.approve(await planned("a"));
+  const more = await planned("b", (await goals.change(run, "Also b")).change);
+  assert.deepEqual([more.state, more.lines[0]], ["proposed", "+ requirement b: b"]);
+  await goals.reject(more);
+  await assert.rejects(goals.approve(await goals.proposal(run)), { code: "WRONG_STATE" });
+  await assert.rejects(goals.proposal(run, { change: 3 }), { code: "INVALID_ARGUMENT" });
+  const { lines } = await goals.edit(run, [{ edit: "drop_requirement", id: "a", reason: "No" }], { preview: true });
+  assert.deepEqual(lines, ["- requirement a: a (No)"]);
+  await goals.waive(run, "a", "Seen");
+  const goal = await goals.result(run);
+  assert.deepEqual([goal.run.goal?.met, goal.requirements.map(({ id, state }) => [id, state])], [true, [["a", "waived"]]]);
+});

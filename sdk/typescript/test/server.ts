@@ -13,8 +13,10 @@ export class Server {
   readonly data = mkdtempSync(join(tmpdir(), "ez-sdk-"));
   private process?: ChildProcess;
 
+  constructor(private readonly agents = 0) {}
+
   async start(...options: string[]): Promise<this> {
-    const words = ["up", "--data", this.data, "--listen", "127.0.0.1:0", "--agents", "0", "--log-level", "error", ...options];
+    const words = ["up", "--data", this.data, "--listen", "127.0.0.1:0", "--agents", `${this.agents}`, "--log-level", "error", ...options];
     this.process = spawn(process.env.EZ_BINARY!, words, { stdio: ["ignore", "pipe", "inherit"] });
     await Promise.race([once(this.process.stdout!, "data"), once(this.process, "exit")]);
     if (this.process.exitCode !== null) throw new Error("the server did not start");

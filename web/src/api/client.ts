@@ -83,10 +83,10 @@ export async function get<T>(target: string, query: Query = {}, signal?: AbortSi
   return (await answer.json()) as T;
 }
 
-export async function post<T>(target: string, body: object = {}): Promise<T> {
+export async function post<T>(target: string, body: object = {}, headers: Record<string, string> = {}): Promise<T> {
   const answer = await request(target, {}, {
     method: "POST",
-    headers: { "Content-Type": "application/json" },
+    headers: { "Content-Type": "application/json", ...headers },
     body: JSON.stringify(body),
   });
   return (await answer.json()) as T;

@@ -9,6 +9,7 @@ export interface Estimate {
   cost_high_microusd: number;
   duration_ms: number;
   tasks: number;
+  unplanned: number; // open requirements without a task
   basis: "history" | "usual";
 }
 export interface Requirement {
@@ -48,7 +49,7 @@ export interface GoalTask {
   agent: string | null;
   size: string | null;
   review: boolean;
-  candidates: number | null;
+  candidates: number;
   budget_microusd: number | null;
   milestone: string | null;
   requirements: string[];
@@ -68,7 +69,7 @@ export interface GoalChange {
   summary: string | null;
   lines: string[];
   edits: Edit[] | null;
-  estimate?: Estimate | null;
+  estimate?: Estimate;
 }
 export interface Goal {
   run: Run;
@@ -79,5 +80,5 @@ export interface Goal {
   tasks: GoalTask[];
   changes: GoalChange[];
   history: { at: string; by: string | null; why: string | null; summary: string | null; lines: string[] }[];
-  estimate?: Estimate | null;
+  estimate: Estimate;
 }

@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { path, post } from "../api/client";
 import type { Edit } from "../api/goal";
 import type { Run } from "../api/types";
+import { go } from "../lib/router";
 import { isOver, type Action } from "../run/actions";
 import { say } from "../ui/dialog";
 import { Form, useModal, type FieldValues } from "../ui/form";
@@ -20,13 +21,13 @@ export interface EditForm {
 }
 
 export interface Editor {
-  able: boolean; // the plan of a run that is over stays as it is
+  live: boolean; // otherwise an edit starts a new run, which has the requirements of this one but not its tasks
   open: (form: EditForm) => void;
-  action: (name: string, icon: IconName, form: () => EditForm, kind?: Action["kind"]) => Action[]; // none unless it is able
+  action: (name: string, icon: IconName, form: () => EditForm, kind?: Action["kind"]) => Action;
   dialog: ComponentChildren;
 }
 
-function Editing({ run, form, close }: { run: string; form: EditForm; close: () => void }) {
+function Editing({ run, over, form, close }: { run: string; over: boolean; form: EditForm; close: () => void }) {
   const [seen, setSeen] = useState<{ edit: string; lines: string[] }>();
   const preview = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -40,18 +41,20 @@ function Editing({ run, form, close }: { run: string; form: EditForm; close: () 
   const send = async (value: FieldValues): Promise<void> => {
     const edit = form.edit(value);
     const known = seen?.edit === JSON.stringify(edit);
-    const { lines } = await post<{ lines: string[] }>(path`/v1/runs/${run}/goal/edits`, { edits: [edit], reason: value("reason"), preview: !known });
+    const { run: next, lines } = await post<{ run: string; lines: string[] }>(path`/v1/runs/${run}/goal/edits`, { edits: [edit], reason: value("reason"), preview: !known });
     if (!known) {
       setSeen({ edit: JSON.stringify(edit), lines });
       return;
     }
     close();
-    say("The plan is changed");
+    say(next === run ? "The plan is changed" : `${next} goes on with the goal`);
+    if (next !== run) go(path`/runs/${next}`);
   };
   return (
     <div class="editing" onInput={() => setSeen(undefined)}>
       <Form confirm={seen ? "Apply" : "Preview"} act={send} {...(form.command && { command: form.command })}>
         {form.about && <p class="soft">{form.about}</p>}
+        {over && <p>This run is over. Applying the edit starts a new run from its branch, with a budget of its own.</p>}
         {form.fields}
         {seen && <div ref={preview} class="preview" role="group" aria-label="Preview" tabIndex={-1}><Lines lines={seen.lines} /></div>}
       </Form>
@@ -61,7 +64,7 @@ function Editing({ run, form, close }: { run: string; form: EditForm; close: () 
 
 export function useEditor(run: Run): Editor {
   const modal = useModal();
-  const able = !isOver(run.state);
-  const open = (form: EditForm): void => modal.open(form.title, <Editing run={run.id} form={form} close={modal.close} />);
-  return { able, open, dialog: modal.element, action: (name, icon, form, kind = "plain") => (able ? [{ name, icon, kind, open: () => open(form()) }] : []) };
+  const live = !isOver(run.state);
+  const open = (form: EditForm): void => modal.open(form.title, <Editing run={run.id} over={!live} form={form} close={modal.close} />);
+  return { live, open, dialog: modal.element, action: (name, icon, form, kind = "plain") => ({ name, icon, kind, open: () => open(form()) }) };
 }

@@ -1,7 +1,6 @@
 // The form of each edit that a person makes to a plan (docs/formats/plan-edits.json).
 import type { Edit, Goal, GoalTask, Requirement } from "../api/goal";
 import type { Json } from "../api/types";
-import { literal } from "../lib/command";
 import { dollars } from "../lib/dollars";
 import { shell } from "../lib/text";
 import { Area, Check, Field, Select, words, type FieldValues } from "../ui/form";
@@ -88,7 +87,7 @@ export function changeRequirement(one: Requirement): EditForm {
 export function waiveRequirement(run: string, one: Requirement): EditForm {
   return {
     ...removal(`Waive requirement ${one.id}`, "The goal may then succeed without it. It stays listed, and open tasks that only serve it are dropped.", "waive_requirement", one.id),
-    command: (value) => `ez goal waive ${run} ${shell(one.id)} ${shell(literal(value("reason") || "REASON"))}`,
+    command: (value) => `ez goal waive ${run} ${shell(one.id)} ${shell(value("reason") || "REASON")}`,
   };
 }
 

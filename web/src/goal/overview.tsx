@@ -38,7 +38,7 @@ function Now({ run, goal }: { run: FullRun; goal: Goal }) {
 export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
   const { requirements = 0, holding = 0, unmet = 0, rounds = 0 } = goal.run.goal ?? {};
   const over = isOver(run.state);
-  const open = over || !goal.estimate?.tasks ? undefined : goal.estimate;
+  const open = over || goal.estimate.tasks === 0 ? undefined : goal.estimate;
   const left = run.budget_microusd ? run.budget_microusd - (run.cost_microusd ?? 0) : Infinity;
   const tight = open !== undefined && open.cost_microusd > left;
   const waived = requirements - holding - unmet;
@@ -52,7 +52,7 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
         <Figure name="Time" value={<Lasted from={run.created_at} to={run.finished_at} />} href={path`/runs/${run.id}/tasks`}
                 note={over ? <>ended <Time at={run.finished_at} /></> : run.deadline_at ? <>deadline <Time at={run.deadline_at} /></> : "no deadline"} />
         <Figure name="Estimated to come" value={open ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight ? "ask" : undefined}
-                note={open ? `and about ${duration(open.duration_ms)}` : "no task is open"} />
+                note={open ? `and about ${duration(open.duration_ms)}` : over ? "" : "no task is planned"} />
       </div>
       {open && <p class="soft under">Estimate for the open work, {estimateText(open)}{tight && <b class="ask"> Only {money(Math.max(0, left))} of the budget is left.</b>}</p>}
       <Now run={run} goal={goal} />
@@ -63,7 +63,7 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
 export function Milestones({ goal, editor }: { goal: Goal; editor: Editor }) {
   if (goal.milestones.length === 0) return null;
   return (
-    <Section title="Milestones" aside={editor.able && <Button kind="bare" icon="plus" onClick={() => editor.open(addMilestone(goal))}>Add a milestone</Button>}>
+    <Section title="Milestones" aside={<Button kind="bare" icon="plus" onClick={() => editor.open(addMilestone(goal))}>Add a milestone</Button>}>
       <Table label="Milestones" columns={["Milestone", "State", "Requirements"]} wide={["Requirements"]}>
         {goal.milestones.map((one) => (
           <tr key={one.id}>

@@ -25,15 +25,15 @@ function Standing({ task }: { task: GoalTask }) {
 function Selected({ goal, task, editor }: { goal: Goal; task: GoalTask; editor: Editor }) {
   const run = goal.run.id;
   const changeable = task.outcome === "open" || task.outcome === "failed";
-  const actions = [
-    ...(task.outcome === "failed" ? editor.action("Retry", "again", () => retryTask(goal, task), "main") : []),
-    ...(changeable ? editor.action("Change", "edit", () => changeTask(goal, task)) : []),
-    ...(task.outcome === "dropped" ? [] : editor.action("Add a task after it", "plus", () => addTask(goal, { dependencies: [task.id], milestone: task.milestone }))),
-    ...(changeable ? editor.action("Drop", "cross", () => dropTask(task), "danger") : []),
+  const actions = !editor.live ? [] : [
+    ...(task.outcome === "failed" ? [editor.action("Retry", "again", () => retryTask(goal, task), "main")] : []),
+    ...(changeable ? [editor.action("Change", "edit", () => changeTask(goal, task))] : []),
+    ...(task.outcome === "dropped" ? [] : [editor.action("Add a task after it", "plus", () => addTask(goal, { dependencies: [task.id], milestone: task.milestone }))]),
+    ...(changeable ? [editor.action("Drop", "cross", () => dropTask(task), "danger")] : []),
   ];
   const links = (name: string, view: "goal" | "plan", ids: string[]) => ids.length > 0 && <Fact name={name}><Links run={run} view={view} ids={ids} /></Fact>;
   const terms = [
-    task.agent, task.size, task.review && "reviewed", (task.candidates ?? 0) > 1 && `${task.candidates ?? 0} candidates`,
+    task.agent, task.size, task.review && "reviewed", task.candidates > 1 && `${task.candidates} candidates`,
     task.budget_microusd && `at most ${money(task.budget_microusd)} an attempt`,
   ];
   const head = <><Standing task={task} /><h3>{line(task.title ?? task.id, 120)}</h3>{task.title && <code class="id">{plain(task.id)}</code>}</>;
@@ -65,7 +65,7 @@ export function Plan({ run, goal, selected, editor }: { run: FullRun; goal: Goal
   const link = (id: string): string => within(run.id, "plan", id);
   const outcomes = OUTCOMES.map((name): [string, string] => [name, `${name} (${work.filter((task) => task.outcome === name).length})`]);
   return (
-    <Section title="Work" count={found.length} aside={editor.able && <Button kind="bare" icon="plus" onClick={() => editor.open(addTask(goal, { milestone }))}>Add a task</Button>}>
+    <Section title="Work" count={found.length} aside={editor.live && <Button kind="bare" icon="plus" onClick={() => editor.open(addTask(goal, { milestone }))}>Add a task</Button>}>
       {work.length > 0 && (
         <div class="filters">
           <Choice name="outcome" label="Outcome" value={outcome} options={[["", "all but dropped"], ...outcomes]} />

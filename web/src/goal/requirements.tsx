@@ -39,9 +39,9 @@ function Evidence({ run, one }: { run: string; one: Requirement }) {
 function Selected({ goal, one, editor }: { goal: Goal; one: Requirement; editor: Editor }) {
   const run = goal.run.id;
   const change = editor.action("Change", "edit", () => changeRequirement(one));
-  const actions: Action[] = isSettled(one) ? change : [
-    ...change, ...editor.action("Add a task", "plus", () => addTask(goal, { requirements: [one.id] })),
-    ...editor.action("Waive", "pause", () => waiveRequirement(run, one)), ...editor.action("Drop", "cross", () => dropRequirement(one), "danger"),
+  const actions: Action[] = isSettled(one) ? [change] : [
+    change, ...(editor.live ? [editor.action("Add a task", "plus", () => addTask(goal, { requirements: [one.id] }))] : []),
+    editor.action("Waive", "pause", () => waiveRequirement(run, one)), editor.action("Drop", "cross", () => dropRequirement(one), "danger"),
   ];
   return (
     <Panel name={`Requirement ${one.id}`} head={<h3>Requirement {plain(one.id)}</h3>} actions={actions} close={within(run, "goal")}>
@@ -64,7 +64,7 @@ export function Requirements({ goal, selected, editor }: { goal: Goal; selected:
   const [shown, more] = useFirst(found, FIRST, at);
   const states = Object.keys(TONES).map((name): [string, string] => [name, `${words(name)} (${goal.requirements.filter((one) => one.state === name).length})`]);
   return (
-    <Section title="Requirements" aside={editor.able && <Button kind="bare" icon="plus" onClick={() => editor.open(addRequirement(goal))}>Add a requirement</Button>}>
+    <Section title="Requirements" aside={<Button kind="bare" icon="plus" onClick={() => editor.open(addRequirement(goal))}>Add a requirement</Button>}>
       <div id="requirements" tabIndex={-1}>
         {(goal.requirements.length > FEW || state !== "" || text !== "") && (
           <div class="filters">

@@ -46,9 +46,11 @@ function requestOf(value: FieldValues, specs: Spec[]): object {
   };
 }
 
+// To be typed in the repository. None where `ez goal`, which takes one text or path, cannot do the same.
 function commandOf(value: FieldValues, specs: Spec[]): string {
   const what = [...specs.map((spec) => `@${value(spec.key) || spec.name}`), ...(value("description") === "" ? [] : [literal(value("description"))])];
-  return `ez goal ${what.map(shell).join(" ") || "TEXT"}${option("--repo", value("repository"))}${option("--budget", value("budget").replace(/^\$/, ""))}`
+  if (what.length > 1) return "";
+  return `ez goal ${shell(what[0] ?? "TEXT")}${option("--budget", value("budget").replace(/^\$/, ""))}`
     + `${option("--deadline", value("deadline"))}${option("--agent", value("agent"))}${value("yes") === "" ? "" : " --yes"}`;
 }
 
@@ -67,7 +69,7 @@ export function StartGoal() {
   const start = async (value: FieldValues): Promise<void> => {
     const request = requestOf(value, specs);
     if (sent.current.request !== JSON.stringify(request)) sent.current = { request: JSON.stringify(request), key: newKey() };
-    const answer = await post<Started>("/v1/goals", { ...request, idempotency_key: sent.current.key });
+    const answer = await post<Started>("/v1/goals", request, { "Idempotency-Key": sent.current.key });
     say(`${answer.run} has started`);
     if (answer.notes.length === 0) go(path`/runs/${answer.run}`);
     else setStarted(answer);
@@ -93,7 +95,7 @@ export function StartGoal() {
               <Button kind="bare" icon="cross" onClick={() => setSpecs(specs.filter((other) => other !== spec))}>Remove</Button>
             </div>
           ))}
-          <Field label="Repository" name="repository" hint="/srv/repository or https://github.com/org/name" />
+          <Field label="Repository, a path on the server or an address" name="repository" hint="/srv/repository or https://github.com/org/name" />
           <div class="fields">
             <Field label="Budget in dollars" name="budget" hint="20" optional />
             <Field label="Deadline" name="deadline" hint="none, or 2h" optional />

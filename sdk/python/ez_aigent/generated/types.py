@@ -220,11 +220,31 @@ AddLessonsBody = TypedDict("AddLessonsBody", {
     "repository": NotRequired["str"],
     "texts": "list[str]",
 })
+AddMilestoneEdit = TypedDict("AddMilestoneEdit", {
+    "edit": "Literal['add_milestone']",
+    "id": "str",
+    "title": "str",
+})
 AddPasskeyBody = TypedDict("AddPasskeyBody", {
     "authenticator_data": "str",
     "client_data": "str",
     "id": "str",
     "label": NotRequired["str"],
+})
+AddRequirementEdit_Source = TypedDict("AddRequirementEdit_Source", {
+    "file": "str",
+    "line": "int",
+    "text": "str",
+})
+AddRequirementEdit = TypedDict("AddRequirementEdit", {
+    "edit": "Literal['add_requirement']",
+    "id": "str",
+    "text": "str",
+    "how": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "check": NotRequired["str"],
+    "already_holds": NotRequired["bool"],
+    "source": NotRequired["AddRequirementEdit_Source"],
 })
 AddSilenceAnswer = TypedDict("AddSilenceAnswer", {
     "by": NotRequired["str"],
@@ -237,6 +257,23 @@ AddSilenceBody = TypedDict("AddSilenceBody", {
     "comment": NotRequired["str"],
     "duration_s": NotRequired["int"],
     "labels": "dict[str, str]",
+})
+AddTaskEdit = TypedDict("AddTaskEdit", {
+    "edit": "Literal['add_task']",
+    "id": "str",
+    "title": NotRequired["str"],
+    "prompt": NotRequired["str"],
+    "run": NotRequired["str"],
+    "requirements": NotRequired["list[str]"],
+    "verify": NotRequired["str"],
+    "dependencies": NotRequired["list[str]"],
+    "replaces": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "agent": NotRequired["str"],
+    "size": NotRequired["Literal['small', 'medium', 'large']"],
+    "review": NotRequired["bool"],
+    "candidates": NotRequired["int"],
+    "budget_usd": NotRequired["float"],
 })
 AddWorkerLogAnswer = TypedDict("AddWorkerLogAnswer", {
     "taken": NotRequired["int"],
@@ -417,6 +454,14 @@ ChangeOwnPasswordBody = TypedDict("ChangeOwnPasswordBody", {
     "current": "str",
     "password": "str",
 })
+ChangeRequirementEdit = TypedDict("ChangeRequirementEdit", {
+    "edit": "Literal['change_requirement']",
+    "id": "str",
+    "text": "str",
+    "how": NotRequired["str"],
+    "check": NotRequired["str"],
+    "already_holds": NotRequired["bool"],
+})
 Changes_Files_Item = TypedDict("Changes_Files_Item", {
     "added": "int",
     "binary": "bool",
@@ -557,6 +602,16 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "numbers": NotRequired["list[int]"],
     "reason": NotRequired["str"],
     "topic": NotRequired["str"],
+})
+DropRequirementEdit = TypedDict("DropRequirementEdit", {
+    "edit": "Literal['drop_requirement']",
+    "id": "str",
+    "reason": "str",
+})
+DropTaskEdit = TypedDict("DropTaskEdit", {
+    "edit": "Literal['drop_task']",
+    "id": "str",
+    "reason": "str",
 })
 EditGoalAnswer = TypedDict("EditGoalAnswer", {
     "lines": "list[str]",
@@ -992,6 +1047,8 @@ GoalSummary = TypedDict("GoalSummary", {
 GoalTask = TypedDict("GoalTask", {
     "agent": "str | None",
     "blocked": "bool",
+    "budget_microusd": "int | None",
+    "candidates": "int",
     "cost_microusd": "int",
     "dependencies": "list[str]",
     "duration_ms": "int | None",
@@ -1383,6 +1440,7 @@ PlaceBidBody = TypedDict("PlaceBidBody", {
     "task": "str",
     "time_ms": NotRequired["int"],
 })
+PlanEdit: TypeAlias = "AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit"
 Pool_Changes_Item = TypedDict("Pool_Changes_Item", {
     "at": "str",
     "from": "int",
@@ -1826,11 +1884,24 @@ RetryTaskBody = TypedDict("RetryTaskBody", {
     "comment": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
 })
+RetryTaskEdit = TypedDict("RetryTaskEdit", {
+    "edit": "Literal['retry_task']",
+    "id": "str",
+    "hint": NotRequired["str"],
+    "agent": NotRequired["str"],
+    "review": NotRequired["bool"],
+})
 RevokeApiKeyAnswer = TypedDict("RevokeApiKeyAnswer", {
     "ended": NotRequired["Ended"],
 })
 RevokeWorkerAnswer = TypedDict("RevokeWorkerAnswer", {
     "name": "str",
+})
+RewriteCheckEdit = TypedDict("RewriteCheckEdit", {
+    "edit": "Literal['rewrite_check']",
+    "id": "str",
+    "reason": "str",
+    "already_holds": NotRequired["bool"],
 })
 RotateApiKeyBody = TypedDict("RotateApiKeyBody", {
     "overlap_s": NotRequired["int"],
@@ -2086,6 +2157,12 @@ SendSignalBody = TypedDict("SendSignalBody", {
 SetAccountBody = TypedDict("SetAccountBody", {
     "disabled": NotRequired["bool"],
     "roles": NotRequired["list[str]"],
+})
+SetAsideEdit = TypedDict("SetAsideEdit", {
+    "edit": "Literal['set_aside']",
+    "id": "str",
+    "reason": "str",
+    "cannot_be_checked": NotRequired["bool"],
 })
 SetLogLevelAnswer = TypedDict("SetLogLevelAnswer", {
     "level": NotRequired["Literal['debug', 'info', 'warning', 'error', 'off']"],
@@ -2529,6 +2606,11 @@ Voter = TypedDict("Voter", {
     "stalled": NotRequired["int"],
     "votes": NotRequired["int"],
     "weight_permille": NotRequired["int"],
+})
+WaiveRequirementEdit = TypedDict("WaiveRequirementEdit", {
+    "edit": "Literal['waive_requirement']",
+    "id": "str",
+    "reason": "str",
 })
 Why_Reasons_Item = TypedDict("Why_Reasons_Item", {
     "kind": "str",

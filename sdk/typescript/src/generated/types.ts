@@ -228,11 +228,40 @@ export type AddLessonsBody = {
   texts: Array<string>;
 };
 
+export type AddMilestoneEdit = {
+  edit: "add_milestone";
+  id: string;
+  /** What works when it is reached. */
+  title: string;
+};
+
 export type AddPasskeyBody = {
   authenticator_data: string;
   client_data: string;
   id: string;
   label?: string;
+};
+
+export type AddRequirementEdit = {
+  edit: "add_requirement";
+  /** R1, R2 and so on. */
+  id: string;
+  /** In the person's words. */
+  text: string;
+  /** How to tell that it holds: the exact commands, routes, functions and formats. Check and task are both written from this. */
+  how?: string;
+  milestone?: string;
+  /** A shell script that passes only when it holds, such as tests that exist already. Left out, another agent writes one. */
+  check?: string;
+  /** It is true now and has to stay so. It needs no task. */
+  already_holds?: boolean;
+  /** For people only: its box in a specification, which is ticked while it holds. */
+  source?: {
+    file: string;
+    line: number;
+    /** What follows the box in that line. */
+    text: string;
+  };
 };
 
 export type AddSilenceAnswer = {
@@ -247,6 +276,35 @@ export type AddSilenceBody = {
   comment?: string;
   duration_s?: number;
   labels: Record<string, string>;
+};
+
+export type AddTaskEdit = {
+  edit: "add_task";
+  id: string;
+  title?: string;
+  /** What an agent has to do, with the names of files and interfaces. */
+  prompt?: string;
+  /** A shell script, in place of prompt. */
+  run?: string;
+  /** Those that it completes: their checks have to pass after it. */
+  requirements?: Array<string>;
+  /** A shell script that has to pass after it. A task without requirements needs one. */
+  verify?: string;
+  /** Tasks whose work it needs merged. */
+  dependencies?: Array<string>;
+  /** A task that failed or is open. It is dropped, and its dependents wait for all tasks that replace it. */
+  replaces?: string;
+  milestone?: string;
+  /** One of the listed agents; the first when left out. */
+  agent?: string;
+  /** One or two files, a part with tests, or a subsystem. */
+  size?: "small" | "medium" | "large";
+  /** Another agent reads the work before it is merged. Needed to change what existing tests assert. */
+  review?: boolean;
+  /** So many agents try side by side; the best work is taken. */
+  candidates?: number;
+  /** The most that one attempt may cost, out of the goal's budget. */
+  budget_usd?: number;
 };
 
 export type AddWorkerLogAnswer = {
@@ -487,6 +545,15 @@ export type ChangeOwnPasswordBody = {
   password: string;
 };
 
+export type ChangeRequirementEdit = {
+  edit: "change_requirement";
+  id: string;
+  text: string;
+  how?: string;
+  check?: string;
+  already_holds?: boolean;
+};
+
 export type Changes = {
   /** Lines. */
   added: number;
@@ -667,6 +734,18 @@ export type DiscardDeadLettersBody = {
   reason?: string;
   /** Of topics that match. */
   topic?: string;
+};
+
+export type DropRequirementEdit = {
+  edit: "drop_requirement";
+  id: string;
+  reason: string;
+};
+
+export type DropTaskEdit = {
+  edit: "drop_task";
+  id: string;
+  reason: string;
 };
 
 export type EditGoalAnswer = {
@@ -1182,6 +1261,9 @@ export type GoalTask = {
   agent: string | null;
   /** It waits for a task that has failed. */
   blocked: boolean;
+  /** The most that one attempt may cost. */
+  budget_microusd: number | null;
+  candidates: number;
   cost_microusd: number;
   dependencies: Array<string>;
   duration_ms: number | null;
@@ -1714,6 +1796,8 @@ export type PlaceBidBody = {
   task: string;
   time_ms?: number;
 };
+
+export type PlanEdit = AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit;
 
 export type Pool = {
   changes: Array<{
@@ -2311,12 +2395,31 @@ export type RetryTaskBody = {
   mode?: "keep" | "redo";
 };
 
+export type RetryTaskEdit = {
+  edit: "retry_task";
+  id: string;
+  /** Added to its prompt: what to do differently. */
+  hint?: string;
+  agent?: string;
+  review?: boolean;
+};
+
 export type RevokeApiKeyAnswer = {
   ended?: Ended;
 };
 
 export type RevokeWorkerAnswer = {
   name: string;
+};
+
+export type RewriteCheckEdit = {
+  edit: "rewrite_check";
+  /** Of the requirement. */
+  id: string;
+  /** What is wrong with the check. Its writer is told. */
+  reason: string;
+  /** The requirement was true before any work. */
+  already_holds?: boolean;
 };
 
 export type RotateApiKeyBody = {
@@ -2562,6 +2665,14 @@ export type SetAccountBody = {
   disabled?: boolean;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
+};
+
+export type SetAsideEdit = {
+  edit: "set_aside";
+  id: string;
+  reason: string;
+  /** No script can tell whether it holds. */
+  cannot_be_checked?: boolean;
 };
 
 export type SetLogLevelAnswer = {
@@ -3137,6 +3248,12 @@ export type Voter = {
   stalled?: number;
   votes?: number;
   weight_permille?: number;
+};
+
+export type WaiveRequirementEdit = {
+  edit: "waive_requirement";
+  id: string;
+  reason: string;
 };
 
 export type Why = {
