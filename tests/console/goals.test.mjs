@@ -28,10 +28,11 @@ testAccess([
 ]);
 
 test("what people and agents write stays text", async () => {
+  await go(hostile);
+  await page.getByText("Full texts").click();
   for (const view of ["goal/R1", "plan/schema"]) {
     await go(`${hostile}/${view}`);
     await page.locator(".task").waitFor();
-    await page.getByText("Full texts").click();
     await see("<img src=x", page.locator(".decision pre"));
     assert.equal(await page.locator("main img, main script").count(), 0);
     assert.doesNotMatch(await page.locator("main").innerText(), /\u202e/);

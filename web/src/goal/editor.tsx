@@ -4,10 +4,11 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { path, post } from "../api/client";
 import type { Edit } from "../api/goal";
 import type { Run } from "../api/types";
+import { refresh } from "../lib/refresh";
 import { go } from "../lib/router";
 import { isOver, type Action } from "../run/actions";
 import { say } from "../ui/dialog";
-import { Form, useModal, type FieldValues } from "../ui/form";
+import { Form, Modal, type FieldValues } from "../ui/form";
 import type { IconName } from "../ui/icons";
 import { Lines } from "./parts";
 
@@ -63,8 +64,11 @@ function Editing({ run, over, form, close }: { run: string; over: boolean; form:
 }
 
 export function useEditor(run: Run): Editor {
-  const modal = useModal();
+  const [shown, open] = useState<EditForm>();
   const live = !isOver(run.state);
-  const open = (form: EditForm): void => modal.open(form.title, <Editing run={run.id} over={!live} form={form} close={modal.close} />);
-  return { live, open, dialog: modal.element, action: (name, icon, form, kind = "plain") => ({ name, icon, kind, open: () => open(form()) }) };
+  const close = (): void => { open(undefined); refresh(); };
+  return {
+    live, open, action: (name, icon, form, kind = "plain") => ({ name, icon, kind, open: () => open(form()) }),
+    dialog: shown && <Modal title={shown.title} close={close}><Editing run={run.id} over={!live} form={shown} close={close} /></Modal>,
+  };
 }

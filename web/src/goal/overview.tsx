@@ -51,8 +51,8 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
         <Figure name="Spent" value={money(run.cost_microusd ?? 0)} href={path`/runs/${run.id}/costs`} note={run.budget_microusd ? `of ${money(run.budget_microusd)}` : "no budget"} />
         <Figure name="Time" value={<Lasted from={run.created_at} to={run.finished_at} />} href={path`/runs/${run.id}/tasks`}
                 note={over ? <>ended <Time at={run.finished_at} /></> : run.deadline_at ? <>deadline <Time at={run.deadline_at} /></> : "no deadline"} />
-        <Figure name="Estimated to come" value={open ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight ? "ask" : undefined}
-                note={open ? `and about ${duration(open.duration_ms)}` : over ? "" : "no task is planned"} />
+        <Figure name="Estimated to come" value={open?.cost_microusd ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight ? "ask" : undefined}
+                note={open ? `about ${duration(open.duration_ms)}` : over ? "" : "no task is planned"} />
       </div>
       {open && <p class="soft under">Estimate for the open work, {estimateText(open)}{tight && <b class="ask"> Only {money(Math.max(0, left))} of the budget is left.</b>}</p>}
       <Now run={run} goal={goal} />

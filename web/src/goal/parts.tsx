@@ -21,7 +21,8 @@ export const within = (run: string, view: "goal" | "plan", id = ""): string => p
 export function estimateText(estimate: Estimate): string {
   const basis = estimate.basis === "history" ? "by this server's history" : "by usual figures, as this server has no history of such tasks";
   const rest = estimate.unplanned === 0 ? "" : ` It leaves out ${count(estimate.unplanned, "requirement")} without a task.`;
-  return `${count(estimate.tasks, "task")}: ${money(estimate.cost_low_microusd)} to ${money(estimate.cost_high_microusd)} and about ${duration(estimate.duration_ms)}, ${basis}.${rest}`;
+  const cost = estimate.cost_high_microusd === 0 ? "no known cost" : `${money(estimate.cost_low_microusd)} to ${money(estimate.cost_high_microusd)}`;
+  return `${count(estimate.tasks, "task")}: ${cost} and about ${duration(estimate.duration_ms)}, ${basis}.${rest}`;
 }
 
 // The beginning of a long list, and the button that shows more. The item at `needed` is always shown.

@@ -17,6 +17,7 @@ const FEW = 10; // need no filter
 const TONES: Record<Requirement["state"], Tone> = { open: "idle", holds: "good", broken: "bad", cannot_be_checked: "ask", waived: "hold", dropped: "idle" };
 
 function Standing({ one }: { one: Requirement }) {
+  if (one.optional && (one.state === "open" || one.state === "cannot_be_checked")) return <Marked tone="idle" word="not counted" />; // until it has held
   return one.set_aside && one.state === "open" ? <Marked tone="ask" word="set aside" /> : <Marked tone={TONES[one.state]} word={words(one.state)} />;
 }
 
