@@ -19,7 +19,7 @@ def task(name: str, title: str, requirements: str = "", after: str = "", **more:
 def start(world: World, name: str, description: str, plan: list[dict]) -> str:
     return world.run(json.dumps({
         "name": name, "repository": str(world.repository), "budget": {"cost_usd": 20, "deadline": "6h"},
-        "goal": {"agents": ["claude", "gpt"], "plan": plan, "complete": True},
+        "goal": {"agents": ["coder", "second-coder"], "plan": plan, "complete": True},
         "tasks": [{"id": "goal", "agent": {"type": f"{name}-planner"}, "prompt": description, "retry": {"max_attempts": 1}}]}))
 
 
