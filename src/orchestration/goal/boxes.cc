@@ -1,48 +1,72 @@
 #include "orchestration/goal/boxes.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 
-#include "base/ascii.h"
-#include "base/split.h"
+#include "base/field_rules.h"
+#include "base/shortened.h"
+#include "orchestration/goal/markdown_lines.h"
 
 namespace ez::orchestration::goals {
+namespace {
+
+constexpr std::size_t kMaxBoxNameBytes = 1'000;
+
+struct BoxesOfName {
+  std::multimap<std::int64_t, bool> wanted;  // by line: whether it is ticked
+  std::map<std::int64_t, BoxLine> found;
+};
+
+}  // namespace
 
 std::optional<BoxLine> box_of(std::string_view line) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  std::size_t at =
-      line.find_first_not_of(" \t", line.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
-  if (at == std::string_view::npos) return std::nullopt;
-  const std::size_t marker = line.find_first_not_of("0123456789", at);
-  if (marker == std::string_view::npos ||
-      std::string_view(marker == at ? "-*+" : ".)").find(line[marker]) == std::string_view::npos)
-    return std::nullopt;
-  at = line.find_first_not_of(" \t", marker + 1);
-  if (at == std::string_view::npos || at + 2 >= line.size() || line[at] != '[' || line[at + 2] != ']' ||
-      std::string_view(" xX-~").find(line[at + 1]) == std::string_view::npos)
-    return std::nullopt;
-  return BoxLine{at + 1, strip(line.substr(at + 3))};
+  line = without_blanks(line);
+  line = without_list_marker(without_blanks(line.substr(std::min(line.find_first_not_of('#'), line.size()))));
+  const std::size_t close = line.find(']');
+  if (!line.starts_with('[') || close == std::string_view::npos) return std::nullopt;
+  const std::string_view mark = line.substr(1, close - 1);
+  const std::string_view sign = without_blanks(mark);
+  const std::string_view text = line.substr(close + 1);
+  const bool ticked = sign == "x" || sign == "X";
+  const bool is_link = (ticked || mark.empty()) && text.starts_with('(');
+  if (is_link || (!ticked && !sign.empty() && sign != "-" && sign != "~")) return std::nullopt;
+  return BoxLine{mark, without_blanks(text), ticked};
 }
 
-std::string with_boxes(std::string text, const std::vector<Box>& boxes) {
-  std::map<std::string_view, std::map<std::int64_t, std::size_t>> places;  // by text and line: of the mark
-  std::int64_t number = 0;
-  for (const std::string_view line : split_between<std::string_view>(text, '\n')) {
-    ++number;
-    if (const auto box = box_of(line))
-      places[box->text][number] = static_cast<std::size_t>(line.data() - text.data()) + box->mark;
+std::string box_name(std::string_view text) {
+  return std::string(without_blanks(utf8_prefix(shortened(text, text.size()), kMaxBoxNameBytes)));
+}
+
+std::string with_boxes(std::string_view text, const std::vector<Box>& boxes) {
+  std::map<std::string, BoxesOfName> names;
+  for (const Box& box : boxes) names[box_name(box.text)].wanted.emplace(box.line, box.ticked);
+  for (const MarkdownLine& line : markdown_lines(text)) {
+    const auto box = box_of(line.text);
+    if (!box || line.kind == MarkdownLine::Kind::kCode || line.kind == MarkdownLine::Kind::kHidden) continue;
+    if (const auto same = names.find(box_name(box->text)); same != names.end())
+      same->second.found.emplace(line.number, *box);
   }
-  for (const Box& box : boxes) {
-    const auto same = places.find(box.text);
-    if (same == places.end() || same->second.empty()) continue;
-    const auto nearest = std::ranges::min_element(same->second, {}, [&](const auto& place) {
-      return place.first < box.line ? box.line - place.first : place.first - box.line;
-    });
-    char& mark = text[nearest->second];
-    if (box.ticked != (mark == 'x' || mark == 'X')) mark = box.ticked ? 'x' : ' ';
-    same->second.erase(nearest);
+  std::map<std::int64_t, BoxLine> toggled;
+  for (auto& [name, same] : names) {
+    // However far they have moved, equal boxes have kept their order.
+    const bool in_order = same.wanted.size() == same.found.size();
+    for (const auto& wanted : same.wanted) {
+      const auto place = std::ranges::min_element(same.found, {}, [&](const auto& found) {
+        return in_order ? found.first : std::abs(found.first - wanted.first);
+      });
+      if (place == same.found.end()) break;
+      if (place->second.ticked != wanted.second) toggled.insert(*place);
+      same.found.erase(place);
+    }
   }
-  return text;
+  std::string out;
+  const char* copied = text.data();
+  for (const auto& [line, box] : toggled) {
+    out.append(copied, box.mark.data()) += box.ticked ? ' ' : 'x';
+    copied = box.mark.data() + box.mark.size();
+  }
+  return out.append(copied, text.data() + text.size());
 }
 
 }  // namespace ez::orchestration::goals

@@ -1,10 +1,12 @@
 #include "orchestration/goal/requirements_file.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "base/ascii.h"
-#include "base/split.h"
+#include "orchestration/goal/boxes.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/markdown_lines.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -12,34 +14,47 @@ namespace {
 constexpr std::string_view kAboutFile =
     "`ez goal` writes this file and goes on from it. You may add, change and remove requirements and their "
     "checks.";
-constexpr std::string_view kHowTitle = "How to tell:";
+constexpr std::string_view kStartOfAbout = kAboutFile.substr(0, 26);
+constexpr std::string_view kBeforeBoxLine = ", line ";
+constexpr std::size_t kMaxIdBytes = 40;
 
 // No line of it can be taken for a part of the file.
 std::string quotation(std::string_view text) {
   std::string out;
-  for (const std::string_view line : split_ended<std::string_view>(strip(text), '\n'))
-    out.append(line.empty() ? ">" : "> ").append(line) += '\n';
-  return out + "\n";
+  for (const MarkdownLine& line : markdown_lines(strip(text)))
+    out.append(line.text.empty() ? ">" : "> ").append(line.text) += '\n';
+  return out.empty() ? out : out + "\n";
 }
 
-std::string on_one_line(std::string text) {
+std::string on_one_line(std::string_view text) {
+  std::string line(strip(text));
   std::ranges::replace_if(
-      text, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-  return std::string(strip(text));
+      line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  return line;
+}
+
+std::string milestone_line(const Milestone& milestone) {
+  return "- Milestone: " + milestone.id + ", " + on_one_line(milestone.title) + "\n";
+}
+
+std::string state_words(Standing standing) {
+  std::string state(to_text(standing));
+  std::ranges::replace(state, '_', ' ');
+  return state;
 }
 
 std::string section_of(const Goal& goal, const Requirement& requirement) {
-  std::string state(to_text(requirement.state));
-  std::ranges::replace(state, '_', ' ');
-  std::string out =
-      "## " + requirement.id + "\n\n" + quotation(requirement.text) + "- State: " + state + "\n";
+  const std::string text = quotation(requirement.text);
+  std::string out = "## " + requirement.id + "\n\n" + (text.empty() ? quotation(requirement.id) : text) +
+                    "- State: " + state_words(requirement.state) + "\n";
   if (!requirement.note.empty()) out += "- Why: " + on_one_line(requirement.note) + "\n";
-  if (requirement.milestone != kNone) {
-    const Milestone& milestone = goal.milestones[requirement.milestone];
-    out += "- Milestone: " + milestone.id + ", " + on_one_line(milestone.title) + "\n";
+  if (requirement.milestone != kNone) out += milestone_line(goal.milestones[requirement.milestone]);
+  if (const Value& box = requirement.source; !box.is_null()) {
+    out += "- Box: " + on_one_line(box.string_or("file", "")) + std::string(kBeforeBoxLine) +
+           std::to_string(box.int_or("line", 1)) + ": " + on_one_line(box.string_or("text", "")) + "\n";
   }
   out += "\n";
-  if (!strip(requirement.how).empty()) out.append(kHowTitle).append("\n\n") += quotation(requirement.how);
+  if (!strip(requirement.how).empty()) out += "How to tell:\n\n" + quotation(requirement.how);
   if (!requirement.accepted) return out;
   std::string fence = "```";
   while (requirement.check.find(fence) != std::string::npos) fence += '`';
@@ -47,136 +62,260 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
          "\n\n";
 }
 
+bool is_letter_or_digit(char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9'); }
+
+bool can_be_id(std::string_view word) {
+  const auto fits = [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; };
+  return !word.empty() && word.size() <= kMaxIdBytes && is_letter_or_digit(word[0]) &&
+         std::ranges::all_of(word, fits);
+}
+
+// "R1", "R1: text", "**R1** - text" and "export: text" have an id; "Export as CSV" has none.
+struct SectionTitle {
+  explicit SectionTitle(std::string_view title) : text(title) {
+    const std::size_t end = std::min(title.find_first_of(": \t"), title.size());
+    std::string_view word = strip(title.substr(0, end), "*`");
+    if (end < title.size()) word = strip(word, ".");
+    numbered = can_be_id(word) && word.find_first_of("0123456789") != std::string_view::npos;
+    if (!can_be_id(word) || (!numbered && end < title.size() && title[end] != ':')) return;
+    id = word;
+    text = without_list_marker(strip(title.substr(end), ":* \t"));
+  }
+
+  std::string_view id, text;
+  bool numbered = false;
+};
+
+// The value in "- Name: value", in any letter case, also with the name in bold.
+std::optional<std::string_view> field_value(std::string_view body, std::string_view name) {
+  body = without_list_marker(body);
+  const std::size_t colon = body.find(':');
+  if (colon == std::string_view::npos || lower(strip(body.substr(0, colon), "* \t")) != name)
+    return std::nullopt;
+  const bool in_bold = body.starts_with("**") && body.substr(colon + 1).starts_with("**");
+  return without_blanks(body.substr(colon + (in_bold ? 3 : 1)));
+}
+
 class RequirementsReader {
  public:
   Result<RequirementsFile> read(std::string_view text) {
-    for (const std::string_view line : split_ended<std::string_view>(text, '\n')) {
-      ++number_;
-      EZ_TRY(fence_.empty() ? read_line(line) : read_script_line(line));
-    }
-    if (!fence_.empty()) return wrong(fence_line_, "the check that begins here has no closing " + fence_);
+    goal_.agents.emplace_back("auto");
+    if (text.find('\0') != std::string_view::npos) return wrong(1, "the file is not UTF-8; save it as UTF-8");
+    for (const MarkdownLine& line : markdown_lines(text)) EZ_TRY(read_line(line));
     EZ_TRY(end_section());
-    return RequirementsFile{std::string(strip(description_)), requirement_edits(goal_)};
+    file_.edits = requirement_edits(goal_);
+    return std::move(file_);
   }
 
  private:
-  static Error wrong(std::size_t line, const std::string& what) {
+  using Kind = MarkdownLine::Kind;
+
+  static Error wrong(std::int64_t line, const std::string& what) {
     return Error(Code::PlanInvalid, "line " + std::to_string(line) + ": " + what,
                  "Correct the file; docs/workflows/goals.md shows its form.");
   }
 
-  Status read_script_line(std::string_view line) {
-    if (strip(line) == fence_) {
-      fence_.clear();
-    } else {
-      section_.check.append(line) += '\n';
+  Status read_line(const MarkdownLine& line) {
+    if (line.kind == Kind::kUnclosedFence)
+      return wrong(line.number, "the code block that begins here is never closed");
+    if (line.kind == Kind::kFence) EZ_TRY(open_block(line));
+    if (line.kind == Kind::kHeading) return read_heading(line);
+    if (line.kind == Kind::kText) return read_text(line);
+    if (line.kind == Kind::kHidden) return {};
+    if (!check_fence_) {
+      add_prose(line.text);
+    } else if (line.kind == Kind::kCode) {
+      // A check may have a CR of its own, so only the line end that its fence has becomes LF.
+      const std::size_t indent = std::min(line.text.find_first_not_of(' '), line.text.size());
+      section_.check.append(line.text.substr(std::min(indent, check_fence_->indent)))
+          .append(line.end == check_fence_->end ? "\n" : line.end);
     }
     return {};
   }
 
-  Status read_line(std::string_view line) {
-    if (line.starts_with("## ")) {
-      EZ_TRY(end_section());
-      const std::string_view title = strip(line.substr(3));
-      const std::size_t end = std::min(title.find_first_of(": "), title.size());
-      section_ = {};
-      section_.line = number_;
-      section_.id = title.substr(0, end);
-      if (end < title.size()) section_.text = std::string(strip(title.substr(end + 1))) + "\n";
+  Status open_block(const MarkdownLine& line) {
+    constexpr std::string_view kShells[] = {"", "sh", "bash", "shell", "zsh"};
+    check_fence_.reset();
+    if (section_.line == 0 ||
+        std::ranges::count(kShells, lower(line.body.substr(0, line.body.find(' ')))) == 0)
+      return {};
+    if (!strip(section_.check).empty())
+      return wrong(line.number, "requirement " + section_.id + " has a second check; join the two");
+    check_fence_ = line;
+    return {};
+  }
+
+  Status read_heading(const MarkdownLine& line) {
+    const SectionTitle title(line.body);
+    if (line.level != 2 && !title.numbered) {
+      if (lower(strip(line.body, ":")) == "how to tell") {
+        section_.in_how = true;
+      } else if (line.level > 1 && lower(line.body) != "check") {
+        add_prose(line.body);
+      }
       return {};
     }
-    std::string& prose = section_.line == 0 ? description_ : section_.in_how ? section_.how : section_.text;
-    if (line.starts_with(">")) {
-      prose.append(line.substr(line.starts_with("> ") ? 2 : 1)) += '\n';
-    } else if (section_.line == 0) {
-      return {};
-    } else if (line.starts_with("```") || line.starts_with("~~~")) {
-      if (!section_.check.empty())
-        return wrong(number_, "requirement " + section_.id + " has a second check");
-      fence_ = line.substr(0, line.find_first_not_of(line[0]));
-      fence_line_ = number_;
-    } else if (strip(line) == kHowTitle) {
+    EZ_TRY(end_section());
+    section_ = {};
+    section_.line = line.number;
+    section_.id = title.id.empty() ? id_from_title(line.body, kMaxIdBytes) : std::string(title.id);
+    if (section_.id.empty()) section_.id = "line-" + std::to_string(line.number);
+    if (!title.text.empty()) add_prose(title.text);
+    return {};
+  }
+
+  Status read_text(const MarkdownLine& line) {
+    if (line.text.starts_with("<<<<<<< "))
+      return wrong(line.number, "a merge conflict begins here; resolve it first");
+    in_about_ = !line.body.empty() && (in_about_ || line.body.starts_with(kStartOfAbout));
+    if (line.body.starts_with('>')) {
+      const std::string_view rest = line.text.substr(line.text.find('>') + 1);
+      add_prose(rest.substr(rest.starts_with(' ') ? 1 : 0));
+    } else if (strip(line.body, "-*_").empty()) {  // also a rule
+      section_.after_gap = true;
+    } else if (const auto milestone = field_value(line.body, "milestone")) {
+      return read_milestone(line.number, *milestone);
+    } else if (const auto state = field_value(line.body, "state")) {
+      return read_state(line.number, *state);
+    } else if (const auto why = field_value(line.body, "why")) {
+      section_.why = *why;
+    } else if (const auto box = field_value(line.body, "box")) {
+      return read_box(line.number, *box);
+    } else if (const auto how = field_value(line.body, "how to tell")) {
       section_.in_how = true;
-    } else if (!read_field(strip(line)) && !strip(line).empty()) {
-      prose.append(line) += '\n';
+      if (!how->empty()) add_prose(*how);
+    } else if (!in_about_) {
+      add_prose(line.text);
     }
     return {};
   }
 
-  bool read_field(std::string_view line) {
-    if (line.size() < 2 || std::string_view("-*+").find(line[0]) == std::string_view::npos) return false;
-    line = strip(line.substr(1));
-    for (const auto& [name, field] : {std::pair<std::string_view, std::string*>("State:", &section_.state),
-                                      {"Why:", &section_.why},
-                                      {"Milestone:", &section_.milestone}}) {
-      if (!line.starts_with(name)) continue;
-      *field = strip(line.substr(name.size()));
-      return true;
-    }
-    return false;
+  void add_prose(std::string_view text) {
+    std::string& prose = section_.in_how ? section_.how : section_.text;
+    if (std::exchange(section_.after_gap, false)) prose += '\n';
+    prose.append(text) += '\n';
   }
 
-  Status take(const Value& edit) {
+  Status read_state(std::int64_t line, std::string_view text) {
+    std::string words = lower(strip(text, "*`. "));
+    std::ranges::replace(words, '_', ' ');
+    for (const Standing state :
+         {Standing::kOpen, Standing::kHolds, Standing::kBroken, Standing::kUncheckable, Standing::kWaived}) {
+      section_.state = state;
+      if (words == state_words(state)) return {};
+    }
+    return wrong(line, "the state is one of open, holds, broken, cannot be checked and waived");
+  }
+
+  Status read_milestone(std::int64_t line, std::string_view text) {
+    const std::size_t comma = std::min(text.find(','), text.size());
+    std::string id(strip(text.substr(0, comma)));
+    std::string_view title = comma == text.size() ? "" : strip(text.substr(comma + 1));
+    if (!can_be_id(id)) {
+      id = id_from_title(text, kMaxIdBytes);
+      title = text;
+    }
+    section_.milestone = id;
+    if (text.empty() || goal_.find_milestone(id) != kNone) return {};
+    return take(line,
+                Value::Map{{"edit", "add_milestone"}, {"id", id}, {"title", title.empty() ? id : title}});
+  }
+
+  Status read_box(std::int64_t line, std::string_view text) {
+    const std::size_t end_of_path = text.find(kBeforeBoxLine);
+    const std::string_view rest =
+        end_of_path == std::string_view::npos ? "" : text.substr(end_of_path + kBeforeBoxLine.size());
+    const std::size_t colon = rest.find(':');
+    std::int64_t number = 0;
+    if (colon == std::string_view::npos ||
+        std::from_chars(rest.data(), rest.data() + colon, number).ec != std::errc())
+      return wrong(line, "a box is written `- Box: PATH, line NUMBER: TEXT`");
+    section_.box = Value::Map{
+        {"file", text.substr(0, end_of_path)}, {"line", number}, {"text", box_name(rest.substr(colon + 1))}};
+    return {};
+  }
+
+  Status take(std::int64_t line, const Value& edit) {
     const auto taken = apply_edit(goal_, edit, {Authority::kPerson, "", ""});
-    return taken.ok() ? Status() : wrong(section_.line, taken.error().message());
+    return taken.ok() ? Status() : wrong(line, taken.error().message());
   }
 
   Status end_section() {
-    if (section_.line == 0) return {};
-    if (strip(section_.text).empty()) return wrong(section_.line, "the requirement has no text");
-    const std::size_t comma = section_.milestone.find(',');
-    const std::string milestone = section_.milestone.substr(0, comma);
-    if (!milestone.empty() && goal_.find_milestone(milestone) == kNone) {
-      const std::string_view title = strip(std::string_view(section_.milestone).substr(comma + 1));
-      EZ_TRY(take(Value::Map{
-          {"edit", "add_milestone"}, {"id", milestone}, {"title", title.empty() ? milestone : title}}));
+    if (section_.line == 0) {
+      file_.description = strip(section_.text + section_.how);
+      return {};
     }
+    if (strip(section_.text).empty())
+      return wrong(section_.line, "requirement " + section_.id + " has no text");
     const bool has_check = !strip(section_.check).empty();
-    EZ_TRY(take(Value::Map{{"edit", "add_requirement"},
-                           {"id", section_.id},
-                           {"text", strip(section_.text)},
-                           {"how", strip(section_.how)},
-                           {"milestone", milestone},
-                           {"check", has_check ? Value(section_.check) : Value()},
-                           {"already_holds", section_.state == "holds"}}));
-    goal_.requirements.back().accepted = has_check;
-    if (section_.state != "waived") return {};
-    goal_.requirements.back().state = Standing::kWaived;
-    goal_.requirements.back().note = section_.why;
+    if (section_.check.size() == kMaxCheckBytes + 1) section_.check.pop_back();  // the LF before the fence
+    EZ_TRY(take(section_.line, Value::Map{{"edit", "add_requirement"},
+                                          {"id", section_.id},
+                                          {"text", strip(section_.text)},
+                                          {"how", strip(section_.how)},
+                                          {"milestone", section_.milestone},
+                                          {"source", section_.box},
+                                          {"check", has_check ? Value(section_.check) : Value()},
+                                          {"already_holds", section_.state == Standing::kHolds}}));
+    Requirement& added = goal_.requirements.back();
+    added.accepted = has_check;
+    if (section_.state == Standing::kHolds) file_.holding.insert(section_.id);
+    if (section_.state != Standing::kWaived) return {};
+    added.state = Standing::kWaived;
+    added.note = section_.why;
     return {};
   }
 
   struct Section {
-    std::size_t line = 0;  // 0: before the first
-    std::string id, text, how, check, state, why, milestone;
+    std::int64_t line = 0;  // 0: before the first
+    std::string id, text, how, check, why, milestone;
+    Standing state = Standing::kOpen;
+    Value box;
     bool in_how = false;
+    bool after_gap = false;
   };
 
-  Goal goal_ = [] {
-    Goal goal;
-    goal.agents.emplace_back(kAnyAgent);
-    return goal;
-  }();
-  static constexpr std::string_view kAnyAgent = "auto";
+  Goal goal_;
+  RequirementsFile file_;
   Section section_;
-  std::string description_;
-  std::string fence_;
-  std::size_t fence_line_ = 0;
-  std::size_t number_ = 0;
+  std::optional<MarkdownLine> check_fence_;  // nullopt: the last code block is prose
+  bool in_about_ = false;
 };
 
 }  // namespace
 
 std::string requirements_text(const Goal& goal, std::string_view description) {
-  std::string out = "# Requirements\n\n" + std::string(kAboutFile) + "\n\n" + quotation(description);
+  std::string sections;
+  std::set<Index> kept, dropped;
   for (const Requirement& requirement : goal.requirements) {
-    if (!requirement.optional && requirement.state != Standing::kDropped)
-      out += section_of(goal, requirement);
+    const bool counts = !requirement.optional && requirement.state != Standing::kDropped;
+    (counts ? kept : dropped).insert(requirement.milestone);
+    if (counts) sections += section_of(goal, requirement);
   }
+  // In their order, and also those that have no requirement yet.
+  std::string milestones;
+  for (Index i = 0; i < goal.milestones.size(); ++i) {
+    if (kept.contains(i) || !dropped.contains(i)) milestones += milestone_line(goal.milestones[i]);
+  }
+  std::string out = "# Requirements\n\n" + std::string(kAboutFile) + "\n\n" + quotation(description) +
+                    milestones + (milestones.empty() ? "" : "\n") + sections;
   out.pop_back();
   return out;
 }
 
 Result<RequirementsFile> read_requirements(std::string_view text) { return RequirementsReader().read(text); }
+
+std::string id_from_title(std::string_view title, std::size_t max_bytes) {
+  std::string id;
+  for (const char c : title) {
+    if (is_letter_or_digit(c)) {
+      id += lower(c);
+    } else if (!id.empty() && id.back() != '-') {
+      id += '-';
+    }
+  }
+  if (id.size() > max_bytes) id.resize(std::min(id.rfind('-', max_bytes), max_bytes));
+  return std::string(strip(id, "-"));
+}
 
 }  // namespace ez::orchestration::goals
