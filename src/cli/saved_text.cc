@@ -1,28 +1,11 @@
 #include "cli/saved_text.h"
 
 #include "base/input_file.h"
+#include "base/utf16.h"
 #include "base/utf8.h"
 
 namespace ez::cli {
 namespace {
-
-std::string from_utf16(std::string_view bytes, bool big_endian) {
-  std::string out;
-  const auto unit = [&](std::size_t at) {
-    const auto first = static_cast<unsigned char>(bytes[at]);
-    const auto second = static_cast<unsigned char>(bytes[at + 1]);
-    return static_cast<std::uint32_t>(big_endian ? first << 8 | second : second << 8 | first);
-  };
-  for (std::size_t at = 0; at + 1 < bytes.size(); at += 2) {
-    std::uint32_t point = unit(at);
-    if (point >= 0xD800 && point <= 0xDBFF && at + 3 < bytes.size() && (unit(at + 2) & 0xFC00) == 0xDC00) {
-      point = 0x10000 + ((point - 0xD800) << 10) + (unit(at + 2) - 0xDC00);
-      at += 2;
-    }
-    append_utf8(out, is_surrogate(point) ? kReplacementCharacter : point);
-  }
-  return out;
-}
 
 // With a zero byte, as UTF-16 without its mark has them, or a byte of another encoding. 0: there is none.
 std::size_t first_line_without_text(std::string_view text) {

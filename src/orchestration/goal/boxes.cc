@@ -6,6 +6,7 @@
 
 #include "base/field_rules.h"
 #include "base/shortened.h"
+#include "base/utf16.h"
 #include "orchestration/goal/markdown_lines.h"
 
 namespace ez::orchestration::goals {
@@ -39,6 +40,11 @@ std::string box_name(std::string_view text) {
 }
 
 std::string with_boxes(std::string_view text, const std::vector<Box>& boxes) {
+  if (const bool big_endian = text.starts_with("\xFE\xFF"); big_endian || text.starts_with("\xFF\xFE")) {
+    const std::string narrow = from_utf16(text, big_endian);
+    const bool is_whole = to_utf16(narrow, big_endian) == text;
+    return is_whole ? to_utf16(with_boxes(narrow, boxes), big_endian) : std::string(text);
+  }
   std::map<std::string, BoxesOfName> names;
   for (const Box& box : boxes) names[box_name(box.text)].wanted.emplace(box.line, box.ticked);
   for (const MarkdownLine& line : markdown_lines(text)) {

@@ -234,6 +234,8 @@ CriteriaForm criteria_form(const SpecDocument& document, bool beside_tasks) {
   };
   if (name == "spec.md") {
     if (has_heading(document, is.delta)) return CriteriaForm::kOpenSpecChange;
+    if (has_heading(document, is.named) && document.path.find("openspec/changes/") != std::string::npos)
+      return CriteriaForm::kOpenSpecChange;
     if (has_heading(document, is.named) && has_heading(document, is.scenario)) return CriteriaForm::kOpenSpec;
     const bool has_stories = has_heading(document, is.story) || has_heading(document, is.user_scenarios);
     const bool has_functional = has_line(is.functional);

@@ -73,12 +73,14 @@ std::string label_key(std::string_view label) {
 
 Awaited awaited_in(std::string_view text) {
   static const RE2 kPhrase(
-      R"((?i)(?:\b|_)(?:depends|dependencies[*_]*:|deps:|blocked by|requires|needs|after|builds on|extends)|依赖|依存)");
+      R"((?i)(?:\b|_)(?:depends|dependencies[*_]*:|deps:|blocked by|requires|needs|after|builds on|)"
+      R"(extends)|依赖|依存)");
   static const RE2 kTask(R"(\b((?:TASK-|T-?)\d+(?:\.\d+)*[A-Za-z]?)(?:\b|_))");
   static const RE2 kPhase(R"((?i)\bphase\s+(\d+(?:\.\d+)?))");
   // A bare number is a task only where nothing else can be meant.
   static const RE2 kNumbered(
-      R"((?i)(?:\b|_)(?:(?:depends(?: on)?|dependencies|blocked by)[*_ ]*(?::[*_ ]*(?:tasks? )?| tasks? )|(?:after|requires) tasks? ))" +
+      R"((?i)(?:\b|_)(?:(?:depends(?: on)?|dependencies|blocked by)[*_ ]*(?::[*_ ]*(?:tasks? )?|)"
+      R"( tasks? )|(?:after|requires) tasks? ))" +
       std::string(kNumberList));
   static const RE2 kDotted(R"((?i)\b(?:depends on|blocked by) )" + std::string(kNumberList) +
                            R"(\s*(?:$|[\n);_]|\.(?:\s|$)))");

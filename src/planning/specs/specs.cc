@@ -17,6 +17,8 @@ namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxSpecPathBytes = 500;
 constexpr std::size_t kMaxSpecDescription = 56 * 1024;
+constexpr std::string_view kOnlyDescription =
+    "no requirement is recognised in this file, so it only describes the work";
 // The files that agents need besides their task, the most important first.
 constexpr std::string_view kDescribingFiles[] = {"proposal.md",   "spec.md",      "requirements.md",
                                                  "bugfix.md",     "plan.md",      "design.md",
@@ -106,7 +108,7 @@ class SpecsReader {
         if (is_named_task_list(path) != by_name) continue;
         file.is_list = is_task_list(file.document);
         if (file.is_list) with_tasks.insert(spec_folder(path));
-        if (!file.is_list && by_name)
+        if (!file.is_list && spec_file_name(path) == "tasks.md")
           notes_.add(
               path, 1,
               "the file has no box `- [ ]`, so it is only a description and the planner makes the tasks");
@@ -180,8 +182,12 @@ class SpecsReader {
       if (file->form == CriteriaForm::kNone) continue;
       const std::vector<Criterion> criteria = read_criteria(file->document, file->form, notes_);
       specification.criteria.insert(specification.criteria.end(), criteria.begin(), criteria.end());
-      if (criteria.empty())
-        notes_.add(path, 1, "no requirement is recognised in this file, so it is only a description");
+      if (criteria.empty()) notes_.add(path, 1, std::string(kOnlyDescription));
+    }
+    for (const File& file : files_) {
+      const std::string_view path = file.document.path;
+      if (file.form == CriteriaForm::kNone && path.starts_with(folder) && spec_file_name(path) == "spec.md")
+        notes_.add(path, 1, std::string(kOnlyDescription));
     }
     if (list == nullptr && files[0]->form != CriteriaForm::kOpenSpec && !specification.criteria.empty())
       notes_.add(files[0]->document.path, 1,
@@ -218,12 +224,13 @@ class SpecsReader {
     };
     for (const std::string_view name : kDescribingFiles)
       add_files([&](const std::string& path) { return path == name; });
-    add_files([](const std::string& path) { return path.starts_with("contracts/"); });
+    add_files(
+        [](const std::string& path) { return path.starts_with("contracts/") || path.starts_with("specs/"); });
     add_files([](const std::string& path) {
       return path.find('/') == std::string::npos && is_named_task_list(path);
     });
-    return "Implement the specification in " + shortened(name_list(paths), 2'000) +
-           ". The other files in its folder belong to it." + texts;
+    return "Implement " + shortened(name_list(paths), 2'000) +
+           "\n\nThe other files in its folder belong to it." + texts;
   }
 
   static Error too_many_requirements(std::string_view path) {

@@ -18,26 +18,35 @@ constexpr std::size_t kMaxIntroductionBytes = 1'500;
 
 struct TaskPatterns {
   const RE2 star{R"(^\\?\*(?:\s+|$))"};
-  const RE2 label{
-      R"(^(?:\*\*|`|\[)?(?:(?:TASK-|T-?)(\d{1,6}(?:\.\d{1,4}){0,4}[A-Za-z]?)\b|(?:[Tt]ask )?(\d{1,4}(?:\.\d{1,4}){1,4}[a-z]?\b|\d{1,4}[.):]))[.:]?(?:\*\*|`|\])?(\\?\*\s)?[:：]?\s*(?:[-–—]\s+)?)"};
+  const RE2 label{R"(^(?:\*\*|`|\[)?(?:(?:TASK-|T-?)(\d{1,6}(?:\.\d{1,4}){0,4}[A-Za-z]?)\b|)"
+                  R"((?:[Tt]ask )?(\d{1,4}(?:\.\d{1,4}){1,4}[a-z]?\b|\d{1,4}[.):]))[.:]?(?:\*\*|`|)"
+                  R"(\])?(\\?\*\s)?[:：]?\s*(?:[-–—]\s+)?)"};
   const RE2 parallel{R"((?:\*\*|`)?(?:\[[Pp]\]|\(P\))(?:\*\*|`)?\s*)"};
   const RE2 story{R"((?:\*\*|`)?\[(US-?\d[^\]]*)\](?:\*\*|`)?\s*)"};
   const RE2 optional{R"((?i)[(\[]optional[)\]][\s.*_]*$|^[*_]*(?:[(\[]optional[)\]]|optional[*_]*:))"};
   const RE2 for_a_person{
-      R"((?i)^\W*(?:(?:final )?checkpoint\W+)?(?:manual(?:ly)?\W+(?:qa|smoke|test|verif|valid|check|confirm|review|inspect|run)|manual:|(?:ask|check with|confirm with) the (?:user|team)(?:$|[.,]| (?:if|whether|to review|for (?:approval|feedback|review)))|(?:get|obtain|request|await|wait for) (?:\w+ )?(?:approval|sign-?off|review)\b|commit (?:and push|(?:all |the )?changes)|(?:open|create|submit) (?:a |the )?(?:pr|pull request)(?:$|[.,]| (?:to|for|with|against)\b))|[(\[]manual[)\]])"};
+      R"((?i)^\W*(?:(?:final )?checkpoint\W+)?(?:manual(?:ly)?\W+(?:qa|smoke|test|verif|valid|check|)"
+      R"(confirm|review|inspect|run)|manual:|(?:ask|check with|confirm with) the (?:user|team)(?:$|[.,]|)"
+      R"( (?:if|whether|to review|for (?:approval|feedback|review)))|(?:get|obtain|request|await|)"
+      R"(wait for) (?:\w+ )?(?:approval|sign-?off|review)\b|commit (?:and push|(?:all |the )?changes)|)"
+      R"((?:open|create|submit) (?:a |the )?(?:pr|pull request)(?:$|[.,]| (?:to|for|with|against)\b))|)"
+      R"([(\[]manual[)\]])"};
   const RE2 sees_failure{
-      R"((?i)^\W*(?:run|verify|confirm|ensure)\b.*\b(?:tests?|they)\W+fail(?:\W*$|\s*[:(]| (?:first|before|initially)))"};
+      R"((?i)^\W*(?:run|verify|confirm|ensure)\b.*\b(?:tests?|they)\W+fail(?:\W*$|\s*[:(]| (?:first|)"
+      R"(before|initially)))"};
   const RE2 checklist{R"((?i)checklist|^notes$|deferred|out of scope|future|non-goals)"};
   const RE2 verifies{
-      R"((?i)^\W*(?:(?:re-?)?run|verify|validate|confirm|ensure|check|checkpoint|final|smoke|review|test|execute|perform)\b)"};
+      R"((?i)^\W*(?:(?:re-?)?run|verify|validate|confirm|ensure|check|checkpoint|final|smoke|review|)"
+      R"(test|execute|perform)\b)"};
   const RE2 tests_heading{R"((?i)^\W*tests for (?:user stor|us\d)|\btests first\b)"};
   const RE2 has_to_fail{
-      R"((?i:\b(?:write|add|create) (?:\w+ )?failing\b|\b(?:must|should) fail (?:first|before|initially|on unfixed))|\bMUST FAIL\b)"};
+      R"((?i:\b(?:write|add|create) (?:\w+ )?failing\b|\b(?:must|should) fail (?:first|before|initially|)"
+      R"(on unfixed))|\bMUST FAIL\b)"};
   const RE2 phase{R"((?i)^\W*phase\s*(\d+(?:\.\d+)?))"};
   const RE2 odd_box{
-      R"(^[>#\s]*(?:(?:[-*+]|\d+[.)])\s*)+\[[^\]]{0,2}\](?:\s|$)|^\|.*\[[ xX]\]|^(?:[-*+]\s*)?[☐☑☒])"};
+      R"(^[>#\s]*(?:(?:[-*+]|\d+[.)])\s*)+\[[^\]P]{0,2}\](?:\s|$)|^\|.*\[[ xX]\]|^(?:[-*+]\s*)?[☐☑☒])"};
   const RE2 subject{R"(^\W*((?i:user story|phase|us)[ -]?\d+(?:\.\d+)?))"};
-  const RE2 path{R"((?:^|[-_. ])tasks?(?:[-_. ].*)?\.(?:md|markdown)$)"};
+  const RE2 path{R"((?:^|[-_. ])tasks(?:[-_. ].*)?\.(?:md|markdown)$)"};
 };
 
 const TaskPatterns& task_patterns() {
@@ -372,10 +381,19 @@ class TaskListReader {
       }
       return;
     }
+    static const RE2 kNextSubject(R"([.;]\s+([*_]*(?:US|User Story )\d))");
+    std::string_view rest = named.source;
+    for (re2::StringPiece next; has_match(rest, kNextSubject, &next);
+         rest = {next.data(), rest.data() + rest.size()})
+      read_lane_order({rest.data(), next.data()}, line.number, section);
+    read_lane_order(rest, line.number, section);
+  }
+
+  void read_lane_order(std::string_view text, std::int64_t line, std::size_t section) {
     static const RE2 kOwn(R"((?i)^\W*(?:depends|dependencies|requires|blocked by))");
     std::string subject, number;
-    if (!has_match(named.source, is_.subject, &subject)) {
-      if (!has_match(named.source, kOwn)) return;
+    if (!has_match(text, is_.subject, &subject)) {
+      if (!has_match(text, kOwn)) return;
       subject = sections_[phase_of(section)].title;
     }
     std::vector<std::string> keys = stories_in(subject);
@@ -384,10 +402,9 @@ class TaskListReader {
     const std::size_t first = parts_[keys[0]].front();
     const std::string& lane = list_.boxes[first].lane;
     if (lane.empty()) return;
-    for (const std::size_t task : awaited_tasks(named.source, line.number, kNoBox)) {
+    for (const std::size_t task : awaited_tasks(text, line, kNoBox)) {
       if (list_.boxes[task].lane == lane) continue;
-      if (task > first)
-        return note(line.number, lane + " cannot wait for a task below it; move that task up");
+      if (task > first) return note(line, lane + " cannot wait for a task below it; move that task up");
       list_.lane_after[lane].push_back(task);
     }
   }
