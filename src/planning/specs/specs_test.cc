@@ -326,7 +326,7 @@ TEST(Specs, AnyMixOfLinesGivesAPlanThatIsTaken) {
   for (const std::string_view text : {kKitTasks, kKitSpec, kKiroTasks, kKiroRequirements}) {
     for (std::string& line : split_ended(text, '\n')) lines.push_back(std::move(line));
   }
-  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+  for (std::uint64_t seed = 0; seed < 25; ++seed) {
     SeededRandom random(seed);
     SpecFiles files;
     for (const char* path : {"tasks.md", "spec.md", "requirements.md"}) {

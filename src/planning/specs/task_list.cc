@@ -25,8 +25,9 @@ struct TaskPatterns {
   const RE2 story{R"((?:\*\*|`)?\[(US-?\d[^\]]*)\](?:\*\*|`)?\s*)"};
   const RE2 optional{R"((?i)[(\[]optional[)\]][\s.*_]*$|^[*_]*(?:[(\[]optional[)\]]|optional[*_]*:))"};
   const RE2 for_a_person{
-      R"((?i)^\W*(?:(?:final )?checkpoint\W+)?(?:manual(?:ly)?\W+(?:qa|smoke|test|verif|valid|check|)"
-      R"(confirm|review|inspect|run)|manual:|(?:ask|check with|confirm with) the (?:user|team)(?:$|[.,]|)"
+      R"((?i)^\W*(?:(?:final )?checkpoint\W+)?(?:manual:|)"
+      R"(manual(?:ly)?\W+(?:qa|smoke|test\w*|verif\w+|validat\w+|checks?|confirm|review|inspect\w*|run)\b|)"
+      R"((?:ask|check with|confirm with) the (?:user|team)(?:$|[.,]|)"
       R"( (?:if|whether|to review|for (?:approval|feedback|review)))|(?:get|obtain|request|await|)"
       R"(wait for) (?:\w+ )?(?:approval|sign-?off|review)\b|commit (?:and push|(?:all |the )?changes)|)"
       R"((?:open|create|submit) (?:a |the )?(?:pr|pull request)(?:$|[.,]| (?:to|for|with|against)\b))|)"

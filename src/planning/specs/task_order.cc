@@ -103,7 +103,9 @@ std::vector<std::size_t> order_tasks(TaskList& list, SpecNotes& notes) {
     if (list.boxes[i].shape == TaskBox::Shape::kTask) order.push_back(i);
   }
   if (!list.waves.empty()) sort_by_waves(list, order);
-  return with_awaited_first(list, with_tests_behind_work(list, order, notes), notes);
+  order = with_tests_behind_work(list, order, notes);
+  (void)with_awaited_first(list, order, notes);  // breaks the circles, so that their tasks keep their places
+  return with_awaited_first(list, order, notes);
 }
 
 }  // namespace ez::planning
