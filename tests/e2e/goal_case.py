@@ -47,6 +47,7 @@ class GoalCase(unittest.TestCase):
         (cls.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": types}))
         cls.server = Server(cls.box.data, agents=cls.slots, extra=["--agent-types", "exec,author,other", "--show", str(cls.shown)]).start()
         cls.addClassCleanup(cls.server.stop)
+        wait_until(lambda: {"author", "other"} <= {one["type"] for one in cls.server.call("GET", "/v1/agents")["items"]}, "the workers")
 
     def setUp(self) -> None:
         self.name = f"g{next(self.numbers)}"

@@ -5,7 +5,6 @@
 #include <map>
 
 #include "base/field_rules.h"
-#include "base/shortened.h"
 #include "base/utf16.h"
 #include "orchestration/goal/markdown_lines.h"
 
@@ -36,7 +35,7 @@ std::optional<BoxLine> box_of(std::string_view line) {
 }
 
 std::string box_name(std::string_view text) {
-  return std::string(without_blanks(utf8_prefix(shortened(text, text.size()), kMaxBoxNameBytes)));
+  return std::string(without_blanks(utf8_prefix(plain_line(text), kMaxBoxNameBytes)));
 }
 
 std::string with_boxes(std::string_view text, const std::vector<Box>& boxes) {

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/ascii.h"
+#include "base/shortened.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -126,6 +127,23 @@ std::vector<MarkdownLine> markdown_lines(std::string_view text) {
   BlockScanner scanner;
   for (std::size_t at = 0; at < lines.size();) at += scanner.take(std::span(lines).subspan(at));
   return lines;
+}
+
+std::string plain_line(std::string_view text) {
+  std::string line;
+  for (const char c : shortened(text, text.size())) {
+    if (c == '\xA0' && line.ends_with('\xC2')) {
+      line.back() = ' ';
+    } else {
+      line += c;
+    }
+  }
+  return line;
+}
+
+std::int64_t line_with_zero_byte(std::string_view text) {
+  const std::size_t zero = text.find('\0');
+  return zero == std::string_view::npos ? 0 : 1 + std::ranges::count(text.substr(0, zero), '\n');
 }
 
 std::string_view without_blanks(std::string_view text) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -24,6 +25,10 @@ struct MarkdownLine {
 // The views point into `text`. The lines after a fence that is never closed are read as if it were not there.
 [[nodiscard]] std::vector<MarkdownLine> markdown_lines(std::string_view text);
 
+// As valid UTF-8 without control characters, and with spaces for no-break spaces.
+[[nodiscard]] std::string plain_line(std::string_view text);
+// The number of the first line with a zero byte, which UTF-16 and binary files have; 0: there is none.
+[[nodiscard]] std::int64_t line_with_zero_byte(std::string_view text);
 // Without spaces, tabs and no-break spaces at its ends.
 [[nodiscard]] std::string_view without_blanks(std::string_view text);
 // What follows a bullet or a number such as "1." or "1)". All of `body` when it has neither.

@@ -100,7 +100,8 @@ class RequirementsReader {
  public:
   Result<RequirementsFile> read(std::string_view text) {
     goal_.agents.emplace_back("auto");
-    if (text.find('\0') != std::string_view::npos) return wrong(1, "the file is not UTF-8; save it as UTF-8");
+    if (const std::int64_t line = line_with_zero_byte(text); line != 0)
+      return wrong(line, "the file is not UTF-8; save it as UTF-8");
     for (const MarkdownLine& line : markdown_lines(text)) EZ_TRY(read_line(line));
     EZ_TRY(end_section());
     file_.edits = requirement_edits(goal_);

@@ -157,15 +157,20 @@ class SpecificationPlan {
     referred_.resize(boxes().size());
     for (std::size_t i = 0; i < boxes().size(); ++i) {
       const TaskBox& box = boxes()[i];
+      std::set<std::pair<std::size_t, std::size_t>> ranges;
       for (const LabelRange& range : box.criteria) {
         const auto first = spans.find(label_key(range.first)), last = spans.find(label_key(range.last));
         if (first != spans.end() && last != spans.end()) {
-          for (std::size_t at = first->second.first; at <= last->second.second; ++at) referred_[i].insert(at);
+          ranges.emplace(first->second.first, last->second.second);
         } else if (!spans.empty() && !range.first.starts_with("US")) {
           notes_.add(
               spec_.list.path, box.line,
               "the specification has no requirement " + (first == spans.end() ? range.first : range.last));
         }
+      }
+      std::size_t next = 0;
+      for (const auto& [first, last] : ranges) {
+        for (next = std::max(next, first); next <= last; ++next) referred_[i].insert(next);
       }
       for (const std::size_t criterion : referred_[i])
         referrers_[criterion].insert(referrers_[criterion].end(), box.tasks.begin(), box.tasks.end());

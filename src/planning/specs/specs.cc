@@ -32,6 +32,13 @@ Error spec_error(const std::string& message, std::string hint) {
   return Error(Code::PlanInvalid, message, std::move(hint));
 }
 
+std::string plain_spec_text(std::string_view text) {
+  std::string plain;
+  for (const SpecLine& line : goals::markdown_lines(text))
+    plain.append(goals::plain_line(line.text)).append(line.end.empty() ? "" : "\n");
+  return plain;
+}
+
 // That of the change, for the files in its folder `specs`.
 std::string_view folder_of_specification(std::string_view path, CriteriaForm form) {
   const std::size_t specs = ("/" + std::string(path)).rfind("/specs/");
@@ -85,16 +92,17 @@ class SpecsReader {
     if (const std::string wrong = line_problem(path, kMaxSpecPathBytes); path.empty() || !wrong.empty())
       return spec_error("a file of the specification has an unusable path: " + shortened(path, 100),
                         "Rename it.");
-    if (text.find('\0') != std::string::npos) {
+    if (const std::int64_t line = goals::line_with_zero_byte(text); line != 0) {
       if (!alone && !is_named_task_list(path) && !is_describing(path)) return {};
-      return spec_error(path + ":1: the file is not UTF-8 text", "Save it as UTF-8.");
+      return spec_error(path + ":" + std::to_string(line) + ": the file is not UTF-8 text",
+                        "Save it as UTF-8.");
     }
     File& file = files_.emplace_back();
     for (const SpecLine& line : goals::markdown_lines(text)) {
-      const std::string clean = shortened(line.text, line.text.size());
-      if (clean != line.text && file.damaged_line == 0) file.damaged_line = line.number;
-      file.text.append(clean).append(line.end.empty() ? "" : "\n");
+      if (file.damaged_line == 0 && shortened(line.text, line.text.size()) != line.text)
+        file.damaged_line = line.number;
     }
+    file.text = plain_spec_text(text);
     file.document = {path, goals::markdown_lines(file.text)};
     return {};
   }
@@ -271,7 +279,8 @@ bool is_specification(const std::string& path, const std::string& text) {
   static const RE2 kKnownFolder(
       R"((?:^|/)(?:\.kiro/specs/[^/]+|openspec/changes/.+|specs/\d{3,}-[^/]+)/[^/]+$)");
   if (path == goals::kRequirementsPath || (is_describing(path) && has_match(path, kKnownFolder))) return true;
-  const SpecDocument document{path, goals::markdown_lines(text)};
+  const std::string plain = plain_spec_text(text);
+  const SpecDocument document{path, goals::markdown_lines(plain)};
   return is_task_list(document) || criteria_form(document, false) != CriteriaForm::kNone;
 }
 

@@ -231,19 +231,11 @@ TEST(Specs, FilesAreReadAlikeHoweverTheyAreSaved) {
            (read["T001"].guard ? "x" : "");
   };
   const std::string expected = edits(kKitTasks, kKitSpec);
-  const std::pair<std::string, std::string> changes[] = {{"\n", "\r\n"},
-                                                         {"\n", "\r"},
-                                                         {"\n", " \t\n"},
-                                                         {"\\A", "\xEF\xBB\xBF"},
-                                                         {"\t", "  "},
-                                                         {"^(\t?)- ", "\\1* "},
-                                                         {"^(\t?)- ", "\\1+\t"},
-                                                         {"^(\t?)- ", "\\1• "},
-                                                         {"\\[x\\]", "[X]"},
-                                                         {"\\[ \\]", "[]"},
-                                                         {"^- ", "1. "},
-                                                         {"^- ", "12) "},
-                                                         {"\\[ \\] ", "[\xC2\xA0]\xC2\xA0"}};
+  const std::pair<std::string, std::string> changes[] = {
+      {"\n", "\r\n"},     {"\n", "\r"},          {"\n", " \t\n"},        {"\\A", "\xEF\xBB\xBF"},
+      {"\t", "  "},       {"^(\t?)- ", "\\1* "}, {"^(\t?)- ", "\\1+\t"}, {"^(\t?)- ", "\\1• "},
+      {"\\[x\\]", "[X]"}, {"\\[ \\]", "[]"},     {"^- ", "1. "},         {"^- ", "12) "},
+      {" ", "\xC2\xA0"}};
   for (const auto& [pattern, by] : changes)
     EXPECT_EQ(edits(rewritten(kKitTasks, pattern, by), rewritten(kKitSpec, pattern, by)), expected)
         << pattern << by;

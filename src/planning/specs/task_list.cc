@@ -15,6 +15,7 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxIntroductionBytes = 1'500;
+constexpr std::size_t kMaxStatedWaits = 1'000'000;  // with ranges, groups and phases written out
 
 struct TaskPatterns {
   const RE2 star{R"(^\\?\*(?:\s+|$))"};
@@ -101,6 +102,10 @@ class TaskListReader {
     give_lanes();
     for (Found& one : found_) read_references(one);
     for (const auto& [line, section] : prose_) read_prose(*line, section);
+    if (waits_ > kMaxStatedWaits) {
+      return Error(Code::PlanInvalid, std::string(list_.path) + ":1: the list states too many dependencies",
+                   "Name only the tasks that each one needs directly.");
+    }
     for (const auto& [line, json] : blocks_) read_waves(line, json);
     return std::move(list_);
   }
@@ -326,9 +331,11 @@ class TaskListReader {
     const std::size_t first = labelled(range.first), last = labelled(range.last);
     if (first == kNoBox || last == kNoBox)
       return note(line, "there is no task " + (first == kNoBox ? range.first : range.last) + " to wait for");
-    for (std::size_t i = std::min(first, last); i <= std::max(first, last); ++i) {
+    for (std::size_t i = std::min(first, last); i <= std::max(first, last) && ++waits_ <= kMaxStatedWaits;
+         ++i) {
       if (found_[i].kept == kNoBox) continue;
       const TaskBox& box = list_.boxes[found_[i].kept];
+      waits_ += box.tasks.size();
       tasks.insert(box.tasks.begin(), box.tasks.end());
     }
   }
@@ -339,6 +346,7 @@ class TaskListReader {
     for (const LabelRange& range : awaited.tasks) add_tasks(tasks, range, line);
     for (const auto* keys : {&awaited.stories, &awaited.phases}) {
       for (const std::string& key : std::set(keys->begin(), keys->end())) {
+        if ((waits_ += parts_[key].size()) > kMaxStatedWaits) break;
         for (const std::size_t task : parts_[key]) {
           if (task < before) tasks.insert(task);
         }
@@ -352,7 +360,11 @@ class TaskListReader {
     TaskBox& box = list_.boxes[one.kept];
     const std::string text = box.text + "\n" + box.details;
     for (LabelRange& range : criteria_in(text)) box.criteria.push_back(std::move(range));
-    std::set<std::size_t> awaited = awaited_tasks(text, box.line, one.kept);
+    add_waits(box, awaited_tasks(text, box.line, one.kept));
+  }
+
+  void add_waits(const TaskBox& box, std::set<std::size_t> awaited) {
+    if (awaited.empty() || (waits_ += awaited.size() * box.tasks.size()) > kMaxStatedWaits) return;
     for (const std::size_t task : box.tasks) awaited.erase(task);
     for (const std::size_t task : box.tasks) {
       std::vector<std::size_t>& after = list_.boxes[task].after;
@@ -374,12 +386,7 @@ class TaskListReader {
         note(line.number, named.label + " has no box, so it is left out; write `- [ ]` before it");
       static const RE2 kWaits(R"((?i)^\W*(?:\([^)]*\)\W*)?(?:depends|requires|needs|after|is blocked))");
       if (found == kNoBox || found_[found].kept == kNoBox || !has_match(named.text, kWaits)) return;
-      const std::set<std::size_t> awaited = awaited_tasks(named.text, line.number, found_[found].kept);
-      for (const std::size_t task : list_.boxes[found_[found].kept].tasks) {
-        std::vector<std::size_t>& after = list_.boxes[task].after;
-        std::ranges::copy_if(awaited, std::back_inserter(after),
-                             [&](std::size_t one) { return one != task; });
-      }
+      add_waits(list_.boxes[found_[found].kept], awaited_tasks(named.text, line.number, found_[found].kept));
       return;
     }
     static const RE2 kNextSubject(R"([.;]\s+([*_]*(?:US|User Story )\d))");
@@ -440,6 +447,7 @@ class TaskListReader {
   std::vector<Found> found_;
   std::vector<std::size_t> open_;  // the boxes to which the next line may belong, the outermost first
   bool after_gap_ = false;
+  std::size_t waits_ = 0;
   std::map<std::string, std::size_t> by_label_;
   std::map<std::string, std::vector<std::size_t>> parts_;       // the tasks of each user story and phase
   std::vector<std::pair<const SpecLine*, std::size_t>> prose_;  // with its section
