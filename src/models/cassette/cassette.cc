@@ -36,6 +36,10 @@ class MemoryCassette final : public Cassette {
     {
       const std::lock_guard<std::mutex> lock(mutex_);
       const auto found = by_hash_.find(hash);
+      if (found == by_hash_.end() && rules_.by_task()) {
+        return Error(Code::CassetteMiss, "the cassette has no answer for the task \"" + request.task +
+                                             "\" at " + std::string(path));
+      }
       if (found == by_hash_.end()) return miss(request.method, path, body);
       if (!scopes_.contains(std::string(scope)) && scopes_.size() >= limits_.max_scopes) {
         return Error(Code::PayloadTooLarge, "the cassette is played in too many runs at once");
@@ -126,6 +130,7 @@ class MemoryCassette final : public Cassette {
  private:
   [[nodiscard]] Result<Value> canonical(const RecordedRequest& request,
                                         const Substitutions& substitutions) const {
+    if (rules_.by_task()) return Value(Value::Map{{"task", request.task}});
     if (request.body.empty()) return Value();
     EZ_ASSIGN(const Value body, parse_json(request.body, kBodyLimits));
     return rules_.canonical(body, substitutions);

@@ -46,6 +46,7 @@ struct RecordedRequest {
   std::string method = "POST";
   std::string path;
   std::string body;
+  std::string task{};  // whose call it is; empty: of none
 };
 
 struct RecordedAnswer {

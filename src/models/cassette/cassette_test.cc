@@ -48,6 +48,24 @@ std::string add(Cassette& cassette, const RecordedRequest& request, const Record
   return line.ok() ? *line : std::string();
 }
 
+TEST(Cassette, ByTaskGivesEachTaskItsAnswersInOrderWhateverItAsks) {
+  const auto of = [](std::string_view task, std::string_view text) {
+    RecordedRequest request = ask(text);
+    request.task = task;
+    return request;
+  };
+  const auto cassette = make(R"({"by": "task"})");
+  std::string file = cassette->header_line();
+  for (const std::string_view said : {"a1", "b1", "a2"})
+    file += add(*cassette, of(said.substr(0, 1), said), answer({std::string(said)}));
+  const auto read = Cassette::parse(file);
+  ASSERT_TRUE(read.ok()) << read.error().to_string();
+  for (const std::string_view said : {"b1", "a1", "a2"})
+    EXPECT_EQ((*read)->play("r1", of(said.substr(0, 1), "other"), {})->answer->chunks.front(), said);
+  EXPECT_THAT((*read)->play("r1", of("c", "a1"), {}).error().message(), HasSubstr("the task \"c\""));
+  EXPECT_FALSE(Cassette::create(*parse_json(R"({"by": "turn"})")).ok());
+}
+
 TEST(Cassette, ReplaysWithItsChunks) {
   const auto cassette = make();
   const std::vector<std::string> chunks{"event: a\nda", "ta: {\"x\":\"w\xc3", "\xb6rld\"}\n\n", ""};

@@ -26,6 +26,8 @@ class MatchRules {
   // The body without what is ignored, its texts with placeholders: equal for requests that are the same.
   [[nodiscard]] Value canonical(const Value& body, const Substitutions& substitutions) const;
   [[nodiscard]] const Value& text() const { return text_; }
+  // All requests of a task are the same, so its answers are given in their order.
+  [[nodiscard]] bool by_task() const { return text_.string_or("by", "") == "task"; }
 
  private:
   struct Patterns;

@@ -43,6 +43,10 @@ Result<MatchRules> MatchRules::parse(const Value& rules) {
   if (rules.is_null()) return out;
   if (!rules.is_map()) return bad_rules("an object is wanted");
   for (const auto& [key, value] : rules.as_map()) {
+    if (key == "by") {
+      if (value != Value("task")) return bad_rules("by: \"task\" is wanted");
+      continue;
+    }
     if (key != "ignore" && key != "patterns") return bad_rules("the member \"" + key + "\" is not known");
     if (!value.is_list() || value.as_list().size() > kMaxRules) return bad_rules(key + ": a list is wanted");
     for (const Value& each : value.as_list()) {

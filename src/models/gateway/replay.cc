@@ -39,7 +39,7 @@ UsageSum usage_of(const RecordedAnswer& recorded, Dialect client) {
 }  // namespace
 
 RecordedRequest Call::recorded_request() const {
-  return {"POST", std::string(path_of(request_.endpoint)), request_.body};
+  return {"POST", std::string(path_of(request_.endpoint)), request_.body, request_.account->info.task};
 }
 
 // True: the call is answered, or refused. Otherwise it goes to a provider, and perhaps into the recording.
