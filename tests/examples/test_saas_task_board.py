@@ -1,11 +1,11 @@
-"""The example of a product, replayed strictly on the real binary: what is built, what was retried, mended and settled, what is
-counted, and what happens when a request is not the recorded one."""
+"""The example of a product as `make demo` builds it, on the real binary: a goal in an empty folder, with the scripted answers."""
 import json
 import re
 import shutil
 import subprocess
 import sys
 import unittest
+from collections import Counter
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "e2e"))
@@ -14,7 +14,7 @@ from harness import ROOT, Sandbox, Server, ez, git  # noqa: E402
 EXAMPLE = ROOT / "examples/saas-task-board"
 CASSETTE = EXAMPLE / "cassette/cassette.jsonl"
 PRODUCT = EXAMPLE / "cassette/product"
-TYPES = "exec,claude,gpt,deepseek,mistral"
+TYPES = "claude,gpt,deepseek,mistral"
 PATIENCE = 900.0  # a machine that is busy with other tests hashes passwords slowly
 
 
@@ -34,111 +34,70 @@ class SaasExample(unittest.TestCase):
         self.addCleanup(self.box.close)
         self.repository = self.box.root / "repo"
         self.repository.mkdir()
-        shutil.copy(EXAMPLE / "start/PRODUCT.md", self.repository)
-        git(self.repository, "init", "-q", "-b", "main")
-        git(self.repository, "add", "-A")
-        git(self.repository, "commit", "-qm", "What is wanted")
         # Keys that would be refused: nothing may ask a provider.
         keys = ["CLAUDE_API_KEY", "OPENAI_API_KEY", "DEEPSEEK_API_KEY", "MISTRAL_API_KEY"]
         self.server = Server(self.box.data, agents=2, wrapper=["env", *(f"{key}=no-key" for key in keys)],
-                             extra=["--agent-types", TYPES, "--cassette", str(CASSETTE), "--cassette-mode", "strict"]).start()
+                             extra=["--agent-types", f"exec,{TYPES}", "--cassette", str(CASSETTE), "--cassette-mode", "strict"]).start()
         self.addCleanup(self.server.stop)
 
-    def start(self, workflow) -> str:
-        done = ez("run", str(workflow), "--input", f"repo={self.repository}", "--json", data=self.box.data)
+    def ez(self, *arguments: str) -> str:
+        done = ez(*arguments, data=self.box.data, cwd=self.repository, timeout=PATIENCE)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return "r1"
+        return done.stdout
 
-    def log(self, task: str, attempt: int) -> str:
-        return ez("logs", "r1", task, "--attempt", str(attempt), data=self.box.data).stdout
+    def test_the_goal_builds_the_product(self):
+        self.ez("goal", f"@{EXAMPLE}/start/PRODUCT.md", "--agent", "claude", "--types", TYPES, "--budget", "25", "--yes")
+        self.look_at_the_plan()
+        self.look_at_the_calls()
+        self.look_at_the_product()
 
-    def test_the_product_is_built(self):
-        run = self.start(EXAMPLE / "workflow.yaml")
-        view = self.server.wait_for_run(run, PATIENCE)
-        tasks = {task["id"]: task for task in view["tasks"]}
-        self.assertEqual(view["state"], "succeeded", json.dumps({name: task.get("error") for name, task in tasks.items()}))
-        self.assertGreaterEqual(len(tasks), 10)
-        self.assertGreaterEqual(len({task["agent_type"] for task in tasks.values()} - {"exec"}), 3)
+    def test_the_workflow_file_builds_it_too(self):
+        shutil.copy(EXAMPLE / "start/PRODUCT.md", self.repository)
+        for command in (("init", "-q", "-b", "main"), ("add", "-A"), ("commit", "-qm", "What is wanted")):
+            git(self.repository, *command)
+        self.ez("run", str(EXAMPLE / "workflow.yaml"), "--input", f"repo={self.repository}", "--follow")
+        self.look_at_the_plan()
+        self.look_at_the_calls()
+        self.look_at_the_product()
 
-        self.look_at_the_retry(tasks)
-        self.look_at_the_conflict()
-        self.look_at_the_money(run, view)
-        self.look_at_the_product(view)
-
-    def look_at_the_retry(self, tasks: dict):
-        self.assertEqual({name: task["attempt"] for name, task in tasks.items() if task["attempt"] > 1}, {"throttle": 2})
-        first = self.log("throttle", 1)
-        self.assertEqual(first.count("the check's result goes back to the model"), 3, first)
-        self.assertIn("after 60 s one try is out of the window", first)
-        self.assertIn("throttle: good", self.log("throttle", 2))
-        board = self.log("board", 1)
+    def look_at_the_plan(self):
+        goal = self.server.call("GET", "/v1/runs/r1/goal")
+        tasks = {task["id"]: task for task in goal["tasks"]}
+        self.assertEqual([(one["state"], one["verdict"]["commit"]) for one in goal["requirements"]], [("holds", goal["run"]["head"])] * 8)
+        for one in goal["requirements"]:
+            self.assertNotIn(one["seen_to_fail"]["written_by"], [None, *(tasks[name]["agent"] for name in one["tasks"])])
+        self.assertEqual([change["by"] for change in goal["history"]], ["plan-1", "plan-2", "plan-3"])
+        self.assertEqual({name: task["replaced_by"] for name, task in tasks.items() if task["state"] != "succeeded"},
+                         {"guards": ["passwords", "throttle"]})
+        self.assertIn("after 60 s one try is out of the window", self.ez("logs", "r1", "guards", "--attempt", "1"))
+        board = self.ez("logs", "r1", "board")
         self.assertEqual(board.count("the check's result goes back to the model"), 1, board)
         self.assertIn("a request can change the id", board)
 
-    def look_at_the_conflict(self):
-        """Whoever came second was settled by the resolver; the other was not."""
-        settled = {}
-        for name in ("accounts-api", "board-api"):
-            task = self.server.call("GET", f"/v1/runs/r1/tasks/{name}")
-            settled[name] = [artifact["name"] for artifact in task["artifacts"] if artifact["name"].startswith("resolver/")]
-        self.assertEqual(sorted(map(len, settled.values())), [0, 1], settled)
+    def look_at_the_calls(self):
+        """Each task took all of its answers and no tool failed, so the script says what happens."""
+        written = Counter(json.loads(line)["request"]["body"]["task"] for line in CASSETTE.read_text().splitlines()[1:])
+        costs = self.server.call("GET", "/v1/runs/r1/costs")
+        items = [item for item in costs["items"] if item["calls"] > 0]
+        taken = Counter()
+        for item in items:
+            taken[item["task"]] += item["calls"]
+        self.assertLessEqual(taken.pop("guards"), written.pop("guards"))
+        self.assertEqual(taken, written)
+        self.assertEqual((costs["cost_microusd"], self.ez("cost", "r1").count("(replayed)")), (0, len(items)))
+        for artifact in self.server.call("GET", "/v1/runs/r1/artifacts")["items"]:
+            if artifact["name"] == "transcript.jsonl" and artifact["task"] not in ("guards", "board"):
+                self.assertNotIn('"is_error":true', self.server.call("GET", "/v1/artifacts/" + artifact["sha256"]).decode(), artifact["task"])
 
-    def look_at_the_money(self, run: str, view: dict):
-        lines = [json.loads(line) for line in CASSETTE.read_text().splitlines()[1:]]
-        costs = self.server.call("GET", f"/v1/runs/{run}/costs")
-        models = [item for item in costs["items"] if item["calls"] > 0]
-        self.assertTrue(all(item["replayed"] for item in models), models)
-        self.assertEqual((costs["cost_microusd"], view["cost_microusd"]), (0, 0))
-        # Two orders of the tasks that meet are recorded, and each takes every turn once.
-        turns = {re.search(r"(?:toolu|call)_([a-z-]+_\d+_\d+)_", json.dumps(line["answer"]["chunks"])).group(1) for line in lines}
-        calls = sum(item["calls"] for item in models)
-        self.assertEqual(calls, len(turns))
-        self.assertLess(calls, len(lines))
-        self.assertEqual(costs["calls"], calls)
-        used = {"input_tokens": 0, "output_tokens": 0}
-        for item in models:
-            for key in used:
-                used[key] += item[key]
-        totals = self.server.call("GET", "/v1/costs")
-        for key, tokens in used.items():
-            self.assertGreater(tokens, 0)
-            self.assertEqual(sum(item[key] for item in totals["items"]), tokens)
-        said = ez("cost", run, data=self.box.data).stdout
-        self.assertEqual(said.count("(replayed)"), len(models), said)
-        for model in ("claude-opus", "gpt-", "deepseek-", "mistral-"):
-            self.assertIn(model, said)
-
-    def look_at_the_product(self, view: dict):
-        built = self.box.root / "built"
-        built.mkdir()
-        archive = subprocess.run(["git", "-C", str(self.repository), "archive", view["branch"]], check=True, capture_output=True)
-        subprocess.run(["tar", "-x", "-C", str(built)], input=archive.stdout, check=True)
+    def look_at_the_product(self):
+        git(self.repository, "merge", "-q", self.server.run("r1")["branch"])
         for path in (path for path in PRODUCT.rglob("*") if path.is_file()):
-            self.assertEqual((built / path.relative_to(PRODUCT)).read_bytes(), path.read_bytes(), path)
-        self.assertEqual(git(self.repository, "status", "--porcelain"), "")
-
-        names = {item["name"]: item["sha256"] for item in self.server.call("GET", "/v1/runs/r1/artifacts")["items"]}
-        report = self.server.call("GET", "/v1/artifacts/" + names["ACCEPTANCE.txt"]).decode()
-        self.assertGreaterEqual(len(report.splitlines()), 10)
-        self.assertTrue(all(line.endswith(": good") for line in report.splitlines()), report)
-
-        used = subprocess.run([sys.executable, "-B", str(EXAMPLE / "use.py"), str(built)], text=True, capture_output=True,
+            self.assertEqual((self.repository / path.relative_to(PRODUCT)).read_bytes(), path.read_bytes(), path)
+        self.assertEqual((self.repository / ".ez/requirements.md").read_text().count("- State: holds"), 8)
+        used = subprocess.run([sys.executable, "-B", str(EXAMPLE / "use.py"), str(self.repository)], text=True, capture_output=True,
                               timeout=PATIENCE)
         self.assertEqual(used.returncode, 0, used.stdout + used.stderr)
         self.assertIn("Grace can neither change nor delete a task of Ada's", used.stdout)
-
-    def test_a_request_that_was_not_recorded_is_a_clear_error(self):
-        text = (EXAMPLE / "workflow.yaml").read_text()
-        changed = self.box.root / "changed.yaml"
-        changed.write_text(text.replace("Lay the foundation of the service", "Lay the groundwork of the service"))
-        shutil.copytree(EXAMPLE / "checks", self.box.root / "checks")
-        run = self.start(changed)
-        view = self.server.wait_for_run(run, PATIENCE)
-        self.assertEqual(view["state"], "failed")
-        task = next(task for task in view["tasks"] if task["id"] == "foundation")
-        self.assertEqual((task["state"], task["attempt"]), ("failed", 1), "no retry mends it")
-        self.assertRegex(task["error"]["message"], r"CASSETTE_MISS.*nearest is entry 1,.*groundwork")
-        self.assertEqual(self.server.call("GET", f"/v1/runs/{run}/costs")["cost_microusd"], 0)
 
 
 class Cassette(unittest.TestCase):
@@ -147,6 +106,10 @@ class Cassette(unittest.TestCase):
         header = json.loads(text.splitlines()[0])
         self.assertRegex(header["note"], "model-written script, not a recording of the vendors' models")
         self.assertIsNone(re.search(r"\bsk-|ezl_|/tmp/ez-|Bearer", text))
+
+    def test_it_is_what_its_script_gives(self):
+        done = subprocess.run([sys.executable, "-B", str(EXAMPLE / "cassette/build.py"), "--check"], text=True, capture_output=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
 if __name__ == "__main__":

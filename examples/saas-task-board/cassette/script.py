@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 HERE = Path(__file__).resolve().parent
 PRODUCT = HERE / "product"
+CHECKS = HERE.parent / "checks"
 
 
 class Call(NamedTuple):
     name: str
     input: dict
-    fails: bool = False  # whether its result is an error, which the recording makes sure of
 
 
 class Turn(NamedTuple):
@@ -52,20 +52,25 @@ def edit(path: str, old: str, new: str) -> Call:
     return Call("edit_file", {"path": path, "old_text": old, "new_text": new})
 
 
-def patch(text: str) -> Call:
-    return Call("apply_patch", {"patch": text})
+def run(command: str) -> Call:
+    return Call("run_command", {"command": command})
 
 
-def run(command: str, fails: bool = False) -> Call:
-    return Call("run_command", {"command": command}, fails)
+def tests(*names: str) -> Call:
+    return run("node --test " + " ".join(f"tests/{name}.test.js" for name in names))
 
 
-def tests(*names: str, fails: bool = False) -> Call:
-    """Runs tests of the project, and says the same whatever the time it took and the version of Node."""
-    paths = " ".join(f"tests/{name}.test.js" for name in names)
-    return run(f"node --test --test-reporter=tap {paths} > /tmp/tests.log && echo passed"
-               " || { grep -E '^ *not ok' /tmp/tests.log | grep -v '[.]js$'; false; }", fails)
+def finish(summary: str) -> Call:
+    return Call("finish", {"summary": summary})
 
 
-def finish(summary: str, output=None) -> Call:
-    return Call("finish", {"summary": summary} if output is None else {"summary": summary, "output": output})
+def plan(tool: str, **arguments: object) -> Call:
+    return Call(tool, arguments)
+
+
+def writes_check(*names: str) -> list[Turn]:
+    """The turns of an agent that writes the check of a requirement: those files of checks/ as one script."""
+    program = "\n".join((CHECKS / f"{name}.mjs").read_text() for name in (*names, "check"))
+    script = f"node --input-type=module <<'PROGRAM'\n{program}PROGRAM\n"
+    return [turn("The check uses only the interfaces that the requirement names.", run(f"cat > /ez/out/check.sh <<'CHECK'\n{script}CHECK")),
+            turn("", finish("The check is written. It fails while the work is missing."))]
