@@ -1,8 +1,11 @@
-// The checks of a run's merged tasks, as `ez validate` and `ez test` repeat them.
+// The checks of a run's merged tasks, or of a goal's requirements, as `ez validate` and `ez test` repeat
+// them.
 #include "api/context.h"
 #include "api/task_control.h"
 #include "base/json.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
+#include "engine/goal_items.h"
 #include "engine/work_item.h"
 
 namespace ez::api {
@@ -42,6 +45,40 @@ Status answer_check_of(const core::Run& run, const std::string& task, const Defe
   return {};
 }
 
+// A goal claims its requirements. The checks of its tasks may be for requirements that have since changed.
+Status answer_requirement_checks(const core::Run& run, std::uint64_t from, std::size_t limit,
+                                 const DeferredPtr& answer) {
+  Value::List items;
+  if (run.tasks.size() == 0) {
+    answer->list(items, "");
+    return {};
+  }
+  EZ_ASSIGN(protocol::WorkItem item, engine::requirement_item(run));
+  std::size_t bytes = 0;
+  for (std::uint64_t i = from; i < run.goal->requirements.size() && !item.merge.commit.empty(); ++i) {
+    const core::goals::Requirement& requirement = run.goal->requirements[i];
+    const bool settled = requirement.state == core::goals::Standing::kHolds ||
+                         requirement.state == core::goals::Standing::kWaived;
+    if (!settled && !core::goals::is_unmet(requirement)) continue;
+    if (items.size() == limit || bytes > kCheckPageBytes) {
+      answer->list(items, make_cursor('k', {i}));
+      return {};
+    }
+    item.merge.verify = {};
+    if (requirement.accepted) item.merge.verify = core::goals::check_script(requirement);
+    const std::string text = to_json(item);
+    bytes += text.size();
+    EZ_ASSIGN(Value work, parse_json(text));
+    items.push_back(Value::Map{{"task", requirement.id},
+                               {"requirement", to_text(requirement.state)},
+                               {"commit", Value()},
+                               {"merged_head", item.merge.commit},
+                               {"work", std::move(work)}});
+  }
+  answer->list(items, "");
+  return {};
+}
+
 Status list_checks(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace", "limit", "cursor", "task"}));
   EZ_ASSIGN(const RunId run, run_of(request));
@@ -56,6 +93,11 @@ Status list_checks(Context& context, Request& request, const DeferredPtr& answer
   EZ_ASSIGN(const std::size_t limit, list_limit(request));
   EZ_ASSIGN(const std::vector<std::uint64_t> cursor, read_cursor('k', request, 1));
   with_run(context, answer, run, Permission::kRunRead, [answer, limit, cursor](const Cow<core::Run>& found) {
+    if (found->goal) {
+      const Status told = answer_requirement_checks(*found, cursor.empty() ? 0 : cursor[0], limit, answer);
+      if (!told.ok()) answer->problem(told.error());
+      return;
+    }
     Value::List items;
     std::size_t bytes = 0;
     for (std::uint64_t i = cursor.empty() ? 0 : cursor[0]; i < found->tasks.size(); ++i) {

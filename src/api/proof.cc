@@ -6,6 +6,10 @@
 
 #include "api/context.h"
 #include "base/json.h"
+#include "core/goal_evidence.h"
+#include "core/goal_run.h"
+#include "core/goal_view.h"
+#include "engine/goal_items.h"
 #include "engine/work_item.h"
 #include "git/workspace/file_lock.h"
 #include "security/crypto/dsse.h"
@@ -25,7 +29,8 @@ Value stored_evidence(const std::string& json) {
 
 // What repeats the check elsewhere. A proof travels, so it holds no variables, inputs or files: null where
 // the check needs these.
-Result<Value> repeat_settings(const protocol::WorkItem& item) {
+Result<Value> repeat_settings(protocol::WorkItem item) {
+  item.merge = {};  // the gate of a goal is large
   const auto uses = [&](std::string_view name) { return item.verify.find(name) != std::string::npos; };
   if (!item.env.empty() || !item.secrets.empty() || uses("EZ_FILES") || uses("EZ_INPUT") ||
       uses("EZ_DEPENDENCIES") || uses("/ez/"))
@@ -60,6 +65,48 @@ Result<Value> proven_change(const core::Run& run, std::uint32_t index, const Tas
                           {"repeat", std::move(repeat)}});
 }
 
+Error proof_too_large() {
+  return Error(Code::PayloadTooLarge, "the proof of this run would have more than 5 MiB",
+               "Its tasks have the same facts as `evidence`: ez show --json.");
+}
+
+// What the task was for, in the plan of its goal.
+Value proven_step(const core::goals::Goal& goal, const core::goals::Step& step) {
+  Value::List requirements;
+  for (const core::goals::Index index : step.requirements)
+    requirements.emplace_back(goal.requirements[index].id);
+  return Value::Map{{"role", to_text(step.role)},
+                    {"requirements", std::move(requirements)},
+                    {"verify", step.verify.empty() ? Value() : Value(step.verify)}};
+}
+
+// A proof holds no output, and that follows the first words of why a check or a task has failed.
+Value proven_note(const core::goals::Requirement& requirement) {
+  using enum core::goals::Standing;
+  const bool is_reason = requirement.set_aside || requirement.state == kWaived ||
+                         requirement.state == kDropped ||
+                         (requirement.state == kUncheckable && !requirement.optional);
+  const std::string note =
+      is_reason ? requirement.note : requirement.note.substr(0, requirement.note.find(": "));
+  return note.empty() ? Value() : Value(note);
+}
+
+Result<Value> proven_goal(const core::Run& run) {
+  EZ_ASSIGN(protocol::WorkItem item, engine::requirement_item(run));
+  Value::List requirements = core::requirement_evidence(run);
+  for (std::size_t i = 0; i < requirements.size(); ++i) {
+    const core::goals::Requirement& requirement = run.goal->requirements[i];
+    item.verify = requirement.check;
+    EZ_ASSIGN(Value repeat, repeat_settings(item));
+    requirements[i].set("note", proven_note(requirement));
+    requirements[i].set("repeat", std::move(repeat));
+  }
+  const Value summary = core::goal_summary(run);
+  return Value(Value::Map{{"met", summary.bool_or("met", false)},
+                          {"stop", *summary.find("stop")},
+                          {"requirements", std::move(requirements)}});
+}
+
 Result<Value::List> proven_changes(const core::Run& run) {
   std::map<std::uint32_t, TaskSpending> spent;
   if (run.costs) {
@@ -73,11 +120,10 @@ Result<Value::List> proven_changes(const core::Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].get().head.empty()) continue;
     EZ_ASSIGN(Value change, proven_change(run, i, spent[i]));
+    if (const core::goals::Step* step = core::step_of(run, i))
+      change.set("plan", proven_step(*run.goal, *step));
     bytes += to_json(change).size();
-    if (bytes > protocol::kMaxStatementBytes) {
-      return Error(Code::PayloadTooLarge, "the proof of this run would have more than 5 MiB",
-                   "Its tasks have the same facts as `evidence`: ez show --json.");
-    }
+    if (bytes > protocol::kMaxStatementBytes) return proof_too_large();
     changes.push_back(std::move(change));
   }
   return changes;
@@ -95,22 +141,31 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
   if (!core::is_terminal(run.state))
     return Error(Code::WrongState, id + " is not over", "`ez follow " + id + "` waits for its end.");
   EZ_ASSIGN(Value::List changes, proven_changes(run));
-  if (changes.empty()) return Error(Code::NothingToCheck, id + " merged no work");
+  const std::string head = run.goal ? core::goal_commit(run) : run.head;
+  // A goal whose requirements held from the start has no work, and still something to prove.
+  const bool has_claims =
+      run.goal && !run.goal->requirements.empty() && run.tasks.size() != 0 && !head.empty();
+  if (changes.empty() && !has_claims) return Error(Code::NothingToCheck, id + " merged no work");
   Value::Map files;
   for (const core::ShippedFile& file : run.workflow->files) files.emplace_back(file.path, file.sha256);
-  const Value predicate(Value::Map{{"run", id},
-                                   {"state", core::to_text(run.state)},
-                                   {"workflow", run.definition().name},
-                                   {"version", std::int64_t{run.workflow->version}},
-                                   {"files", std::move(files)},
-                                   {"branch", run.branch},
-                                   {"head", run.head},
-                                   {"created_at", format_time(run.created_ms)},
-                                   {"finished_at", format_time(run.finished_ms)},
-                                   {"cost_microusd", run.cost_microusd},
-                                   {"changes", std::move(changes)}});
+  Value predicate(Value::Map{{"run", id},
+                             {"state", core::to_text(run.state)},
+                             {"workflow", run.definition().name},
+                             {"version", std::int64_t{run.workflow->version}},
+                             {"files", std::move(files)},
+                             {"branch", run.branch},
+                             {"head", head},
+                             {"created_at", format_time(run.created_ms)},
+                             {"finished_at", format_time(run.finished_ms)},
+                             {"cost_microusd", run.cost_microusd},
+                             {"changes", std::move(changes)}});
+  if (has_claims) {
+    EZ_ASSIGN(Value goal, proven_goal(run));
+    predicate.set("goal", std::move(goal));
+    if (to_json(predicate).size() > protocol::kMaxStatementBytes) return proof_too_large();
+  }
   Value subjects;
-  subjects.push(Value::Map{{"name", run.branch}, {"digest", Value::Map{{"gitCommit", run.head}}}});
+  subjects.push(Value::Map{{"name", run.branch}, {"digest", Value::Map{{"gitCommit", head}}}});
   const Value statement(Value::Map{{"_type", protocol::kStatementType},
                                    {"subject", subjects},
                                    {"predicateType", protocol::kProofPredicateType},

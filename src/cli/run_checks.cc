@@ -64,9 +64,10 @@ struct Check {
   std::string passed_on;  // where its check passed when it landed; empty: on that merge
   protocol::WorkItem work;
   std::string superseded_by;
-  std::string at;       // the commit whose tree is checked; empty: there is none
-  std::string verdict;  // passed, failed, unchecked, missing
-  std::string why;      // of failed and missing: "CODE: message"
+  std::string requirement;  // its state, when `task` is the id of a goal's requirement
+  std::string at;           // the commit whose tree is checked; empty: there is none
+  std::string verdict;      // passed, failed, unchecked, missing
+  std::string why;          // of failed and missing: "CODE: message"
   std::string code;
   std::optional<std::int64_t> exit_code;
   std::int64_t duration_ms = 0;
@@ -86,6 +87,7 @@ Result<std::vector<Check>> read_checks(const Value::List& items, const std::stri
   for (const Value& item : items) {
     Check check;
     check.task = item.string_or("task", "");
+    check.requirement = item.string_or("requirement", "");
     check.commit = item.string_or("commit", "");
     check.head = item.string_or("merged_head", "");
     if (const Value* landed = item.find("merge_check")) check.passed_on = landed->string_or("commit", "");
@@ -109,7 +111,12 @@ Result<std::vector<Check>> read_checks(const Value::List& items, const std::stri
     leased.set("lease", std::move(lease));
     leased.set("fence", Value(1));
     EZ_ASSIGN(check.work, protocol::parse_work_item(to_json(leased)));
-    if (item.bool_or("incomplete", false) && !check.work.merge.verify.empty()) {
+    if (check.requirement == "waived") {
+      check.verdict = "unchecked";
+    } else if (!check.requirement.empty() && check.work.merge.verify.empty()) {
+      check.verdict = "missing";
+      check.why = "the requirement has no check";
+    } else if (item.bool_or("incomplete", false) && !check.work.merge.verify.empty()) {
       return Error(Code::InvalidArgument,
                    "the check of " + check.task + " needs variables or files that a proof does not hold",
                    "Repeat it where the run's record is (ez proof " + run +
@@ -118,8 +125,10 @@ Result<std::vector<Check>> read_checks(const Value::List& items, const std::stri
     checks.push_back(std::move(check));
   }
   for (const std::string& task : tasks) {
-    if (!found.contains(task))
-      return Error(Code::TaskNotFound, "run " + run + " merged no work of a task " + task);
+    if (found.contains(task)) continue;
+    const bool of_goal = !items.empty() && !items.front().string_or("requirement", "").empty();
+    return Error(Code::TaskNotFound,
+                 "run " + run + (of_goal ? " has no requirement " : " merged no work of a task ") + task);
   }
   return checks;
 }
@@ -182,13 +191,31 @@ Status find_own_merges(const agents::Git& git, const std::string& run, const Val
   return {};
 }
 
+// The commit with which a goal ended, and whether that is part of the branch.
+Status find_goal_commit(const agents::Git& git, const Place& place, std::vector<Check>& checks) {
+  EZ_ASSIGN(const std::string last, git.commit_of(checks.front().head));
+  EZ_ASSIGN(const bool part, last.empty() || place.head.empty() ? Result<bool>(!last.empty())
+                                                                : git.is_ancestor(last, place.head));
+  for (Check& check : checks) {
+    check.at = checks.front().head;
+    if (part || !check.verdict.empty()) continue;
+    check.verdict = "missing";
+    check.why = last.empty() ? "the repository does not have the goal's last commit"
+                             : "the goal's last commit is not part of " + place.branch + " any more";
+  }
+  return {};
+}
+
 Status choose_commits(const agents::Git& git, const Arguments& arguments, const std::string& run,
                       RunCheck what, const Value& view, Place& place, std::vector<Check>& checks) {
+  const bool of_goal = !checks.front().requirement.empty();
   if (what == RunCheck::kValidate) {
     EZ_ASSIGN(place.head, git.commit_of("refs/heads/" + place.branch));
-    return find_own_merges(git, run, view, place, checks);
+    return of_goal ? find_goal_commit(git, place, checks) : find_own_merges(git, run, view, place, checks);
   }
-  const std::string at = arguments.text("at", "refs/heads/" + place.branch);
+  // A goal that merged nothing has no branch.
+  const bool unchanged = of_goal && view.string_or("head", "").empty();
+  const std::string at = arguments.text("at", unchanged ? checks.front().head : "refs/heads/" + place.branch);
   EZ_ASSIGN(place.head, git.commit_of(at));
   if (place.head.empty()) {
     return Error(
@@ -238,7 +265,8 @@ class Checker {
     if (checks_.empty()) return nothing(run + " merged no work");
     const bool any = std::any_of(checks_.begin(), checks_.end(),
                                  [](const Check& check) { return !check.work.merge.verify.empty(); });
-    if (!any) return nothing("no merged task of " + run + " has a check");
+    if (!any)
+      return nothing((of_goal() ? "no requirement of " : "no merged task of ") + run + " has a check");
     EZ_ASSIGN(place_, place_of(arguments_, view, checks_));
     EZ_ASSIGN(const agents::Git git, agents::Git::open(place_.repository));
     EZ_TRY(choose_commits(git, arguments_, run, what_, view, place_, checks_));
@@ -249,6 +277,7 @@ class Checker {
 
  private:
   static Error nothing(const std::string& what) { return Error(Code::NothingToCheck, what); }
+  [[nodiscard]] bool of_goal() const { return !checks_.front().requirement.empty(); }
   [[nodiscard]] bool json() const { return arguments_.has("json"); }
 
   Status run_checks() {
@@ -328,7 +357,8 @@ class Checker {
                    << check.at.substr(0, 12);
     }
     if (check.verdict == "unchecked") {
-      session_.out << (check.superseded_by.empty()
+      session_.out << (of_goal() ? "  it is waived"
+                       : check.superseded_by.empty()
                            ? "  it has no verify"
                            : "  " + printable(check.superseded_by) + " supersedes it");
     }
@@ -372,13 +402,14 @@ class Checker {
     } else {
       session_.out << run << ": " << count("passed") << " passed, " << count("failed") << " failed";
       if (count("missing") > 0) session_.out << ", " << count("missing") << " missing";
-      if (count("unchecked") > 0) session_.out << ", " << count("unchecked") << " without a check";
+      if (count("unchecked") > 0)
+        session_.out << ", " << count("unchecked") << (of_goal() ? " waived" : " without a check");
       const bool single =
           std::ranges::all_of(checks_, [](const Check& one) { return one.passed_on.empty(); });
-      session_.out << (!validate ? ", all on " + place_.head.substr(0, 12) + "\n"
-                       : single  ? ", each on the tree of its own merge\n"
-                                 : ", each on the tree of its own merge or batch\n");
-      if (validate && place_.head.empty())
+      session_.out << (!validate || of_goal() ? ", all on " + checks_.front().at.substr(0, 12) + "\n"
+                       : single               ? ", each on the tree of its own merge\n"
+                                              : ", each on the tree of its own merge or batch\n");
+      if (validate && place_.head.empty() && !of_goal())
         session_.out << "  The branch " << printable(place_.branch)
                      << " is gone; its merges are still there.\n";
     }

@@ -7,6 +7,8 @@
 // branch. Either way each check has a clean workspace of its own and the variables and files that it had
 // before.
 //
+// Of a goal, both run the checks of its requirements instead: validate on the commit with which it ended.
+//
 // Nothing in the repository is changed. One check at a time; what each printed is kept at most at its end.
 #pragma once
 

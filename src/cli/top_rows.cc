@@ -42,11 +42,16 @@ TopTable runs_table(const TopData& data, std::int64_t now_ms) {
     const std::int64_t created = parse_time(run.string_or("created_at", ""));
     const std::int64_t busy = count_at(run, "counts", "running") + count_at(run, "counts", "merging");
     std::string state(run.string_or("state", ""));
+    // The tasks of a goal say little about its progress: more are planned, and failed ones are replaced.
+    const std::int64_t requirements = count_at(run, "goal", "requirements");
+    const std::string holding = requirements == 0 ? ""
+                                                  : " (" + std::to_string(count_at(run, "goal", "holding")) +
+                                                        "/" + std::to_string(requirements) + " hold)";
     table.rows.push_back(
         {std::string(run.string_or("id", "")),
          state,
          {std::string(run.string_or("id", "")), printable(run.string_or("workflow", "")),
-          state + (is_map_at(run, "held_by") ? " (held)" : "") +
+          state + holding + (is_map_at(run, "held_by") ? " (held)" : "") +
               (run.find("silent") != nullptr ? " (silent)" : ""),
           std::to_string(total - count_at(run, "counts", "open")) + "/" + std::to_string(total),
           std::to_string(busy), std::to_string(count_at(run, "counts", "failed")),

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "base/name_list.h"
 #include "core/budget.h"
 #include "core/conversation.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/held_work.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
@@ -34,6 +36,7 @@ class Why {
     if (!is_terminal(task_.state)) of_run();
     of_task();
     final_check();
+    of_plan();
     if (const auto& selection = task_.get().selection)
       add("selection", selection_text(*selection), {{"selection", selection_view(*selection)}});
     std::string summary;
@@ -84,6 +87,44 @@ class Why {
     } else if (task_.state == TaskState::kWaiting && waits_for_final_check(run_, index_)) {
       add("final_check", "It waits until the checks of the merged tasks have passed on the final tree.");
     }
+  }
+
+  // What the plan of a goal has made of a task that failed, or that it no longer wants.
+  void of_plan() {
+    const goals::Step* step = step_of(run_, index_);
+    if (step == nullptr) return;
+    const goals::Goal& goal = *run_.goal;
+    if (step->outcome == goals::Outcome::kOpen) return failed_dependencies();
+    if (step->outcome == goals::Outcome::kFailed && !goal.closing && goal.stop == goals::Stop::kNot &&
+        step->role == goals::Role::kWork)
+      add("planner", "The goal goes on; its planner decides whether this task is replaced or dropped.");
+    if (step->outcome != goals::Outcome::kDropped) return;
+    std::vector<std::string> others;
+    for (const goals::Index other : step->replaced_by) others.push_back(goal.steps[other].id);
+    if (!others.empty()) {
+      add("replaced", "The plan has replaced it by " + name_list(others) + ".",
+          {{"tasks", Value::List(others.begin(), others.end())}});
+    } else if (task_.state == TaskState::kFailed) {
+      add("dropped", "The plan has dropped it.");
+    } else {
+      add("dropped",
+          step->note.empty() ? "The goal ended without it." : "It was dropped: " + step->note + ".");
+    }
+  }
+
+  void failed_dependencies() {
+    std::vector<std::string> failed;
+    for (const std::uint32_t dependency : definition_.dependencies) {
+      if (is_terminal(run_.tasks[dependency].state) && !releases_dependents(run_, dependency) &&
+          failed.size() < kMaxNamed)
+        failed.push_back(run_.key_of(run_.tasks[dependency]));
+    }
+    if (failed.empty()) return;
+    add("planner",
+        "It needs " + name_list(failed) +
+            ", which did not succeed, so it waits for the planner; `ez goal show " + to_text(run_.id) +
+            "` has the plan.",
+        {{"tasks", Value::List(failed.begin(), failed.end())}});
   }
 
   void of_task() {
@@ -414,6 +455,9 @@ class Why {
           {{"agent", task_.agent.valid() ? text(to_text(task_.agent)) : Value()}});
     } else if (!detail.decided_by.empty()) {
       add("cancelled", "It was cancelled." + who, {{"by", text(detail.decided_by)}});
+    } else if (const goals::Step* step = step_of(run_, index_);
+               step != nullptr && step->outcome == goals::Outcome::kDropped) {
+      return;  // of_plan() says why
     } else if (!because.empty()) {
       add("cancelled", "It depends on " + because + ", which was cancelled.", {{"because", text(because)}});
     } else if (detail.error.code == "CONCURRENCY_FULL") {

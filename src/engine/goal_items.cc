@@ -5,8 +5,10 @@
 #include "base/clock.h"
 #include "base/shortened.h"
 #include "core/budget.h"
+#include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
+#include "engine/work_item.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/requirements_file.h"
 
@@ -77,6 +79,18 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   item.goal.set("description", description);
   item.prompt = goals::brief_of(goal, lease.task, description, means_text(run));
   return {};
+}
+
+Result<protocol::WorkItem> requirement_item(const core::Run& run) {
+  EZ_ASSIGN(protocol::WorkItem item, check_item(run, 0));
+  item.attempt = 1;
+  item.workspace.mode = orchestration::to_text(orchestration::WorkspaceMode::kWrite);
+  item.prompt = item.run_command = item.verify = {};
+  item.checks = {};
+  item.merge.verify = {};
+  item.merge.resolver.reset();
+  item.merge.commit = core::goal_commit(run);
+  return item;
 }
 
 std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead) {

@@ -16,4 +16,7 @@ namespace ez::engine {
 // The checks of the requirements that hold, and of those that the tasks `ahead` complete, as one script.
 [[nodiscard]] std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead);
 
+// As check_item(), for a goal that has a task: what the check of any requirement is given, without the check.
+[[nodiscard]] Result<protocol::WorkItem> requirement_item(const core::Run& run);
+
 }  // namespace ez::engine

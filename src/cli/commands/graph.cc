@@ -1,11 +1,16 @@
+#include <algorithm>
 #include <filesystem>
+#include <map>
 
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/run_picture.h"
 #include "cli/terminal.h"
+#include "cli/text.h"
+#include "cli/view_items.h"
 #include "cli/workflow_file.h"
+#include "orchestration/dag.h"
 #include "orchestration/graph.h"
 
 namespace ez::cli {
@@ -18,9 +23,46 @@ struct Subject {
   orchestration::Annotate annotate;
 };
 
+// The plan: its work and the checks that this waits for. Until there is one, the steps that lead to it.
+Result<Subject> subject_of_goal(const Value& goal, std::string_view name) {
+  const auto is_planned = [](const Value& step) {
+    return step.string_or("role", "") == "work" || step.string_or("role", "") == "check";
+  };
+  const auto all = view_items(goal, "tasks");
+  Value::List steps(all.begin(), all.end());
+  if (std::ranges::any_of(steps, is_planned)) std::erase_if(steps, std::not_fn(is_planned));
+  const auto workflow = std::make_shared<Workflow>();
+  workflow->name = name;
+  std::map<std::string, std::uint32_t> places;
+  std::map<std::string, std::string> states;
+  for (const Value& step : steps) {
+    orchestration::Task& task = workflow->tasks.emplace_back();
+    task.name = task.id = printable(step.string_or("id", ""));
+    if (step.string_or("role", "") == "approve") task.approval.emplace();
+    places[task.id] = static_cast<std::uint32_t>(workflow->tasks.size() - 1);
+    states[task.id] = step.string_or("outcome", "") != "dropped" ? printable(step.string_or("state", ""))
+                      : view_items(step, "replaced_by").empty()  ? "dropped"
+                                                                 : "replaced";
+  }
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    for (const Value& id : view_items(steps[i], "dependencies")) {
+      if (const auto found = places.find(id.is_string() ? id.as_string() : ""); found != places.end())
+        workflow->tasks[i].dependencies.push_back(found->second);
+    }
+  }
+  if (orchestration::topological_order(workflow->tasks).size() != steps.size())
+    return Error(Code::Internal, "the tasks of that goal have a cycle");
+  orchestration::link_tasks(workflow->tasks);
+  return Subject{workflow, [states](const orchestration::Task& task) { return states.at(task.id); }};
+}
+
 Result<Subject> subject_of_run(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("WHAT"))));
+  if (view.find("goal") != nullptr) {
+    EZ_ASSIGN(const Value goal, api->get(run_target(arguments.text("WHAT"), "/goal")));
+    return subject_of_goal(goal, view.string_or("workflow", ""));
+  }
   EZ_ASSIGN(const Value workflow, api->get("/v1/workflows/" + encode(view.string_or("workflow", "")) +
                                            "?version=" + std::to_string(view.int_or("version", 0)) +
                                            "&namespace=" + encode(view.string_or("namespace", "default"))));

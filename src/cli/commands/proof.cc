@@ -10,6 +10,8 @@
 #include "cli/run_checks.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
+#include "orchestration/goal/evidence_words.h"
+#include "orchestration/goal/goal.h"
 #include "security/crypto/dsse.h"
 
 namespace ez::cli {
@@ -109,17 +111,44 @@ std::string final_check_text(const Value& verdict) {
   return "warning: failed on " + tree + (text("waived_by").empty() ? "" : "; waived by " + text("waived_by"));
 }
 
+void print_proof_line(std::ostream& out, std::string_view title, std::string_view text) {
+  if (!text.empty()) out << "  " << padded(title, 13) << clipped(printable(text), 300) << "\n";
+}
+
+void print_proven_goal(std::ostream& out, const Value& goal, std::string_view head) {
+  const auto line = [&](std::string_view title, std::string_view text) {
+    print_proof_line(out, title, text);
+  };
+  const Value::List requirements = proof_items(goal, "requirements");
+  out << (goal.bool_or("met", false) ? "The goal is met: " : "The goal is not met: ")
+      << orchestration::goals::tally_text(requirements) << "\n";
+  for (const Value& requirement : requirements) {
+    const auto words = orchestration::goals::evidence_words(requirement, head);
+    out << "\nrequirement " << printable(requirement.string_or("id", "")) << ": " << words.state << "\n";
+    line("text", requirement.string_or("text", ""));
+    line(words.state == "waived" ? "waiver" : "why", words.note);
+    line("check by", words.writer);
+    line("check", words.check);
+    line("before", words.probe);
+    line("result", words.result);
+    line("tasks", proof_names(requirement, "tasks"));
+  }
+}
+
 void print_proven_change(std::ostream& out, const Value& change) {
   const auto line = [&](std::string_view title, std::string_view text) {
-    if (!text.empty()) out << "  " << padded(title, 13) << clipped(printable(text), 300) << "\n";
+    print_proof_line(out, title, text);
   };
+  const Value plan = proof_part(change, "plan");
   const Value evidence = proof_part(change, "evidence");
   out << "\n" << printable(change.string_or("task", "")) << "\n";
   line("merged as", change.string_or("merge", "").substr(0, 12));
   line("by", std::string(evidence.string_or("author", change.string_or("agent_type", ""))) + " for " +
                  money_text(change.int_or("cost_microusd", 0)));
   line("models", proof_names(change, "models"));
-  line("check", change.string_or("verify", "none"));
+  line("for", plan.string_or("role", "") == "record" ? "the file of requirements"
+                                                     : proof_names(plan, "requirements"));
+  line("check", plan.is_null() ? change.string_or("verify", "none") : plan.string_or("verify", ""));
   if (evidence.bool_or("protected", false))
     line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
   line("results", check_results_text(change));
@@ -155,24 +184,52 @@ void print_proof(std::ostream& out, const Value& predicate, const security::Key&
   out << text("run") << " of " << text("workflow") << " " << text("state") << " for "
       << money_text(predicate.int_or("cost_microusd", 0)) << ": " << text("branch") << " at " << text("head")
       << "\nThe signature is good: key " << security::dsse_key_id(key).substr(0, 16) << "\n";
+  if (const Value* goal = predicate.find("goal"))
+    print_proven_goal(out, *goal, predicate.string_or("head", ""));
   for (const Value& change : proof_items(predicate, "changes")) print_proven_change(out, change);
+}
+
+// A requirement in the form of a change, of which checks_of_proof() makes an item.
+Value::List requirements_as_changes(const Value& predicate) {
+  Value::List changes;
+  const Value head = proof_part(predicate, "head");
+  for (const Value& requirement : proof_items(proof_part(predicate, "goal"), "requirements")) {
+    const std::string_view state = requirement.string_or("state", "");
+    if (state != "holds" && state != "waived" && !orchestration::goals::evidence_words(requirement, "").unmet)
+      continue;
+    orchestration::goals::Requirement checked;
+    checked.id = requirement.string_or("id", "");
+    checked.check = requirement.string_or("check", "");
+    changes.emplace_back(
+        Value::Map{{"task", checked.id},
+                   {"requirement", state},
+                   {"attempt", 1},
+                   {"merge", head},
+                   {"verify", checked.check.empty() ? Value() : Value(check_script(checked))},
+                   {"repeat", proof_part(requirement, "repeat")}});
+  }
+  return changes;
 }
 
 // As GET /v1/runs/{run}/checks lists them, with the repository that the person stands in.
 Value::List checks_of_proof(const Value& predicate) {
   Value::List items;
-  for (const Value& change : proof_items(predicate, "changes")) {
+  const bool of_goal = predicate.find("goal") != nullptr;
+  for (const Value& change :
+       of_goal ? requirements_as_changes(predicate) : proof_items(predicate, "changes")) {
     Value work = proof_part(change, "repeat");
     const bool incomplete = !work.is_map();
     if (incomplete) work = {};
     work.set("run", proof_part(predicate, "run"));
     for (const std::string_view key : {"task", "attempt"}) work.set(key, proof_part(change, key));
+    if (of_goal) work.set("task", "requirement");  // its id may be no name of a task
     work.set("kind", "merge");
     work.set("workspace", Value::Map{{"mode", "write"}, {"repository", "."}});
     work.set("merge", Value::Map{{"commit", proof_part(change, "merge")},
                                  {"into", proof_part(predicate, "branch")},
                                  {"verify", proof_part(change, "verify")}});
     items.emplace_back(Value::Map{{"task", proof_part(change, "task")},
+                                  {"requirement", proof_part(change, "requirement")},
                                   {"commit", proof_part(change, "commit")},
                                   {"merged_head", proof_part(change, "merge")},
                                   {"merge_check", proof_part(change, "merge_check")},

@@ -67,6 +67,19 @@ class SpanTree {
   std::map<std::uint64_t, std::multimap<std::pair<std::int64_t, std::int64_t>, const Span*>> children_;
 };
 
+// A goal adds a task when another one ends, and no dependency says so: it is the one that ended last before.
+std::vector<std::uint32_t> cause_in_goal(const core::Run& run, const core::Task& task, const Span& span) {
+  std::vector<std::uint32_t> cause;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& other = run.tasks[i];
+    const bool ran = other.state == core::TaskState::kSucceeded || other.state == core::TaskState::kFailed;
+    const bool earlier = task.done_index == 0 || other.done_index < task.done_index;
+    if (!ran || !earlier || other.done_index == 0 || other.finished_ms > span.start_us / 1000) continue;
+    if (cause.empty() || other.done_index > run.tasks[cause[0]].done_index) cause = {i};
+  }
+  return cause;
+}
+
 // From the task that ended last, back over the dependency that it waited for longest.
 std::vector<const Span*> critical_tasks(const core::Run& run, const SpanTree& tree) {
   const TraceContext context = core::run_context(run);
@@ -94,7 +107,7 @@ std::vector<const Span*> critical_tasks(const core::Run& run, const SpanTree& tr
       candidates = range(task->first_child, task->child_count);
     } else {
       path.push_back(last);
-      candidates = run.definition_of(*task).dependencies;
+      candidates = run.goal ? cause_in_goal(run, *task, *last) : run.definition_of(*task).dependencies;
     }
   }
 }

@@ -8,6 +8,7 @@
 #include "git/workspace/changes.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/publication.h"
+#include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
@@ -57,11 +58,12 @@ std::vector<Notice> notices_of(const core::Run& run) {
     }
     notice.key = sha256_hex(identity).substr(0, 32);
   };
-  if (last_record(run).find("requests") != nullptr) add("published", "", nullptr, 0);
+  const auto verdict = [&] { return run.goal ? goal_verdict(run) + "." : ""; };
+  if (last_record(run).find("requests") != nullptr) add("published", verdict(), nullptr, 0);
   if (run.budget_paused && !core::is_terminal(run.state))
     add("budget", run.error.message, nullptr, run.budget_microusd);
   if (run.state == core::RunState::kFailed) add("failed", run.error.message, nullptr, 0);
-  if (run.state == core::RunState::kSucceeded) add("succeeded", "", nullptr, 0);
+  if (run.state == core::RunState::kSucceeded) add("succeeded", verdict(), nullptr, 0);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].state != core::TaskState::kQuestion) continue;
     const core::pb::Question& question = run.tasks[i].get().conversation->question();

@@ -42,6 +42,8 @@ budget: |
 published: |
   ${{ run }} of ${{ workflow }} is ready for review
 
+  ${{ message }}
+
   ${{ requests }}
 
   Cost so far: ${{ cost }}. ${{ link }}
@@ -53,6 +55,8 @@ failed: |
   Cost: ${{ cost }}. ${{ link }}
 succeeded: |
   ${{ run }} of ${{ workflow }} has succeeded
+
+  ${{ message }}
 
   ${{ changes }}
 

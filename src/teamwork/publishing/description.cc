@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ascii.h"
+#include "base/split.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
+#include "core/goal_run.h"
+#include "core/goal_view.h"
 #include "core/merge_line.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -12,6 +16,7 @@
 #include "orchestration/publishing.h"
 #include "storage/attempt_logs.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
@@ -27,6 +32,29 @@ constexpr std::string_view kFrameEnd = "<!-- ez:end -->";
 
 bool is_added_task(const core::Run& run, std::uint32_t index) {
   return orchestration::is_publishing_task(run.definition(), run.definition_of(run.tasks[index]).id);
+}
+
+// A goal's planning, checking and recording, and work that its plan has replaced or dropped.
+bool is_no_work_of_goal(const core::Run& run, std::uint32_t index) {
+  const core::goals::Step* step = core::step_of(run, index);
+  return step != nullptr &&
+         (step->role != core::goals::Role::kWork || step->outcome == core::goals::Outcome::kDropped);
+}
+
+std::string description_of(const core::Run& run) {
+  return run.goal ? unmark_untrusted(core::goal_description(run)) : run.definition().description;
+}
+
+// Its first line that has words, after any front matter and without the marks of a heading.
+std::string headline_of(std::string_view text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  if (const std::size_t end = text.find("\n---", 3); text.starts_with("---") && end != text.npos)
+    text.remove_prefix(end + 4);
+  for (const std::string_view line : split_ended<std::string_view>(text, '\n')) {
+    const std::size_t start = line.find_first_not_of("#-= \t\r");
+    if (start != line.npos) return std::string(strip(line.substr(start)));
+  }
+  return "";
 }
 
 // Every run of a check on the run's branch up to that commit, in order.
@@ -168,10 +196,13 @@ std::vector<Layer> layers_of(const core::Run& run, bool stacked) {
   if (stacked && !run.head.empty()) {
     for (const std::uint32_t i : merges_of(run)) {
       // Answers to reviews go on top of the stack.
-      if (out.empty() || (out.size() < kMaxLayers && !is_added_task(run, i)))
-        out.emplace_back().name = run.key_of(run.tasks[i]);
+      const bool is_work = !is_no_work_of_goal(run, i);
+      if (out.empty() ||
+          (out.size() < kMaxLayers && is_work && !is_added_task(run, i) && !out.back().tasks.empty()))
+        out.emplace_back();
+      if (out.back().tasks.empty()) out.back().name = run.key_of(run.tasks[i]);
       out.back().commit = run.tasks[i].get().head;
-      out.back().tasks.push_back(i);
+      if (is_work) out.back().tasks.push_back(i);
     }
     return out;
   }
@@ -183,13 +214,18 @@ std::vector<Layer> layers_of(const core::Run& run, bool stacked) {
     const core::Task& task = run.tasks[i];
     const bool writes = run.definition_of(task).workspace == orchestration::WorkspaceMode::kWrite;
     if (core::is_terminal(task.state) && task.state != TaskState::kSkipped && task.child_count == 0 &&
-        (writes || !is_added_task(run, i)))
+        (writes || !is_added_task(run, i)) && !is_no_work_of_goal(run, i))
       all.tasks.push_back(i);
   }
   return out;
 }
 
+bool shows_requirements(const core::Run& run, const Layer& layer) {
+  return run.goal && (run.head.empty() || layer.commit == run.head);
+}
+
 std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer) {
+  if (shows_requirements(run, layer)) return {};
   const std::vector<CheckResult> runs = check_runs(run, layer.commit);
   std::vector<CheckResult> out;
   for (const std::uint32_t i : layer.tasks) {
@@ -237,6 +273,7 @@ std::string status_name(const core::Run& run, const CheckResult& check) {
 Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer) {
   EZ_ASSIGN(std::string title, rendered_rule(run, rules, "title"));
   const std::string& description = run.definition().description;
+  if (single_line(title, 1).empty() && run.goal) title = headline_of(description_of(run));
   if (single_line(title, 1).empty()) title = description.substr(0, description.find('\n'));
   if (single_line(title, 1).empty()) title = run.definition().name;
   return single_line(title, 160) + (layer.name.empty() ? "" : ": " + layer.name);
@@ -245,7 +282,7 @@ Result<std::string> request_title(const core::Run& run, const Value& rules, cons
 Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
                                  const Layer& layer) {
   EZ_ASSIGN(const std::string asked, rendered_rule(run, rules, "body"));
-  std::string out = code_block(text_start(asked.empty() ? run.definition().description : asked, 4'000));
+  std::string out = code_block(text_start(asked.empty() ? description_of(run) : asked, 4'000));
   const auto check_text = [&](const CheckResult& check) {
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
     const std::string script = (definition.verify ? definition.verify : definition.run)->source();
@@ -256,7 +293,9 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
            ":\n\n" + code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
   };
   const std::string checks = bounded_section(check_results(run, layer), check_text);
-  out += "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);
+  out += shows_requirements(run, layer)
+             ? requirements_section(run)
+             : "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });

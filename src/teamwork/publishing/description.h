@@ -16,6 +16,9 @@ struct Layer {
 // The tasks that moved the run's branch, in that order.
 [[nodiscard]] std::vector<std::uint32_t> merges_of(const core::Run& run);
 
+// The layer has the final tree of a goal. It shows the goal's requirements, and no checks of tasks.
+[[nodiscard]] bool shows_requirements(const core::Run& run, const Layer& layer);
+
 struct CheckResult {
   std::uint32_t task = 0;    // whose `verify` it is
   std::uint32_t ran_in = 0;  // the task that ran it last

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
@@ -200,7 +201,7 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
   }
   EZ_ASSIGN(const std::string title, request_title(*run_, rules_, proposal.layer));
   EZ_ASSIGN(std::string text, request_text(ports_, *run_, rules_, proposal.layer));
-  if (is_top) text += closing_line(*run_, project);
+  if (is_top && (!run_->goal || is_goal_met(*run_))) text += closing_line(*run_, project);
   EZ_TRY(push(proposal, is_ours));
   if (proposal.pushed != proposal.head)
     return is_recorded ? Status() : branch_stuck(proposal, "has commits that the run does not have");
@@ -303,20 +304,27 @@ Status Publication::invite(const Proposal& proposal) const {
 Status Publication::set_statuses(const Proposal& proposal) const {
   Target& target = *proposal.target;
   std::map<std::string, std::vector<forge::CommitStatus>> known;
+  const auto set_once = [&](const std::string& commit, const forge::CommitStatus& status) -> Status {
+    if (!known.contains(commit)) {
+      EZ_ASSIGN(known[commit], target.project->statuses(commit));
+    }
+    const auto same = [&](const auto& other) {
+      return other.name == status.name && other.failed == status.failed;
+    };
+    return std::ranges::any_of(known[commit], same) ? Status() : target.project->set_status(commit, status);
+  };
+  if (shows_requirements(*run_, proposal.layer)) {
+    return set_once(proposal.head, {std::string(kGoalStatus), !is_goal_met(*run_), goal_verdict(*run_),
+                                    ports_.link_to(*run_), ""});
+  }
   for (const CheckResult& check : check_results(*run_, proposal.layer)) {
     if (check.is_later) continue;
     EZ_ASSIGN(const std::string commit, published_commit(target, check.commit));
     if (commit == target.part.start && commit != proposal.head) continue;
-    if (!known.contains(commit)) {
-      EZ_ASSIGN(known[commit], target.project->statuses(commit));
-    }
     const forge::CommitStatus status{status_name(*run_, check), !check.passed,
                                      std::string(check.passed ? "passed" : "failed") + " on the merged tree",
                                      ports_.link_to(*run_), ""};
-    const auto same = [&](const auto& other) {
-      return other.name == status.name && other.failed == status.failed;
-    };
-    if (std::ranges::none_of(known[commit], same)) EZ_TRY(target.project->set_status(commit, status));
+    EZ_TRY(set_once(commit, status));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "core/command.pb.h"
+#include "orchestration/goal/goal.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/review.h"
@@ -241,7 +242,8 @@ Value Publisher::view(const core::Run& run) const {
   const Value record = last_record(run);
   const WaitingTask waiting = waiting_task(run);
   if (waiting.task == nullptr) {
-    const bool goes_on = !core::is_terminal(run.state) && !run.definition().publish.is_null();
+    const bool publishes = run.goal ? run.goal->publishes : !run.definition().publish.is_null();
+    const bool goes_on = !core::is_terminal(run.state) && publishes;
     if (!goes_on && record.find("requests") != nullptr) return published_view(run.id, requests_at_end(run));
     return publication_view(run.id, goes_on ? "working" : "none", "", record);
   }

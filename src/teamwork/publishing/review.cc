@@ -9,6 +9,7 @@
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/origins.h"
+#include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
@@ -221,7 +222,8 @@ Result<std::string> Review::thread_before(const forge::Comment& reply,
 // A check that is red on one commit begins one round: the next would find what that one found.
 Status Review::gather_checks(const Proposal& proposal, Value& output) {
   EZ_ASSIGN(std::vector<forge::CommitStatus> red, proposal.target->project->statuses(proposal.tip));
-  const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  if (run_.goal) ignored.emplace_back(kGoalStatus);  // the goal has stopped, and no round changes that
   std::erase_if(red,
                 [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
   if (red.empty()) return {};
