@@ -11,8 +11,6 @@ from goal_case import Edit, GoalCase, checked, plans, requirement, task, writes_
 from harness import Sandbox, Server, ez, git
 from repository_case import commit
 
-WAIVER = {"edit": "waive_requirement", "id": "LOOK", "reason": "I looked."}
-
 
 def does(name: str, *requirements: str, run: str = "", **more: Any) -> Edit:
     return {"edit": "add_task", "id": name, "run": run or f"echo yes > {requirements[0]}", "requirements": list(requirements), **more}
@@ -25,9 +23,10 @@ class CommandsTest(GoalCase):
     def test_a_goal_that_replaced_a_task_is_explained_drawn_and_proved(self):
         self.agents(plan_1=self.until("plan") + plans(task("a2", "A", replaces="a")), check_a=writes_check("grep -qx yes A"),
                     a="exit 1", a2="echo yes > A")
-        self.start(complete=True, plan=[requirement("A"), checked("B"), requirement("LOOK"), task("a", "A"), does("b", "B", dependencies=["a"])])
+        self.start(complete=True, plan=[requirement("A"), checked("B"), requirement("LOOK"), task("a", "A"), does("b", "B", dependencies=["a"]),
+                                        {"edit": "set_aside", "id": "LOOK", "reason": "A matter of taste."}])
         self.wait_for("plan-1", "running")
-        self.server.call("POST", f"/v1/runs/{self.run_id}/goal/edits", {"edits": [WAIVER]})
+        self.ez("goal", "waive", self.run_id, "LOOK", "I looked.")
         self.assertIn("It needs a, which did not succeed, so it waits for the planner", self.ez("why", self.run_id, "b"))
         self.assertIn("running (0/3 hold)", self.ez("top", "--once"))
         self.release("plan")
@@ -68,11 +67,12 @@ class CommandsTest(GoalCase):
 class ElsewhereTest(GoalCase):
     def test_a_goal_as_a_sub_workflow_and_from_a_schedule(self):
         self.start(complete=True, plan=[checked("A"), does("a", "A")])
-        self.server.register(json.dumps({"name": "outer", "tasks": [{"id": "inner", "workflow": self.name}]}))
-        self.assertEqual(self.server.wait_for_run(self.server.start_run("outer"), 180)["state"], "succeeded")
+        self.server.register(json.dumps({"name": "outer", "tasks": [{"id": "inner", "workflow": {"name": self.name}}]}))
+        outer = self.server.wait_for_run(self.server.start_run("outer"), 180)
+        self.assertEqual(outer["state"], "succeeded", outer["error"])
         self.ez("schedule", "set", "nightly", "--workflow", self.name, "--cron", "0 0 29 2 *")
         scheduled = re.search(r"\br\d+\b", self.ez("schedule", "trigger", "nightly")).group(0)
-        for self.run_id in ("r3", scheduled):
+        for self.run_id in (outer["tasks"][0]["child"], scheduled):
             self.end()
             self.assertIn("1 passed, 0 failed", self.ez("proof", self.run_id, "--rerun"))
 

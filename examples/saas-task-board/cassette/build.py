@@ -12,6 +12,7 @@ HEADER = {"ez_cassette": 1, "match": {"by": "task"},
           "note": "A model-written script, not a recording of the vendors' models: build.py made it from turns.py, which was written "
                   "for this example. See README.md."}
 MODEL = "scripted"
+PATH = "/v1/messages"  # the built-in agents speak this dialect to the gateway, whatever their vendor
 
 
 def messages_stream(name: str, turn: Turn, tokens: int) -> list[str]:
@@ -41,40 +42,21 @@ def messages_stream(name: str, turn: Turn, tokens: int) -> list[str]:
     return events
 
 
-def chat_stream(name: str, turn: Turn, tokens: int) -> list[str]:
-    chunks = []
-
-    def chunk(delta: dict | None, finish=None, **members):
-        choices = [] if delta is None else [{"index": 0, "delta": delta, "finish_reason": finish}]
-        body = {"id": f"chatcmpl_{name}", "object": "chat.completion.chunk", "created": 1764115200, "model": MODEL,
-                "choices": choices, **members}
-        chunks.append(f"data: {json.dumps(body, ensure_ascii=False)}\n\n")
-
-    chunk({"role": "assistant", "content": turn.text or None})
-    for number, call in enumerate(turn.calls):
-        chunk({"tool_calls": [{"index": number, "id": f"call_{name}_{number}", "type": "function", "function": {
-            "name": call.name, "arguments": json.dumps(call.input, ensure_ascii=False)}}]})
-    chunk({}, "tool_calls")
-    chunk(None, usage={"prompt_tokens": 0, "completion_tokens": tokens, "total_tokens": tokens})
-    return [*chunks, "data: [DONE]\n\n"]
-
-
 def compact(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
-def line_of(task: str, agent: str, number: int, turn: Turn) -> dict[str, object]:
-    path, stream = ("/v1/messages", messages_stream) if agent == "claude" else ("/v1/chat/completions", chat_stream)
+def line_of(task: str, number: int, turn: Turn) -> dict[str, object]:
     body = {"task": task}
     tokens = len(compact(turn).encode()) // 4
-    return {"request": {"method": "POST", "path": path, "body": body,
-                        "hash": hashlib.sha256(f"POST {path}\n{compact(body)}".encode()).hexdigest()},
+    return {"request": {"method": "POST", "path": PATH, "body": body,
+                        "hash": hashlib.sha256(f"POST {PATH}\n{compact(body)}".encode()).hexdigest()},
             "answer": {"status": 200, "headers": {"content-type": "text/event-stream"}, "stream": True,
-                       "chunks": stream(f"{task}_{number:02d}", turn, tokens)}}
+                       "chunks": messages_stream(f"{task}_{number:02d}", turn, tokens)}}
 
 
 def main() -> int:
-    lines = [line_of(task, agent, number, turn) for task, (agent, turns) in TASKS.items() for number, turn in enumerate(turns, 1)]
+    lines = [line_of(task, number, turn) for task, turns in TASKS.items() for number, turn in enumerate(turns, 1)]
     text = "".join(compact(line) + "\n" for line in [HEADER, *lines])
     if sys.argv[1:] == ["--check"]:
         same = CASSETTE.read_text(encoding="utf-8") == text

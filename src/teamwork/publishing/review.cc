@@ -91,8 +91,13 @@ std::string Review::answer_text(const Value& taken, const Proposal& proposal) co
   const core::Task& task = run_.tasks[run_.find(key)];
   const Proposal& top = top_of(proposal);
   const std::string to = "@" + text_at(taken, "by") + " " + code_span(text_at(taken, "excerpt")) + ": ";
-  if (task.state != core::TaskState::kSucceeded)
-    return to + "this could not be done.\n\n" + code_block(text_start(task.get().error.message, 1'000));
+  if (task.state != core::TaskState::kSucceeded) {
+    std::string why = text_start(task.get().error.message, 1'000);
+    // It ends with the requirement that the change would have broken.
+    if (run_.goal && task.get().error.code == "VERIFY_FAILED")
+      why += "\n" + text_end(task.get().findings, 1'000);
+    return to + "this could not be done.\n\n" + code_block(why);
+  }
   const std::string said = code_block(text_start(text_at(task_output(run_, key), "summary"), 3'000));
   if (task.get().head.empty() && !task.seeded) return to + "nothing was changed.\n\n" + said;
   if (!top.is_open()) return to + "the request ended before the change was ready.\n\n" + said;
