@@ -47,6 +47,11 @@ class CommandsTest(GoalCase):
         verdicts = json.loads(self.ez("test", self.run_id, "--at", "HEAD", "--json", status=1))["checks"]
         self.assertEqual({one["task"]: one["verdict"] for one in verdicts}, {"A": "passed", "B": "failed", "LOOK": "unchecked"})
 
+    def test_a_test_file_cannot_script_a_goal(self):
+        (self.scripts / "g.yaml").write_text("{name: g, repository: /srv/g, goal: {}, tasks: [{id: goal, agent: {type: author}, prompt: x}]}")
+        (self.scripts / "g.test.yaml").write_text("tests: [{name: a, expect: {state: succeeded}}]")
+        self.assertIn("`ez test RUN` checks the requirements", self.ez("test", str(self.scripts), status=2))
+
     def test_the_proof_of_a_goal_that_is_not_met_fails_from_its_file_too(self):
         commit(self.repository, {"KEPT": "yes\n"})
         plan = [checked("KEPT", already_holds=True), requirement("B.1", check="echo private; false"), requirement("NONE"),

@@ -9,7 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "e2e"))
-from harness import ROOT, Sandbox, Server, ez, git  # noqa: E402
+from harness import ROOT, Sandbox, Server, ez, git, wait_until  # noqa: E402
 
 EXAMPLE = ROOT / "examples/saas-task-board"
 CASSETTE = EXAMPLE / "cassette/cassette.jsonl"
@@ -39,6 +39,7 @@ class SaasExample(unittest.TestCase):
         self.server = Server(self.box.data, agents=2, wrapper=["env", *(f"{key}=no-key" for key in keys)],
                              extra=["--agent-types", f"exec,{TYPES}", "--cassette", str(CASSETTE), "--cassette-mode", "strict"]).start()
         self.addCleanup(self.server.stop)
+        wait_until(lambda: {one["type"] for one in self.server.call("GET", "/v1/agents")["items"]} >= set(TYPES.split(",")), "workers", PATIENCE)
 
     def ez(self, *arguments: str) -> str:
         done = ez(*arguments, data=self.box.data, cwd=self.repository, timeout=PATIENCE)

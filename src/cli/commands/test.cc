@@ -97,6 +97,11 @@ Result<TestedFile> test_file(Session& session, const std::string& path, const st
   EZ_ASSIGN(const WorkflowFile workflow, read_workflow_file(file.workflow));
   if (!workflow.parsed.ok()) print_mistakes(workflow, session.err);
   EZ_TRY(check_workflow(workflow));
+  if (!workflow.parsed.workflow->goal.is_null()) {
+    return Error(
+        Code::InvalidArgument, file.workflow + " is a goal, whose tasks are planned while it runs",
+        "Test files cannot script a goal. `ez test RUN` checks the requirements of one that is over.");
+  }
   auto rehearsal = session.ports.rehearse(*workflow.parsed.workflow, source, only);
   if (!rehearsal.ok()) return rehearsal.error().in(path);
   file.rehearsal = std::move(rehearsal).value();
