@@ -9,6 +9,7 @@
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/origins.h"
+#include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
@@ -90,8 +91,13 @@ std::string Review::answer_text(const Value& taken, const Proposal& proposal) co
   const core::Task& task = run_.tasks[run_.find(key)];
   const Proposal& top = top_of(proposal);
   const std::string to = "@" + text_at(taken, "by") + " " + code_span(text_at(taken, "excerpt")) + ": ";
-  if (task.state != core::TaskState::kSucceeded)
-    return to + "this could not be done.\n\n" + code_block(text_start(task.get().error.message, 1'000));
+  if (task.state != core::TaskState::kSucceeded) {
+    std::string why = text_start(task.get().error.message, 1'000);
+    // It ends with the requirement that the change would have broken.
+    if (run_.goal && task.get().error.code == "VERIFY_FAILED")
+      why += "\n" + text_end(task.get().findings, 1'000);
+    return to + "this could not be done.\n\n" + code_block(why);
+  }
   const std::string said = code_block(text_start(text_at(task_output(run_, key), "summary"), 3'000));
   if (task.get().head.empty() && !task.seeded) return to + "nothing was changed.\n\n" + said;
   if (!top.is_open()) return to + "the request ended before the change was ready.\n\n" + said;
@@ -221,7 +227,8 @@ Result<std::string> Review::thread_before(const forge::Comment& reply,
 // A check that is red on one commit begins one round: the next would find what that one found.
 Status Review::gather_checks(const Proposal& proposal, Value& output) {
   EZ_ASSIGN(std::vector<forge::CommitStatus> red, proposal.target->project->statuses(proposal.tip));
-  const std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  if (run_.goal) ignored.emplace_back(kGoalStatus);  // the goal has stopped, and no round changes that
   std::erase_if(red,
                 [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
   if (red.empty()) return {};
