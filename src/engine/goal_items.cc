@@ -3,11 +3,12 @@
 #include <set>
 
 #include "base/clock.h"
-#include "base/shortened.h"
+#include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
 #include "orchestration/goal/briefs.h"
+#include "orchestration/goal/check_sequence.h"
 #include "orchestration/goal/requirements_file.h"
 
 namespace ez::engine {
@@ -17,11 +18,15 @@ namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxRecordedDescription = 64 * 1024;
 
-std::string means_text(const core::Run& run) {
+// Without what the task itself has spent: a session is sent a prompt again that has changed.
+std::string means_text(const core::Run& run, std::uint32_t task) {
   std::string text;
   if (run.budget_microusd != 0) {
-    const std::int64_t cents = (run.budget_microusd - run.cost_microusd) / 10'000;
-    text = core::dollars(cents * 10'000) + " of the budget are left. ";
+    std::int64_t left = run.budget_microusd - run.cost_microusd;
+    if (run.costs) {
+      for (const auto& [key, sum] : *run.costs) left += key.task == task ? sum.microusd : 0;
+    }
+    text = core::dollars(left / 10'000 * 10'000) + " of the budget were left before this round. ";
   }
   return run.deadline_ms == 0 ? text : text + "The deadline is " + format_time(run.deadline_ms) + ".";
 }
@@ -53,7 +58,7 @@ Value record_request(const core::Run& run) {
     if (requirement.source.is_null()) continue;
     boxes.emplace_back(requirement.source).set("ticked", requirement.state == goals::Standing::kHolds);
   }
-  const std::string description = shortened(core::goal_description(run), kMaxRecordedDescription);
+  const std::string description = shortened_in_frames(core::goal_description(run), kMaxRecordedDescription);
   return Value::Map{{"text", goals::requirements_text(*run.goal, description)}, {"boxes", std::move(boxes)}};
 }
 
@@ -75,7 +80,8 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   EZ_ASSIGN(const std::string description,
             flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
   item.goal.set("description", description);
-  item.prompt = goals::brief_of(goal, lease.task, description, means_text(run));
+  item.prompt = goals::brief_of(goal, lease.task, description,
+                                step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   return {};
 }
 
@@ -86,13 +92,15 @@ std::string requirement_checks(const core::Run& run, std::span<const std::uint32
     if (const goals::Step* step = core::step_of(run, index))
       completed.insert(step->requirements.begin(), step->requirements.end());
   }
-  std::string script;
+  std::vector<goals::NamedCheck> checks;
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     const goals::Requirement& requirement = run.goal->requirements[i];
-    if (requirement.state == goals::Standing::kHolds || (requirement.accepted && completed.contains(i)))
-      script += goals::check_script(requirement);
+    if (requirement.state != goals::Standing::kHolds && !(requirement.accepted && completed.contains(i)))
+      continue;
+    checks.push_back({"the check of requirement " + requirement.id, ""});
+    append_shell_word(checks.back().word, requirement.check);
   }
-  return script;
+  return goals::check_sequence(checks);
 }
 
 }  // namespace ez::engine

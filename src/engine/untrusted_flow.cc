@@ -217,6 +217,9 @@ Result<std::string> UntrustedFlow::render_prompt(const Template& text) {
 }
 
 bool UntrustedFlow::inserts_a_copy(const Template& text) {
+  // The check of a requirement is code that an agent has written, and it names what the description names.
+  const std::optional<Template>& verify = run_.definition_of(task_).verify;
+  if (run_.goal && task_.definition < run_.goal->steps.size() && verify && &text == &*verify) return false;
   if (!is_derived(text)) return false;
   const CopyFinder finder(texts_);
   bool found = false;

@@ -9,6 +9,7 @@ tests/conformance/upstream.py, and answers what it would refuse with 400; `refus
 The first time it writes the wrong word, after a failed check the right one.
 """
 import json
+import re
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -60,7 +61,7 @@ def as_published(value):
 class Provider:
     """Serves until close(). `seen` has each request as (path, headers, body)."""
 
-    def __init__(self, tools: list[tuple[str, str]], unknown: tuple[str, ...] = ()):
+    def __init__(self, tools: list[tuple[str, str]], unknown: tuple[str, ...] = (), address: str = "127.0.0.1"):
         """`tools`: (the one that writes, the one that looks) by name; the first pair that is offered is used. `unknown`: members that
         it refuses by name, as an older server does; such requests are in `turned_away` alone."""
         provider = self
@@ -94,10 +95,10 @@ class Provider:
             def log_message(self, *_):
                 pass
 
-        self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = ThreadingHTTPServer((address, 0), Handler)
         self.server.daemon_threads = True
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
-        self.url = f"http://127.0.0.1:{self.server.server_address[1]}"
+        self.url = f"http://{address}:{self.server.server_address[1]}"
 
     def close(self):
         self.server.shutdown()
@@ -191,9 +192,7 @@ class Provider:
         text = "".join((f"event: {name}\n" if name else "") + f"data: {data if isinstance(data, str) else json.dumps(self.metered(data))}\n\n"
                        for name, data in events)
         # No id comes twice in a conversation.
-        for name in ("toolu_0", "call_0", "msg_up1", "resp_up1", "msg_i0", "fc_i0"):
-            text = text.replace(name, f"{name}{len(self.seen)}")
-        text = text.encode()
+        text = re.sub(r'(?<=")((?:toolu_|call_|msg_up|resp_up|msg_i|fc_i)\d+)(?=")', rf"\1n{len(self.seen)}", text).encode()
         handler.send_response(200)
         handler.send_header("Content-Type", "text/event-stream")
         handler.send_header("Content-Length", str(len(text)))

@@ -7,6 +7,7 @@ namespace ez::orchestration::goals {
 
 inline constexpr std::string_view kCheckFile = "check.sh";                     // in /ez/out
 inline constexpr std::string_view kUncheckableFile = "cannot-be-checked.txt";  // likewise
+inline constexpr std::string_view kFindingsFile = "findings.txt";              // likewise
 
 // The whole prompt of a step that has an agent. `means`: a sentence about the money and time that are left.
 [[nodiscard]] std::string brief_of(const Goal& goal, Index step, const std::string& description,

@@ -6,6 +6,7 @@
 #include "config/text.h"
 #include "orchestration/dag.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/goal/check_sequence.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -93,17 +94,17 @@ class Expansion {
 
   void add_checks(Task& task, const Step& step) const {
     task.dependencies = needs_of(goal_, step);
-    std::string script;
+    std::vector<NamedCheck> checks;
     if (!step.verify.empty()) {
       std::string word;
       append_shell_word(word, step.verify);
-      script = Template::escape(check_script("the task's own check", word));
+      checks.push_back({"the task's own check", Template::escape(word)});
     }
     for (std::size_t i = 0; i < step.checks.size(); ++i) {
-      script += check_script("the check of requirement " + goal_.requirements[step.requirements[i]].id,
-                             "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}");
+      checks.push_back({"the check of requirement " + goal_.requirements[step.requirements[i]].id,
+                        "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}"});
     }
-    const auto verify = Template::parse(script);
+    const auto verify = Template::parse(check_sequence(checks));
     task.verify = verify.ok() ? *verify : literal("false");
     CheckRules rules = check_rules_of(model_.checks);
     if (step.review && !rules.review) rules.review.emplace();

@@ -74,7 +74,8 @@ class LlmRunner final : public Runner {
     transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
                                                 {"message", failure.message()},
                                                 {"text", shortened(text, 64 * 1024)}});
-    tell(check_prompt(place.item(), failure, text));
+    tell(has_handed_in_ ? refusal_prompt(failure, text) + " Then call finish again."
+                        : check_prompt(place.item(), failure, text));
     const Status done = drive_to_end(place);
     if (done.ok()) return true;
     const Code code = done.error().code();
@@ -129,6 +130,8 @@ class LlmRunner final : public Runner {
     secrets_ = &place.job().secrets;
     EZ_TRY(add_command_tool(tools_, place, *log_, milliseconds(type_.limits.command_timeout_ms)));
     EZ_TRY(add_agent_tools(tools_, request));
+    for (const char* name : {"read_file", "write_file", "ask_person"}) tools_.allow_repeat(name);
+    has_handed_in_ = request.has_handed_in;
     mcp_ = std::make_unique<McpTools>(place, ports_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
     return resume(item, settings) ? Status() : start(place, std::move(settings));
@@ -193,6 +196,7 @@ class LlmRunner final : public Runner {
   Status drive_to_end(Workplace& place) {
     Status done = drive(place);
     for (bool told = false; done.ok() && !loop_->output(); told = true) {
+      if (has_handed_in_ && has_handed_in_()) break;
       const auto question = find_question(loop_->summary());
       if (!question || (question->is_offer && !place.item().verify.empty())) break;
       if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
@@ -274,9 +278,7 @@ class LlmRunner final : public Runner {
   }
 
   ToolAnswer run_call(const ToolCall& call) {
-    const bool repeatable =
-        call.name == "read_file" || call.name == "write_file" || call.name == "ask_person";
-    if (std::exchange(interrupted_, false) && !repeatable)
+    if (std::exchange(interrupted_, false) && !tools_.may_repeat(call.name))
       return tool_error(
           "interrupted by a restart: look whether it has had its effect before you call it again");
     const std::int64_t patience_ms = talk_->rules().stuck_after_ms;
@@ -319,6 +321,7 @@ class LlmRunner final : public Runner {
   std::unique_ptr<ModelClient> client_;
   std::unique_ptr<McpTools> mcp_;
   ToolBox tools_;
+  std::function<bool()> has_handed_in_;
   const AttemptSecrets* secrets_ = nullptr;
   std::unique_ptr<Loop> loop_;
   std::vector<ToolAnswer> answers_;  // that the calls of a resumed turn had already

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/untrusted.h"
 
 namespace ez::agents {
 namespace {
@@ -116,7 +117,7 @@ void Conversation::apply_said(const Value& said) {
 void Conversation::add_words(const std::string& words) {
   for (std::string* text : {&unheard_, &everything_}) {
     *text += (text->empty() ? "" : "\n\n") + words;
-    if (text->size() > kMaxWordsBytes) *text = shortened(*text, kMaxWordsBytes);
+    if (text->size() > kMaxWordsBytes) *text = shortened_in_frames(*text, kMaxWordsBytes);
   }
 }
 
@@ -205,7 +206,7 @@ Status Conversation::offer_tool(ToolBox& box) {
       return tool_error("no more questions are allowed: decide yourself, and say so at the end");
     if (has_asked()) return tool_error("one question at a time");
     if (!place_.item().goal.is_null() && input.string_or("default", "").empty())
-      return tool_error("the question needs a default");
+      return tool_error("the question needs a `default`: say what you will do when nobody answers");
     if (input.string_or("question", "").empty() || to_json(input).size() > protocol::kMaxErrorBytes)
       return tool_error("the question is empty, or has more than 4 KiB with its choices");
     input.set("attempt", static_cast<std::int64_t>(place_.item().attempt));

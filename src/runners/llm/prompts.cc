@@ -67,7 +67,8 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   std::string out = item.prompt;
   while (!out.empty() && (out.back() == '\n' || out.back() == ' ')) out.pop_back();
   const DataForAgent data(item);
-  if (says_something(item.inputs)) section(out, "Inputs", data.inputs(item.inputs));
+  // The inputs of a goal are its description, which its prompts have.
+  if (says_something(item.inputs) && item.goal.is_null()) section(out, "Inputs", data.inputs(item.inputs));
   if (!item.item.is_null()) {
     section(out, "Item", data.item(item.item) + " (number " + to_json(item.index) + ")");
   }
@@ -122,10 +123,11 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   return out;
 }
 
+std::string refusal_prompt(const Error& failure, const std::string& advice) {
+  return "What you handed in was not taken: " + shortened(failure.message(), 16 * 1024) + ".\n\n" + advice;
+}
+
 std::string check_prompt(const protocol::WorkItem& item, const Error& failure, const std::string& text) {
-  if (item.verify.empty() && !item.goal.is_null())
-    return "Not done: " + failure.message() + ".\n\n" + shortened(text, 16 * 1024) +
-           "\n\nCorrect that, and call finish again.";
   return "The task's check has failed: " + failure.message() + ".\n\nThe check:\n\n" +
          shortened(item.verify, kMaxShownOutput) + "\n\nThe end of what it printed:\n\n" +
          shortened(text, 16 * 1024) + "\n\nMend the work, not the check, and call finish again.";

@@ -24,5 +24,7 @@ enum class PromptReader { kLoop, kProgram };
 // The user's turn after a check that failed.
 [[nodiscard]] std::string check_prompt(const protocol::WorkItem& item, const Error& failure,
                                        const std::string& text);
+// For what a caller refuses that judges the agent's files itself (RunnerRequest::has_handed_in).
+[[nodiscard]] std::string refusal_prompt(const Error& failure, const std::string& advice);
 
 }  // namespace ez::agents

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,9 @@ class ToolBox {
   // The same for a schema that somebody else made and checks: it is shown to the model and nothing more.
   [[nodiscard]] Status add_unchecked(const std::string& name, const std::string& description,
                                      const Value& schema, Run run);
+  // A call of that tool which a restart has interrupted is simply made again.
+  void allow_repeat(const std::string& name) { repeatable_.insert(name); }
+  [[nodiscard]] bool may_repeat(const std::string& name) const { return repeatable_.contains(name); }
   [[nodiscard]] bool contains(const std::string& name) const { return tools_.contains(name); }
   [[nodiscard]] std::size_t size() const { return tools_.size(); }
 
@@ -59,6 +63,7 @@ class ToolBox {
     Run run;
   };
   std::map<std::string, Tool> tools_;
+  std::set<std::string> repeatable_;
 };
 
 // A JSON Schema of an object: members as {name, type, description, required}.

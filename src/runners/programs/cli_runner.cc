@@ -43,6 +43,8 @@ constexpr std::size_t kMaxPromptArgument = 120 * 1024;  // the kernel's own boun
 constexpr std::size_t kMaxErrorTail = 2'000;            // of what it printed as errors
 constexpr std::int64_t kOutputFactor = 16;              // events are much longer than what is shown of them
 constexpr std::string_view kPromptFile = "/ez/prompt.md";
+constexpr std::string_view kPromptInFile =
+    "Your task is in the file /ez/prompt.md. Read all of it, and do it.";
 
 // No other worker and no retry mends these.
 bool is_hopeless(Code code) {
@@ -66,19 +68,11 @@ class CliRunner final : public Runner {
   Result<bool> fix(const RunnerRequest& request, RunnerResponse&, const Error& failure,
                    const std::string& text) override {
     Workplace& place = request.place;
+    EZ_TRY(check_budget_of_calls(place));
     if (checks_left_ == 0) return false;
     --checks_left_;
     log_->note("the check's result goes to the agent, which is started again");
-    const std::string found =
-        (session_->resumes() ? "The check has failed on what you left: "
-                             : "An agent has worked on this task before you, in this working tree. The check "
-                               "has failed on what it left: ") +
-        failure.message() + ". The end of what the check printed:\n\n" +
-        shortened(text, checks::kMaxCheckText) + "\n\nMend the work, not the check." +
-        (left_.empty()
-             ? ""
-             : "\n\nProcesses that still ran in the background when it ended were ended with it: " +
-                   names_of_leftovers(left_) + ". Wait for what you start, or start it where it is needed.");
+    const std::string found = has_handed_in_ ? refusal_words(failure, text) : check_words(failure, text);
     transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
                                                 {"message", failure.message()},
                                                 {"text", text}});
@@ -109,7 +103,27 @@ class CliRunner final : public Runner {
   }
 
  private:
+  [[nodiscard]] std::string check_words(const Error& failure, const std::string& text) const {
+    return (session_->resumes()
+                ? "The check has failed on what you left: "
+                : "An agent has worked on this task before you, in this working tree. The check "
+                  "has failed on what it left: ") +
+           failure.message() + ". The end of what the check printed:\n\n" +
+           shortened(text, checks::kMaxCheckText) + "\n\nMend the work, not the check." +
+           (left_.empty()
+                ? ""
+                : "\n\nProcesses that still ran in the background when it ended were ended with it: " +
+                      names_of_leftovers(left_) +
+                      ". Wait for what you start, or start it where it is needed.");
+  }
+
+  [[nodiscard]] std::string refusal_words(const Error& failure, const std::string& advice) const {
+    return (session_->resumes() ? "" : "You have worked on this task before; your files are in /ez/out. ") +
+           refusal_prompt(failure, advice);
+  }
+
   Status begin(const RunnerRequest& request) {
+    has_handed_in_ = request.has_handed_in;
     Workplace& place = request.place;
     const protocol::WorkItem& item = place.item();
     if (item.workspace.mode == "write" && item.verify.empty()) {
@@ -258,8 +272,7 @@ class CliRunner final : public Runner {
       }
       spec.argv.push_back(filled(words[i], item, prompt));
       if (spec.argv.back().size() > kMaxPromptArgument)
-        return Error(Code::InputInvalid,
-                     "the prompt has more than 120 KiB and cannot be a word of the command");
+        spec.argv.back() = filled(words[i], item, std::string(kPromptInFile));
     }
     const std::string own = search_path_of(spec);
     spec.environment.emplace_back("PATH", cli_search_path(place.job().host.sandbox.read_only(), own));
@@ -402,11 +415,14 @@ class CliRunner final : public Runner {
     } else {
       response_->exit_code = process.exit_code;
     }
-    const bool has_answer = schema_ || wrote_output(place);
+    const bool has_answer = schema_ || wrote_output(place) || (has_handed_in_ && has_handed_in_());
     const CliVerdict verdict =
         judge_cli_life({events.report(), events.ends_by_exit(), events.unreadable_lines(), process.exit_code,
                         lingered, errors, !place.item().verify.empty(), has_answer},
                        system_clock().now_ms());
+    const Code code = verdict.status.ok() ? Code::Internal : verdict.status.error().code();
+    if (code == Code::AgentFailed || code == Code::CommandFailed || code == Code::AgentNoResult)
+      EZ_TRY(check_budget_of_calls(place));
     if (!verdict.note.empty()) log_->note(verdict.note);
     if (verdict.final) response_->final = true;
     if (verdict.limited_until_ms > 0) {
@@ -417,6 +433,17 @@ class CliRunner final : public Runner {
     return verdict.status;
   }
 
+  // For work that has failed. Not every program repeats why the gateway refused it, and some end with status
+  // 0.
+  Status check_budget_of_calls(const Workplace& place) {
+    if (!asks_gateway(type_.cli)) return {};
+    const auto usage = ask_usage(ports_.web, place.item(), place.cancel());
+    if (!usage.ok() || usage->refusal.empty()) return {};
+    response_->final = true;
+    return Error(Code::BudgetExceeded,
+                 "the model gateway refused the agent: " + shortened(usage->refusal, 1'000));
+  }
+
   [[nodiscard]] static bool wrote_output(const Workplace& place) {
     const std::string path = place.ez_dir() + "/out/output.json";
     return ::faccessat(AT_FDCWD, path.c_str(), F_OK, AT_SYMLINK_NOFOLLOW) == 0;
@@ -425,7 +452,7 @@ class CliRunner final : public Runner {
   // The task's output: what it wrote, fitting the schema where there is one, or its last words.
   Status take_output(Workplace& place) {
     const std::string folder = place.ez_dir() + "/out";
-    if (!wrote_output(place)) {
+    if (has_handed_in_ || !wrote_output(place)) {
       if (schema_) return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
       Value said(Value::Map{{"summary", shortened(said_, 12 * 1024)}});
       if (place.item().verify.empty()) said.set("verified", false);
@@ -488,6 +515,7 @@ class CliRunner final : public Runner {
   const orchestration::AgentType& type_;
   RunnerResponse* response_ = nullptr;  // from work() on
   CliProgram program_;
+  std::function<bool()> has_handed_in_;
   std::optional<JsonSchema> schema_;
   std::unique_ptr<Conversation> own_talk_;
   Conversation* talk_ = nullptr;

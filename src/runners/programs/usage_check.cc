@@ -34,6 +34,7 @@ Result<GatewayUsage> usage_once(http::Web& web, const protocol::WorkItem& item, 
   usage.calls = count_of(&*body, "calls");
   usage.failed_calls = count_of(&*body, "failed_calls");
   usage.under_way = count_of(&*body, "under_way");
+  usage.refusal = body->string_or("refusal", "");
   usage.usage.input_tokens = count_of(&*body, "input_tokens");
   usage.usage.cache_read_tokens = count_of(&*body, "cache_read_tokens");
   usage.usage.cache_write_tokens = count_of(&*body, "cache_write_tokens");

@@ -15,6 +15,7 @@ struct GatewayUsage {
   std::int64_t calls = 0;
   std::int64_t failed_calls = 0;
   std::int64_t under_way = 0;
+  std::string refusal;  // why a call was refused for its cost; empty: none was
   CliUsage usage;
 };
 

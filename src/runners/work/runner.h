@@ -25,6 +25,9 @@ struct RunnerRequest {
   std::function<Status(ToolBox&)> add_tools = {};
   ConversationPort* conversations = nullptr;  // null: there is no server through which people talk to agents
   Conversation* conversation = nullptr;       // of its session; null for a guest, such as a reviewer
+  // Set where the caller judges files in /ez/out in place of a check: whether there are any. A question in
+  // the agent's last words is then no reason to stop, and fix() gets the caller's reason and advice.
+  std::function<bool()> has_handed_in = {};
 };
 
 struct RunnerResponse {

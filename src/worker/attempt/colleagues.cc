@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checks/reading/check_text.h"
+#include "worker/goal/goal_runner.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -52,7 +53,8 @@ std::vector<std::string> others_than(const Agents& agents, const protocol::WorkI
 
 protocol::TaskResult run_colleague(const AttemptRequest& attempt, const protocol::WorkItem& item,
                                    const std::string& commit) {
-  const auto runner = attempt.agents.make(item);
+  auto runner = attempt.agents.make(item);
+  if (runner.ok()) runner = in_goal_role(item, std::move(*runner));
   if (!runner.ok()) return failure_of(item, protocol::Outcome::kFailed, runner.error());
   return run_attempt(attempt.of(attempt.job.of(item), commit), **runner);
 }

@@ -1,13 +1,12 @@
 // The check of a requirement is taken when it was seen to fail: before the work, or, for a requirement that
-// may hold already, without the project's files.
-#include <re2/re2.h>
-
+// may hold already, without the project's files. It is refused when it leaves the verdict to the implementer.
 #include "base/ascii.h"
 #include "base/json.h"
-#include "checks/reading/check_text.h"
+#include "base/name_list.h"
+#include "base/split.h"
 #include "expression/expression.h"
 #include "orchestration/goal/briefs.h"
-#include "sandbox/files.h"
+#include "worker/goal/check_reading.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -16,23 +15,12 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxProbeText = 600;
-constexpr std::string_view kRemoveFiles = "git ls-files -z | xargs -0 rm -rf --\n";
+constexpr std::size_t kMaxListedPathBytes = 128 * 1024 * 1024;
+// An image may have no git.
+constexpr std::string_view kRemoveFiles =
+    "{ git ls-files -z 2> /dev/null || find . -type f -print0; } | xargs -0 rm -rf -- || true\n";
 
 Error refused_check(const std::string& why) { return Error(Code::CheckRefused, "the check " + why); }
-
-// The agent that does the work would write it, and so its own check.
-std::string missing_test_of(const Workplace& place, const std::string& script) {
-  static const RE2 kTestFile(
-      R"((?:\./)?(?:[\w.-]+/)*(?:test_[\w-]+\.py|[\w-]+[._](?:test|spec)\.\w+|(?:tests?|__tests__)/(?:[\w.-]+/)*[\w-]+\.(?:py|sh|[cm]?js|ts|rb|rs)))");
-  for (const std::string_view word : checks::words_of(script, " \t\n;&|\"'():")) {
-    const std::string path(word.starts_with("./") ? word.substr(2) : word);
-    if (!RE2::FullMatch(path, kTestFile) || script.find(path) != script.rfind(path)) continue;
-    // One that the script names twice, or writes to, is its own.
-    const std::string_view before = strip(std::string_view(script).substr(0, script.find(path)));
-    if (!before.ends_with('>') && !open_beneath(place.workspace().tree(), path).ok()) return path;
-  }
-  return "";
-}
 
 Status check_script_form(Workplace& place, const std::string& script, const std::string& word) {
   if (strip(script).empty()) return refused_check("is empty");
@@ -40,11 +28,13 @@ Status check_script_form(Workplace& place, const std::string& script, const std:
     return refused_check("has more than 12 KiB");
   if (script.find('\0') != std::string::npos || parse_json(to_json(Value(script)))->as_string() != script)
     return refused_check("is not UTF-8 text");
-  if (const std::string path = missing_test_of(place, script); !path.empty())
-    return refused_check("runs " + path +
-                         ", which the repository does not have; put the test into the script");
+  if (const std::string line = foreign_interpreter(script); !line.empty())
+    return refused_check("is run by the shell, but begins with " + shortened(line, 100) +
+                         "; give that interpreter its code in a here-document");
   std::string printed;
-  const auto keep = [&](std::string_view bytes) { printed.append(bytes.substr(0, kMaxProbeText)); };
+  const auto keep = [&](std::string_view bytes) {
+    if (printed.size() < kMaxProbeText) printed.append(bytes);
+  };
   EZ_ASSIGN(const SandboxOutcome parsed,
             place.run_shell("\"${BASH:-sh}\" -n -c " + word, std::chrono::minutes(1), keep));
   return parsed.process.succeeded()
@@ -52,10 +42,52 @@ Status check_script_form(Workplace& place, const std::string& script, const std:
              : refused_check("is no valid script: " + shortened(printed, kMaxProbeText));
 }
 
+// Not those of the workspace: what the check's writer has left there is thrown away.
+Result<std::vector<std::string>> files_of_goal_commit(const Workplace& place) {
+  const Git* git = place.workspace().git();
+  if (git == nullptr) return std::vector<std::string>();
+  GitCall call;
+  call.arguments = {"ls-tree", "-r", "-z", "--name-only", goal_commit(place)};
+  call.max_output_bytes = kMaxListedPathBytes;
+  EZ_ASSIGN(const std::string listed, git->text(call));
+  return split_ended(listed, '\0');
+}
+
+// A path that the prepared environment has stays as it is.
+Result<bool> passes_with_stubs(const Workplace& place, const std::string& whole,
+                               const std::vector<std::string>& paths, std::string_view content) {
+  std::string script = "for ez_stub in";
+  for (const std::string& path : paths) append_shell_word(script += " ", "./" + path);
+  script.append("; do [ ! -e \"$ez_stub\" ] || continue; mkdir -p \"${ez_stub%/*}\"; echo '").append(content);
+  script += "' > \"$ez_stub\"; chmod +x \"$ez_stub\"; done\n";
+  EZ_ASSIGN(const checks::CheckRun ran, run_on_goal_commit(place, script + whole, true));
+  return ran.passed();
+}
+
+// For a check that fails before the work.
+Status check_why_it_fails(const Workplace& place, const std::string& script, const std::string& whole,
+                          const std::string& printed) {
+  if (looks_at_nothing(script)) return refused_check("cannot pass: it does not look at the product");
+  EZ_ASSIGN(const std::vector<std::string> files, files_of_goal_commit(place));
+  if (const std::string tests = missing_tests(script, printed, files); !tests.empty())
+    return refused_check("runs " + tests +
+                         ", which the repository does not have; put the test into the script");
+  const std::vector<std::string> programs = missing_programs(script, files);
+  if (programs.empty()) return {};
+  EZ_ASSIGN(const bool with_empty, passes_with_stubs(place, whole, programs, ""));
+  if (!with_empty) return {};
+  // One that only asks for a file passes with this too.
+  EZ_ASSIGN(const bool with_failing, passes_with_stubs(place, whole, programs, "exit 1"));
+  if (with_failing) return {};
+  return refused_check("passes with an empty file as " + name_list(programs) +
+                       "; look at what the product does, and put all test code into the script");
+}
+
 // The task's output. Errors: CHECK_REFUSED, and those of running a check.
-Result<Value> try_requirement_check(Workplace& place, const std::string& script) {
+Result<Value> try_requirement_check(Workplace& place, const std::string& given) {
   const Value& asked = place.item().goal;
   const bool optional = asked.bool_or("optional", false);
+  const std::string script = plain_script(given);
   std::string word;
   append_shell_word(word, script);
   if (!optional) EZ_TRY(check_script_form(place, script, word));
@@ -68,6 +100,7 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& script)
                    (passes ? " passes" : " fails") + " before the work");
   if (passes && !asked.bool_or("may_hold", false))
     return refused_check("passes before any work, so it cannot fail or the requirement holds already");
+  if (!passes && !optional) EZ_TRY(check_why_it_fails(place, script, whole, ran.text));
   if (passes && !optional) {
     EZ_ASSIGN(ran, run_on_goal_commit(place, std::string(kRemoveFiles) + whole, true));
     if (ran.passed()) return refused_check("cannot fail: it passes even without the project's files");
@@ -83,6 +116,16 @@ class CheckWriterRole final : public AgentRole {
   using AgentRole::AgentRole;
 
  private:
+  [[nodiscard]] std::vector<std::string_view> result_files() const override {
+    return {goals::kCheckFile, goals::kUncheckableFile};
+  }
+
+  [[nodiscard]] std::string how_to_fix(const Workplace&) const override {
+    return "Write /ez/out/" + std::string(goals::kCheckFile) +
+           " again. If no script can tell, write why into /ez/out/" + std::string(goals::kUncheckableFile) +
+           ".";
+  }
+
   Status take(Workplace& place, RunnerResponse& response) override {
     EZ_ASSIGN(const auto script, handed_in(place, goals::kCheckFile));
     EZ_ASSIGN(const auto reason, handed_in(place, goals::kUncheckableFile));
@@ -90,7 +133,8 @@ class CheckWriterRole final : public AgentRole {
       response.output = Value::Map{{"cannot_be_checked", shortened(strip(*reason), kMaxProbeText)}};
       return {};
     }
-    if (!script) return refused_check("is missing: write /ez/out/" + std::string(goals::kCheckFile));
+    if (!script)
+      return refused_check("is missing: there is no file /ez/out/" + std::string(goals::kCheckFile));
     EZ_ASSIGN(response.output, try_requirement_check(place, *script));
     return {};
   }

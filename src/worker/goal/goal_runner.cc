@@ -1,41 +1,91 @@
 #include "worker/goal/goal_runner.h"
 
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "base/ascii.h"
 #include "base/shortened.h"
-#include "orchestration/goal/goal.h"
+#include "base/split.h"
+#include "orchestration/goal/briefs.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
 namespace {
 
-constexpr std::size_t kMaxFindingsOfAttempt = 3;
+namespace goals = orchestration::goals;
 
+constexpr std::size_t kMaxFindingsOfAttempt = 3;
+constexpr std::size_t kMaxFindingBytes = protocol::kMaxRemarkBytes - 100;  // shortened() adds a line
+
+// Findings are lines of a file, so that they outlive a restart and an agent without tools can report too.
 class ImplementerRole final : public AgentRole {
  public:
   using AgentRole::AgentRole;
 
  private:
+  Status begin(Workplace& place) override {
+    place_ = &place;
+    return {};
+  }
+
+  // Lines beyond the limit belong to the last finding.
+  [[nodiscard]] std::vector<std::string> reported() const {
+    const auto text = handed_in(*place_, goals::kFindingsFile);
+    std::vector<std::string> findings;
+    if (!text.ok() || !text->has_value()) return findings;
+    for (const std::string_view line : split_ended<std::string_view>(**text, '\n')) {
+      if (strip(line).empty()) continue;
+      if (findings.size() < kMaxFindingsOfAttempt) {
+        findings.emplace_back(strip(line));
+      } else {
+        findings.back().append(" ").append(strip(line));
+      }
+    }
+    return findings;
+  }
+
+  ToolAnswer report(const Value& input) {
+    std::string text(strip(input.string_or("text", "")));
+    if (text.empty()) return tool_error("the text is empty");
+    if (text.size() > kMaxFindingBytes)
+      return tool_error("the text has more than " + std::to_string(kMaxFindingBytes) + " bytes");
+    std::ranges::replace(text, '\n', ' ');
+    const std::vector<std::string> findings = reported();
+    if (std::ranges::count(findings, text) == 0) {
+      if (findings.size() == kMaxFindingsOfAttempt) return tool_error("no more findings are taken");
+      std::string lines;
+      for (const std::string& earlier : findings) lines += earlier + "\n";
+      const Status kept = keep_in_session(*place_, goals::kFindingsFile, lines + text + "\n");
+      if (!kept.ok()) return tool_error(kept.error().message());
+    }
+    return {"The planner gets it when this attempt ends. Go on with your task.", false, std::nullopt};
+  }
+
   Status add_tools(ToolBox& box) override {
-    const auto report = [this](const Value& input) -> ToolAnswer {
-      if (findings_.size() == kMaxFindingsOfAttempt) return tool_error("no more findings are taken");
-      findings_.push_back(shortened(input.string_or("text", ""), protocol::kMaxRemarkBytes));
-      return {"The planner gets it when this attempt ends. Go on with your task.", false, std::nullopt};
-    };
-    return box.add(
+    EZ_TRY(box.add(
         "report_finding",
         "Tells the planner what it has to know: the plan or a check is wrong, or work is missing that "
         "is not yours. Not for reports of progress.",
-        object_schema({{"text", "string", "what you found, in a few sentences"}}), report);
+        object_schema({{"text", "string", "what you found, in a few sentences"}}),
+        [this](const Value& input) { return report(input); }));
+    box.allow_repeat("report_finding");
+    return {};
   }
 
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
     AgentRole::finish(request, response);
-    for (const std::string& text : findings_) {
-      response.remarks.push_back(
-          {std::string(orchestration::goals::kFindingRemark), request.place.job().secrets.masked(text), {}});
+    if (place_ == nullptr) return;
+    for (const std::string& text : reported()) {
+      response.remarks.push_back({std::string(goals::kFindingRemark),
+                                  shortened(place_->job().secrets.masked(text), kMaxFindingBytes),
+                                  {}});
     }
+    // The next attempt goes on with the session's files, and must not report them again.
+    ::unlink((place_->ez_dir() + "/out/" + std::string(goals::kFindingsFile)).c_str());
   }
 
-  std::vector<std::string> findings_;
+  Workplace* place_ = nullptr;
 };
 
 }  // namespace

@@ -1,10 +1,9 @@
 // The planner: its tools edit a copy of the goal, and the edits that were taken are its output.
-#include <cstdio>
+#include <algorithm>
 
 #include "base/json.h"
 #include "base/split.h"
 #include "orchestration/goal/edits.h"
-#include "sandbox/files.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -12,10 +11,38 @@ namespace {
 
 namespace goals = orchestration::goals;
 
-// In /ez/out, which a session keeps: after a question or a restart the planner goes on with its edits.
+constexpr std::string_view kPlanOutputFile = "output.json";
 constexpr std::string_view kDraftFile = "plan-draft.jsonl";
 constexpr std::size_t kMaxDraftBytes = protocol::kMaxOutputBytes - 16 * 1024;
 constexpr std::size_t kMaxPlanSummary = 4'000;
+
+// Providers compile a tool's schema into a grammar, and some refuse long bounds. Each edit is checked anyway.
+Value without_bounds(const Value& schema) {
+  constexpr std::string_view kBounds[] = {"minLength", "maxLength", "maxItems",
+                                          "minimum",   "maximum",   "pattern"};
+  if (!schema.is_map()) return schema;
+  Value::Map kept;
+  for (const auto& [key, member] : schema.as_map()) {
+    if (std::ranges::count(kBounds, key) == 0) kept.emplace_back(key, without_bounds(member));
+  }
+  return kept;
+}
+
+// Some models fill in every member, with an empty value where they mean none.
+Value plain_edit(const Value& edit) {
+  if (!edit.is_map()) return edit;
+  Value::Map members = edit.as_map();
+  std::erase_if(members, [](const auto& member) {
+    const std::string json = to_json(member.second);
+    return json == "null" || json == "\"\"" || json == "0" || json == "0.0";
+  });
+  std::ranges::sort(members, {}, &Value::Map::value_type::first);
+  return members;
+}
+
+Error round_is_full() {
+  return Error(Code::PlanInvalid, "this round takes no more edits; leave the rest to a later milestone");
+}
 
 class PlannerRole final : public AgentRole {
  public:
@@ -33,8 +60,10 @@ class PlannerRole final : public AgentRole {
     EZ_ASSIGN(const auto draft, handed_in(place, kDraftFile));
     const std::string lines = draft.value_or("");
     for (const std::string_view line : split_ended<std::string_view>(lines, '\n')) {
+      const auto edit = parse_json(line);
+      const Result<std::string> added = edit.ok() ? add_to_draft(*edit) : edit.error();
       // The plan may have moved on; what is missing then is named at the end.
-      if (const auto edit = parse_json(line); edit.ok()) (void)add_to_draft(*edit);
+      if (!added.ok()) place.log().note("an earlier edit no longer fits: " + added.error().message());
     }
     return {};
   }
@@ -45,57 +74,85 @@ class PlannerRole final : public AgentRole {
         if (!input.is_map()) return tool_error("the input is a JSON object");
         Value edit = input;
         edit.set("edit", kind);
+        edit = plain_edit(edit);
+        if (is_in_draft(edit)) return {"This edit is in the plan.", false, std::nullopt};
         const Result<std::string> line = add_to_draft(edit);
         if (!line.ok()) return tool_error(line.error().message());
-        if (const Status saved = save_draft(); !saved.ok()) return tool_failure(saved.error());
-        return {*line, false, std::nullopt};
+        const Status kept = keep_in_session(*place_, kDraftFile, draft_);
+        return kept.ok() ? ToolAnswer{*line, false, std::nullopt} : tool_failure(kept.error());
       };
-      EZ_TRY(box.add_unchecked(name, std::string(schema.string_or("description", "")), schema, call));
+      EZ_TRY(box.add_unchecked(name, std::string(schema.string_or("description", "")), without_bounds(schema),
+                               call));
+      box.allow_repeat(name);
     }
     return {};
+  }
+
+  // After a restart an edit may come again.
+  [[nodiscard]] bool is_in_draft(const Value& edit) const {
+    const auto last = std::find_if(edits_.rbegin(), edits_.rend(), [&](const Value& made) {
+      return made.string_or("id", "") == edit.string_or("id", "") &&
+             made.string_or("edit", "") == edit.string_or("edit", "");
+    });
+    // A task that is added takes up a requirement that was set aside.
+    return last != edits_.rend() && to_json(*last) == to_json(edit) &&
+           edit.string_or("edit", "") != "set_aside";
   }
 
   Result<std::string> add_to_draft(const Value& edit) {
     const std::string text = to_json(edit) + "\n";
     if (draft_.size() + text.size() > kMaxDraftBytes || edits_.size() == goals::kMaxEdits)
-      return Error(Code::PlanInvalid, "this round takes no more edits; leave the rest to a later milestone");
+      return round_is_full();
     EZ_ASSIGN(std::string line, goals::apply_edit(goal_, edit, editor_));
     edits_.push_back(edit);
     draft_ += text;
     return line;
   }
 
-  // The agent can write in that folder, so the file is replaced and never opened there.
-  [[nodiscard]] Status save_draft() const {
-    const std::string written = place_->ez_dir() + "/" + std::string(kDraftFile);
-    EZ_TRY(write_file(written, draft_));
-    if (std::rename(written.c_str(), (place_->ez_dir() + "/out/" + std::string(kDraftFile)).c_str()) == 0)
-      return {};
-    return Error(Code::IoFailed, "/ez/out/" + std::string(kDraftFile) + " cannot be replaced");
+  [[nodiscard]] std::vector<std::string_view> result_files() const override {
+    return {kDraftFile, kPlanOutputFile};
   }
 
-  Result<Value> output_of_agent(const RunnerResponse& response) const {
-    EZ_ASSIGN(const auto written, handed_in(*place_, "output.json"));
-    if (!written) return response.output.value_or(Value());
-    auto output = parse_json(*written);
+  [[nodiscard]] std::string how_to_fix(const Workplace& place) const override {
+    const auto written = handed_in(place, kPlanOutputFile);
+    if (written.ok() && written->has_value())
+      return "None of the edits in /ez/out/output.json was made: write that file again, with all of them.";
+    return edits_.empty() ? "Change the plan with the tools, or write its edits into /ez/out/output.json; "
+                            "words alone change nothing."
+                          : "The edits that you have made stay; add what is missing.";
+  }
+
+  // {summary, edits} of /ez/out/output.json; null without that file.
+  [[nodiscard]] Result<Value> written_output() const {
+    const auto written = handed_in(*place_, kPlanOutputFile);
+    if (!written.ok()) return Error(Code::PlanInvalid, written.error().message());
+    if (!written->has_value()) return Value();
+    auto output = parse_json(**written);
     if (!output.ok()) return Error(Code::PlanInvalid, "/ez/out/output.json: " + output.error().message());
-    return output;
+    return output->is_list() ? Value(Value::Map{{"edits", std::move(*output)}}) : std::move(*output);
   }
 
   Status take(Workplace&, RunnerResponse& response) override {
-    EZ_ASSIGN(const Value output, output_of_agent(response));
+    EZ_ASSIGN(const Value output, written_output());
     goals::Goal planned = goal_;
     Value::List edits = edits_;
     if (const Value* more = output.find("edits"); more != nullptr && !more->is_null()) {
-      if (const auto taken = goals::apply_edits(planned, *more, editor_); !taken.ok())
-        return taken.error().in("/ez/out/output.json");
-      edits.insert(edits.end(), more->as_list().begin(), more->as_list().end());
+      if (!more->is_list()) return Error(Code::PlanInvalid, "/ez/out/output.json: `edits` has to be a list");
+      for (std::size_t i = 0; i < more->as_list().size(); ++i) {
+        Value edit = plain_edit(more->as_list()[i]);
+        if (is_in_draft(edit)) continue;
+        if (edits.size() == goals::kMaxEdits) return round_is_full();
+        if (const auto made = goals::apply_edit(planned, edit, editor_); !made.ok())
+          return made.error().in("edit " + std::to_string(i + 1)).in("/ez/out/output.json");
+        edits.push_back(std::move(edit));
+      }
     }
     std::string gaps;
     for (const std::string& gap : goals::plan_gaps(planned, edits, step_))
       gaps += (gaps.empty() ? "" : "; ") + gap;
     if (!gaps.empty()) return Error(Code::PlanInvalid, gaps);
-    response.output = Value::Map{{"summary", shortened(output.string_or("summary", ""), kMaxPlanSummary)},
+    const std::string said(response.output ? response.output->string_or("summary", "") : "");
+    response.output = Value::Map{{"summary", shortened(output.string_or("summary", said), kMaxPlanSummary)},
                                  {"edits", std::move(edits)}};
     return {};
   }

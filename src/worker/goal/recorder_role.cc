@@ -1,4 +1,5 @@
 // Writes the requirements file, and sets the boxes of specifications to what holds.
+#include <filesystem>
 #include <map>
 
 #include "orchestration/goal/boxes.h"
@@ -13,11 +14,27 @@ namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxSpecificationBytes = 4 * 1024 * 1024;
 
-Status write_requirements(const std::string& tree, std::string_view text) {
+bool is_in_the_way(const std::string& tree, const std::string& path) {
+  std::error_code failed;
+  return passes_link(tree, path) || std::filesystem::is_directory(tree + "/" + path, failed) ||
+         open_beneath(tree, path.substr(0, path.rfind('/'))).ok();
+}
+
+Status write_requirements(const Workspace& workspace, std::string_view text, RunnerResponse& response) {
+  const std::string& tree = workspace.tree();
   const std::string path(goals::kRequirementsPath);
-  if (passes_link(tree, path)) return Error(Code::ArtifactInvalid, "there is a link on the way to " + path);
+  if (is_in_the_way(tree, path)) {
+    response.remarks.push_back({"not_recorded",
+                                path + " is not written, because a link or another file is in its way; "
+                                       "`ez goal show` has the requirements",
+                                {}});
+    return {};
+  }
   EZ_TRY(make_folders(tree + "/" + path.substr(0, path.rfind('/'))));
-  return write_file(tree + "/" + path, text);
+  EZ_TRY(write_file(tree + "/" + path, text));
+  // The repository may ignore that folder.
+  EZ_TRY(workspace.git()->text(workspace.git_call({"update-index", "--add", "--", path})));
+  return {};
 }
 
 // A specification may lie outside the repository.
@@ -36,10 +53,10 @@ Status write_boxes(const Workplace& place, const std::string& path, const std::v
 
 class RecorderRole final : public Runner {
  public:
-  Status work(const RunnerRequest& request, RunnerResponse&) override {
+  Status work(const RunnerRequest& request, RunnerResponse& response) override {
     const Workplace& place = request.place;
     const Value& asked = place.item().goal;
-    EZ_TRY(write_requirements(place.workspace().tree(), asked.string_or("text", "")));
+    EZ_TRY(write_requirements(place.workspace(), asked.string_or("text", ""), response));
     std::map<std::string, std::vector<goals::Box>> files;
     if (const Value* boxes = asked.find("boxes"); boxes != nullptr && boxes->is_list()) {
       for (const Value& box : boxes->as_list()) {

@@ -1,5 +1,8 @@
 #include "worker/goal/roles.h"
 
+#include <algorithm>
+#include <cstdio>
+
 #include "checks/clean_check.h"
 #include "sandbox/files.h"
 
@@ -18,6 +21,13 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
     if (others) EZ_TRY(others(box));
     return add_tools(box);
   };
+  if (!result_files().empty()) {
+    request_->has_handed_in = [this, &place] {
+      return std::ranges::any_of(result_files(), [&](std::string_view name) {
+        return open_beneath(place.ez_dir() + "/out", std::string(name)).ok();
+      });
+    };
+  }
   EZ_TRY(agent_->work(*request_, response));
   while (true) {
     Status taken = take(place, response);
@@ -25,8 +35,7 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
         (taken.error().code() != Code::PlanInvalid && taken.error().code() != Code::CheckRefused))
       return taken;
     place.log().note(taken.error().message());
-    const Error refused(taken.error().code(), "what you handed in was not taken");
-    EZ_ASSIGN(const bool again, agent_->fix(*request_, response, refused, taken.error().message()));
+    EZ_ASSIGN(const bool again, agent_->fix(*request_, response, taken.error(), how_to_fix(place)));
     if (!again) return taken;
   }
 }
@@ -55,16 +64,27 @@ Result<std::optional<std::string>> handed_in(const Workplace& place, std::string
   return std::optional(std::move(*text));
 }
 
+// The agent can write in that folder, so the file is made elsewhere.
+Status keep_in_session(const Workplace& place, std::string_view name, std::string_view text) {
+  const std::string written = place.ez_dir() + "/" + std::string(name);
+  EZ_TRY(write_file(written, text));
+  if (std::rename(written.c_str(), (place.ez_dir() + "/out/" + std::string(name)).c_str()) == 0) return {};
+  return Error(Code::IoFailed, "/ez/out/" + std::string(name) + " cannot be replaced");
+}
+
+std::string goal_commit(const Workplace& place) {
+  const std::string commit(place.item().goal.string_or("commit", ""));
+  return commit.empty() ? place.workspace().start() : commit;
+}
+
 Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script, bool limited) {
   protocol::WorkItem item = place.item();
-  const std::string commit(item.goal.string_or("commit", ""));
   item.goal = {};
   item.run_command.clear();
   item.verify = script;
   checks::CheckOptions options;
   if (limited) options.timeout = kRequirementCheckTime;
-  return checks::run_clean_check(place.job().of(item), commit.empty() ? place.workspace().start() : commit,
-                                 options);
+  return checks::run_clean_check(place.job().of(item), goal_commit(place), options);
 }
 
 }  // namespace ez::agents

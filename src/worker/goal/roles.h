@@ -20,8 +20,11 @@ class AgentRole : public Runner {
  protected:
   [[nodiscard]] virtual Status begin(Workplace&) { return {}; }
   [[nodiscard]] virtual Status add_tools(ToolBox&) { return {}; }
+  // The names in /ez/out of what it hands in; none where the task's own check judges the work.
+  [[nodiscard]] virtual std::vector<std::string_view> result_files() const { return {}; }
   // PLAN_INVALID and CHECK_REFUSED are for the agent to fix.
   [[nodiscard]] virtual Status take(Workplace&, RunnerResponse&) { return {}; }
+  [[nodiscard]] virtual std::string how_to_fix(const Workplace&) const { return ""; }
 
  private:
   const std::unique_ptr<Runner> agent_;
@@ -38,7 +41,11 @@ class AgentRole : public Runner {
 [[nodiscard]] Status show_file(Workplace& place, const std::string& name, std::string_view text);
 // /ez/out/NAME; nullopt when it is absent or no regular file. PAYLOAD_TOO_LARGE.
 [[nodiscard]] Result<std::optional<std::string>> handed_in(const Workplace& place, std::string_view name);
-// Runs a script on the commit that the item's `goal` names, in a workspace of its own.
+// Replaces /ez/out/NAME, which a session keeps for the time after a question or a restart.
+[[nodiscard]] Status keep_in_session(const Workplace& place, std::string_view name, std::string_view text);
+// The one that the item's `goal` names, or where the workspace began.
+[[nodiscard]] std::string goal_commit(const Workplace& place);
+// Runs a script on that commit, in a workspace of its own.
 [[nodiscard]] Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script,
                                                           bool limited);
 
