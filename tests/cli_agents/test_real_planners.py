@@ -47,7 +47,7 @@ class Planners(ModelGoalCase):
                   complete=True, plan=[checked("A"), task("a", "A")])
         run = self.end("failed")["run"]
         self.assertEqual((run["error"]["code"], run["goal"]["stop"]), ("GOAL_NOT_MET", "budget"))
-        self.assertTrue(0 < 300_000 * len(self.model.turns("a")) <= run["cost_microusd"] <= 2_000_000, run)
+        self.assertTrue(1_500_000 < sum(self.model.costs) <= run["cost_microusd"] <= 2_000_000, run)
 
 
 class ClaudeCode(Planners):

@@ -43,10 +43,18 @@ class ScriptedModel(Provider):
         self.server.handle_error = lambda *_: None  # its clients are killed
         self.scripts: dict[str, list[Turn]] = {}
         self.paid: list[tuple[str, int]] = []  # task and turn
+        self.costs: list[int] = []  # of the output of each answer, in millionths of a dollar
         self.heard: dict[str, str] = {}  # the last conversation of each task, as JSON
         self.before: dict[tuple[str, int], Callable[[], Any]] = {}  # called once, before that answer
         self.output_tokens: dict[str, int] = {}  # of each answer to a task
         self.call = threading.local()
+
+    def serve(self, handler: Any, path: str, body: dict) -> None:
+        self.call.most_tokens = body.get("max_tokens") or body.get("max_output_tokens") or sys.maxsize
+        super().serve(handler, path, body)
+
+    def tokens_of_answer(self) -> int:
+        return min(self.output_tokens.get(self.call.task, 12), self.call.most_tokens)
 
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         own_shell = next((name for name in SHELLS if name in offered), None)
@@ -55,6 +63,7 @@ class ScriptedModel(Provider):
             return "A title", []
         number = max(map(int, re.findall(r"\(turn (\d+)\)", text)), default=-1) + 1
         self.paid.append((task, number))
+        self.costs.append(10 * self.tokens_of_answer())
         self.heard[task] = text
         self.before.pop((task, number), lambda: None)()
         script = self.scripts.get(task, [[shell(f"echo yes > {task.upper()}")]])
@@ -65,7 +74,7 @@ class ScriptedModel(Provider):
                                     else (next((name for name in offered if name.endswith(tool)), tool), arguments) for tool, arguments in turn]
 
     def metered(self, answer: dict) -> dict:
-        tokens = self.output_tokens.get(self.call.task, 12)
+        tokens = self.tokens_of_answer()
         return {name: self.metered(value) if isinstance(value, dict) else tokens if (name, value) == ("output_tokens", 12) else value
                 for name, value in answer.items()}
 

@@ -161,7 +161,7 @@ class Budget(ModelGoalCase):
         run = self.end("failed")["run"]
         self.assertEqual((run["error"]["code"], run["goal"]["stop"], self.states()), ("GOAL_NOT_MET", "budget", {"A": "open", "B": "holds"}))
         self.assertEqual(self.model.turns("a"), sorted(set(self.model.turns("a"))))
-        self.assertTrue(10_000 * len(self.model.turns("a")) <= run["cost_microusd"] <= 100_000, run)
+        self.assertTrue(80_000 < sum(self.model.costs) <= run["cost_microusd"] <= 100_000, run)
         self.assertIn("- State: holds", self.merged(".ez/requirements.md"))
 
 

@@ -334,6 +334,7 @@ types:
         HTTPS_PROXY: "{proxy}"
         CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1"
         DISABLE_AUTOUPDATER: "1"
+        ENABLE_TOOL_SEARCH: "false"
         IS_SANDBOX: "1"
       files:
         mcp.json: '{"mcpServers": { {mcp} }}'
