@@ -83,7 +83,7 @@ def write_model(path: Path) -> None:
 
 
 class SmallModel:
-    """Serves Chat Completions at `url` until close()."""
+    """Serves Chat Completions at `url` until close(). An answer ends with its first sentence, which keeps it quick."""
 
     def __init__(self, folder: Path) -> None:
         programs, model = conda_prefix("llama.cpp=9222=cpu*") / "bin", CACHE / "smollm2-135m-instruct-q8.gguf"
@@ -97,7 +97,8 @@ class SmallModel:
         self.url, self.log = f"http://127.0.0.1:{port}", folder / "llama.log"
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen([programs / "llama-server", "--model", model, "--host", "127.0.0.1", "--port", str(port), "--threads", "1",
-                                             "--parallel", "1", "--ctx-size", str(CONTEXT_TOKENS), "--seed", "1", "--jinja"],
+                                             "--parallel", "1", "--ctx-size", str(CONTEXT_TOKENS), "--seed", "1", "--jinja",
+                                             "--reverse-prompt", ".", "--reverse-prompt", "\n"],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={**os.environ, "MKL_NUM_THREADS": "1"})
 
     def wait_until_ready(self) -> None:

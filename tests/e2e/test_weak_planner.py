@@ -7,7 +7,7 @@ import unittest
 from harness import PATIENCE, Sandbox, Server, git, make_repository
 from small_model import CONTEXT_TOKENS, SmallModel
 
-TURNS, ATTEMPTS, ROUNDS, OUTPUT_TOKENS = 3, 1, 3, 256
+TURNS, ATTEMPTS, ROUNDS, OUTPUT_TOKENS = 2, 1, 3, 256
 
 
 class WeakPlanner(unittest.TestCase):

@@ -59,6 +59,15 @@ struct Count {
   }
 };
 
+// Codex offers the tools of an MCP server so. The client runs them, and the provider fetches nothing.
+bool is_group_of_client_tools(const Value& declaration) {
+  const Value* tools = declaration.find("tools");
+  if (declaration.string_or("type", "") != "namespace" || tools == nullptr || !tools->is_list()) return false;
+  return std::ranges::all_of(tools->as_list(), [](const Value& tool) {
+    return tool.string_or("type", "") == "function" || tool.string_or("type", "") == "custom";
+  });
+}
+
 }  // namespace
 
 Estimate estimate_request(const ChatRequest& request) {
@@ -77,7 +86,7 @@ Estimate estimate_request(const ChatRequest& request) {
     count.value(tool.schema);
     count.value(tool.raw);
     count.value(tool.extras);
-    hosted = hosted || tool.kind == ToolKind::kHosted;
+    hosted = hosted || (tool.kind == ToolKind::kHosted && !is_group_of_client_tools(tool.raw));
   }
   if (!request.tools.empty()) count.frames += kWithTools;
   if (request.format.has_value()) count.value(request.format->schema);
