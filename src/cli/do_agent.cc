@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
 #include <set>
 
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "planning/goal_workflow.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "sandbox/tool_chains.h"
@@ -17,19 +17,6 @@ namespace ez::cli {
 namespace {
 
 using orchestration::AgentType;
-
-// A subscription costs nothing more, so it comes before a key.
-constexpr std::string_view kUsualAgents[] = {"claude-code-subscription",
-                                             "codex-subscription",
-                                             "gemini-cli-subscription",
-                                             "claude-code",
-                                             "codex",
-                                             "gemini-cli",
-                                             "claude",
-                                             "gpt",
-                                             "gemini",
-                                             "deepseek",
-                                             "mistral"};
 
 constexpr std::string_view kWaysToAnAgent =
     "Any one of these is enough:\n"
@@ -41,10 +28,13 @@ constexpr std::string_view kWaysToAnAgent =
 
 class AgentSearch {
  public:
+  void use(orchestration::AgentTypes types, std::function<bool(const std::string&)> has_key) {
+    types_ = std::move(types);
+    has_key_ = std::move(has_key);
+  }
+
   Status read(const std::string& data, Api* server) {
-    std::error_code failed;
-    const std::string file = data + "/agents.yaml";
-    EZ_ASSIGN(types_, load_agent_types(std::filesystem::exists(file, failed) ? file : ""));
+    EZ_ASSIGN(types_, load_usual_agent_types(data));
     if (server == nullptr) {
       EZ_ASSIGN(models_, load_local_models(data));
       return {};
@@ -75,7 +65,7 @@ class AgentSearch {
     for (const AgentType& type : types_.types) {
       if (built_in.find(type.name) == nullptr) order.push_back(&type);
     }
-    for (const std::string_view name : kUsualAgents) {
+    for (const std::string_view name : planning::usual_agents()) {
       if (const AgentType* type = types_.find(name)) order.push_back(type);
     }
     std::vector<std::string> reasons;
@@ -102,6 +92,7 @@ class AgentSearch {
 
   // A running server shows its keys by the built-in agents that it serves.
   [[nodiscard]] bool has_key_for(const std::string& model) const {
+    if (has_key_) return has_key_(model);
     if (models_) return models_->resolve(model).ok();
     return std::ranges::any_of(types_.types, [&](const AgentType& other) {
       return other.runner == "llm" && served_->contains(other.name) &&
@@ -135,8 +126,9 @@ class AgentSearch {
   }
 
   orchestration::AgentTypes types_;
-  std::optional<models::ModelsConfig> models_;   // without a server
-  std::optional<std::set<std::string>> served_;  // with one
+  std::function<bool(const std::string&)> has_key_;  // in place of the next two
+  std::optional<models::ModelsConfig> models_;       // without a server
+  std::optional<std::set<std::string>> served_;      // with one
 };
 
 }  // namespace
@@ -144,6 +136,13 @@ class AgentSearch {
 Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server) {
   AgentSearch search;
   EZ_TRY(search.read(data, server));
+  return asked.empty() ? search.first() : search.named(asked);
+}
+
+Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
+                                    std::function<bool(const std::string&)> has_key) {
+  AgentSearch search;
+  search.use(std::move(types), std::move(has_key));
   return asked.empty() ? search.first() : search.named(asked);
 }
 

@@ -68,6 +68,7 @@ ErrorCode = Literal[
     "FORGE_UNREACHABLE",
     "GATEWAY_MISSING",
     "GIT_FAILED",
+    "GOAL_NOT_MET",
     "HEADER_TOO_LARGE",
     "HISTORY_FAILED",
     "HOST_REFUSED",
@@ -219,11 +220,31 @@ AddLessonsBody = TypedDict("AddLessonsBody", {
     "repository": NotRequired["str"],
     "texts": "list[str]",
 })
+AddMilestoneEdit = TypedDict("AddMilestoneEdit", {
+    "edit": "Literal['add_milestone']",
+    "id": "str",
+    "title": "str",
+})
 AddPasskeyBody = TypedDict("AddPasskeyBody", {
     "authenticator_data": "str",
     "client_data": "str",
     "id": "str",
     "label": NotRequired["str"],
+})
+AddRequirementEdit_Source = TypedDict("AddRequirementEdit_Source", {
+    "file": "str",
+    "line": "int",
+    "text": "str",
+})
+AddRequirementEdit = TypedDict("AddRequirementEdit", {
+    "edit": "Literal['add_requirement']",
+    "id": "str",
+    "text": "str",
+    "how": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "check": NotRequired["str"],
+    "already_holds": NotRequired["bool"],
+    "source": NotRequired["AddRequirementEdit_Source"],
 })
 AddSilenceAnswer = TypedDict("AddSilenceAnswer", {
     "by": NotRequired["str"],
@@ -236,6 +257,23 @@ AddSilenceBody = TypedDict("AddSilenceBody", {
     "comment": NotRequired["str"],
     "duration_s": NotRequired["int"],
     "labels": "dict[str, str]",
+})
+AddTaskEdit = TypedDict("AddTaskEdit", {
+    "edit": "Literal['add_task']",
+    "id": "str",
+    "title": NotRequired["str"],
+    "prompt": NotRequired["str"],
+    "run": NotRequired["str"],
+    "requirements": NotRequired["list[str]"],
+    "verify": NotRequired["str"],
+    "dependencies": NotRequired["list[str]"],
+    "replaces": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "agent": NotRequired["str"],
+    "size": NotRequired["Literal['small', 'medium', 'large']"],
+    "review": NotRequired["bool"],
+    "candidates": NotRequired["int"],
+    "budget_usd": NotRequired["float"],
 })
 AddWorkerLogAnswer = TypedDict("AddWorkerLogAnswer", {
     "taken": NotRequired["int"],
@@ -404,9 +442,25 @@ Cancelled = TypedDict("Cancelled", {
 ChallengePasskeyAnswer = TypedDict("ChallengePasskeyAnswer", {
     "challenge": "str",
 })
+ChangeGoalAnswer = TypedDict("ChangeGoalAnswer", {
+    "change": "int",
+    "run": "str",
+})
+ChangeGoalBody = TypedDict("ChangeGoalBody", {
+    "text": "str",
+    "yes": NotRequired["bool"],
+})
 ChangeOwnPasswordBody = TypedDict("ChangeOwnPasswordBody", {
     "current": "str",
     "password": "str",
+})
+ChangeRequirementEdit = TypedDict("ChangeRequirementEdit", {
+    "edit": "Literal['change_requirement']",
+    "id": "str",
+    "text": "str",
+    "how": NotRequired["str"],
+    "check": NotRequired["str"],
+    "already_holds": NotRequired["bool"],
 })
 Changes_Files_Item = TypedDict("Changes_Files_Item", {
     "added": "int",
@@ -548,6 +602,26 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "numbers": NotRequired["list[int]"],
     "reason": NotRequired["str"],
     "topic": NotRequired["str"],
+})
+DropRequirementEdit = TypedDict("DropRequirementEdit", {
+    "edit": "Literal['drop_requirement']",
+    "id": "str",
+    "reason": "str",
+})
+DropTaskEdit = TypedDict("DropTaskEdit", {
+    "edit": "Literal['drop_task']",
+    "id": "str",
+    "reason": "str",
+})
+EditGoalAnswer = TypedDict("EditGoalAnswer", {
+    "lines": "list[str]",
+    "preview": "bool",
+    "run": "str",
+})
+EditGoalBody = TypedDict("EditGoalBody", {
+    "edits": "list[dict[str, Any]]",
+    "preview": NotRequired["bool"],
+    "reason": NotRequired["str"],
 })
 EditLessonBody = TypedDict("EditLessonBody", {
     "text": "str",
@@ -913,6 +987,85 @@ GetTlsAnswer = TypedDict("GetTlsAnswer", {
     "authority": NotRequired["str"],
     "enabled": "bool",
     "workers": "list[GetTlsAnswer_Workers_Item]",
+})
+Goal_History_Item = TypedDict("Goal_History_Item", {
+    "at": "str",
+    "by": "str | None",
+    "lines": "list[str]",
+    "summary": "str | None",
+    "why": "str | None",
+})
+Goal_Milestones_Item = TypedDict("Goal_Milestones_Item", {
+    "id": "str",
+    "requirements": "int",
+    "state": "Literal['sketched', 'planned', 'reached']",
+    "title": "str",
+    "unmet": "int",
+})
+Goal = TypedDict("Goal", {
+    "agents": "list[str]",
+    "changes": "list[GoalChange]",
+    "description": "str",
+    "estimate": "GoalEstimate",
+    "history": "list[Goal_History_Item]",
+    "milestones": "list[Goal_Milestones_Item]",
+    "planner": "str",
+    "requirements": "list[Requirement]",
+    "run": "Run",
+    "tasks": "list[GoalTask]",
+})
+GoalChange = TypedDict("GoalChange", {
+    "by": "str | None",
+    "edits": "list[dict[str, Any]] | None",
+    "estimate": NotRequired["GoalEstimate"],
+    "lines": "list[str]",
+    "note": "str | None",
+    "number": "int",
+    "state": "Literal['pending', 'proposed', 'accepted', 'rejected', 'failed']",
+    "summary": "str | None",
+    "task": "str | None",
+    "text": "str | None",
+})
+GoalEstimate = TypedDict("GoalEstimate", {
+    "basis": "Literal['history', 'usual']",
+    "cost_high_microusd": "int",
+    "cost_low_microusd": "int",
+    "cost_microusd": "int",
+    "duration_ms": "int",
+    "tasks": "int",
+    "unplanned": "int",
+})
+GoalSummary = TypedDict("GoalSummary", {
+    "holding": "int",
+    "met": "bool | None",
+    "requirements": "int",
+    "rounds": "int",
+    "shortfall": "str | None",
+    "stop": "str | None",
+    "unmet": "int",
+})
+GoalTask = TypedDict("GoalTask", {
+    "agent": "str | None",
+    "blocked": "bool",
+    "budget_microusd": "int | None",
+    "candidates": "int",
+    "cost_microusd": "int",
+    "dependencies": "list[str]",
+    "duration_ms": "int | None",
+    "id": "str",
+    "milestone": "str | None",
+    "note": "str | None",
+    "outcome": "Literal['open', 'done', 'failed', 'dropped']",
+    "prompt": "str | None",
+    "replaced_by": "list[str]",
+    "requirements": "list[str]",
+    "review": "bool",
+    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record']",
+    "run": "str | None",
+    "size": "str | None",
+    "state": "str",
+    "title": "str | None",
+    "verify": "str | None",
 })
 HealthFinding = TypedDict("HealthFinding", {
     "kind": "str",
@@ -1287,6 +1440,7 @@ PlaceBidBody = TypedDict("PlaceBidBody", {
     "task": "str",
     "time_ms": NotRequired["int"],
 })
+PlanEdit: TypeAlias = "AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit"
 Pool_Changes_Item = TypedDict("Pool_Changes_Item", {
     "at": "str",
     "from": "int",
@@ -1620,6 +1774,22 @@ RepositoryState = TypedDict("RepositoryState", {
     "shallow": NotRequired["list[str]"],
     "tip": NotRequired["str"],
 })
+Requirement = TypedDict("Requirement", {
+    "check": "str | None",
+    "check_rewrites": "int",
+    "how": "str | None",
+    "id": "str",
+    "milestone": "str | None",
+    "note": "str | None",
+    "optional": "bool",
+    "seen_to_fail": "dict[str, Any] | None",
+    "set_aside": "bool",
+    "source": "dict[str, Any] | None",
+    "state": "Literal['open', 'holds', 'broken', 'cannot_be_checked', 'waived', 'dropped']",
+    "tasks": "list[str]",
+    "text": "str",
+    "verdict": "dict[str, Any] | None",
+})
 Resolution_Tries_Item_Error_1 = TypedDict("Resolution_Tries_Item_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -1714,11 +1884,24 @@ RetryTaskBody = TypedDict("RetryTaskBody", {
     "comment": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
 })
+RetryTaskEdit = TypedDict("RetryTaskEdit", {
+    "edit": "Literal['retry_task']",
+    "id": "str",
+    "hint": NotRequired["str"],
+    "agent": NotRequired["str"],
+    "review": NotRequired["bool"],
+})
 RevokeApiKeyAnswer = TypedDict("RevokeApiKeyAnswer", {
     "ended": NotRequired["Ended"],
 })
 RevokeWorkerAnswer = TypedDict("RevokeWorkerAnswer", {
     "name": "str",
+})
+RewriteCheckEdit = TypedDict("RewriteCheckEdit", {
+    "edit": "Literal['rewrite_check']",
+    "id": "str",
+    "reason": "str",
+    "already_holds": NotRequired["bool"],
 })
 RotateApiKeyBody = TypedDict("RotateApiKeyBody", {
     "overlap_s": NotRequired["int"],
@@ -1778,6 +1961,7 @@ Run = TypedDict("Run", {
     "error": NotRequired["Run_Error_1 | None"],
     "final_check": NotRequired["Run_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
+    "goal": NotRequired["GoalSummary"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
@@ -1865,6 +2049,7 @@ RunFull = TypedDict("RunFull", {
     "error": NotRequired["RunFull_Error_1 | None"],
     "final_check": NotRequired["RunFull_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
+    "goal": NotRequired["GoalSummary"],
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
@@ -1972,6 +2157,12 @@ SendSignalBody = TypedDict("SendSignalBody", {
 SetAccountBody = TypedDict("SetAccountBody", {
     "disabled": NotRequired["bool"],
     "roles": NotRequired["list[str]"],
+})
+SetAsideEdit = TypedDict("SetAsideEdit", {
+    "edit": "Literal['set_aside']",
+    "id": "str",
+    "reason": "str",
+    "cannot_be_checked": NotRequired["bool"],
 })
 SetLogLevelAnswer = TypedDict("SetLogLevelAnswer", {
     "level": NotRequired["Literal['debug', 'info', 'warning', 'error', 'off']"],
@@ -2130,6 +2321,23 @@ StartBatchBody = TypedDict("StartBatchBody", {
     "preview": NotRequired["bool"],
     "signal": NotRequired["str"],
     "where": NotRequired["StartBatchBody_Where"],
+})
+StartGoalAnswer = TypedDict("StartGoalAnswer", {
+    "created": "bool",
+    "notes": "list[str]",
+    "run": "str",
+})
+StartGoalBody = TypedDict("StartGoalBody", {
+    "agent": NotRequired["str"],
+    "agents": NotRequired["list[str]"],
+    "cost_budget": NotRequired["float"],
+    "deadline": NotRequired["str"],
+    "description": NotRequired["str"],
+    "files": NotRequired["dict[str, str]"],
+    "pull_request": NotRequired["bool"],
+    "repository": "str",
+    "suite": NotRequired["str"],
+    "yes": NotRequired["bool"],
 })
 StartRunBody = TypedDict("StartRunBody", {
     "agent": NotRequired["str"],
@@ -2399,6 +2607,11 @@ Voter = TypedDict("Voter", {
     "votes": NotRequired["int"],
     "weight_permille": NotRequired["int"],
 })
+WaiveRequirementEdit = TypedDict("WaiveRequirementEdit", {
+    "edit": "Literal['waive_requirement']",
+    "id": "str",
+    "reason": "str",
+})
 Why_Reasons_Item = TypedDict("Why_Reasons_Item", {
     "kind": "str",
     "text": "str",
@@ -2447,6 +2660,7 @@ WorkItem = TypedDict("WorkItem", {
     "environment": NotRequired["Any"],
     "fence": "int",
     "files": NotRequired["list[File]"],
+    "goal": NotRequired["dict[str, Any]"],
     "index": NotRequired["int"],
     "inputs": NotRequired["dict[str, Any]"],
     "instructions": NotRequired["dict[str, Any]"],

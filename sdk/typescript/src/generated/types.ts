@@ -67,6 +67,7 @@ export type ErrorCode =
   | "FORGE_UNREACHABLE"
   | "GATEWAY_MISSING"
   | "GIT_FAILED"
+  | "GOAL_NOT_MET"
   | "HEADER_TOO_LARGE"
   | "HISTORY_FAILED"
   | "HOST_REFUSED"
@@ -227,11 +228,40 @@ export type AddLessonsBody = {
   texts: Array<string>;
 };
 
+export type AddMilestoneEdit = {
+  edit: "add_milestone";
+  id: string;
+  /** What works when it is reached. */
+  title: string;
+};
+
 export type AddPasskeyBody = {
   authenticator_data: string;
   client_data: string;
   id: string;
   label?: string;
+};
+
+export type AddRequirementEdit = {
+  edit: "add_requirement";
+  /** R1, R2 and so on. */
+  id: string;
+  /** In the person's words. */
+  text: string;
+  /** How to tell that it holds: the exact commands, routes, functions and formats. Check and task are both written from this. */
+  how?: string;
+  milestone?: string;
+  /** A shell script that passes only when it holds, such as tests that exist already. Left out, another agent writes one. */
+  check?: string;
+  /** It is true now and has to stay so. It needs no task. */
+  already_holds?: boolean;
+  /** For people only: its box in a specification, which is ticked while it holds. */
+  source?: {
+    file: string;
+    line: number;
+    /** What follows the box in that line. */
+    text: string;
+  };
 };
 
 export type AddSilenceAnswer = {
@@ -246,6 +276,35 @@ export type AddSilenceBody = {
   comment?: string;
   duration_s?: number;
   labels: Record<string, string>;
+};
+
+export type AddTaskEdit = {
+  edit: "add_task";
+  id: string;
+  title?: string;
+  /** What an agent has to do, with the names of files and interfaces. */
+  prompt?: string;
+  /** A shell script, in place of prompt. */
+  run?: string;
+  /** Those that it completes: their checks have to pass after it. */
+  requirements?: Array<string>;
+  /** A shell script that has to pass after it. A task without requirements needs one. */
+  verify?: string;
+  /** Tasks whose work it needs merged. */
+  dependencies?: Array<string>;
+  /** A task that failed or is open. It is dropped, and its dependents wait for all tasks that replace it. */
+  replaces?: string;
+  milestone?: string;
+  /** One of the listed agents; the first when left out. */
+  agent?: string;
+  /** One or two files, a part with tests, or a subsystem. */
+  size?: "small" | "medium" | "large";
+  /** Another agent reads the work before it is merged. Needed to change what existing tests assert. */
+  review?: boolean;
+  /** So many agents try side by side; the best work is taken. */
+  candidates?: number;
+  /** The most that one attempt may cost, out of the goal's budget. */
+  budget_usd?: number;
 };
 
 export type AddWorkerLogAnswer = {
@@ -467,10 +526,32 @@ export type ChallengePasskeyAnswer = {
   challenge: string;
 };
 
+export type ChangeGoalAnswer = {
+  /** Its number in the goal's changes. */
+  change: number;
+  run: string;
+};
+
+export type ChangeGoalBody = {
+  /** At most 64 KiB. */
+  text: string;
+  /** Its plan needs no approval; takes approval.decide. */
+  yes?: boolean;
+};
+
 export type ChangeOwnPasswordBody = {
   current: string;
   /** At least 12 characters. */
   password: string;
+};
+
+export type ChangeRequirementEdit = {
+  edit: "change_requirement";
+  id: string;
+  text: string;
+  how?: string;
+  check?: string;
+  already_holds?: boolean;
 };
 
 export type Changes = {
@@ -653,6 +734,32 @@ export type DiscardDeadLettersBody = {
   reason?: string;
   /** Of topics that match. */
   topic?: string;
+};
+
+export type DropRequirementEdit = {
+  edit: "drop_requirement";
+  id: string;
+  reason: string;
+};
+
+export type DropTaskEdit = {
+  edit: "drop_task";
+  id: string;
+  reason: string;
+};
+
+export type EditGoalAnswer = {
+  lines: Array<string>;
+  preview: boolean;
+  run: string;
+};
+
+export type EditGoalBody = {
+  /** docs/formats/plan-edits.json has their schemas. */
+  edits: Array<Record<string, unknown>>;
+  /** Only answer with what would be done. */
+  preview?: boolean;
+  reason?: string;
 };
 
 export type EditLessonBody = {
@@ -1078,6 +1185,103 @@ export type GetTlsAnswer = {
     name: string;
     state: "invited" | "joined";
   }>;
+};
+
+export type Goal = {
+  agents: Array<string>;
+  /** What people asked for. */
+  changes: Array<GoalChange>;
+  description: string;
+  estimate: GoalEstimate;
+  /** How the plan changed, oldest first. */
+  history: Array<{
+    at: string;
+    by: string | null;
+    lines: Array<string>;
+    summary: string | null;
+    why: string | null;
+  }>;
+  milestones: Array<{
+    id: string;
+    requirements: number;
+    state: "sketched" | "planned" | "reached";
+    title: string;
+    unmet: number;
+  }>;
+  planner: string;
+  requirements: Array<Requirement>;
+  run: Run;
+  tasks: Array<GoalTask>;
+};
+
+export type GoalChange = {
+  by: string | null;
+  /** While it is proposed. */
+  edits: Array<Record<string, unknown>> | null;
+  estimate?: GoalEstimate;
+  /** What its plan adds, changes and removes. */
+  lines: Array<string>;
+  note: string | null;
+  number: number;
+  state: "pending" | "proposed" | "accepted" | "rejected" | "failed";
+  summary: string | null;
+  /** That plans it, or waits for its approval. */
+  task: string | null;
+  /** Null for the goal's description. */
+  text: string | null;
+};
+
+export type GoalEstimate = {
+  basis: "history" | "usual";
+  cost_high_microusd: number;
+  cost_low_microusd: number;
+  cost_microusd: number;
+  /** With enough agents. */
+  duration_ms: number;
+  tasks: number;
+  /** Open requirements without a task, which are not in it. */
+  unplanned: number;
+};
+
+export type GoalSummary = {
+  holding: number;
+  /** Null until the goal has ended. */
+  met: boolean | null;
+  requirements: number;
+  /** Of planning. */
+  rounds: number;
+  /** Of a goal that is not met, for people. */
+  shortfall: string | null;
+  /** Why no more work was planned: budget, deadline, no_progress, rounds, set_aside, unplanned, rejected or interrupted. */
+  stop: string | null;
+  unmet: number;
+};
+
+export type GoalTask = {
+  agent: string | null;
+  /** It waits for a task that has failed. */
+  blocked: boolean;
+  /** The most that one attempt may cost. */
+  budget_microusd: number | null;
+  candidates: number;
+  cost_microusd: number;
+  dependencies: Array<string>;
+  duration_ms: number | null;
+  id: string;
+  milestone: string | null;
+  note: string | null;
+  outcome: "open" | "done" | "failed" | "dropped";
+  prompt: string | null;
+  replaced_by: Array<string>;
+  requirements: Array<string>;
+  review: boolean;
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record";
+  run: string | null;
+  size: string | null;
+  /** That of the run's task. */
+  state: string;
+  title: string | null;
+  verify: string | null;
 };
 
 export type HealthFinding = {
@@ -1593,6 +1797,8 @@ export type PlaceBidBody = {
   time_ms?: number;
 };
 
+export type PlanEdit = AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit;
+
 export type Pool = {
   changes: Array<{
     at: string;
@@ -2032,6 +2238,31 @@ export type RepositoryState = {
   tip?: string;
 };
 
+export type Requirement = {
+  /** The script, once it was seen to fail. */
+  check: string | null;
+  check_rewrites: number;
+  /** How to tell that it holds. */
+  how: string | null;
+  id: string;
+  milestone: string | null;
+  /** Why it has that state. */
+  note: string | null;
+  /** The project's tests, which count once they have passed. */
+  optional: boolean;
+  /** task, written_by, commit, held_before. */
+  seen_to_fail: Record<string, unknown> | null;
+  /** The planner has given up on it. */
+  set_aside: boolean;
+  /** Its box in a specification: file, line, text. */
+  source: Record<string, unknown> | null;
+  state: "open" | "holds" | "broken" | "cannot_be_checked" | "waived" | "dropped";
+  tasks: Array<string>;
+  text: string;
+  /** Of the last run of its check: commit, passed, task. */
+  verdict: Record<string, unknown> | null;
+};
+
 export type Resolution = {
   agent_type: string;
   tries: Array<{
@@ -2164,12 +2395,31 @@ export type RetryTaskBody = {
   mode?: "keep" | "redo";
 };
 
+export type RetryTaskEdit = {
+  edit: "retry_task";
+  id: string;
+  /** Added to its prompt: what to do differently. */
+  hint?: string;
+  agent?: string;
+  review?: boolean;
+};
+
 export type RevokeApiKeyAnswer = {
   ended?: Ended;
 };
 
 export type RevokeWorkerAnswer = {
   name: string;
+};
+
+export type RewriteCheckEdit = {
+  edit: "rewrite_check";
+  /** Of the requirement. */
+  id: string;
+  /** What is wrong with the check. Its writer is told. */
+  reason: string;
+  /** The requirement was true before any work. */
+  already_holds?: boolean;
 };
 
 export type RotateApiKeyBody = {
@@ -2224,6 +2474,7 @@ export type Run = {
   } | null;
   /** When it ended. */
   finished_at?: string | null;
+  goal?: GoalSummary;
   /** Commit after the last merge. */
   head?: string | null;
   /** The pause that keeps new tasks from starting; null when none does. */
@@ -2414,6 +2665,14 @@ export type SetAccountBody = {
   disabled?: boolean;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
+};
+
+export type SetAsideEdit = {
+  edit: "set_aside";
+  id: string;
+  reason: string;
+  /** No script can tell whether it holds. */
+  cannot_be_checked?: boolean;
 };
 
 export type SetLogLevelAnswer = {
@@ -2612,6 +2871,35 @@ export type StartBatchBody = {
     text?: string;
     workflow?: string;
   };
+};
+
+export type StartGoalAnswer = {
+  created: boolean;
+  /** What was not understood in the files, with path and line. */
+  notes: Array<string>;
+  run: string;
+};
+
+export type StartGoalBody = {
+  /** The type, or type/model, that plans; absent: the first that a worker can run. */
+  agent?: string;
+  /** Those that do the work; absent: the planner's. */
+  agents?: Array<string>;
+  /** Dollars. */
+  cost_budget?: number;
+  /** Such as 24h. */
+  deadline?: string;
+  /** What is wanted; at most 256 KiB. May be left out with files. */
+  description?: string;
+  /** Specifications by their path in the repository, .ez/requirements.md too. */
+  files?: Record<string, string>;
+  pull_request?: boolean;
+  /** A path on the server, or an address. It needs a commit. */
+  repository: string;
+  /** The project's tests. */
+  suite?: string;
+  /** The planner's defaults and its plan need no person. */
+  yes?: boolean;
 };
 
 export type StartRunBody = {
@@ -2962,6 +3250,12 @@ export type Voter = {
   weight_permille?: number;
 };
 
+export type WaiveRequirementEdit = {
+  edit: "waive_requirement";
+  id: string;
+  reason: string;
+};
+
 export type Why = {
   reasons: Array<{
     kind: string;
@@ -3019,6 +3313,8 @@ export type WorkItem = {
   /** Fencing token; goes into everything that is said about this work. */
   fence: number;
   files?: Array<File>;
+  /** Its role in a goal, and what that role needs. */
+  goal?: Record<string, unknown>;
   index?: number;
   inputs?: Record<string, unknown>;
   /** add, omit and text, as in the workflow. */
