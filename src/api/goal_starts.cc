@@ -21,7 +21,8 @@ constexpr std::size_t kMaxGoalPathBytes = 4'096;
 struct GoalStart {
   planning::GoalRequest goal;
   std::string repository;
-  Request request;  // its query and headers
+  Request request;                                                     // its query and headers
+  std::vector<std::shared_ptr<const core::WorkflowVersion>> versions;  // of the workflow `goal`
 };
 using GoalStartPtr = std::shared_ptr<GoalStart>;
 
@@ -101,7 +102,11 @@ Status register_goal(Context& context, const DeferredPtr& answer, const GoalStar
   const Services& services = context.services;
   EZ_ASSIGN(const orchestration::AgentTypes types,
             services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
-  EZ_TRY(choose_goal_agents(services, types, served, start->goal));
+  if (const Status chosen = choose_goal_agents(services, types, served, start->goal); !chosen.ok()) {
+    const bool young = services.clock.now_ms() - context.started_ms < planning::kWorkersComeWithinMs;
+    return young && served.empty() ? overloaded("the server has just started, and has no workers yet")
+                                   : chosen;
+  }
   EZ_ASSIGN(const planning::GoalWorkflow made, planning::goal_workflow(start->goal));
   if (services.gateway != nullptr)
     EZ_TRY(planning::check_goal_budget(start->goal, types, *services.gateway->config().prices));
@@ -114,6 +119,13 @@ Status register_goal(Context& context, const DeferredPtr& answer, const GoalStar
   registered.set_namespace_(workflow.namespace_name);
   registered.set_canonical(orchestration::to_canonical(workflow));
   registered.set_source(made.source);
+  // A request that is repeated has to start the same version, also when others have come in between.
+  const auto same =
+      std::ranges::find(start->versions, registered.canonical(), &core::WorkflowVersion::canonical);
+  if (same != start->versions.end()) {
+    start_registered_goal(context, answer, start, (*same)->version, made.notes);
+    return {};
+  }
   propose(context, answer, std::move(command),
           [&context, answer, start, notes = made.notes](const core::Reply& reply) {
             render(context, answer, [&context, answer, start, notes, version = reply.version] {
@@ -135,6 +147,8 @@ Status start_goal(Context& context, Request& request, const DeferredPtr& answer)
   context.services.engine.read([&context, answer, start](const core::State& state) {
     std::set<std::string> served;
     for (const auto& [id, agent] : state.agents) served.insert(agent.type);
+    const auto known = state.workflows.find({std::string(start->request.name_space()), "goal"});
+    if (known != state.workflows.end()) start->versions = known->second;
     transfer(context, answer, [&context, answer, start, served] {
       if (const Status done = register_goal(context, answer, start, served); !done.ok())
         answer->problem(done.error());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <set>
+#include <thread>
 
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
@@ -25,6 +26,15 @@ constexpr std::string_view kWaysToAnAgent =
     "    Gemini CLI    npm install -g @google/gemini-cli, then start `gemini` once and sign in\n"
     "    an API key    export ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY, DEEPSEEK_API_KEY or "
     "MISTRAL_API_KEY";
+
+constexpr int kMaxLooksForWorkers = 100;
+constexpr std::chrono::milliseconds kPauseForWorkers{100};
+
+// Its own workers register after it is ready.
+bool has_just_started(Api& server) {
+  const auto status = server.get("/v1/status");
+  return status.ok() && status->int_or("uptime_ms", INT64_MAX) < planning::kWorkersComeWithinMs;
+}
 
 class AgentSearch {
  public:
@@ -134,9 +144,15 @@ class AgentSearch {
 }  // namespace
 
 Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server) {
-  AgentSearch search;
-  EZ_TRY(search.read(data, server));
-  return asked.empty() ? search.first() : search.named(asked);
+  for (int tries = 1;; ++tries) {
+    AgentSearch search;
+    EZ_TRY(search.read(data, server));
+    auto found = asked.empty() ? search.first() : search.named(asked);
+    if (found.ok() || found.error().code() != Code::AgentProgramMissing || server == nullptr ||
+        tries == kMaxLooksForWorkers || !has_just_started(*server))
+      return found;
+    std::this_thread::sleep_for(kPauseForWorkers);
+  }
 }
 
 Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,

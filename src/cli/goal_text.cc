@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/headline.h"
 #include "base/split.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
@@ -179,10 +180,9 @@ std::string proposal_text(const Value& view, const Value& change) {
 
 std::string goal_text(const Value& view, const FrameLimits& limits, std::int64_t now_ms) {
   const Value& run = part_of(view, "run");
-  const std::string_view description = strip(view.string_or("description", ""));
   const std::string state(run.string_or("state", ""));
   std::string out = state_mark(state, limits) + " " + printable(run.string_or("id", "")) + " " + state +
-                    ": " + on_line(description.substr(0, description.find('\n')), 100) + "\n  " +
+                    ": " + on_line(headline_of(view.string_or("description", "")), 100) + "\n  " +
                     holding_text(run) + "\n";
   if (const std::string_view why = part_of(run, "goal").string_or("shortfall", ""); !why.empty())
     out += "  " + printable(why.substr(0, why.rfind("; "))) + "\n";

@@ -21,7 +21,9 @@ std::string effort_key(const Run& run, const goals::Step& step) {
 void note_effort(State& state, const Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
   const goals::Step& step = run.goal->steps[index];
-  if (step.agent.empty() || task.attempt == 0 || task.state == TaskState::kCancelled) return;
+  const bool has_worked = task.state == TaskState::kSucceeded ||
+                          (task.state == TaskState::kFailed && task.get().error.code == "VERIFY_FAILED");
+  if (step.agent.empty() || !has_worked) return;
   const std::string key = effort_key(run, step);
   auto& efforts = state.experience.efforts;
   if (efforts.size() >= kMaxExperiences && !efforts.contains(key)) return;

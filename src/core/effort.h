@@ -10,7 +10,7 @@ struct Step;
 namespace ez::core {
 
 [[nodiscard]] std::string effort_key(const Run& run, const orchestration::goals::Step& step);
-// That step of the run's goal has ended. All its attempts count, also when it has failed.
+// That step of the run's goal has ended. All its attempts count, also when its check has failed.
 void note_effort(State& state, const Run& run, std::uint32_t index);
 
 }  // namespace ez::core

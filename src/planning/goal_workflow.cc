@@ -2,6 +2,7 @@
 
 #include "base/ascii.h"
 #include "base/field_rules.h"
+#include "base/headline.h"
 #include "base/json.h"
 #include "config/text.h"
 #include "expression/expression.h"
@@ -27,12 +28,6 @@ constexpr std::string_view kUsualAgents[] = {"claude-code-subscription",
                                              "gemini",
                                              "deepseek",
                                              "mistral"};
-
-std::string title_of_goal(std::string_view description) {
-  std::string_view line = description.substr(0, description.find('\n'));
-  line.remove_prefix(std::min(line.find_first_not_of("# "), line.size()));
-  return line.empty() ? "A goal" : std::string(strip(utf8_prefix(line, kMaxGoalTitle)));
-}
 
 Value planner_of(const std::string& agent) {
   const std::size_t slash = agent.find('/');
@@ -84,8 +79,9 @@ Result<GoalWorkflow> goal_workflow(const GoalRequest& request) {
   if (!request.deadline.empty()) budget.set("deadline", request.deadline);
   const Value task = Value::Map{
       {"id", "goal"}, {"agent", planner_of(request.planner)}, {"prompt", ez::Template::escape(description)}};
+  const std::string title = headline_of(description);
   Value workflow = Value::Map{{"name", "goal"},
-                              {"description", title_of_goal(description)},
+                              {"description", utf8_prefix(title, kMaxGoalTitle)},
                               {"inputs", Value::Map{{"repo", Value::Map{{"type", "git"}}}}},
                               {"repository", "${{ inputs.repo }}"},
                               {"budget", std::move(budget)},

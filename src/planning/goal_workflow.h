@@ -10,6 +10,7 @@
 namespace ez::planning {
 
 inline constexpr std::int64_t kUsualGoalBudget = 20'000'000;  // micro-dollars
+inline constexpr std::int64_t kWorkersComeWithinMs = 5'000;   // of a server's start
 inline constexpr std::size_t kMaxGoalDescription = 256 * 1024;
 
 struct GoalRequest {

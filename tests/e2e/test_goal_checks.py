@@ -15,6 +15,7 @@ REFUSED = {
     "#!/usr/bin/env python3\nprint(open('A').read())": "begins with #!/usr/bin/env python3",
     "if grep yes A": "is no valid script",
     "test -f tests/test_a.py && python3 tests/test_a.py": "runs tests/test_a.py, which the repository does not have",
+    "grep -rq quokka .": "passes as soon as .ez/requirements.md quotes it",
     "npm test": "runs tests, which the repository does not have",
     "test -x ./accept && ./accept": "passes with an empty file as accept",
     "python3 tools/accept.py": "passes with an empty file as tools/accept.py",

@@ -86,7 +86,9 @@ class GoalCommandTest(GoalCase):
     def test_the_api_starts_a_goal_once_for_a_key(self):
         self.agents(plan_1=plans(checked("A"), task("a", "A")), a="echo yes > A")
         body = {"description": "A says yes.", "repository": str(self.repository), "yes": True, "deadline": "1h"}
-        first, again = (self.server.call("POST", "/v1/goals", body, {"Idempotency-Key": "once"}) for _ in range(2))
+        first = self.server.call("POST", "/v1/goals", body, {"Idempotency-Key": "once"})
+        self.server.register("{name: goal, tasks: [{id: other, run: 'true'}]}")
+        again = self.server.call("POST", "/v1/goals", body, {"Idempotency-Key": "once"})
         self.assertEqual((first["created"], again["created"], again["run"]), (True, False, first["run"]))
         self.run_id = first["run"]
         self.assertEqual(self.end()["run"]["budget_microusd"], 20_000_000)

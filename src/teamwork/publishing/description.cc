@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/headline.h"
 #include "base/split.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
@@ -43,18 +44,6 @@ bool is_no_work_of_goal(const core::Run& run, std::uint32_t index) {
 
 std::string description_of(const core::Run& run) {
   return run.goal ? unmark_untrusted(core::goal_description(run)) : run.definition().description;
-}
-
-// Its first line that has words, after any front matter and without the marks of a heading.
-std::string headline_of(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  if (const std::size_t end = text.find("\n---", 3); text.starts_with("---") && end != text.npos)
-    text.remove_prefix(end + 4);
-  for (const std::string_view line : split_ended<std::string_view>(text, '\n')) {
-    const std::size_t start = line.find_first_not_of("#-= \t\r");
-    if (start != line.npos) return std::string(strip(line.substr(start)));
-  }
-  return "";
 }
 
 // Every run of a check on the run's branch up to that commit, in order.

@@ -1,5 +1,7 @@
 // The check of a requirement is taken when it was seen to fail: before the work, or, for a requirement that
 // may hold already, without the project's files. It is refused when it leaves the verdict to the implementer.
+#include <re2/re2.h>
+
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/name_list.h"
@@ -64,10 +66,26 @@ Result<bool> passes_with_stubs(const Workplace& place, const std::string& whole,
   return ran.passed();
 }
 
+// The requirements file will have the check's own words.
+Result<bool> passes_with_own_text(const Workplace& place, const std::string& script,
+                                  const std::string& whole) {
+  static const RE2 kSearchesTree(R"(\bgrep\b[^|\n]* (?:-\w*[rR]|--recursive)|\bfind \.)");
+  if (!RE2::PartialMatch(script, kSearchesTree)) return false;
+  std::string planted = "mkdir -p .ez; printf %s ";
+  append_shell_word(planted, script);
+  planted.append(" > ").append(goals::kRequirementsPath) += " || true\n";
+  EZ_ASSIGN(const checks::CheckRun ran, run_on_goal_commit(place, planted + whole, true));
+  return ran.passed();
+}
+
 // For a check that fails before the work.
 Status check_why_it_fails(const Workplace& place, const std::string& script, const std::string& whole,
                           const std::string& printed) {
   if (looks_at_nothing(script)) return refused_check("cannot pass: it does not look at the product");
+  EZ_ASSIGN(const bool finds_itself, passes_with_own_text(place, script, whole));
+  if (finds_itself)
+    return refused_check("passes as soon as " + std::string(goals::kRequirementsPath) +
+                         " quotes it; leave .ez out of its search");
   EZ_ASSIGN(const std::vector<std::string> files, files_of_goal_commit(place));
   if (const std::string tests = missing_tests(script, printed, files); !tests.empty())
     return refused_check("runs " + tests +

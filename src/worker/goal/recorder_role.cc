@@ -65,6 +65,7 @@ class RecorderRole final : public Runner {
       }
     }
     for (const auto& [path, boxes] : files) EZ_TRY(write_boxes(place, path, boxes));
+    response.output = Value::Map{{"summary", "Record the requirements of the goal"}};
     return {};
   }
 };
