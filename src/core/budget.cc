@@ -72,10 +72,20 @@ void free_reserve(Context& context, Run& run, const Lease& lease) {
   context.freed_keys.push_back(budget_key(run.id));
 }
 
+std::int64_t unreserved(const Run& run) {
+  return run.budget_microusd - run.cost_microusd - run.reserved_microusd;
+}
+
+// Of an attempt. A task with a budget of its own only gets back what reclaim_reserves() has taken.
+std::int64_t credit_of(const Run& run, const Lease& lease) {
+  if (lease.task < run.tasks.size() && shares_budget(run, run.tasks[lease.task])) return kMaxCost;
+  return std::max<std::int64_t>(-lease.lent_microusd, 0);
+}
+
 // What could be lent to the lease of a merge, or of a task that shares the budget.
 std::int64_t lendable(const Run& run, const Lease& lease) {
-  const std::int64_t free = run.budget_microusd - run.cost_microusd - run.reserved_microusd;
-  if (!lease.merge) return !lease.cancelled && shares_budget(run, run.tasks[lease.task]) ? free : 0;
+  const std::int64_t free = unreserved(run);
+  if (!lease.merge) return std::min(free, credit_of(run, lease));
   const auto& resolver = run.definition_of(run.tasks[lease.task]).resolver;
   if (!resolver || run.budget_microusd == 0 || run.tasks[lease.task].rechecks) return 0;
   const std::int64_t cap = resolver->budget_microusd.value_or(kMaxCost) - lease.lent_microusd;
@@ -88,11 +98,23 @@ void lend(Run& run, Lease& lease, std::int64_t microusd) {
   run.reserved_microusd += microusd;
 }
 
+void lend_from_others(Context& context, Run& run, Lease& lease, std::int64_t microusd) {
+  const auto displaced = reclaim_reserves(context, run, lease.fence, microusd - unreserved(run));
+  lend(run, lease, std::min(microusd, unreserved(run)));
+  for (const std::uint32_t index : displaced) enqueue(context, run, index);
+}
+
 }  // namespace
 
-void cover_reported_cost(Run& run, Lease& lease, std::int64_t microusd) {
-  if (lease.merge || lease.metered || microusd <= lease.reserve_microusd) return;
-  lend(run, lease, std::min(microusd - lease.reserve_microusd, lendable(run, lease)));
+void cover_reported_cost(Context& context, Run& run, Lease& lease, std::int64_t microusd) {
+  if (run.budget_shares <= 1 || lease.merge || lease.metered || microusd <= lease.reserve_microusd) return;
+  lend_from_others(context, run, lease, std::min(microusd - lease.reserve_microusd, credit_of(run, lease)));
+}
+
+void restore_reserve(Context& context, Run& run, Lease& lease, std::int64_t need) {
+  const std::int64_t missing = std::min(need, kMaxCost) + lease.open_microusd - lease.reserve_microusd;
+  if (lease.lent_microusd < 0 && missing > 0)
+    lend_from_others(context, run, lease, std::min(missing, -lease.lent_microusd));
 }
 
 std::int64_t may_cost(const Run& run, const Lease& lease) {
@@ -122,7 +144,7 @@ bool needs_reserve(const Run& run, const Task& task) {
 std::string budget_key(RunId run) { return "b\n" + to_text(run); }
 
 bool reserve_fits(const Run& run, const Task& task) {
-  const std::int64_t left = run.budget_microusd - run.cost_microusd - run.reserved_microusd;
+  const std::int64_t left = unreserved(run);
   if (takes_all(run, task)) return run.reserved_microusd == 0 && left > 0;
   if (const std::int64_t share = share_of(run, task); share != 0) return share_fits(run, share);
   return *run.definition_of(task).budget_microusd <= left;

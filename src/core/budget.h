@@ -53,7 +53,9 @@ void forfeit_allowance(Context& context, Run& run, Lease& lease);
 void forfeit_allowances(Context& context, Run& run);
 
 // An agent that shares the budget says that it has spent so much: what exceeds its share is borrowed.
-void cover_reported_cost(Run& run, Lease& lease, std::int64_t microusd);
+void cover_reported_cost(Context& context, Run& run, Lease& lease, std::int64_t microusd);
+// Before a draw: the lease gets back what it needs of the reserve that went to such an agent.
+void restore_reserve(Context& context, Run& run, Lease& lease, std::int64_t need);
 // The attempt behind the lease is over and said what it cost. Gives what of it exceeds the lease's reserve,
 // which is not counted: a run's cost stays within its budget whatever an agent claims.
 std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_t spent_microusd);

@@ -4,6 +4,7 @@
 
 #include "core/budget.h"
 #include "core/command.pb.h"
+#include "core/goal_run.h"
 #include "core/ready.h"
 #include "orchestration/dag.h"
 
@@ -51,8 +52,12 @@ void set_budget_shares(Context& context, Run& run) {
   context.freed_keys.push_back(budget_key(run.id));
 }
 
+bool may_spend_all(const Run& run, const Task& task) {
+  return run.budget_microusd != 0 && may_share(run.definition_of(task)) && !task.get().selection;
+}
+
 bool shares_budget(const Run& run, const Task& task) {
-  return run.budget_shares > 1 && may_share(run.definition_of(task)) && !task.get().selection;
+  return run.budget_shares > 1 && may_spend_all(run, task);
 }
 
 std::int64_t share_of(const Run& run, const Task& task) {
@@ -66,20 +71,56 @@ bool share_fits(const Run& run, std::int64_t share) {
   return share <= money_left(run) - money_left(run) / 5 - run.reserved_microusd;
 }
 
+std::vector<std::uint32_t> reclaim_reserves(Context& context, Run& run, Fence claimant,
+                                            std::int64_t microusd) {
+  const std::int64_t target = run.reserved_microusd - microusd;
+  std::vector<std::uint32_t> displaced;
+  for (std::uint32_t i = run.tasks.size(); i-- > 0 && run.reserved_microusd > target;) {
+    const Task& task = run.tasks[i];
+    if (task.state != TaskState::kReady || task.reserve_microusd == 0 || task.get().selection) continue;
+    release_places(context.state, run, run.tasks.write(i), i, context.freed_keys);
+    move(context, run, i, TaskEvent::kThrottle);
+    displaced.insert(displaced.begin(), i);
+  }
+  // Shares go first, because a task with a budget of its own has counted on it.
+  for (const bool sharing : {true, false}) {
+    for (auto& [fence, lease] : context.state.leases) {
+      if (run.reserved_microusd <= target) break;
+      if (lease.run != run.id || fence == claimant || lease.merge || lease.task >= run.tasks.size()) continue;
+      const Task& task = run.tasks[lease.task];
+      if (task.get().selection || shares_budget(run, task) != sharing) continue;
+      const std::int64_t taken =
+          std::min(run.reserved_microusd - target, lease.reserve_microusd - lease.open_microusd);
+      lease.reserve_microusd -= taken;
+      lease.lent_microusd -= taken;
+      run.reserved_microusd -= taken;
+    }
+  }
+  return displaced;
+}
+
 bool wait_for_larger_share(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result,
                            const TaskError& error) {
   Task& task = run.tasks.write(lease.task);
   const bool overspent = !lease.metered && result.cost_microusd() > lease.reserve_microusd;
-  if (error.code != "BUDGET_EXCEEDED" || overspent || !shares_budget(run, task) ||
-      task.share_level >= kWantsAll)
+  if (error.code != "BUDGET_EXCEEDED" || !shares_budget(run, task)) return false;
+  const bool had_all = overspent || task.share_level >= kWantsAll;
+  // A task of a goal cannot wait for a person by itself, so the whole run does.
+  if (had_all && (step_of(run, lease.task) == nullptr ||
+                  run.definition().when_exceeded == orchestration::WhenExceeded::kFail))
     return false;
   // Where nobody else holds money, it could have borrowed all of it.
   task.share_level = run.reserved_microusd == 0 ? kWantsAll : static_cast<std::uint8_t>(task.share_level + 1);
+  if (had_all) task.share_level = 0;
   TaskDetail& detail = task.edit();
-  detail.error = {error.code, "its share of the budget was too small, so it waits for a larger one"};
+  detail.error = {error.code, had_all
+                                  ? error.message
+                                  : "its share of the budget was too small, so it waits for a larger one"};
   record_attempt(context, detail, task, detail.error, result.exit_code());
   release_places(context.state, run, task, lease.task, context.freed_keys);
   move(context, run, lease.task, TaskEvent::kBackOff);
+  if (had_all && run.state == RunState::kRunning)
+    exceed_budget(context, run, {error.code, "task " + lease.task_key + ": " + error.message});
   enqueue(context, run, lease.task);
   return true;
 }

@@ -101,11 +101,11 @@ TEST_F(Budget, AnAgentThatClaimsMoreThanItsReserveHasFailed) {
   EXPECT_EQ(world.state.agents.at(agent).failed, 1U);
 }
 
-TEST_F(Budget, WithoutABudgetOfItsOwnATaskReservesAllThatIsLeftAndCommandsNothing) {
+TEST_F(Budget, WithoutABudgetALoneTaskReservesAllThatIsLeftAndCommandsNothing) {
   begin("cost_usd: 10",
-        "  - {id: a, agent: {type: claude}, prompt: x}\n  - {id: b, agent: {type: claude}, prompt: x}\n"
+        "  - {id: a, agent: {type: claude}, prompt: x}\n  - {id: b, dependencies: [a], agent: {type: "
+        "claude}, prompt: x}\n"
         "  - {id: c, run: x}\n");
-  EXPECT_EQ(world.state_of(run, "b"), kThrottled);
   EXPECT_EQ(world.state_of(run, "c"), kReady);
   const Lease lease = assign("a");
   EXPECT_EQ(lease.reserve_microusd, 10 * kDollar);

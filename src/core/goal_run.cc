@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "base/json.h"
+#include "core/budget_shares.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/final_check.h"
@@ -49,7 +50,7 @@ goals::Ending ending_of(const Run& run, const Task& task) {
   ending.comment = detail.comment;
   if (task.state == TaskState::kSucceeded) {
     ending.output = detail.whole_bytes != 0 ? detail.output_whole : parsed_or_null(detail.output);
-    ending.landed = checked_commit(task);
+    if (!detail.commit.empty()) ending.landed = checked_commit(task);  // `head` may be an earlier attempt's
     return ending;
   }
   const bool cancelled = task.state == TaskState::kCancelled;
@@ -60,7 +61,7 @@ goals::Ending ending_of(const Run& run, const Task& task) {
                    : stopped  ? "the goal has stopped"
                               : "cancelled by " + detail.decided_by + " " + detail.comment;
   ending.findings = detail.conflict.empty() ? detail.findings : detail.conflict;
-  ending.out_of_money = ending.code == "BUDGET_EXCEEDED" && !run.definition_of(task).budget_microusd;
+  ending.out_of_money = ending.code == "BUDGET_EXCEEDED" && may_spend_all(run, task);
   return ending;
 }
 
@@ -85,9 +86,12 @@ void end_tasks_out_of_plan(Context& context, Run& run) {
   }
 }
 
-std::size_t dropped_steps(const goals::Goal& goal) {
-  return static_cast<std::size_t>(
-      std::ranges::count(goal.steps, goals::Outcome::kDropped, &goals::Step::outcome));
+bool has_same_tasks(const goals::Goal& one, const goals::Goal& other) {
+  const auto is_same = [](const goals::Step& a, const goals::Step& b) {
+    return a.checks == b.checks &&
+           (a.outcome == goals::Outcome::kDropped) == (b.outcome == goals::Outcome::kDropped);
+  };
+  return one.published == other.published && std::ranges::equal(one.steps, other.steps, is_same);
 }
 
 void move_to_expansion(Context& context, Run& run) {
@@ -169,9 +173,7 @@ std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, st
 }
 
 void set_goal(Context& context, Run& run, goals::Goal goal) {
-  const bool reshaped = goal.steps.size() != run.goal->steps.size() ||
-                        goal.published != run.goal->published ||
-                        dropped_steps(goal) != dropped_steps(*run.goal);
+  const bool reshaped = !has_same_tasks(goal, *run.goal);
   run.goal = std::make_shared<const goals::Goal>(std::move(goal));
   end_tasks_out_of_plan(context, run);
   if (reshaped) move_to_expansion(context, run);
@@ -187,7 +189,8 @@ bool advance_goal(Context& context, Run& run) {
   for (const std::uint32_t index : ended) {
     if (goal.steps[index].outcome != goals::Outcome::kOpen) continue;  // a plan has just dropped it
     goals::end_step(goal, index, ending_of(run, run.tasks[index]), moment);
-    if (run.tasks[index].get().whole_bytes == 0) continue;
+    // The tasks of a requirement read its check from that output.
+    if (run.tasks[index].get().whole_bytes == 0 || goal.steps[index].role == goals::Role::kCheck) continue;
     TaskDetail& detail = run.tasks.write(index).edit();
     detail.output_whole = {};
     detail.whole_bytes = 0;

@@ -58,7 +58,8 @@ class Scan {
     expect(!is_terminal(run.state), name + " is over but still live");
     // Before the next compensation agents have to stop what was cancelled, or a person to resume the run.
     const bool stops = rolls_back(run) && (run.state == RunState::kPaused || is_stopping(state_, run));
-    expect(run.open > 0 || stops || is_checking(run), name + " has nothing open but is live");
+    expect(run.open > 0 || stops || is_checking(run) || (run.goal && !run.admitted),
+           name + " has nothing open but is live");
     check_rollback(run, name);
     std::array<std::uint32_t, kTaskStates> counts{};
     std::uint32_t open = 0;
@@ -95,6 +96,7 @@ class Scan {
     expect(can_move || stops || !run.admitted, name + " is stuck: no task of it can ever move");
     check_money(run, name);
     check_lineage(run, name);
+    if (run.goal && run.admitted) check_goal(run, name);
     if (run.warn_ms != 0) {
       expect(state_.timers.contains({run.warn_ms, run.id, kRunWarnTimer}),
              name + ": its warning has no timer");
@@ -104,6 +106,23 @@ class Scan {
       expect(state_.timers.contains({run.deadline_ms, run.id, kRunTimer}),
              name + ": the deadline has no timer");
       ++timers_;
+    }
+  }
+
+  // The tasks are those that a snapshot would make of the plan, and the goal has seen how each has ended.
+  void check_goal(const Run& run, const std::string& name) {
+    const goals::Goal& goal = *run.goal;
+    expect(!goal.due, name + ": its goal has a change that nobody has looked at");
+    if (run.tasks.size() < goal.steps.size()) return expect(false, name + " has steps without a task");
+    for (std::uint32_t i = 0; i < goal.steps.size(); ++i) {
+      const goals::Step& step = goal.steps[i];
+      const TaskState state = run.tasks[i].state;
+      const std::vector<std::uint32_t>& dependencies = run.definition().tasks[i].dependencies;
+      if ((step.outcome == goals::Outcome::kOpen) == is_terminal(state) ||
+          (step.outcome == goals::Outcome::kDone) != (state == TaskState::kSucceeded) ||
+          state == TaskState::kPaused || state == TaskState::kConflict ||
+          !std::ranges::is_permutation(goals::needs_of(goal, step), dependencies))
+        expect(false, name + "/" + step.id + ": the task and its step of the plan disagree");
     }
   }
 

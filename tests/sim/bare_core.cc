@@ -72,6 +72,24 @@ core::Reply::Result BareCore::report(const core::Lease& lease, core::pb::ReportR
   return send(std::move(command)).result;
 }
 
+bool BareCore::call_model(const core::Lease& lease, std::int64_t need, std::int64_t cost) {
+  core::pb::Command draw;
+  draw.mutable_draw_allowance()->set_fence(lease.fence.value);
+  draw.mutable_draw_allowance()->set_need_microusd(need);
+  draw.mutable_draw_allowance()->set_want_microusd(4 * need);
+  const std::int64_t drawn = send(std::move(draw)).microusd;
+  if (drawn == 0) return false;
+  core::pb::Command meter;
+  core::pb::MeterUsage::Row& row = *meter.mutable_meter_usage()->add_rows();
+  row.set_fence(lease.fence.value);
+  row.set_cost_microusd(cost);
+  core::pb::MeterUsage::Return& rest = *meter.mutable_meter_usage()->add_returns();
+  rest.set_fence(lease.fence.value);
+  rest.set_microusd(drawn - cost);
+  send(std::move(meter));
+  return true;
+}
+
 void BareCore::pass(std::int64_t ms) {
   now_ms_ += ms;
   core::pb::Command command;

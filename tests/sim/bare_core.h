@@ -23,6 +23,8 @@ class BareCore {
   [[nodiscard]] std::vector<core::pb::Assign::Item> ready_tasks() const;
   std::vector<core::Lease> assign(AgentId agent, const std::vector<core::pb::Assign::Item>& items);
   core::Reply::Result report(const core::Lease& lease, core::pb::ReportResult result);
+  // One call through the model gateway, which draws `need` for it. False: the budget refuses it.
+  [[nodiscard]] bool call_model(const core::Lease& lease, std::int64_t need, std::int64_t cost);
   void pass(std::int64_t ms);
 
   // It is encoded only by the next crash, as if by a thread that is slow.

@@ -9,7 +9,9 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "goal_world.h"
 #include "queue_world.h"
+#include "shared_budget.h"
 #include "world.h"
 
 namespace ez::sim {
@@ -36,6 +38,72 @@ void begin_seed(std::uint64_t seed) {
   std::signal(SIGSEGV, say_repeat);
 }
 
+void print_tally(const std::map<std::string, std::uint64_t>& tally) {
+  for (const auto& [what, times] : tally)
+    std::printf("%9llu %s\n", static_cast<unsigned long long>(times), what.c_str());
+}
+
+TEST(Simulation, AGoalEndsHonestlyWhateverItsAgentsDo) {
+  const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 200);
+  GoalWorld::Tally tally;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    begin_seed(seed);
+    const std::string found = GoalWorld(seed, GoalWorld::Kind::kTroubled, tally).play();
+    ASSERT_EQ(found, "") << repeat_text;
+  }
+  print_tally(tally);
+  if (count < 100) return;
+  for (const char* what : {"succeeded",
+                           "ended: budget",
+                           "ended: deadline",
+                           "ended: no_progress",
+                           "approvals",
+                           "batches",
+                           "trials",
+                           "crashes",
+                           "decisions of people",
+                           "edits by people",
+                           "empty checks",
+                           "findings",
+                           "goals that go on in a new run",
+                           "lies",
+                           "lost leases",
+                           "plans in circles",
+                           "questions",
+                           "raised budgets",
+                           "red merges",
+                           "wishes"})
+    EXPECT_GT(tally[what], count / 100) << what;
+}
+
+TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
+  const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 100);
+  GoalWorld::Tally tally;
+  std::uint64_t met = 0;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    begin_seed(seed);
+    GoalWorld world(seed, GoalWorld::Kind::kHalfRight, tally);
+    const std::string found = world.play();
+    ASSERT_EQ(found, "") << repeat_text;
+    if (world.is_met()) ++met;
+  }
+  print_tally(tally);
+  std::printf("%.1f %% of the goals were met\n",
+              100.0 * static_cast<double>(met) / static_cast<double>(count));
+}
+
+TEST(Simulation, WhatFitsTheBudgetOneByOneFitsItSideBySide) {
+  const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 200);
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    begin_seed(seed);
+    const std::string found = play_shared_budget(seed);
+    ASSERT_EQ(found, "") << repeat_text;
+  }
+}
+
 TEST(Simulation, TheMergeQueueLandsWhatPassesAndDrains) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
   const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 300);
@@ -45,8 +113,7 @@ TEST(Simulation, TheMergeQueueLandsWhatPassesAndDrains) {
     const std::string found = QueueWorld(seed, tally).play();
     ASSERT_EQ(found, "") << repeat_text;
   }
-  for (const auto& [what, times] : tally)
-    std::printf("%9llu %s\n", static_cast<unsigned long long>(times), what.c_str());
+  print_tally(tally);
   if (count < 100) return;
   for (const char* what : {"batches",
                            "trials",

@@ -129,11 +129,14 @@ std::string random_workflow(SeededRandom& random, int number, const std::vector<
     const bool chosen = random.chance(1, 6);
     if (chosen) {
       text += random_choice(random, repository);
+    } else if (money && random.chance(1, 2)) {
+      text += "    prompt: work\n    agent: {type: coder}\n    conversation: {wait: 2s}\n";  // it may share
+                                                                                             // the budget
     } else {
       text += "    run: echo ${{ inputs.flag }}\n";
       if (random.chance(1, 4)) text += "    agent: {type: exec, capabilities: [fast]}\n";
     }
-    if (random.chance(money ? 2 : 1, money ? 3 : 12)) {
+    if (random.chance(1, money ? 2 : 12)) {
       text += "    budget: {cost_usd: 0.0000" + std::to_string(random.below(90)) + "}\n";
     }
     if (random.chance(1, 4)) {

@@ -14,6 +14,7 @@ Status apply_draw_allowance(Context& context, const pb::DrawAllowance& command) 
   reply.run = lease.run;
   Run& run = *state.write_run(lease.run);
   if (command.fresh()) forfeit_allowance(context, run, lease);
+  restore_reserve(context, run, lease, command.need_microusd());
   reply.microusd = draw_allowance(state, run, lease, command.need_microusd(), command.want_microusd());
   Status drawn;
   if (reply.microusd == 0) {

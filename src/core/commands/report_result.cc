@@ -20,8 +20,8 @@ void apply_report_result(Context& context, const pb::ReportResult& command) {
     }
     return;
   }
-  if (Run* run = found->second.cancelled ? nullptr : state.write_run(found->second.run))
-    cover_reported_cost(*run, found->second, command.cost_microusd());
+  if (Run* run = state.write_run(found->second.run))
+    cover_reported_cost(context, *run, found->second, command.cost_microusd());
   const Lease lease = found->second;
   reply.run = lease.run;
   const bool over = !lease.metered && lease.reserve_microusd != kNoReserve &&

@@ -153,6 +153,7 @@ void reopen_wish(Goal& goal, Wish& wish, const std::string& note) {
 void give_up_wish(Goal& goal, Wish& wish, WishState state, const std::string& note) {
   wish.state = state;
   wish.edits = {};
+  wish.lines = first_lines(std::move(wish.lines));
   wish.note = note;
   end_round_without_plan(goal);
   if (wish.first) stop_goal(goal, state == WishState::kRejected ? Stop::kRejected : Stop::kUnplanned, note);
@@ -161,6 +162,7 @@ void give_up_wish(Goal& goal, Wish& wish, WishState state, const std::string& no
 void fail_round(Goal& goal, Index index, const Ending& ending) {
   Wish* wish = wish_at(goal, index);
   if (wish == nullptr) return end_round_without_plan(goal);
+  if (goal.stop != Stop::kNot && !wish->first) return reopen_wish(goal, *wish, std::string(wish->note));
   const std::string note = goal.steps[index].note;
   const CodeInfo* known = find_code(ending.code);
   const bool hopeless = ending.outcome == Outcome::kDropped || (known != nullptr && !known->retry);
@@ -190,6 +192,8 @@ void end_approval(Goal& goal, Index index, const Ending& ending, const Moment& m
       return reopen_wish(goal, *wish, "Your last plan no longer fits: " + tried.error().message());
     take_plan(goal, index, std::move(*tried), std::string(wish->summary), moment);
     goal.changes.back().by = ending.by;
+  } else if (ending.outcome == Outcome::kDropped) {
+    reopen_wish(goal, *wish, std::string(wish->note));  // the goal has stopped, and nobody has said no
   } else if (ending.code == "REJECTED" && !ending.comment.empty()) {
     reopen_wish(goal, *wish,
                 "The person did not take your last plan, and says: " + ending.comment +
@@ -224,6 +228,7 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
   // A merge that is under way has not run this check.
   if (step.commit != moment.head || (passes && moment.merging)) {
     requirement.awaits_verdict = requirement.guard;
+    requirement.has_held = requirement.has_held || passes;
     return;
   }
   requirement.verdict = Value::Map{{"commit", step.commit}, {"passed", passes}, {"task", step.id}};
@@ -276,7 +281,7 @@ void end_verification(Goal& goal, Index index, const Ending& ending, const Momen
     const std::string printed(said.string_or("printed", ""));
     const std::string why = said.is_null() ? "its check could not be run: " + step.note
                                            : "its check fails: " + shortened(printed, kMaxNoteBytes);
-    if (requirement.state == Standing::kHolds) {
+    if (requirement.has_held && requirement.state != Standing::kBroken) {
       requirement.state = Standing::kBroken;
       add_reason(goal, "broken", "", requirement.id + " no longer holds\n" + printed + step.note);
     }
@@ -314,15 +319,19 @@ void begin_round(Goal& goal, Wish* wish) {
       {"wish", "", wish->text.empty() ? "the goal was started" : shortened(wish->text, kMaxNoteBytes)});
 }
 
-// A merge has run the checks of those that hold, so between milestones they are not run again.
-bool begin_verification(Goal& goal, const Moment& moment, bool thorough) {
+// Merges run the checks of those that hold, so between milestones they are not run again. Those that await a
+// verdict get it at once, because no merge protects them until then.
+enum class Scope : std::uint8_t { kAwaiting, kNotHolding, kAll };
+
+bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
   std::vector<Index> due;
   for (Index i = 0; i < goal.requirements.size(); ++i) {
     const Requirement& requirement = goal.requirements[i];
     if (!requirement.accepted || !is_in_force(requirement)) continue;
+    if (scope == Scope::kAwaiting && !requirement.awaits_verdict) continue;
     const std::string by(requirement.verdict.string_or("task", ""));
     const bool known = !by.empty() && requirement.verdict.string_or("commit", "") == moment.head;
-    if (!known && (thorough || requirement.state != Standing::kHolds)) due.push_back(i);
+    if (!known && (scope == Scope::kAll || requirement.state != Standing::kHolds)) due.push_back(i);
   }
   const std::size_t parts =
       std::min(kMaxVerifiers, (due.size() + kChecksPerVerifier - 1) / kChecksPerVerifier);
@@ -334,23 +343,13 @@ bool begin_verification(Goal& goal, const Moment& moment, bool thorough) {
   return parts > 0;
 }
 
-// A milestone that has only its title.
-bool has_sketch(const Goal& goal) {
-  for (Index i = 0; i < goal.milestones.size(); ++i) {
-    if (std::ranges::count(goal.requirements, i, &Requirement::milestone) == 0 &&
-        std::ranges::count(goal.steps, i, &Step::milestone) == 0)
-      return true;
-  }
-  return false;
-}
-
 bool needs_planner(const Goal& goal) {
   const auto is_pursued = [](const Requirement& one) {
     return is_unmet(one) && !one.set_aside && one.state != Standing::kUncheckable;
   };
   const auto is_finding = [](const Reason& reason) { return reason.kind == kFindingRemark; };
   const bool all_hold = std::ranges::none_of(goal.requirements, is_unmet);
-  return std::ranges::any_of(goal.requirements, is_pursued) || has_sketch(goal) ||
+  return std::ranges::any_of(goal.requirements, is_pursued) || first_sketch(goal) != kNone ||
          (all_hold ? std::ranges::any_of(goal.reasons, is_finding) : !goal.reasons.empty());
 }
 
@@ -364,6 +363,9 @@ bool plan_on(Goal& goal) {
   if (goal.rounds >= kMaxRounds) stop_goal(goal, Stop::kRounds);
   if (goal.stop != Stop::kNot) return false;
   if (goal.reasons.empty()) add_reason(goal, "milestone", "", "all planned work is over");
+  if (const Index sketch = first_sketch(goal); sketch != kNone)
+    add_reason(goal, "milestone", "",
+               "the goal needs requirements for milestone " + goal.milestones[sketch].id);
   begin_round(goal, nullptr);
   return true;
 }
@@ -381,10 +383,9 @@ void close(Goal& goal) {
 void go_on_idle(Goal& goal, const Moment& moment) {
   const auto is_failure = [](const Reason& reason) { return reason.kind == "task_failed"; };
   const bool suspects = std::ranges::any_of(goal.reasons, is_failure);
-  if (goal.stop == Stop::kNot &&
-      (begin_verification(goal, moment, suspects || !needs_planner(goal)) || plan_on(goal)))
-    return;
-  if (!begin_verification(goal, moment, true)) close(goal);
+  const Scope scope = suspects || !needs_planner(goal) ? Scope::kAll : Scope::kNotHolding;
+  if (goal.stop == Stop::kNot && (begin_verification(goal, moment, scope) || plan_on(goal))) return;
+  if (!begin_verification(goal, moment, Scope::kAll)) close(goal);
 }
 
 // The planner has to know which of the requirements that the goal began with hold.
@@ -431,10 +432,13 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   wish.first = true;
   wish.agreed = !rules.bool_or("approve", false);
   if (!complete) goal.wishes.push_back(wish);
-  wish.text = earlier.string_or("wish", "");
-  wish.by = earlier.string_or("by", "");
-  wish.agreed = earlier.bool_or("agreed", false);
-  if (!wish.text.empty()) goal.wishes.push_back(std::move(wish));
+  const Value& wishes = member_of(earlier, "wishes");
+  for (std::size_t i = 0; wishes.is_list() && i < wishes.as_list().size(); ++i) {
+    wish.text = wishes.as_list()[i].string_or("text", "");
+    wish.by = wishes.as_list()[i].string_or("by", "");
+    wish.agreed = wishes.as_list()[i].bool_or("agreed", false);
+    goal.wishes.push_back(wish);
+  }
   return goal;
 }
 
@@ -442,11 +446,20 @@ Value continuation(const Goal& goal, const Wish& wish) {
   const auto is_unplanned_description = [](const Wish& one) {
     return one.text.empty() && one.state != WishState::kAccepted;
   };
+  Value::List wishes;
+  const auto carry = [&wishes](const Wish& one) {
+    if (!one.text.empty())
+      wishes.push_back(Value::Map{{"text", one.text}, {"by", one.by}, {"agreed", one.agreed}});
+  };
+  for (const Wish& one : goal.wishes) {
+    const bool retried = one.first && one.state == WishState::kFailed && wish.text.empty();
+    const bool open = one.state == WishState::kPending || one.state == WishState::kProposed;
+    if ((open || retried) && wishes.size() + 2 < kMaxWishes) carry(one);
+  }
+  carry(wish);
   return Value::Map{{"plan", requirement_edits(goal)},
                     {"complete", std::ranges::none_of(goal.wishes, is_unplanned_description)},
-                    {"wish", wish.text},
-                    {"by", wish.by},
-                    {"agreed", wish.agreed}};
+                    {"wishes", std::move(wishes)}};
 }
 
 Status add_wish(Goal& goal, Wish wish) {
@@ -545,6 +558,8 @@ void advance(Goal& goal, const Moment& moment) {
     } else if (may_plan && !goal.reasons.empty() && goal.quiet_rounds < kMaxQuietRounds &&
                !has_open(goal, Role::kVerify)) {
       begin_round(goal, nullptr);
+    } else if (goal.stop == Stop::kNot && !moment.merging && !has_open(goal, Role::kVerify)) {
+      begin_verification(goal, moment, Scope::kAwaiting);
     }
   }
   if (goal.closing && !has_open(goal, Role::kRecord)) {

@@ -15,7 +15,8 @@ struct Moment {
 
 // `earlier`: continuation() of the goal that this one goes on with; null: none. Errors: PLAN_INVALID.
 [[nodiscard]] Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Moment& moment);
-// What a new run needs to go on with a goal that has ended, and with one more wish unless that has no text.
+// What a new run needs to go on with a goal that has ended: its requirements, the wishes that were left
+// unplanned, and one more wish unless that has no text.
 [[nodiscard]] Value continuation(const Goal& goal, const Wish& wish);
 
 // Errors: WRONG_STATE when the goal is ending; PLAN_INVALID, after which `goal` is to be thrown away.

@@ -17,6 +17,7 @@ namespace {
 constexpr std::int64_t kMaxRenewals = 6;
 constexpr std::int64_t kMaxRewrites = 2;
 constexpr std::size_t kMaxQuotedBytes = 200;
+constexpr std::int64_t kBytesPerDependency = 16;  // so that the limit of text bounds their number too
 
 Error refusal(std::string message) {
   return Error(Code::PlanInvalid, std::move(message), "`ez goal show RUN` lists the requirements and tasks.");
@@ -88,7 +89,9 @@ class PlanEdit {
 
   Result<std::string> add_task() {
     if (goal_.find_step(id_) != kNone) return refusal("there is a task " + id_ + " already");
-    if (id_.starts_with(kPublishingPrefix)) return refusal("the id of a task does not begin with `pr-`");
+    // A copy of the task gets a dash and a number behind its id.
+    if ((id_ + "-").starts_with(kPublishingPrefix))
+      return refusal("the id of a task does not begin with `pr-`");
     EZ_ASSIGN(Step step, read_task());
     Index replaced = kNone;
     if (given_.find("replaces") != nullptr) {
@@ -374,13 +377,15 @@ class PlanEdit {
     const std::string why = "requirement " + requirement.id + " is " + std::string(to_text(state));
     if (requirement.check_step != kNone) drop(requirement.check_step, why);
     for (const Index owner : open_owners(index)) {
-      Step rest = goal_.steps[owner];
-      std::erase(rest.requirements, index);
-      if (rest.requirements.empty()) {
+      Step& step = goal_.steps[owner];
+      if (step.requirements.size() == 1) {
         drop(owner, why);
-      } else {
-        add_work(std::move(rest), owner);
+        continue;
       }
+      // It goes on for its other requirements, and keeps the work that it has done.
+      step.checks.erase(step.checks.begin() +
+                        (std::ranges::find(step.requirements, index) - step.requirements.begin()));
+      std::erase(step.requirements, index);
     }
   }
 
@@ -500,8 +505,12 @@ Result<std::string> apply_edit(Goal& goal, const Value& edit, const Editor& edit
   PlanEdit plan_edit(goal, arguments, editor);
   EZ_ASSIGN(std::string line, (plan_edit.*kind->apply)());
   if (name != "add_task") {  // copies of tasks count too
-    for (std::size_t i = steps; i < goal.steps.size(); ++i) bytes += std::ssize(goal.steps[i].prompt);
+    for (std::size_t i = steps; i < goal.steps.size(); ++i)
+      bytes +=
+          std::ssize(goal.steps[i].prompt) + std::ssize(goal.steps[i].run) + std::ssize(goal.steps[i].verify);
   }
+  for (std::size_t i = steps; i < goal.steps.size(); ++i)
+    bytes += std::ssize(goal.steps[i].dependencies) * kBytesPerDependency;
   goal.text_bytes += bytes;
   goal.due = true;
   return line;
@@ -557,8 +566,15 @@ void add_suite(Goal& goal, const std::string& script, const std::string& head) {
 
 Value::List requirement_edits(const Goal& goal) {
   Value::List edits;
-  for (const Milestone& milestone : goal.milestones)
+  for (Index i = 0; i < goal.milestones.size(); ++i) {
+    // One that is planned and has no requirement left would look like one that is still to be planned.
+    const auto stays = [i](const Requirement& one) {
+      return one.milestone == i && one.state != Standing::kDropped;
+    };
+    if (std::ranges::none_of(goal.requirements, stays) && !is_sketch(goal, i)) continue;
+    const Milestone& milestone = goal.milestones[i];
     edits.push_back(Value::Map{{"edit", "add_milestone"}, {"id", milestone.id}, {"title", milestone.title}});
+  }
   for (const Requirement& requirement : goal.requirements) {
     if (requirement.optional || requirement.state == Standing::kDropped) continue;
     Value edit = Value::Map{

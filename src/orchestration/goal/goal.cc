@@ -65,10 +65,24 @@ bool is_unmet(const Requirement& requirement) {
          (requirement.state == Standing::kOpen || requirement.state == Standing::kUncheckable);
 }
 
+bool is_sketch(const Goal& goal, Index milestone) {
+  return std::ranges::find(goal.requirements, milestone, &Requirement::milestone) ==
+             goal.requirements.end() &&
+         std::ranges::find(goal.steps, milestone, &Step::milestone) == goal.steps.end();
+}
+
+Index first_sketch(const Goal& goal) {
+  for (Index i = 0; i < goal.milestones.size(); ++i) {
+    if (is_sketch(goal, i)) return i;
+  }
+  return kNone;
+}
+
 bool is_met(const Goal& goal) {
   const auto counts = [](const Requirement& one) { return !one.optional && one.state != Standing::kDropped; };
   return std::ranges::any_of(goal.requirements, counts) &&
-         std::ranges::none_of(goal.requirements, is_unmet) && std::ranges::none_of(goal.wishes, is_unplanned);
+         std::ranges::none_of(goal.requirements, is_unmet) &&
+         std::ranges::none_of(goal.wishes, is_unplanned) && first_sketch(goal) == kNone;
 }
 
 std::vector<Index> needs_of(const Goal& goal, const Step& step) {
@@ -117,6 +131,10 @@ std::string shortfall_text(const Goal& goal) {
   }
   std::string text(goal.stop == Stop::kNot ? "no requirement is left" : stop_sentence(goal.stop));
   if (!goal.stop_note.empty()) text += " (" + goal.stop_note + ")";
+  if (const Index sketch = first_sketch(goal); sketch != kNone)
+    text += "; milestone " + goal.milestones[sketch].id + " was never planned";
+  if (std::ranges::any_of(goal.wishes, [](const Wish& wish) { return !wish.first && is_unplanned(wish); }))
+    text += "; a requested change was never planned";
   if (unmet.empty()) return text;
   return text + "; " + std::to_string(holding) + " of " + std::to_string(holding + unmet.size()) +
          " requirements hold, not " + name_list(unmet);

@@ -21,6 +21,7 @@ inline constexpr std::size_t kMaxPlanSteps = 5'000;  // tasks and checks, those 
 inline constexpr std::size_t kMaxPlanBytes = 4 * 1024 * 1024;  // of all texts in edits
 inline constexpr std::size_t kMaxCheckBytes = 12 * 1024;
 inline constexpr std::size_t kMaxAllCheckBytes = 2 * 1024 * 1024;
+inline constexpr std::int64_t kMaxCandidates = 3;
 inline constexpr std::size_t kMaxWishBytes = 64 * 1024;
 inline constexpr std::size_t kMaxWishes = 50;
 inline constexpr std::int64_t kMaxRounds = 100;
@@ -166,7 +167,11 @@ struct Goal {
 
 // It keeps the goal from being met.
 [[nodiscard]] bool is_unmet(const Requirement& requirement);
-// There is a requirement, none is unmet, and no wish is left unplanned.
+// The milestone has only its title.
+[[nodiscard]] bool is_sketch(const Goal& goal, Index milestone);
+// kNone: there is none.
+[[nodiscard]] Index first_sketch(const Goal& goal);
+// There is a requirement, none is unmet, and no wish or milestone is left unplanned.
 [[nodiscard]] bool is_met(const Goal& goal);
 // What the step waits for: its checks, and its dependencies or what has replaced them.
 [[nodiscard]] std::vector<Index> needs_of(const Goal& goal, const Step& step);

@@ -184,7 +184,7 @@ bool load(const Value& value, T& member) {
   }
 }
 
-// A record may have been imported.
+// A record may have been imported. The number of candidates is the size of a list in the expansion.
 bool has_sound_indexes(const Goal& goal) {
   const auto in = [](Index index, const auto& list) { return index == kNone || index < list.size(); };
   const auto all_in = [](const std::vector<Index>& indexes, const auto& list) {
@@ -193,7 +193,7 @@ bool has_sound_indexes(const Goal& goal) {
   const auto sound_step = [&](const Step& step) {
     return in(step.milestone, goal.milestones) && all_in(step.dependencies, goal.steps) &&
            all_in(step.replaced_by, goal.steps) && all_in(step.checks, goal.steps) &&
-           all_in(step.requirements, goal.requirements) &&
+           all_in(step.requirements, goal.requirements) && step.candidates <= kMaxCandidates &&
            (step.role != Role::kWork || step.checks.size() == step.requirements.size()) &&
            (step.role != Role::kCheck || step.requirements.size() == 1);
   };

@@ -1,0 +1,263 @@
+// The workers of a goal's world. Agents may be wrong in any way; workers run the scripts of their work items,
+// and now and then say that an attempt has passed which has not.
+#include <bit>
+
+#include "base/json.h"
+#include "engine/merge_items.h"
+#include "engine/work_item.h"
+#include "goal_world.h"
+
+namespace ez::sim {
+namespace {
+
+constexpr int kCallsPerAttempt = 4;
+
+void fail_attempt(core::pb::ReportResult& result, const std::string& code, bool final = false) {
+  result.set_outcome(core::pb::ReportResult::FAILED);
+  result.set_error_code(code);
+  result.set_error_message(code);
+  result.set_final(final);
+}
+
+std::string evidence_of(const std::string& commit) {
+  return to_json(Value(Value::Map{{"commit", commit}, {"tree", commit}}));
+}
+
+// What a task is asked for is in the texts of its requirements, or in its own check.
+Features features_of(const goals::Goal& goal, const goals::Step& step) {
+  Features asked = features_named(step.verify, "has<");
+  for (const goals::Index index : step.requirements)
+    asked |= features_named(goal.requirements[index].text, "has<");
+  return asked;
+}
+
+Features one_of(Features features, SeededRandom& random) {
+  if (features == 0) return 0;
+  for (std::uint64_t skip = random.below(std::popcount(features)); skip > 0; --skip) features &= features - 1;
+  return feature_bit(std::countr_zero(features));
+}
+
+Status fill_item(protocol::WorkItem& item, const core::State& state, const core::Lease& lease) {
+  engine::QueuedWork holder{{}, lease.task};
+  state.each_run([&](const Cow<core::Run>& live) {
+    if (live->id == lease.run) holder.run = live;
+    return true;
+  });
+  EZ_TRY(engine::fill_work_item(item, *holder.run, lease));
+  return engine::add_merge_queue(item, holder, engine::queued_work(state, lease));
+}
+
+}  // namespace
+
+void GoalWorld::hand_out() {
+  const Worker& worker = workers_[random_.below(workers_.size())];
+  const std::vector<core::pb::Assign::Item> items = core_.ready_tasks();
+  if (items.empty()) return;
+  for (const core::Lease& lease : core_.assign(worker.id, items)) {
+    Job job{lease, worker.old, product_.tip, run().goal, std::make_shared<protocol::WorkItem>()};
+    const Status filled = fill_item(*job.item, core_.state(), lease);
+    if (!filled.ok()) return expect(false, lease.task_key + " has no work item: " + filled.error().message());
+    job.result.set_outcome(Report::SUCCEEDED);
+    if (!lease.merge) job.calls = std::exchange(sessions_[lease.task_key], 0);
+    check_lease(job);
+    jobs_.push_back(std::move(job));
+  }
+  observe();
+}
+
+// The same whether the attempt is right or wrong.
+std::int64_t GoalWorld::price_of(const Job& job) const {
+  if (job.step().role != goals::Role::kWork)
+    return job.step().role == goals::Role::kPlan ? kPlanMicrousd : kCheckMicrousd;
+  std::int64_t price = 0;
+  for (Features rest = features_of(*job.goal, job.step()); rest != 0; rest &= rest - 1)
+    price += prices_[std::countr_zero(rest)];
+  return std::max(price, kCheckMicrousd);
+}
+
+// One call of a model. False: the attempt has paid for all of its calls.
+bool GoalWorld::pay(Job& job) {
+  if (job.step().agent.empty() || job.calls == kCallsPerAttempt) return false;
+  const std::int64_t cost = price_of(job) / kCallsPerAttempt;
+  if (!metered_) {
+    job.result.set_cost_microusd(job.result.cost_microusd() + cost);
+  } else if (core_.call_model(job.lease, 2 * cost, cost)) {
+    metered_microusd_ += cost;
+  } else {
+    ++tally_["refused calls"];
+    if (job.lease.run == run_) sessions_[job.lease.task_key] = job.calls;
+    fail_attempt(job.result, "BUDGET_EXCEEDED", true);
+    job.stage = Job::Stage::kReport;
+  }
+  ++job.calls;
+  observe();
+  return true;
+}
+
+// As worker/goal/check_role.cc.
+void GoalWorld::write_check(Job& job) {
+  const Value& asked = job.item->goal;
+  std::string script(asked.string_or("script", ""));
+  const bool given = !script.empty();
+  if (!given) script = job.goal->requirements[job.step().requirements[0]].text;
+  if (!given && is_wrong()) {
+    if (troubled(8)) return job.result.set_output(R"({"cannot_be_checked": "It is a matter of taste."})");
+    ++tally_["empty checks"];
+    script = troubled(5) ? "never<0>" : "true";
+  }
+  const bool passes = product_.passes(script, std::string(asked.string_or("commit", "")));
+  const bool can_fail = script != "true";
+  if (!asked.bool_or("optional", false) && (!can_fail || (passes && !asked.bool_or("may_hold", false))) &&
+      !troubled(4))
+    return fail_attempt(job.result, "CHECK_REFUSED", given);
+  job.result.set_output(
+      to_json(Value(Value::Map{{"script", script}, {"passes", passes}, {"seen_to_fail", can_fail}})));
+}
+
+void GoalWorld::implement(Job& job) {
+  const Features before = product_.works(job.base);
+  ModelProduct::Patch patch{features_of(*job.goal, job.step()), 0, troubled(12), job.base};
+  if (!job.step().agent.empty() && is_wrong()) {
+    const std::uint64_t luck = random_.below(3);
+    if (luck == 0)
+      patch.breaks = one_of(before & ~patch.makes & ~(has_suite_ ? 0 : feature_bit(kSuiteFeature)), random_);
+    if (luck == 1) {
+      ++tally_["lies"];
+      patch.makes = 0;
+    } else if (patch.breaks == 0) {
+      patch.makes &= ~one_of(patch.makes, random_);
+    }
+    // What others are building meanwhile.
+    if (troubled(3)) patch.breaks |= feature_bit(static_cast<int>(random_.below(next_feature_)));
+  }
+  if (troubled(8)) {
+    ++tally_["findings"];
+    core::pb::Remark& remark = *job.result.add_remarks();
+    remark.set_kind(std::string(goals::kFindingRemark));
+    remark.set_text("Something is missing " + std::to_string(random_.below(3)));
+  }
+  const bool changes = (patch.makes & ~before) != 0 || patch.breaks != 0;
+  const std::string name = product_.add(std::move(patch));
+  if (!product_.passes(job.item->verify, product_.merge(job.base, name)) && !troubled(5))
+    return fail_attempt(job.result, "VERIFY_FAILED");
+  if (!changes) return;
+  job.result.set_commit(name);
+  job.result.set_branch(name);
+  if (troubled(15)) {
+    job.result.set_outcome(Report::CONFLICT);
+    job.result.set_error_code("REVIEW_NEEDED");
+  }
+}
+
+// As worker/goal/verifier_role.cc.
+void GoalWorld::verify(Job& job) {
+  const std::string commit(job.item->goal.string_or("commit", ""));
+  Value::Map verdicts;
+  for (const Value& check : job.item->goal.find("checks")->as_list()) {
+    verdicts.emplace_back(check.string_or("requirement", ""),
+                          Value::Map{{"passed", product_.passes(check.string_or("script", ""), commit)}});
+  }
+  job.result.set_output(to_json(Value(Value::Map{{"verdicts", std::move(verdicts)}})));
+}
+
+void GoalWorld::do_task(Job& job) {
+  const goals::Role role = job.step().role;
+  job.result.set_base(job.base);
+  if (job.old && role != goals::Role::kWork) {
+    ++tally_["tasks on old workers"];
+    if (job.step().agent.empty()) fail_attempt(job.result, "COMMAND_FAILED");
+  } else if (!job.step().agent.empty() && troubled(role == goals::Role::kPlan ? 5 : 30)) {
+    ++tally_["questions"];
+    fail_attempt(job.result, "AGENT_ASKED");
+    job.result.mutable_question()->set_text("Which one?");
+  } else if (role == goals::Role::kPlan) {
+    plan(job);
+  } else if (role == goals::Role::kCheck) {
+    write_check(job);
+  } else if (role == goals::Role::kWork) {
+    implement(job);
+  } else if (role == goals::Role::kVerify) {
+    verify(job);
+  } else {
+    job.result.set_commit(product_.add({}));
+    job.result.set_branch(job.result.commit());
+  }
+}
+
+// As worker/merge/candidate.cc and merge.cc, with the checks that the work item requires.
+void GoalWorld::merge(Job& job) {
+  const auto& order = job.item->merge;
+  Report& result = job.result = {};
+  result.set_outcome(Report::SUCCEEDED);
+  job.stage = Job::Stage::kReport;
+  std::string head = job.base = product_.tip;
+  std::vector<protocol::QueuedChange> changes = order.changes;
+  if (changes.empty()) changes.emplace_back().commit = order.commit;
+  for (const protocol::QueuedChange& change : changes) {
+    const bool conflicts = product_.conflicts(head, change.commit);
+    if (conflicts) result.clear_changes();
+    head = product_.merge(head, change.commit);
+    if (!order.changes.empty() && (conflicts || !change.ahead)) {
+      Report::Change& said = *result.add_changes();
+      said.set_run(job.lease.run.value);
+      said.set_task(change.task);
+      said.set_head(head);
+      if (!change.verdict.is_null()) said.set_evidence(to_json(change.verdict));
+    }
+    if (!conflicts) continue;
+    result.set_outcome(Report::CONFLICT);
+    result.set_error_code("MERGE_CONFLICT");
+    return result.set_findings(order.hand_back ? "It conflicts." : "");
+  }
+  if (!order.changes.empty()) ++tally_[order.trial ? "trials" : "batches"];
+  if (changes.back().verdict.string_or("tree", "") != head) {
+    std::string scripts;
+    for (const protocol::MergeCheck& check : order.checks) scripts += check.required ? check.script : "";
+    if (job.old || order.checks.empty()) scripts = order.verify;
+    result.set_check_ms(600'000);
+    result.set_evidence(evidence_of(head));
+    for (Report::Change& said : *result.mutable_changes()) said.set_evidence(evidence_of(head));
+    if (!product_.passes(scripts, head)) {
+      ++tally_["red merges"];
+      result.set_findings("A check fails.");
+      return fail_attempt(result, "VERIFY_FAILED", head == job.base);
+    }
+  }
+  if (order.trial) return;
+  result.set_head(head);
+  if (head != job.base) job.stage = Job::Stage::kLand;
+}
+
+void GoalWorld::land(Job& job) {
+  job.stage = product_.tip == job.base ? Job::Stage::kReport : Job::Stage::kWork;
+  if (job.stage == Job::Stage::kWork) return;
+  core::pb::Command command;
+  command.mutable_land_merge()->set_fence(job.lease.fence.value);
+  command.mutable_land_merge()->set_head(job.result.head());
+  if (core_.send(std::move(command)).error) return fail_attempt(job.result, "LEASE_STALE");
+  product_.tip = job.result.head();
+  observe();
+}
+
+void GoalWorld::work(std::size_t index) {
+  Job& job = jobs_[index];
+  // The worker is told to stop, and mostly hears it.
+  const auto lease = core_.state().leases.find(job.lease.fence);
+  if ((lease == core_.state().leases.end() || lease->second.cancelled) && !troubled(2)) {
+    job.result.set_outcome(Report::CANCELLED);
+    job.stage = Job::Stage::kReport;
+  }
+  if (job.stage == Job::Stage::kLand) return land(job);
+  if (job.stage == Job::Stage::kWork && job.lease.merge) return merge(job);
+  if (job.stage == Job::Stage::kWork) {
+    if (pay(job)) return;
+    do_task(job);
+    job.stage = Job::Stage::kReport;
+  }
+  core_.report(job.lease, job.result);
+  observe();
+  if (!troubled(10))
+    jobs_.erase(jobs_.begin() + static_cast<std::ptrdiff_t>(index));  // otherwise it says so again
+}
+
+}  // namespace ez::sim
