@@ -7,6 +7,7 @@
 #include "core/budget_shares.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
+#include "core/effort.h"
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/migration.h"
@@ -188,6 +189,7 @@ bool advance_goal(Context& context, Run& run) {
   const goals::Moment moment = moment_of(run, context.now_ms);
   for (const std::uint32_t index : ended) {
     if (goal.steps[index].outcome != goals::Outcome::kOpen) continue;  // a plan has just dropped it
+    note_effort(context.state, run, index);
     goals::end_step(goal, index, ending_of(run, run.tasks[index]), moment);
     // The tasks of a requirement read its check from that output.
     if (run.tasks[index].get().whole_bytes == 0 || goal.steps[index].role == goals::Role::kCheck) continue;
