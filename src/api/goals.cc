@@ -84,7 +84,7 @@ Status propose_wish(Context& context, const DeferredPtr& answer, const core::Run
   std::size_t number = 0;
   if (core::is_terminal(run.state)) {
     const Value earlier = goals::continuation(*run.goal, wish);
-    number = earlier.bool_or("complete", false) ? 1 : 2;
+    number = earlier.find("wishes")->as_list().size() + (earlier.bool_or("complete", false) ? 0 : 1);
     EZ_ASSIGN(command, continuing(*answer, run, earlier));
   } else {
     core::pb::ChangeGoal& change = *command.mutable_change_goal();

@@ -264,9 +264,12 @@ class Compiler {
   std::size_t nodes_ = 0;
 };
 
+using Patterns = std::map<std::string, std::unique_ptr<RE2>>;
+constexpr std::size_t kMaxKeptPatterns = 4;  // by a thread, between checks
+
 class Checker {
  public:
-  explicit Checker(const Value& root) : root_(root) {}
+  Checker(const Value& root, Patterns& patterns) : root_(root), patterns_(patterns) {}
 
   std::vector<std::string> run(const Value& value) {
     (void)fits(root_, value, "", 0);
@@ -470,7 +473,7 @@ class Checker {
 
   const Value& root_;
   std::vector<std::string> complaints_;
-  std::map<std::string, std::unique_ptr<RE2>> patterns_;
+  Patterns& patterns_;
   std::size_t steps_ = 0;
   std::size_t silent_ = 0;
 };
@@ -482,6 +485,12 @@ Result<JsonSchema> JsonSchema::compile(const Value& schema) {
   return JsonSchema(schema);
 }
 
-std::vector<std::string> JsonSchema::check(const Value& value) const { return Checker(schema_).run(value); }
+std::vector<std::string> JsonSchema::check(const Value& value) const {
+  // Compiling a pattern takes far longer than checking a small value, and such values come in thousands.
+  thread_local Patterns patterns;
+  std::vector<std::string> complaints = Checker(schema_, patterns).run(value);
+  if (patterns.size() > kMaxKeptPatterns) patterns.clear();
+  return complaints;
+}
 
 }  // namespace ez

@@ -1,5 +1,6 @@
 #include "core/attempt_end.h"
 
+#include "base/field_rules.h"
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/budget_shares.h"
@@ -23,8 +24,9 @@ namespace {
 
 constexpr std::size_t kMaxResolverText = 1'000;
 
+// A snapshot with half a character in it cannot be read.
 std::string bounded(const std::string& text, std::size_t limit) {
-  return text.size() <= limit ? text : text.substr(0, limit);
+  return std::string(utf8_prefix(text, limit));
 }
 
 void take_artifacts(TaskDetail& detail, const pb::ReportResult& command) {

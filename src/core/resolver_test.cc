@@ -85,6 +85,15 @@ TEST_F(ResolverOfMerge, MoneyIsLentWhenItIsAskedForAndNeverMoreThanItsBudget) {
   EXPECT_EQ(now().reserved_microusd, 0);
 }
 
+TEST_F(ResolverOfMerge, ALongMessageIsCutBetweenCharactersSoThatTheSnapshotCanBeRead) {
+  begin("", kOpen);
+  pb::ReportResult result = outcome_of(pb::ReportResult::CONFLICT, {"VERIFY_FAILED"});
+  result.mutable_resolution()->mutable_tries(0)->set_error_message(std::string(999, 'x') + "é");
+  world.report(lease, result);
+  world.reread();
+  EXPECT_EQ(now().tasks[0].get().resolution->tries.at(0).message, std::string(999, 'x'));
+}
+
 TEST_F(ResolverOfMerge, TheRunsBudgetIsTheEnd) {
   begin("budget: {cost_usd: 1}\n", kOpen);
   EXPECT_EQ(may_cost(now(), live()), kDollar);

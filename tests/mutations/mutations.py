@@ -100,4 +100,16 @@ MUTATIONS = [
      "if (found == state.leases.end()) return;\n  const Lease lease = found->second;\n  const auto settle_lost",
      "if (found == state.leases.end() || undelivered) return;\n  const Lease lease = found->second;\n"
      "  const auto settle_lost"),
+    ("a trial does not run the checks of the requirements ahead of it", "src/engine/goal_items.cc",
+     "(requirement.accepted && completed.contains(i))", "(requirement.optional && completed.contains(i))"),
+    ("a requirement holds although a merge under way has not run its check", "src/orchestration/goal/course.cc",
+     "if (step.commit != moment.head || (passes && moment.merging)) {", "if (step.commit.empty()) {"),
+    ("a planner may drop a requirement", "src/orchestration/goal/edits.cc",
+     '{"drop_requirement", Authority::kWish,', '{"drop_requirement", Authority::kPlanner,'),
+    ("a goal is met with a milestone that was never planned", "src/orchestration/goal/goal.cc",
+     "first_sketch(goal) == kNone;", "true;"),
+    ("tests that a goal has broken count as never having passed", "src/orchestration/goal/course.cc",
+     "    requirement.has_held = requirement.has_held || passes;\n", ""),
+    ("a reported cost is covered from the free money only", "src/core/budget.cc",
+     "lease.fence, microusd - unreserved(run));", "lease.fence, 0);"),
 ]

@@ -1,5 +1,6 @@
 // What holds of a goal after every command, and at its end.
 #include "core/goal_run.h"
+#include "core/run_codec.h"
 #include "goal_world.h"
 
 namespace ez::sim {
@@ -73,6 +74,9 @@ void GoalWorld::check_end() {
          "the goal has ended instead of waiting for money");
   for (const goals::Requirement& requirement : goal.requirements)
     listed_ |= requirement.id.starts_with('R') ? feature_bit(std::stoi(requirement.id.substr(1))) : 0;
+  core::pb::Run record;
+  core::encode_run(run(), record);
+  expect(core::decode_run(record, core_.state()).ok(), "the record of the run cannot be read");
   if (!succeeded) return;
   for (const goals::Requirement& requirement : goal.requirements) {
     if (requirement.state == goals::Standing::kWaived || requirement.state == goals::Standing::kDropped)

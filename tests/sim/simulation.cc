@@ -92,6 +92,10 @@ TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
   print_tally(tally);
   std::printf("%.1f %% of the goals were met\n",
               100.0 * static_cast<double>(met) / static_cast<double>(count));
+  // A smaller sample says too little about the last few percent.
+  if (count >= 100) {
+    EXPECT_GE(met * 100, count * (count >= 1'000 ? 95 : 90));
+  }
 }
 
 TEST(Simulation, WhatFitsTheBudgetOneByOneFitsItSideBySide) {

@@ -23,56 +23,51 @@ std::string advice_of(const std::string& source) {
 }
 
 constexpr char kBudget[] = "name: w\nbudget: {cost_usd: 5}\n";
-constexpr char kAgents[] = "defaults: {agent: {type: claude}}\n";
 
 std::string advised(const std::string& who) {
   return "the run has a budget and no task has one: " + who +
          " will work one at a time, because each sets aside all that is left\n";
 }
 
-TEST(Advice, TasksWithoutAPartOfTheBudgetWorkOneAtATime) {
-  const std::string tasks = "tasks: [{id: a, prompt: x}, {id: b, prompt: x}]\n";
-  EXPECT_EQ(advice_of(std::string(kBudget) + kAgents + tasks),
-            advised("`a` and `b` could work side by side and"));
-  EXPECT_EQ(advice_of(std::string("name: w\n") + kAgents + tasks), "");  // nothing is set aside
+TEST(Advice, ChildrenWithoutAPartOfTheBudgetWorkOneAtATime) {
+  const std::string tasks = "tasks: [{id: a, workflow: {name: x}}, {id: b, workflow: {name: x}}]\n";
+  EXPECT_EQ(advice_of(std::string(kBudget) + tasks), advised("`a` and `b` could work side by side and"));
+  EXPECT_EQ(advice_of(std::string("name: w\n") + tasks), "");  // nothing is set aside
 }
 
 TEST(Advice, OneWithAPartIsThoughtOf) {
-  EXPECT_EQ(
-      advice_of(
-          std::string(kBudget) + kAgents +
-          "tasks: [{id: a, prompt: x, budget: {cost_usd: 1}}, {id: b, prompt: x}, {id: c, prompt: x}]\n"),
-      "");
+  EXPECT_EQ(advice_of(std::string(kBudget) + "tasks: [{id: a, workflow: {name: x}, budget: {cost_usd: 1}}, "
+                                             "{id: b, workflow: {name: x}}, {id: c, workflow: {name: x}}]\n"),
+            "");
 }
 
 TEST(Advice, WhatFollowsEachOtherLosesNothing) {
-  EXPECT_EQ(advice_of(std::string(kBudget) + kAgents +
-                      "tasks:\n"
-                      "  - {id: a, prompt: x}\n"
-                      "  - {id: script, dependencies: [a], agent: {type: exec}, run: x}\n"
-                      "  - {id: b, dependencies: [script], prompt: x}\n"),
+  EXPECT_EQ(advice_of(std::string(kBudget) + "tasks:\n"
+                                             "  - {id: a, workflow: {name: x}}\n"
+                                             "  - {id: script, dependencies: [a], run: x}\n"
+                                             "  - {id: b, dependencies: [script], workflow: {name: x}}\n"),
             "");
-  EXPECT_EQ(advice_of(std::string(kBudget) + kAgents +
-                      "tasks:\n"
-                      "  - {id: a, prompt: x}\n"
-                      "  - {id: b, dependencies: [a], prompt: x}\n"
-                      "  - {id: c, dependencies: [a], prompt: x}\n"),
+  EXPECT_EQ(advice_of(std::string(kBudget) + "tasks:\n"
+                                             "  - {id: a, workflow: {name: x}}\n"
+                                             "  - {id: b, dependencies: [a], workflow: {name: x}}\n"
+                                             "  - {id: c, dependencies: [a], workflow: {name: x}}\n"),
             advised("`b` and `c` could work side by side and"));
 }
 
 TEST(Advice, ItemsOfOneTaskWorkSideBySideToo) {
-  const std::string head = std::string(kBudget) + kAgents;
-  EXPECT_EQ(advice_of(head + "tasks: [{id: a, for_each: '${{ [1, 2] }}', prompt: x}]\n"),
+  const std::string head = std::string(kBudget);
+  EXPECT_EQ(advice_of(head + "tasks: [{id: a, for_each: '${{ [1, 2] }}', workflow: {name: x}}]\n"),
             advised("the items of `a`"));
-  EXPECT_EQ(advice_of(head + "tasks: [{id: a, for_each: '${{ [1, 2] }}', max_parallel: 1, prompt: x}]\n"),
-            "");
+  EXPECT_EQ(
+      advice_of(head + "tasks: [{id: a, for_each: '${{ [1, 2] }}', max_parallel: 1, workflow: {name: x}}]\n"),
+      "");
 }
 
-TEST(Advice, ScriptsCostNothingAndChildrenTakeAll) {
+TEST(Advice, ScriptsCostNothingAndAgentsShareTheBudget) {
   EXPECT_EQ(advice_of(std::string(kBudget) + "tasks: [{id: a, run: x}, {id: b, run: x}]\n"), "");
   EXPECT_EQ(advice_of(std::string(kBudget) +
-                      "tasks: [{id: a, workflow: {name: other}}, {id: b, workflow: {name: other}}]\n"),
-            advised("`a` and `b` could work side by side and"));
+                      "defaults: {agent: {type: claude}}\ntasks: [{id: a, prompt: x}, {id: b, prompt: x}]\n"),
+            "");
 }
 
 TEST(Advice, AHereDocumentThatDoesNotEndTakesTheRestOfTheScript) {
