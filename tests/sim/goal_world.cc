@@ -12,7 +12,7 @@ constexpr int kMaxGoalSteps = 40'000;
 
 }  // namespace
 
-GoalWorld::GoalWorld(std::uint64_t seed, Kind kind, Tally& tally)
+GoalWorld::GoalWorld(std::uint64_t seed, Kind kind, Tally& tally, int attempts)
     : random_(seed), tally_(tally), kind_(kind), trouble_(kind == Kind::kTroubled) {
   describe_product();
   workers_ = {{"exec", "exec", 4}, {"one", "one", 4}, {"two", "two", 4}};
@@ -23,7 +23,7 @@ GoalWorld::GoalWorld(std::uint64_t seed, Kind kind, Tally& tally)
     if (random_.chance(1, 6)) workers_.push_back({"old", random_.chance(1, 2) ? "exec" : "one", 1, true});
   }
   for (Worker& worker : workers_) enrol(worker);
-  core_.add_workflow(workflow_text());
+  core_.add_workflow(workflow_text(attempts));
   start_run("");
 }
 
@@ -39,7 +39,7 @@ void GoalWorld::describe_product() {
   product_.begin_with(works);
 }
 
-std::string GoalWorld::workflow_text() {
+std::string GoalWorld::workflow_text(int attempts) {
   std::int64_t ideal = milestones_ * kPlanMicrousd + wanted_ * kCheckMicrousd;
   for (int i = 0; i < wanted_; ++i) ideal += prices_[i];
   const std::int64_t percent = trouble_ ? static_cast<std::int64_t>(10 + random_.below(800)) : 300;
@@ -54,7 +54,8 @@ std::string GoalWorld::workflow_text() {
     goal.set("complete", true);
   }
   Value task = Value::Map{{"id", "goal"}, {"agent", Value::Map{{"type", "one"}}}, {"prompt", "A product."}};
-  if (troubled(3)) task.set("retry", Value::Map{{"max_attempts", static_cast<int>(1 + random_.below(2))}});
+  if (troubled(3)) attempts = static_cast<int>(1 + random_.below(2));
+  task.set("retry", Value::Map{{"max_attempts", attempts}});
   if (troubled(10)) task.set("budget", Value::Map{{"cost_usd", 2}});
   Value workflow = Value::Map{
       {"name", "product"}, {"repository", "/srv/repo"}, {"goal", goal}, {"tasks", Value::List{task}}};

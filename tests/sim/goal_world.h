@@ -25,7 +25,7 @@ class GoalWorld {
     kTroubled,  // anything may go wrong
     kHalfRight  // every paid attempt is wrong with probability 1/2; nothing else is, and nobody helps
   };
-  GoalWorld(std::uint64_t seed, Kind kind, Tally& tally);
+  GoalWorld(std::uint64_t seed, Kind kind, Tally& tally, int attempts = 3);
 
   // Until the goal is over. Empty: fine; otherwise what was found broken.
   [[nodiscard]] std::string play();
@@ -57,7 +57,7 @@ class GoalWorld {
 
   // goal_world.cc: the run, people and faults
   void describe_product();
-  [[nodiscard]] std::string workflow_text();
+  [[nodiscard]] std::string workflow_text(int attempts);
   void start_run(const std::string& earlier);
   void enrol(Worker& worker);
   void step();
