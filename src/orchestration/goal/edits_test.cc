@@ -217,6 +217,30 @@ TEST_F(PlanEdits, AMilestoneThatIsNeverPlannedKeepsTheGoalFromBeingMet) {
   EXPECT_EQ(shortfall_text(goal), "the budget is spent; milestone m2 was never planned");
 }
 
+TEST_F(PlanEdits, TestsThatBreakBeforeTheirFirstRunIsOverCountAsBroken) {
+  add_suite(goal, "make test", "start");
+  const Moment later{"head", 0, false};
+  Ending ending;
+  ending.output = Value::Map{{"script", "make test"}, {"passes", true}};
+  end_step(goal, goal.find_step("check-suite"), ending, later);
+  advance(goal, later);
+  ASSERT_EQ(step("verify-1").commit, "head");
+  ending.output = edit_json("{'verdicts': {'suite': {'passed': false}}}");
+  end_step(goal, goal.find_step("verify-1"), ending, later);
+  EXPECT_TRUE(is_unmet(goal.requirements.back()));
+}
+
+TEST_F(PlanEdits, AWishThatWasNeverPlannedGoesOnInTheNextRun) {
+  goal.wishes.emplace_back().text = "Also C.";
+  stop_goal(goal, Stop::kBudget);
+  Workflow workflow;
+  workflow.tasks.emplace_back();
+  const auto next = start_goal(workflow, continuation(goal, {}), {});
+  ASSERT_TRUE(next.ok());
+  ASSERT_EQ(next->wishes.size(), 1U);
+  EXPECT_EQ(next->wishes[0].text, "Also C.");
+}
+
 TEST_F(PlanEdits, TheStoredFormReadsBackAndADamagedOneIsRefused) {
   end("check-a");
   end("a");
