@@ -100,4 +100,8 @@ MUTATIONS = [
      "if (found == state.leases.end()) return;\n  const Lease lease = found->second;\n  const auto settle_lost",
      "if (found == state.leases.end() || undelivered) return;\n  const Lease lease = found->second;\n"
      "  const auto settle_lost"),
+    ("a trial does not run the checks of the requirements ahead of it", "src/engine/goal_items.cc",
+     "(requirement.accepted && completed.contains(i))", "(requirement.optional && completed.contains(i))"),
+    ("a planner may drop a requirement", "src/orchestration/goal/edits.cc",
+     '{"drop_requirement", Authority::kWish,', '{"drop_requirement", Authority::kPlanner,'),
 ]
