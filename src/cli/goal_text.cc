@@ -73,8 +73,7 @@ std::string requirements_text(const Value& view, const FrameLimits& limits) {
   const auto those_of = [&](std::string_view milestone) {
     std::string lines;
     for (const Value& requirement : view_items(view, "requirements")) {
-      if (requirement.string_or("milestone", "") == milestone &&
-          requirement.string_or("state", "") != "dropped")
+      if (requirement.string_or("milestone", "") == milestone)
         lines += requirement_text(requirement, id_width, limits);
     }
     return lines;

@@ -12,6 +12,9 @@
 namespace ez::planning {
 namespace {
 
+// Another attempt is cheaper than another plan: with three, too many goals run out of money
+// (docs/PERFORMANCE.md).
+constexpr int kGoalAttempts = 5;
 constexpr std::size_t kMaxGoalTitle = 120;
 constexpr std::int64_t kLeastPlanInput = 20'000;  // tokens
 constexpr std::int64_t kLeastPlanOutput = 4'000;
@@ -77,8 +80,10 @@ Result<GoalWorkflow> goal_workflow(const GoalRequest& request) {
   Value budget =
       Value::Map{{"cost_usd", config::exact_dollars(request.budget_microusd)}, {"when_exceeded", "fail"}};
   if (!request.deadline.empty()) budget.set("deadline", request.deadline);
-  const Value task = Value::Map{
-      {"id", "goal"}, {"agent", planner_of(request.planner)}, {"prompt", ez::Template::escape(description)}};
+  const Value task = Value::Map{{"id", "goal"},
+                                {"retry", Value::Map{{"max_attempts", kGoalAttempts}, {"max_backoff", "2s"}}},
+                                {"agent", planner_of(request.planner)},
+                                {"prompt", ez::Template::escape(description)}};
   const std::string title = headline_of(description);
   Value workflow = Value::Map{{"name", "goal"},
                               {"description", utf8_prefix(title, kMaxGoalTitle)},

@@ -81,7 +81,7 @@ TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
   const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 100);
   GoalWorld::Tally tally;
-  const auto attempts = static_cast<int>(from_environment("EZ_SIM_ATTEMPTS", 3));
+  const auto attempts = static_cast<int>(from_environment("EZ_SIM_ATTEMPTS", 5));  // as `ez goal` has it
   std::uint64_t met = 0;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     begin_seed(seed);
@@ -95,7 +95,7 @@ TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
               100.0 * static_cast<double>(met) / static_cast<double>(count));
   // A smaller sample says too little about the last few percent.
   if (count >= 100) {
-    EXPECT_GE(met * 100, count * (count >= 1'000 ? 90 : 85));
+    EXPECT_GE(met * 100, count * (count >= 1'000 ? 95 : 90));
   }
 }
 

@@ -223,7 +223,7 @@ TASKS = {
     "foundation": foundation,
     "page": page,
     "board": board,
-    "guards": guards * 3,  # for up to three attempts
+    "guards": guards * 5,  # for up to five attempts
     "plan-2": plan_2,
     "passwords": passwords,
     "throttle": throttle,

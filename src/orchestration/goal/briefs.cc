@@ -112,7 +112,8 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
       "`a && b` do not end a script when they fail. Put test code into the script itself, other languages as "
       "here-documents: your other files are thrown away. It runs at every later merge, before and after "
       "other "
-      "checks, so keep it quick, write only into a folder from `mktemp -d`, and stop what you start.\n\n"
+      "checks, so keep it quick, write only into a folder from `mktemp -d`, and stop what you start. "
+      "Leave .ez out of any search: it will quote the check.\n\n"
       "If no script can tell, write the reason into /ez/out/" +
       std::string(kUncheckableFile) + " instead.";
   add_section(out, "The requirement", in_full(requirement), kMaxDescriptionInPlan);

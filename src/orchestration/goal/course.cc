@@ -252,7 +252,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
     } else if (ending.outcome == Outcome::kDone) {
       requirement.awaits_verdict = true;
       requirement.verdict = {};
-    } else if (ending.outcome == Outcome::kFailed) {
+    } else if (ending.outcome == Outcome::kFailed && !requirement.set_aside) {
       requirement.note = "task " + step.id + " failed: " + step.note;
     }
   }

@@ -530,7 +530,9 @@ Result<std::vector<std::string>> apply_edits(Goal& goal, const Value& edits, con
 }
 
 Authority authority_of(const Goal& goal, Index planner) {
-  return goal.wish_of(planner) != nullptr ? Authority::kWish : Authority::kPlanner;
+  // A description whose plan nobody looks at does not ask for less than the goal had.
+  const Wish* wish = goal.wish_of(planner);
+  return wish != nullptr && !(wish->agreed && wish->text.empty()) ? Authority::kWish : Authority::kPlanner;
 }
 
 std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, Index planner) {

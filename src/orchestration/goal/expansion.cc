@@ -41,6 +41,8 @@ class Expansion {
     task.timeout = model_.timeout;
     task.retry = model_.retry;
     task.retry.lost = WhenLost::kRetry;
+    if (step.role != Role::kWork && step.role != Role::kCheck)
+      task.retry.max_attempts = std::min(task.retry.max_attempts, Retry().max_attempts);
     task.priority =
         step.role == Role::kWork || step.role == Role::kCheck ? model_.priority : Priority::kCritical;
     if (step.agent.empty()) {

@@ -142,8 +142,8 @@ std::string shortfall_text(const Goal& goal) {
 
 // In a condition, `set -e` would have no effect.
 std::string check_script(std::string_view label, std::string_view word) {
-  std::string script = "set +e  # ";
-  script.append(label).append("\n(set -e; eval ").append(word).append(") < /dev/null\n");
+  std::string script = "# ";
+  script.append(label).append("\nset +e\n(set -e; eval ").append(word).append(") < /dev/null\n");
   return script.append("[ $? = 0 ] || { echo \"").append(label).append(" fails\"; exit 1; }\n");
 }
 
