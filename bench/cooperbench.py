@@ -20,15 +20,15 @@ from typing import Any, NamedTuple
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import Sandbox, Server, git, wait_until  # noqa: E402
+from public_work import PATIENCE_S, copy_commit, folders_of, serving  # noqa: E402
 
 TASKS = ["pallets_click_task/task2068", "pallets_click_task/task2956", "pallets_jinja_task/task1559",
          "samuelcolvin_dirty_equals_task/task43"]
 CHECK = "PYTHONPATH=src:. {python} -m pytest -q -x --assert=plain -p no:cacheprovider {tests}"
-AGENTS = {"version": 1, "types": {"scripted": {"runner": "cli", "models": ["none-1"], "limits": {"checks": 0}, "cli": {
+AGENTS = {"scripted": {"runner": "cli", "models": ["none-1"], "limits": {"checks": 0}, "cli": {
     "events": "text", "command": ["bash", "-ec", 'git apply --ignore-whitespace "$FEATURE"/{feature,tests}.patch; echo done',
-                                  "{prompt_file}"]}}}}
+                                  "{prompt_file}"]}}}
 COUNTS = ("pairs", "reach_merge", "landed", "by_rules", "conflict", "check_failed", "red")
-PATIENCE_S = 1800
 
 
 class Feature(NamedTuple):
@@ -52,14 +52,7 @@ def check_out(task: Path, clones: Path, place: Path) -> None:
     address, commit = re.search(r"git clone \S*/(\S+?)(?:\.git)? ", recipe), re.search(r"git checkout (\w+)", recipe)
     if not address or not commit:
         sys.exit(f"{task}/Dockerfile names no repository and commit")
-    archive = subprocess.run(["git", "-C", clones / address[1], "archive", commit[1]], capture_output=True)
-    if archive.returncode:
-        sys.exit(f"{clones / address[1]} has to be a clone that has the commit {commit[1]}")
-    place.mkdir()
-    subprocess.run(["tar", "-xC", place], input=archive.stdout, check=True)
-    git(place, "init", "-qb", "main")
-    git(place, "add", "-Af")
-    git(place, "commit", "-qm", "The base of the task")
+    copy_commit(clones / address[1], commit[1], place)
 
 
 def play(server: Server, repository: Path, pair: tuple[Feature, Feature]) -> dict[str, Any]:
@@ -145,23 +138,16 @@ def main() -> int:
         parser.error(f"{dataset} has no task {missing[0]}")
     if not 0 < options.sample <= 1:
         parser.error("--sample is more than 0 and at most 1")
-    shown = {dataset, options.python.parents[1], options.python.resolve().parents[1]} - {Path("/usr"), Path("/")}
     total: Counter[str] = Counter()
-    with contextlib.closing(Sandbox()) as box:
-        box.data.mkdir(mode=0o700)
-        (box.data / "agents.yaml").write_text(json.dumps(AGENTS))
-        server = Server(box.data, agents=2, extra=["--agent-types", "exec,scripted", "--show", ",".join(map(str, shown))]).start()
-        try:
-            for number, name in enumerate(options.tasks):
-                repository = box.root / f"repository{number}"
-                check_out(dataset / name, options.clones, repository)
-                pairs = list(itertools.combinations(features_of(dataset / name, options), 2))
-                chosen = random.Random(options.seed).sample(pairs, round(options.sample * len(pairs)))
-                counts = measure(server, repository, [pair for pair in pairs if pair in chosen])
-                report(name, counts)
-                total += counts
-        finally:
-            server.stop()
+    with contextlib.closing(Sandbox()) as box, serving(box.data, 2, AGENTS, {dataset, *folders_of(options.python)}) as server:
+        for number, name in enumerate(options.tasks):
+            repository = box.root / f"repository{number}"
+            check_out(dataset / name, options.clones, repository)
+            pairs = list(itertools.combinations(features_of(dataset / name, options), 2))
+            chosen = random.Random(options.seed).sample(pairs, round(options.sample * len(pairs)))
+            counts = measure(server, repository, [pair for pair in pairs if pair in chosen])
+            report(name, counts)
+            total += counts
     report("all", total)
     return 1 if total["red"] else 0
 
