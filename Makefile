@@ -1,7 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
-.PHONY: client install package reference screenshots help setup dev build asan demo test lint bench soak mutate clean sim
+.PHONY: client install package reference screenshots help setup dev build asan demo test lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -44,6 +44,10 @@ lint: setup    ## The rules of the house, and linters over what changed
 bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build release bench/all
 	@scripts/bench
+live: build    ## Goals on public problems with your own keys, and a scorecard: make live BUDGET=50 DATA=scb-problems
+	@scripts/setup scripts/packages.test
+	@python3 -B bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
+	  $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
 soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes
 	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour

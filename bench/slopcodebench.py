@@ -72,11 +72,12 @@ class Rehearsal:
         start = shlex.join(map(str, [self.options.python, TOOLS / "trace_lines.py", "/tmp/lines"]))
         return judge(self.server, copying(solution) + self.command(number, names, "--lines", "/tmp/lines", start=start))
 
-    def plant(self, solution: Path, own: Report, earlier: dict[int, Report]) -> Path | None:
-        """A copy of the solution that is seen to fail an earlier test."""
+    def plant(self, solution: Path, own: Report, earlier: dict[int, Report], changed: list[int]) -> Path | None:
+        """A copy of the solution that is seen to fail an earlier test, if possible of a requirement that only the merge checks."""
         places = sorted((line, number, test) for number, report in earlier.items() for line, test in report.lines.items()
                         if line not in own.lines and report.outcomes[test] == "passed")
         random.Random(self.options.seed).shuffle(places)
+        places.sort(key=lambda place: place[1] in changed)
         tried = 0
         for line, number, test in places:
             file, _, at = line.rpartition(":")
@@ -102,21 +103,24 @@ class Rehearsal:
             raise Surprise(f"{reference} passes none of its tests; --python has to be Python 3.12 or later, with the problem's packages")
         earlier = {one: self.traced(solution, one, names) for one, names in self.in_force.items()}
         edits: list[Edit] = []
+        changed = []
         for one, report in earlier.items():
             if not (kept := report.named("passed")):
                 del self.in_force[one]
                 edits.append({"edit": "drop_requirement", "id": f"R{one}", "reason": f"Checkpoint {number} replaces it."})
             elif kept != self.in_force[one]:
                 self.in_force[one] = kept
+                changed.append(one)
                 text = f"The program meets checkpoint {one}, except for what checkpoints up to {number} change."
                 edits.append({**self.requirement("change_requirement", one, text), "already_holds": True})
         self.in_force[number] = own.named("passed")
-        regressed = self.plant(solution, own, earlier)
+        regressed = self.plant(solution, own, earlier, changed)
         self.counts.update(tests=len(own.named("passed")), failed_by_reference=len(own.named("failed")), changed_requirements=len(edits),
                            planted=int(regressed is not None))
-        return Stage([*edits, self.requirement("add_requirement", number, f"The program meets checkpoint {number}."),
-                      {"edit": "add_task", "id": f"build-{number}", "prompt": f"Implement checkpoint {number}.", "requirements": [f"R{number}"]}],
-                     solution, regressed)
+        edits += [self.requirement("add_requirement", number, f"The program meets checkpoint {number}."),
+                  {"edit": "add_task", "id": f"build-{number}", "prompt": f"Implement checkpoint {number}.",
+                   "requirements": [f"R{one}" for one in (number, *changed)]}]
+        return Stage(edits, solution, regressed)
 
 
 def copying(solution: Path) -> str:
@@ -132,31 +136,24 @@ def play(goal: ScriptedGoal, problem: Problem, stages: list[Stage]) -> View:
                     f'if [ "$EZ_ATTEMPT" = 1 ]; then {copying(stage.regressed or stage.solution)}else {copying(stage.solution)}fi\n'
                     "git checkout -q HEAD -- .ez 2> /dev/null || true\n")
 
-    def is_settled(view: View, but: str = "") -> bool:
-        return all(state in ("holds", "dropped") for name, state in states_of(view).items() if name != but)
-
     reveal(1)
     goal.start(problem.checkpoints[0].specification, attempts=2)
-    for number in range(1, len(stages) + 1):
-        goal.wait(f"R{number} was planned", lambda view: f"R{number}" in states_of(view) and is_settled(view, but=f"R{number}"))
-        if number == len(stages):
-            break
+    for number in range(1, len(stages)):
+        goal.wait(f"R{number} was planned", lambda view: f"R{number}" in states_of(view))
         reveal(number + 1)
-        asked = goal.server.call("POST", f"/v1/runs/{goal.run}/goal/changes", {"text": problem.checkpoints[number].specification})
+        goal.server.call("POST", f"/v1/runs/{goal.run}/goal/changes", {"text": problem.checkpoints[number].specification})
         goal.script(f"go-{number}", "")
-        goal.wait(f"R{number} held", lambda view: is_settled(view) and view["changes"][-1]["state"] == "proposed")
-        approval = goal.view()["changes"][asked["change"] - 1]["task"]
-        goal.server.call("POST", f"/v1/runs/{goal.run}/tasks/{approval}/approve", {})
-        print(f"  checkpoint {number} holds", flush=True)
+        goal.wait(f"R{number} held", lambda view: states_of(view)[f"R{number}"] == "holds" and view["changes"][-1]["state"] == "proposed")
+        goal.server.call("POST", f"/v1/runs/{goal.run}/tasks/{goal.view()['changes'][-1]['task']}/approve", {})
     goal.script(f"go-{len(stages)}", "")
     return goal.end()
 
 
 def was_stopped(goal: ScriptedGoal, number: int) -> bool:
-    """Its first attempt was refused at the merge, for an earlier requirement."""
+    """Its first attempt passed the check of its checkpoint, which runs first, and failed that of an earlier one."""
     said = json.dumps(goal.server.call("GET", f"/v1/runs/{goal.run}/tasks/build-{number}/attempts"))
     print(said)
-    return "merged tree" in said and f"requirement R{number} fails" not in said
+    return any(f"requirement R{earlier} fails" in said for earlier in range(1, number))
 
 
 def measure(server: Server, problem: Problem, root: Path, options: argparse.Namespace) -> Counter[str]:

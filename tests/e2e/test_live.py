@@ -1,0 +1,59 @@
+"""The program behind `make live`, with a stand-in for the model and a tiny problem."""
+import importlib.util
+import json
+import os
+import subprocess
+import sys
+import unittest
+
+from harness import ROOT, Sandbox, ez
+from llm_provider import SECRET, Provider
+from tiny_problem import SOLUTIONS, write_tiny_problem
+
+
+def checkpoint(name, check, program):
+    """The calls of the planner, and then those of the implementer."""
+    return [("add_requirement", {"id": name, "text": "It greets.", "check": check}),
+            ("add_task", {"id": "greet", "prompt": "Write greet.py.", "requirements": [name]}), ("finish", {"summary": "Planned."}),
+            ("write_file", {"path": "greet.py", "content": program}), ("finish", {"summary": "Written."})]
+
+
+@unittest.skipUnless(importlib.util.find_spec("pytest"), "needs pytest")
+class LiveTest(unittest.TestCase):
+    def setUp(self):
+        self.box = Sandbox()
+        self.addCleanup(self.box.close)
+        self.addCleanup(ez, "down", data=self.box.data)
+        self.box.data.mkdir()
+        write_tiny_problem(self.box.root)
+        self.problem = ["--data", self.box.root, "--problems", "greeter", "--out", self.box.root / "out"]
+
+    def live(self, *arguments, status, **variables):
+        kept = {name: value for name, value in os.environ.items() if name.startswith("EZ_")}
+        done = subprocess.run([sys.executable, "-B", ROOT / "bench/live.py", *arguments], capture_output=True, text=True, timeout=600, env={
+            **kept, "PATH": "/usr/bin:/bin", "HOME": str(self.box.root / "home"), "EZ_DATA": str(self.box.data), **variables})
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def test_the_scorecard_counts_a_goal_that_is_met_while_a_hidden_test_fails(self):
+        provider = Provider(checkpoint("R1", "python3 greet.py Ada | grep Ada", SOLUTIONS[0]) +
+                            checkpoint("R2", "python3 greet.py --loud Ada | grep ADA", SOLUTIONS[1].replace("HELLO", "HI")))
+        self.addCleanup(provider.close)
+        provider.configure(self.box.data)
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": {"runner": "llm", "models": ["scripted-1"]}}}))
+        said = self.live(*self.problem, "--budget", "2", "--agent", "mine", status=0, EZ_TEST_KEY=SECRET)
+        self.assertRegex(said, r"greeter 1 +r1 met +1/1 +2/2 +0 +1 +\$0.00 +\d+m\d\ds\ngreeter 2 +r2 met +2/2 +2/3 +1 +1 .*\nall +2/2 met +3/3 +4/5 +1 +2 ")
+        told = json.dumps(provider.requests)
+        self.assertIn("`python3 greet.py` shouts", told)
+        self.assertEqual([text for text in ("hidden_greeting", "A note for people") if text in told], [])
+        self.assertRegex(told, r"\$1.00 of the budget are left.*\$1.99 of the budget are left")
+
+    def test_it_says_what_is_missing_before_anything_is_spent(self):
+        self.assertIn("git clone", self.live("--budget", "2", status=1))
+        self.assertIn("BUDGET=", self.live(*self.problem, status=1))
+        self.assertIn("has no problem code_search", self.live("--budget", "2", "--data", self.box.root, status=1))
+        self.assertIn("ANTHROPIC_API_KEY", self.live(*self.problem, "--budget", "2", status=1))
+
+
+if __name__ == "__main__":
+    unittest.main()
