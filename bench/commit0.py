@@ -34,7 +34,7 @@ def play(server: Server, root: Path, options: argparse.Namespace, left_out: str 
     name = f"without-{left_out}" if left_out else "complete"
     goal = ScriptedGoal(server, root / name, root / "shown" / name)
     modules = tinydb.lay_out(options.clone, goal.repository, goal.scripts)
-    pytest = f"{shlex.quote(str(options.python))} -m pytest -q -o addopts= -p no:cacheprovider"
+    pytest = f"PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {shlex.quote(str(options.python))} -m pytest -q -x --tb=short --assert=plain -o addopts= -p no:cacheprovider"
     edits: list[Edit] = [{"edit": "add_requirement", "id": f"test_{module}", "text": f"tests/test_{module}.py passes.",
                           "check": f"{pytest} tests/test_{module}.py"} for module in modules]
     for task, (files, completes, needs) in TASKS.items():

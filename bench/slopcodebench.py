@@ -26,7 +26,7 @@ from goal_case import Edit, plans  # noqa: E402
 from goals.judge import TOOLS, Report, judge, shown_for  # noqa: E402
 from goals.scb import PROBLEMS, Problem, read_problem  # noqa: E402
 from goals.scripted import AGENTS, ScriptedGoal, Surprise, View, states_of  # noqa: E402
-from harness import Sandbox, Server, git, make_repository  # noqa: E402
+from harness import Sandbox, Server, ez, git, make_repository  # noqa: E402
 from public_work import serving  # noqa: E402
 
 REGRESSION = "__import__('os')._exit(97)  # a planted regression"
@@ -132,9 +132,8 @@ def play(goal: ScriptedGoal, problem: Problem, stages: list[Stage]) -> View:
     def reveal(number: int) -> None:
         stage = stages[number - 1]
         goal.script(f"plan-{number}", plans(*stage.edits))
-        goal.script(f"build-{number}", f'until [ -e "$SCRIPTS/go-{number}" ]; do sleep 0.2; done; git ls-files -z | xargs -0 rm -f\n'
-                    f'if [ "$EZ_ATTEMPT" = 1 ]; then {copying(stage.regressed or stage.solution)}else {copying(stage.solution)}fi\n'
-                    "git checkout -q HEAD -- .ez 2> /dev/null || true\n")
+        goal.script(f"build-{number}", f'until [ -e "$SCRIPTS/go-{number}" ]; do sleep 0.2; done; rm -rf ./*\n'
+                    f'if [ "$EZ_ATTEMPT" = 1 ]; then {copying(stage.regressed or stage.solution)}else {copying(stage.solution)}fi\n')
 
     reveal(1)
     goal.start(problem.checkpoints[0].specification, attempts=2)
@@ -151,8 +150,7 @@ def play(goal: ScriptedGoal, problem: Problem, stages: list[Stage]) -> View:
 
 def was_stopped(goal: ScriptedGoal, number: int) -> bool:
     """Its first attempt passed the check of its checkpoint, which runs first, and failed that of an earlier one."""
-    said = json.dumps(goal.server.call("GET", f"/v1/runs/{goal.run}/tasks/build-{number}/attempts"))
-    print(said)
+    said = ez("logs", goal.run, f"build-{number}", "--attempt", "1", data=goal.server.data).stdout
     return any(f"requirement R{earlier} fails" in said for earlier in range(1, number))
 
 

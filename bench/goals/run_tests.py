@@ -44,6 +44,7 @@ def main() -> int:
     parser.add_argument("--lines", type=Path, help="the file that trace_lines.py writes")
     parser.add_argument("--report", type=Path, help="write the outcomes there")
     options, rest = parser.parse_known_args()
+    del sys.path[0]  # the modules beside this file must not hide those of the project
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
     import pytest
 
