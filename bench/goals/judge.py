@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import Server, ez
+from harness import Server, ez, wait_until
 from public_work import PATIENCE_S, folders_of
 
 TOOLS = Path(__file__).resolve().parent
@@ -40,7 +40,7 @@ def judge(server: Server, command: str, repository: Path | None = None, installs
         workflow |= {"repository": str(repository), "tasks": [{**task, "workspace": "read"}], **({} if installs else {"environment": "none"})}
     server.register(json.dumps(workflow))
     run = server.start_run("judge")
-    server.wait_for_run(run, PATIENCE_S)
+    wait_until(lambda: server.run(run)["finished_at"], f"the end of {run}", PATIENCE_S, 0.2)
     view = server.call("GET", f"/v1/runs/{run}/tasks/tests")
     output = server.call("GET", f"/v1/artifacts/{view['output_sha256']}") if view["output_sha256"] else view["output"]  # a large one
     report = Report(**json.loads(output) if isinstance(output, bytes) else output) if output else Report({}, {})
