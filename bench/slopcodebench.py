@@ -9,10 +9,10 @@ From the second checkpoint on, the first attempt has a regression: the program e
 of this checkpoint does. The benchmark fails if a regression reaches the branch, if anything is done again, or if the last tree is red.
 """
 import argparse
-import ast
 import contextlib
 import json
 import random
+import re
 import shlex
 import shutil
 import sys
@@ -42,13 +42,10 @@ class Stage(NamedTuple):
 
 
 def with_regression(source: str, number: int) -> str | None:
-    """None unless a simple statement begins that line."""
+    """None unless a simple statement begins that line. The source is not parsed, because it may be for a newer Python than this one."""
     lines = source.split("\n")
-    indent = lines[number - 1][:-len(lines[number - 1].lstrip())]
-    if not any(isinstance(node, (ast.Assign, ast.Expr, ast.Return)) and (node.lineno, node.col_offset) == (number, len(indent))
-               for node in ast.walk(ast.parse(source))):
-        return None
-    return "\n".join([*lines[:number - 1], indent + REGRESSION, *lines[number - 1:]])
+    found = re.match(r"(\s*)(return\b|raise\b|print\(|[\w.]+ = )", lines[number - 1])
+    return "\n".join([*lines[:number - 1], found[1] + REGRESSION, *lines[number - 1:]]) if found else None
 
 
 class Rehearsal:
@@ -115,6 +112,8 @@ class Rehearsal:
                 edits.append({**self.requirement("change_requirement", one, text), "already_holds": True})
         self.in_force[number] = own.named("passed")
         regressed = self.plant(solution, own, earlier, changed)
+        if number > 1 and not regressed:
+            print(f"  checkpoint {number} gets no regression: no line was found that only earlier tests need", flush=True)
         self.counts.update(tests=len(own.named("passed")), failed_by_reference=len(own.named("failed")), changed_requirements=len(edits),
                            planted=int(regressed is not None))
         edits += [self.requirement("add_requirement", number, f"The program meets checkpoint {number}."),
