@@ -59,7 +59,7 @@ std::string requirement_text(const Value& requirement, std::size_t id_width, con
     why += ": " + std::string(note);
   if (state == "holds" && part_of(requirement, "seen_to_fail").bool_or("held_before", false) &&
       !requirement.bool_or("optional", false))
-    why = "held before this run";
+    why = "it held already when its check was first run";
   if (requirement.int_or("check_rewrites", 0) > 0)
     why += (why.empty() ? "" : "; ") + std::string("its check was rewritten");
   if (why.empty() || why == "open") return out;

@@ -109,7 +109,11 @@ std::string requirement_checks(const core::Run& run, std::span<const std::uint32
   std::vector<goals::NamedCheck> checks;
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     const goals::Requirement& requirement = run.goal->requirements[i];
-    if (requirement.state != goals::Standing::kHolds && !(requirement.accepted && completed.contains(i)))
+    // A guard that has passed on an earlier head is kept green while it waits for its verdict on this one.
+    const bool has_passed = requirement.state == goals::Standing::kOpen && requirement.awaits_verdict &&
+                            requirement.probe.bool_or("held_before", false);
+    if (requirement.state != goals::Standing::kHolds && !has_passed &&
+        !(requirement.accepted && completed.contains(i)))
       continue;
     checks.push_back({"the check of requirement " + requirement.id, ""});
     append_shell_word(checks.back().word, requirement.check);

@@ -65,6 +65,19 @@ class GoalTest(GoalCase):
         self.assertEqual({name: one["attempt"] for name, one in self.tasks().items() if name in ("a", "c")}, {"a": 1, "c": 1})
         self.assertIn("b: the check fails on the merged tree", goal["history"][-1]["why"])
 
+    def test_a_guard_is_kept_green_also_when_the_branch_has_moved_during_its_check(self):
+        commit(self.repository, {"G": "yes\n"})
+        self.agents(plan_1=plans(requirement("G", already_holds=True), checked("A"), task("a", "A")),
+                    check_g=self.until("g") + writes_check("grep -qx yes G"), a=self.until("a") + "echo yes > A; echo no > G",
+                    plan_2=plans({"edit": "set_aside", "id": "A", "reason": "It would break G."}))
+        self.start()
+        self.wait_for("record-1", "succeeded")
+        self.release("g")
+        self.wait_for("check-g", "succeeded")
+        self.release("a")
+        self.end("failed")
+        self.assertEqual((self.merged("G").strip(), self.states()), ("yes", {"G": "holds", "A": "open"}))
+
     def test_a_goal_without_progress_stops_with_what_holds_and_goes_on_in_a_new_run(self):
         self.agents(plan_1=plans(checked("A"), checked("B"), task("a", "A"), task("b", "B", dependencies=["a"])), a="echo yes > A")
         for number, name in enumerate(("b", "b-2", "b-2-2", "b-2-2-2"), 2):

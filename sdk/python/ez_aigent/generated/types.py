@@ -1996,6 +1996,7 @@ RunCheck = TypedDict("RunCheck", {
     "final_check": NotRequired["dict[str, Any] | None"],
     "merge_check": NotRequired["dict[str, Any] | None"],
     "merged_head": "str",
+    "requirement": NotRequired["str"],
     "task": "str",
     "work": "WorkItem",
 })

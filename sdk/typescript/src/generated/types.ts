@@ -2542,6 +2542,8 @@ export type RunCheck = {
   merge_check?: Record<string, unknown> | null;
   /** The run's branch after the merge; empty before it. */
   merged_head: string;
+  /** Only of a goal: the state of the requirement whose id is `task`. `merged_head` is the goal's last commit. */
+  requirement?: string;
   /** Its key, for example `build.3`. */
   task: string;
   /** As its agent had it for the merge, with fence 0; `merge.verify` is the check, null without one. */
