@@ -54,7 +54,7 @@ class CommandsTest(GoalCase):
 
     def test_the_proof_of_a_goal_that_is_not_met_fails_from_its_file_too(self):
         commit(self.repository, {"KEPT": "yes\n"})
-        plan = [checked("KEPT", already_holds=True), requirement("B.1", check="echo private; false"), requirement("NONE"),
+        plan = [checked("KEPT", already_holds=True), requirement("B.1", check="echo private; test -e B.1"), requirement("NONE"),
                 *({"edit": "set_aside", "id": name, "reason": "No way."} for name in ("B.1", "NONE"))]
         self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "goal": {"complete": True, "plan": plan},
                                          "tasks": [{"id": "goal", "agent": {"type": "author"}, "prompt": "Files that say yes."}]}))

@@ -46,7 +46,7 @@ class LiveTest(unittest.TestCase):
         told = json.dumps(provider.requests)
         self.assertIn("`python3 greet.py` shouts", told)
         self.assertEqual([text for text in ("hidden_greeting", "A note for people") if text in told], [])
-        self.assertRegex(told, r"\$1.00 of the budget are left.*\$1.99 of the budget are left")
+        self.assertRegex(told, r"\$1.00 of the budget were left.*\$1.99 of the budget were left")
 
     def test_it_says_what_is_missing_before_anything_is_spent(self):
         self.assertIn("git clone", self.live("--budget", "2", status=1))

@@ -85,6 +85,8 @@ CALLS = {
     "batch --payload": "batch signal --signal go --filter workflow=reads --payload @{}",
     "proof --key": "proof proof.json --key {}",
     "new DESCRIPTION": "new @{}",
+    "goal start TEXT": "goal start @{}",
+    "goal change TEXT": "goal change r1 @{}",
     "new --agents-file": "new wish --agents-file {}",
     "new --models": "new wish --models {}",
     "new --cassette": "new wish --cassette {} --cassette-mode strict",

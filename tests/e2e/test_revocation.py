@@ -188,10 +188,12 @@ class Revocation(TeamTest):
         run = self.server.start_run("waits")
         ada, bob = invite(self.server, "ada", "viewer"), invite(self.server, "bob", "viewer@default")
         hers, his = (stream(self, self.server.url, token_of(person), f"/v1/runs/{run}/events") for person in (ada, bob))
+        for opened in (hers, his):
+            wait_until(lambda opened=opened: b"snapshot" in opened.readline(), "the start of the stream")
         ada.post("/v1/me/signout")
-        self.assertIn(b"snapshot", rest_of(hers))
+        self.assertNotIn(b"snapshot", rest_of(hers))
         self.ez("account", "set", "bob", "--role", "viewer@other")
-        self.assertIn(b"snapshot", rest_of(his))
+        self.assertNotIn(b"snapshot", rest_of(his))
 
         self.serve("signin: {session: 3s}")
         brief = [token_of(invite(self.server, "eve", "viewer")), self.server.call("POST", "/v1/keys", {"account": "ci", "ttl_s": 3})["key"]]
