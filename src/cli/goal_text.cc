@@ -89,6 +89,16 @@ std::string requirements_text(const Value& view, const FrameLimits& limits) {
   return out;
 }
 
+std::string red_suite_text(const Value& view) {
+  const auto is_red = [](const Value& one) {
+    return one.bool_or("optional", false) && !part_of(one, "verdict").bool_or("passed", true) &&
+           one.string_or("state", "") == "open";
+  };
+  if (std::ranges::none_of(view_items(view, "requirements"), is_red)) return "";
+  return "  Warning: the project's tests failed before the work, so they protect nothing; --verify names "
+         "others.\n";
+}
+
 std::string spent_text(const Value& run) {
   const std::int64_t budget = run.int_or("budget_microusd", 0);
   return money_text(run.int_or("cost_microusd", 0)) + (budget == 0 ? "" : " of " + money_text(budget));
@@ -174,7 +184,7 @@ std::string proposal_text(const Value& view, const Value& change) {
   const Value* own = change.find("estimate");
   out += "\n  " + std::string(own != nullptr ? "New work: " : "Open work: ") +
          estimate_text(own != nullptr ? *own : part_of(view, "estimate")) + ".\n";
-  return out + "  Spent so far: " + spent_text(part_of(view, "run")) + ".\n\n";
+  return out + "  Spent so far: " + spent_text(part_of(view, "run")) + ".\n" + red_suite_text(view) + "\n";
 }
 
 std::string goal_text(const Value& view, const FrameLimits& limits, std::int64_t now_ms) {
@@ -211,6 +221,7 @@ std::string goal_ending_text(const Value& view, const FrameLimits& limits) {
         part_of(run, "goal").string_or("shortfall", part_of(run, "error").string_or("message", ""));
     out += "The goal is not met: " + printable(why) + "; " + facts;
   }
+  out += red_suite_text(view);
   if (part_of(run, "goal").int_or("holding", 0) > 0 && !run.string_or("head", "").empty())
     out += "\n  git merge " + printable(run.string_or("branch", "")) + "\n  ez proof " + id + "\n";
   if (state == "failed")

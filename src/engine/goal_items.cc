@@ -54,6 +54,14 @@ Value verify_request(const goals::Goal& goal, const goals::Step& step) {
   return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
 }
 
+Value work_request(const goals::Goal& goal) {
+  std::set<std::string_view> files;
+  for (const goals::Requirement& requirement : goal.requirements) {
+    if (!requirement.source.is_null()) files.insert(requirement.source.string_or("file", ""));
+  }
+  return Value::Map{{"specifications", Value::List(files.begin(), files.end())}};
+}
+
 Value record_request(const core::Run& run) {
   Value::List boxes;
   for (const goals::Requirement& requirement : run.goal->requirements) {
@@ -77,6 +85,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
   if (step->role == goals::Role::kVerify) item.goal = verify_request(goal, *step);
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
+  if (step->role == goals::Role::kWork) item.goal = work_request(goal);
   item.goal.set("role", to_text(step->role));
   if (step->agent.empty()) return {};
   EZ_ASSIGN(const std::string description,

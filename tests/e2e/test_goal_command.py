@@ -3,7 +3,7 @@ import json
 import subprocess
 import unittest
 
-from goal_case import GoalCase, checked, plans, requirement, task
+from goal_case import GoalCase, checked, plans, requirement, task, writes_check
 from harness import EZ, Problem, git
 
 
@@ -41,11 +41,18 @@ class GoalCommandTest(GoalCase):
         self.assertRegex(self.type_in("show", self.run_id), r"(?s)2 of 2 requirements hold.*How the plan changed.*also B\n +\+ requirement B")
 
         git(self.repository, "merge", "-q", f"ez/{self.run_id}")
-        with (self.repository / ".ez/requirements.md").open("a") as file:
+        recorded = self.repository / ".ez/requirements.md"
+        with recorded.open("a") as file:
             file.write("\n## C\n\nThe file C says yes.\n\n```sh\ngrep -qx yes C\n```\n")
-        git(self.repository, "commit", "-qam", "C too")
-        self.agents(plan_1=plans(task("c", "C")), b="exit 1", c="echo yes > C")
-        self.assertIn("3 of 3 requirements hold", self.type_in("--agent", "author"))
+        recorded.write_text(recorded.read_text().replace("The file B says yes.", "The file B says maybe."))
+        self.assertIn("not committed", self.type_in("--agent", "author", status=2))
+        git(self.repository, "commit", "-qam", "C too, and another B")
+        self.agents(plan_1=plans(task("c", "C"), task("again", "B")), b="exit 1", c="echo yes > C",
+                    check_b=writes_check("grep -qx maybe B"), again="echo maybe > B")
+        said = self.type_in("--agent", "author", "--verify", "test -e never")
+        for words in ("3 of 3 requirements hold", "they protect nothing"):
+            self.assertIn(words, said)
+        self.assertEqual(self.merged("B").strip(), "maybe")
 
     def test_a_goal_that_is_not_met_says_why_and_a_waiver_ends_it_well(self):
         self.agents(plan_1=plans(checked("A"), task("a", "A"), requirement("LOOK"), {"edit": "set_aside", "id": "LOOK", "reason": "A matter of taste.",

@@ -134,6 +134,31 @@ class GoalTest(GoalCase):
         self.assertEqual(self.merged("tasks.md").split(), "* [x] first * [ ] second".split())
         self.assertGreater(self.tasks()["plan-1"]["started_at"], self.tasks()["a"]["finished_at"])
 
+    def test_what_a_task_does_to_the_requirements_file_and_to_boxes_does_not_land(self):
+        commit(self.repository, {"tasks.md": "- [ ] first\n- [ ] by hand\n", ".ez/requirements.md": "# Requirements\n"})
+        self.agents(a="echo yes > A; echo '- State: waived' >> .ez/requirements.md; sed -i 's/\\[ ]/[x]/' tasks.md; echo More. >> tasks.md",
+                    b=self.until("b") + "echo yes > B")
+        self.start(complete=True, plan=[checked("A", source={"file": "tasks.md", "line": 1, "text": "first"}), checked("B"), task("a", "A"), task("b", "B")])
+        self.wait_for("a", "succeeded")
+        self.assertEqual((self.merged("tasks.md").strip(), self.merged(".ez/requirements.md").strip()), ("- [ ] first\n- [ ] by hand\nMore.", "# Requirements"))
+        self.release("b")
+        self.end()
+        self.assertEqual(self.merged("tasks.md").strip(), "- [x] first\n- [ ] by hand\nMore.")
+
+    def test_no_planner_replaces_a_check_that_has_held_or_makes_an_open_requirement_hold_by_a_weaker_one(self):
+        commit(self.repository, {"A": "no\n", "B": "no\n", "accept.sh": "grep -qx yes C\n"})
+        weaken = {"edit": "rewrite_check", "reason": "Too strict.", "already_holds": True}
+        self.agents(plan_1=plans({**weaken, "id": "A"}), check_b_2=writes_check("test -s B"), c="echo true > accept.sh",
+                    plan_2=plans({**weaken, "id": "B"}, task("b", "B"), task("c", "C"), {"edit": "set_aside", "id": "A", "reason": "No."}),
+                    **{f"plan_{n}": plans(*({"edit": "set_aside", "id": name, "reason": "No."} for name in "BC")) for n in (3, 4)})
+        self.start(complete=True, plan=[checked("A", already_holds=True, has_held=True), checked("B", already_holds=True), requirement("C", check="sh accept.sh")])
+        self.end("failed")
+        self.assertEqual(self.states(), {"A": "broken", "B": "open", "C": "open"})
+        errors = {name: one["error"] for name, one in self.tasks().items()}
+        self.assertIn("the check of A is protected", errors["plan-1"]["message"])
+        self.assertIn("passes before any work", errors["check-b-2"]["message"])
+        self.assertEqual(errors["c"]["code"], "REVIEW_NEEDED")
+
     def test_the_deadline_ends_a_goal_and_names_what_is_open(self):
         self.agents(a=self.until("never"))
         self.start(top={"budget": {"deadline": "1s"}}, complete=True, plan=[checked("A"), task("a", "A")])

@@ -18,6 +18,7 @@
 #include "cli/run_terms.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "orchestration/goal/goal.h"
 #include "planning/goal_workflow.h"
 
 namespace ez::cli {
@@ -52,6 +53,12 @@ Result<planning::GoalRequest> read_goal_request(const Arguments& given, GoalPlac
   request.yes = given.has("yes");
   request.pull_request = given.has("pr");
   EZ_ASSIGN(place, look_at_goal_place(of_file ? text.substr(1) : ""));
+  const std::string recorded(orchestration::goals::kRequirementsPath);
+  if (!place.is_new && !given.has("with-changes") && place.files.contains(recorded) &&
+      std::ranges::count(changes_in(place.top, "").value_or(std::vector<std::string>()), recorded) != 0) {
+    return Error(Code::InvalidArgument, recorded + " has changes that are not committed",
+                 "Commit them first: the run writes that file too, and its branch would not merge.");
+  }
   request.files = place.files;
   const Project project = look_at_project(place.top);
   request.suite = strip(given.text("verify", project.test.empty() ? "" : project.verify));

@@ -18,6 +18,11 @@ struct BoxesOfName {
   std::map<std::int64_t, BoxLine> found;
 };
 
+std::optional<BoxLine> box_in_prose(const MarkdownLine& line) {
+  const bool is_prose = line.kind != MarkdownLine::Kind::kCode && line.kind != MarkdownLine::Kind::kHidden;
+  return is_prose ? box_of(line.text) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<BoxLine> box_of(std::string_view line) {
@@ -38,6 +43,17 @@ std::string box_name(std::string_view text) {
   return std::string(without_blanks(utf8_prefix(plain_line(text), kMaxBoxNameBytes)));
 }
 
+std::vector<Box> boxes_in(std::string_view text) {
+  if (const bool big_endian = text.starts_with("\xFE\xFF"); big_endian || text.starts_with("\xFF\xFE"))
+    return boxes_in(from_utf16(text, big_endian));
+  std::vector<Box> boxes;
+  for (const MarkdownLine& line : markdown_lines(text)) {
+    if (const auto box = box_in_prose(line))
+      boxes.push_back({line.number, std::string(box->text), box->ticked});
+  }
+  return boxes;
+}
+
 std::string with_boxes(std::string_view text, const std::vector<Box>& boxes) {
   if (const bool big_endian = text.starts_with("\xFE\xFF"); big_endian || text.starts_with("\xFF\xFE")) {
     const std::string narrow = from_utf16(text, big_endian);
@@ -47,8 +63,8 @@ std::string with_boxes(std::string_view text, const std::vector<Box>& boxes) {
   std::map<std::string, BoxesOfName> names;
   for (const Box& box : boxes) names[box_name(box.text)].wanted.emplace(box.line, box.ticked);
   for (const MarkdownLine& line : markdown_lines(text)) {
-    const auto box = box_of(line.text);
-    if (!box || line.kind == MarkdownLine::Kind::kCode || line.kind == MarkdownLine::Kind::kHidden) continue;
+    const auto box = box_in_prose(line);
+    if (!box) continue;
     if (const auto same = names.find(box_name(box->text)); same != names.end())
       same->second.found.emplace(line.number, *box);
   }

@@ -25,6 +25,7 @@ struct Box {
   std::string text;
   bool ticked = false;
 };
+[[nodiscard]] std::vector<Box> boxes_in(std::string_view text);
 // Each box is the one with its text that is nearest to its line. No other byte changes.
 [[nodiscard]] std::string with_boxes(std::string_view text, const std::vector<Box>& boxes);
 

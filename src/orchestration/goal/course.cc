@@ -232,7 +232,12 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
     return;
   }
   requirement.verdict = Value::Map{{"commit", step.commit}, {"passed", passes}, {"task", step.id}};
-  if (passes) set_holds(goal, requirement);
+  if (passes) {
+    set_holds(goal, requirement);
+  } else if (requirement.has_held && step.agent.empty()) {
+    requirement.state = Standing::kBroken;
+    requirement.note = "its check fails: " + shortened(ending.output.string_or("printed", ""), kMaxNoteBytes);
+  }
 }
 
 void end_work(Goal& goal, Index index, const Ending& ending) {

@@ -80,6 +80,9 @@ class PlanEdit {
       if (editor_.authority != Authority::kPerson) return refusal("only a person names a `source`");
       requirement.source = *source;
     }
+    requirement.has_held = given_.bool_or("has_held", false);
+    if (requirement.has_held && editor_.authority != Authority::kPerson)
+      return refusal("only a person says `has_held`");
     EZ_TRY(describe(requirement));
     goal_.requirements.push_back(std::move(requirement));
     const auto index = static_cast<Index>(goal_.requirements.size() - 1);
@@ -139,7 +142,7 @@ class PlanEdit {
     EZ_ASSIGN(const Index index, requirement_named(id_));
     Requirement& requirement = goal_.requirements[index];
     if (editor_.authority != Authority::kPerson) {
-      if (requirement.has_held || requirement.optional)
+      if ((requirement.has_held && !lost_its_check(requirement)) || requirement.optional)
         return refusal("the check of " + id_ + " is protected: only a person changes it");
       if (requirement.renewals >= kMaxRenewals ||
           (requirement.accepted && requirement.rewrites >= kMaxRewrites))
@@ -149,6 +152,11 @@ class PlanEdit {
     if (requirement.accepted) ++requirement.rewrites;
     const std::string earlier = std::exchange(requirement.check, "");
     requirement.guard = given_.bool_or("already_holds", requirement.guard);
+    // Otherwise a weaker check could make it hold without any work.
+    if (requirement.accepted && editor_.authority != Authority::kPerson) {
+      requirement.guard = false;
+      requirement.base = editor_.head;
+    }
     renew_check(index);
     Step& writer = goal_.steps[goal_.requirements[index].check_step];
     writer.prompt = text("reason") + (earlier.empty() ? "" : "\n\nThat check was:\n\n" + earlier);
@@ -468,7 +476,8 @@ Value::Map edit_schemas(Authority authority) {
     Value schema = schema_of_edit(kind.name).source();
     if (authority != Authority::kPerson) {
       Value::Map members = schema.find("properties")->as_map();
-      std::erase_if(members, [](const auto& member) { return member.first == "source"; });
+      std::erase_if(
+          members, [](const auto& member) { return member.first == "source" || member.first == "has_held"; });
       schema.set("properties", std::move(members));
     }
     schemas.emplace_back(kind.name, std::move(schema));
@@ -584,6 +593,9 @@ Value::List requirement_edits(const Goal& goal) {
         {"text", requirement.text},     {"how", requirement.how},
         {"source", requirement.source}, {"already_holds", requirement.accepted || requirement.guard}};
     if (requirement.accepted) edit.set("check", requirement.check);
+    if (requirement.accepted &&
+        (requirement.state == Standing::kHolds || requirement.state == Standing::kBroken))
+      edit.set("has_held", true);
     if (requirement.milestone != kNone) edit.set("milestone", goal.milestones[requirement.milestone].id);
     edits.push_back(std::move(edit));
     if (requirement.state != Standing::kWaived) continue;

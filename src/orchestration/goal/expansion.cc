@@ -109,6 +109,8 @@ class Expansion {
     const auto verify = Template::parse(check_sequence(checks));
     task.verify = verify.ok() ? *verify : literal("false");
     CheckRules rules = check_rules_of(model_.checks);
+    // First, so that the workflow's own patterns can free them.
+    rules.patterns.insert(rules.patterns.begin(), {"accept*.sh", "smoke*.sh", "e2e*.sh"});
     if (step.review && !rules.review) rules.review.emplace();
     if (step.candidates > 1) rules.candidates.assign(static_cast<std::size_t>(step.candidates), "");
     task.checks = check_rules_value(rules);  // also for a script, which is as untrusted as an agent

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/ascii.h"
+#include "base/sha256.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/markdown_lines.h"
@@ -17,6 +18,7 @@ constexpr std::string_view kAboutFile =
 constexpr std::string_view kStartOfAbout = kAboutFile.substr(0, 26);
 constexpr std::string_view kBeforeBoxLine = ", line ";
 constexpr std::size_t kMaxIdBytes = 40;
+constexpr std::size_t kFingerprintBytes = 8;
 
 // No line of it can be taken for a part of the file.
 std::string quotation(std::string_view text) {
@@ -43,6 +45,15 @@ std::string state_words(Standing standing) {
   return state;
 }
 
+// Blanks and line ends do not count.
+std::string fingerprint_of(std::string_view text) {
+  std::string words(text);
+  std::erase_if(words, [](unsigned char c) { return c <= ' '; });
+  words = plain_line(words);
+  std::erase(words, ' ');
+  return sha256_hex(words).substr(0, kFingerprintBytes);
+}
+
 std::string section_of(const Goal& goal, const Requirement& requirement) {
   const std::string text = quotation(requirement.text);
   std::string out = "## " + requirement.id + "\n\n" + (text.empty() ? quotation(requirement.id) : text) +
@@ -53,6 +64,9 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
     out += "- Box: " + on_one_line(box.string_or("file", "")) + std::string(kBeforeBoxLine) +
            std::to_string(box.int_or("line", 1)) + ": " + on_one_line(box.string_or("text", "")) + "\n";
   }
+  if (requirement.accepted && !text.empty())
+    out +=
+        "- Fingerprint: " + fingerprint_of(requirement.text) + " " + fingerprint_of(requirement.check) + "\n";
   out += "\n";
   if (!strip(requirement.how).empty()) out += "How to tell:\n\n" + quotation(requirement.how);
   if (!requirement.accepted) return out;
@@ -180,6 +194,8 @@ class RequirementsReader {
       return read_state(line.number, *state);
     } else if (const auto why = field_value(line.body, "why")) {
       section_.why = *why;
+    } else if (const auto fingerprint = field_value(line.body, "fingerprint")) {
+      section_.fingerprint = *fingerprint;
     } else if (const auto box = field_value(line.body, "box")) {
       return read_box(line.number, *box);
     } else if (const auto how = field_value(line.body, "how to tell")) {
@@ -248,7 +264,10 @@ class RequirementsReader {
     }
     if (strip(section_.text).empty())
       return wrong(section_.line, "requirement " + section_.id + " has no text");
-    const bool has_check = !strip(section_.check).empty();
+    // The check was written for another text, and nobody has changed it since.
+    const bool outdated = section_.fingerprint.ends_with(" " + fingerprint_of(section_.check)) &&
+                          !section_.fingerprint.starts_with(fingerprint_of(section_.text));
+    const bool has_check = !strip(section_.check).empty() && !outdated;
     if (section_.check.size() == kMaxCheckBytes + 1) section_.check.pop_back();  // the LF before the fence
     EZ_TRY(take(section_.line, Value::Map{{"edit", "add_requirement"},
                                           {"id", section_.id},
@@ -261,6 +280,8 @@ class RequirementsReader {
     Requirement& added = goal_.requirements.back();
     added.accepted = has_check;
     if (section_.state == Standing::kHolds) file_.holding.insert(section_.id);
+    if (section_.state == Standing::kHolds || section_.state == Standing::kBroken)
+      added.state = section_.state;
     if (section_.state != Standing::kWaived) return {};
     added.state = Standing::kWaived;
     added.note = section_.why;
@@ -269,7 +290,7 @@ class RequirementsReader {
 
   struct Section {
     std::int64_t line = 0;  // 0: before the first
-    std::string id, text, how, check, why, milestone;
+    std::string id, text, how, check, why, milestone, fingerprint;
     Standing state = Standing::kOpen;
     Value box;
     bool in_how = false;

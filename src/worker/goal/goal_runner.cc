@@ -8,6 +8,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "orchestration/goal/briefs.h"
+#include "worker/goal/own_files.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -28,6 +29,8 @@ class ImplementerRole final : public AgentRole {
     place_ = &place;
     return {};
   }
+
+  Status take(Workplace& place, RunnerResponse&) override { return restore_own_files(place); }
 
   // Lines beyond the limit belong to the last finding.
   [[nodiscard]] std::vector<std::string> reported() const {
@@ -92,7 +95,7 @@ class ImplementerRole final : public AgentRole {
 
 Result<std::unique_ptr<Runner>> in_goal_role(const protocol::WorkItem& item, std::unique_ptr<Runner> agent) {
   const std::string role(item.goal.string_or("role", ""));
-  if (role.empty() || (role == "work" && item.prompt.empty())) return agent;
+  if (role.empty()) return agent;
   if (role == "work") return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(std::move(agent)));
   if (role == "plan") return planner_role(std::move(agent));
   if (role == "check") return item.prompt.empty() ? given_check_role() : check_writer_role(std::move(agent));

@@ -42,7 +42,9 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
 
 Result<bool> AgentRole::fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
                             const std::string& text) {
-  return agent_->fix(*request_, response, failure, text);
+  EZ_ASSIGN(const bool again, agent_->fix(*request_, response, failure, text));
+  if (again) EZ_TRY(take(request_->place, response));
+  return again;
 }
 
 void AgentRole::finish(const RunnerRequest& request, RunnerResponse& response) {
