@@ -244,6 +244,7 @@ AddRequirementEdit = TypedDict("AddRequirementEdit", {
     "milestone": NotRequired["str"],
     "check": NotRequired["str"],
     "already_holds": NotRequired["bool"],
+    "has_held": NotRequired["bool"],
     "source": NotRequired["AddRequirementEdit_Source"],
 })
 AddSilenceAnswer = TypedDict("AddSilenceAnswer", {

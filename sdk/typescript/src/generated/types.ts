@@ -255,6 +255,8 @@ export type AddRequirementEdit = {
   check?: string;
   /** It is true now and has to stay so. It needs no task. */
   already_holds?: boolean;
+  /** For people only: it has held with this check, which no planner may replace. */
+  has_held?: boolean;
   /** For people only: its box in a specification, which is ticked while it holds. */
   source?: {
     file: string;
@@ -2418,7 +2420,7 @@ export type RewriteCheckEdit = {
   id: string;
   /** What is wrong with the check. Its writer is told. */
   reason: string;
-  /** The requirement was true before any work. */
+  /** The requirement was true before any work. Only when its check was refused. */
   already_holds?: boolean;
 };
 
