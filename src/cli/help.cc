@@ -61,7 +61,7 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
-      {"goal", "Have agents work until requirements hold: `ez goal TEXT`, show, change"},
+      {"goal", "Have agents work until requirements hold; `ez goal TEXT` is `ez goal start TEXT`"},
       {"cluster", "Servers that share one log: status, step-down, remove"},
       {"tls", "Workers with certificates: invite, list, revoke"},
       {"encryption", "The keys of the data on disk: look, rotate"},

@@ -46,6 +46,7 @@ def pages() -> list[Path]:
 
 def blocks(page: Path) -> Iterator[Block]:
     text = page.read_text(encoding="utf-8")
+    text = re.sub(r"(?ms)^````.*?^````$", lambda quoted: "\n" * quoted[0].count("\n"), text)  # a file that has fences itself
     for found in re.finditer(r"(?m)^```(\w+) ?(.*)\n((?:(?!```).*\n)*)```$", text):
         line = text.count("\n", 0, found.start()) + 1
         yield Block(f"{page.relative_to(ROOT)}:{line}", found[1], found[2], found[3])

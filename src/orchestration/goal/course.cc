@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/plan_gaps.h"
 
 namespace ez::orchestration::goals {
 namespace {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <set>
 
 #include "base/field_rules.h"
 #include "base/json.h"
@@ -438,35 +437,6 @@ Value arguments_of(const Value& edit) {
   return members;
 }
 
-bool is_attended(const Goal& goal, const Requirement& requirement, bool owned) {
-  if (!is_unmet(requirement) || requirement.set_aside || requirement.state == Standing::kUncheckable)
-    return true;
-  return owned || requirement.awaits_verdict ||
-         (requirement.guard && requirement.check_step != kNone &&
-          goal.steps[requirement.check_step].outcome == Outcome::kOpen);
-}
-
-// Those of the first milestone that is not reached, and those of none.
-std::vector<std::string> requirements_without_task(const Goal& goal) {
-  const std::vector<bool> live = live_steps(goal);
-  std::set<Index> owned;
-  for (Index i = 0; i < goal.steps.size(); ++i) {
-    const Step& step = goal.steps[i];
-    if (live[i] && step.role == Role::kWork) owned.insert(step.requirements.begin(), step.requirements.end());
-  }
-  Index current = kNone;
-  for (const Requirement& requirement : goal.requirements) {
-    if (!is_attended(goal, requirement, false)) current = std::min(current, requirement.milestone);
-  }
-  std::vector<std::string> ids;
-  for (Index i = 0; i < goal.requirements.size(); ++i) {
-    const Requirement& requirement = goal.requirements[i];
-    const bool due = requirement.milestone == kNone || requirement.milestone <= current;
-    if (due && !is_attended(goal, requirement, owned.contains(i))) ids.push_back(requirement.id);
-  }
-  return ids;
-}
-
 }  // namespace
 
 Value::Map edit_schemas(Authority authority) {
@@ -542,27 +512,6 @@ Authority authority_of(const Goal& goal, Index planner) {
   // A description whose plan nobody looks at does not ask for less than the goal had.
   const Wish* wish = goal.wish_of(planner);
   return wish != nullptr && !(wish->agreed && wish->text.empty()) ? Authority::kWish : Authority::kPlanner;
-}
-
-std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, Index planner) {
-  std::vector<std::string> gaps;
-  const Wish* wish = goal.wish_of(planner);
-  const auto names_requirement = [](const Value& edit) {
-    return edit.string_or("edit", "").ends_with("_requirement");
-  };
-  if (wish != nullptr && wish->first && std::ranges::none_of(edits, names_requirement)) {
-    gaps.emplace_back("the plan has no requirement for what the person asks; use add_requirement");
-  } else if (wish != nullptr && edits.empty()) {
-    gaps.emplace_back("the plan has no edit for what the person asks");
-  }
-  // What has happened since the planner began gets a round of its own.
-  const auto has_failed = [](const Reason& reason) { return reason.kind != kFindingRemark; };
-  if (std::ranges::any_of(goal.reasons, has_failed)) return gaps;
-  if (const auto ids = requirements_without_task(goal); !ids.empty()) {
-    gaps.push_back("no task that can run completes " + name_list(ids) +
-                   "; add or retry one, renew what it waits for, or use set_aside");
-  }
-  return gaps;
 }
 
 void add_suite(Goal& goal, const std::string& script, const std::string& head) {

@@ -33,8 +33,6 @@ struct Editor {
 [[nodiscard]] Result<std::vector<std::string>> apply_edits(Goal& goal, const Value& edits,
                                                            const Editor& editor);
 
-// What keeps a planner's finished plan from being taken, one sentence each. `goal` has its `edits` applied.
-[[nodiscard]] std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, Index planner);
 [[nodiscard]] Authority authority_of(const Goal& goal, Index planner);
 
 // The project's tests, which have to stay green once they are.

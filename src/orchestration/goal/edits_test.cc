@@ -1,5 +1,6 @@
 // The edits of a plan: what each does, and every refusal.
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/plan_gaps.h"
 
 #include <gmock/gmock.h>
 

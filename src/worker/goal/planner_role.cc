@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/plan_gaps.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {

@@ -1,0 +1,63 @@
+#include "orchestration/goal/plan_gaps.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/name_list.h"
+
+namespace ez::orchestration::goals {
+namespace {
+
+bool is_attended(const Goal& goal, const Requirement& requirement, bool owned) {
+  if (!is_unmet(requirement) || requirement.set_aside || requirement.state == Standing::kUncheckable)
+    return true;
+  return owned || requirement.awaits_verdict ||
+         (requirement.guard && requirement.check_step != kNone &&
+          goal.steps[requirement.check_step].outcome == Outcome::kOpen);
+}
+
+// Those of the first milestone that is not reached, and those of none.
+std::vector<std::string> requirements_without_task(const Goal& goal) {
+  const std::vector<bool> live = live_steps(goal);
+  std::set<Index> owned;
+  for (Index i = 0; i < goal.steps.size(); ++i) {
+    const Step& step = goal.steps[i];
+    if (live[i] && step.role == Role::kWork) owned.insert(step.requirements.begin(), step.requirements.end());
+  }
+  Index current = kNone;
+  for (const Requirement& requirement : goal.requirements) {
+    if (!is_attended(goal, requirement, false)) current = std::min(current, requirement.milestone);
+  }
+  std::vector<std::string> ids;
+  for (Index i = 0; i < goal.requirements.size(); ++i) {
+    const Requirement& requirement = goal.requirements[i];
+    const bool due = requirement.milestone == kNone || requirement.milestone <= current;
+    if (due && !is_attended(goal, requirement, owned.contains(i))) ids.push_back(requirement.id);
+  }
+  return ids;
+}
+
+}  // namespace
+
+std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, Index planner) {
+  std::vector<std::string> gaps;
+  const Wish* wish = goal.wish_of(planner);
+  const auto names_requirement = [](const Value& edit) {
+    return edit.string_or("edit", "").ends_with("_requirement");
+  };
+  if (wish != nullptr && wish->first && std::ranges::none_of(edits, names_requirement)) {
+    gaps.emplace_back("the plan has no requirement for what the person asks; use add_requirement");
+  } else if (wish != nullptr && edits.empty()) {
+    gaps.emplace_back("the plan has no edit for what the person asks");
+  }
+  // What has happened since the planner began gets a round of its own.
+  const auto has_failed = [](const Reason& reason) { return reason.kind != kFindingRemark; };
+  if (std::ranges::any_of(goal.reasons, has_failed)) return gaps;
+  if (const auto ids = requirements_without_task(goal); !ids.empty()) {
+    gaps.push_back("no task that can run completes " + name_list(ids) +
+                   "; add or retry one, renew what it waits for, or use set_aside");
+  }
+  return gaps;
+}
+
+}  // namespace ez::orchestration::goals
