@@ -85,7 +85,7 @@ Value proven_note(const core::goals::Requirement& requirement) {
   using enum core::goals::Standing;
   const bool is_reason = requirement.set_aside || requirement.state == kWaived ||
                          requirement.state == kDropped ||
-                         (requirement.state == kUncheckable && !requirement.optional);
+                         (requirement.state == kUncheckable && !requirement.is_optional);
   const std::string note =
       is_reason ? requirement.note : requirement.note.substr(0, requirement.note.find(": "));
   return note.empty() ? Value() : Value(note);

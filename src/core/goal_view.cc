@@ -128,7 +128,7 @@ Value goal_summary(const Run& run) {
   std::size_t all = 0, holding = 0, unmet = 0;
   for (const goals::Requirement& requirement : goal.requirements) {
     const bool is_unmet = goals::is_unmet(requirement);
-    if ((requirement.optional && !is_unmet) || requirement.state == goals::Standing::kDropped) continue;
+    if ((requirement.is_optional && !is_unmet) || requirement.state == goals::Standing::kDropped) continue;
     ++all;
     if (is_unmet) ++unmet;
     if (requirement.state == goals::Standing::kHolds) ++holding;
@@ -159,7 +159,7 @@ Value::List requirements_view(const Run& run) {
                              {"milestone", id_at(goal.milestones, requirement.milestone)},
                              {"state", to_text(requirement.state)},
                              {"note", text_or_none(requirement.note)},
-                             {"optional", requirement.optional},
+                             {"optional", requirement.is_optional},
                              {"set_aside", requirement.set_aside},
                              {"check", requirement.accepted ? Value(requirement.check) : Value()},
                              {"check_rewrites", requirement.rewrites},

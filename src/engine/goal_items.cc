@@ -39,7 +39,7 @@ Value check_request(const goals::Goal& goal, const goals::Step& step) {
                     {"script", step.agent.empty() ? Value(requirement.check) : Value()},
                     {"commit", step.commit},
                     {"may_hold", requirement.guard},
-                    {"optional", requirement.optional}};
+                    {"optional", requirement.is_optional}};
 }
 
 Value verify_request(const goals::Goal& goal, const goals::Step& step) {

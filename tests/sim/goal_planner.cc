@@ -186,6 +186,9 @@ void GoalWorld::plan(Job& job) {
     const std::uint64_t luck = random_.below(trouble_ ? 5 : 3);
     if (luck == 0) {
       ++tally_["plans that forget"];
+      // Only a person can notice a requirement that was never listed.
+      if (!edits.empty() && edits.back().string_or("edit", "") == "add_requirement")
+        listed_ |= features_named(edits.back().string_or("text", ""), "has<");
       if (!edits.empty()) edits.pop_back();
     } else if (luck == 1) {
       edits.push_back(

@@ -81,7 +81,7 @@ void GoalWorld::check_end() {
   for (const goals::Requirement& requirement : goal.requirements) {
     if (requirement.state == goals::Standing::kWaived || requirement.state == goals::Standing::kDropped)
       continue;
-    if (!requirement.optional) {
+    if (!requirement.is_optional) {
       expect(product_.passes(requirement.text, product_.tip),
              "succeeded while " + requirement.id + " is red");
       expect(requirement.verdict.string_or("commit", "") == product_.tip,

@@ -43,7 +43,8 @@ std::string GoalWorld::workflow_text(int attempts) {
   std::int64_t ideal = milestones_ * kPlanMicrousd + wanted_ * kCheckMicrousd;
   for (int i = 0; i < wanted_; ++i) ideal += prices_[i];
   const std::int64_t percent = trouble_ ? static_cast<std::int64_t>(10 + random_.below(800)) : 300;
-  Value budget = Value::Map{{"cost_usd", static_cast<double>(ideal * percent / 1'000'000) / 100},
+  const std::int64_t cents = ideal * percent / 1'000'000;
+  Value budget = Value::Map{{"cost_usd", static_cast<double>(cents) / 100},
                             {"when_exceeded", troubled(3) ? "pause" : "fail"}};
   if (troubled(6)) budget = Value::Map{};
   if (troubled(6)) budget.set("deadline", "30m");

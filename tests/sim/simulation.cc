@@ -77,6 +77,12 @@ TEST(Simulation, AGoalEndsHonestlyWhateverItsAgentsDo) {
     EXPECT_GT(tally[what], count / 100) << what;
 }
 
+// This seed cancels the last record of the requirements while it lands.
+TEST(Simulation, AGoalChecksTheHeadThatACancelledRecordHasLeft) {
+  GoalWorld::Tally tally;
+  EXPECT_EQ(GoalWorld(1197, GoalWorld::Kind::kTroubled, tally).play(), "");
+}
+
 TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
   const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 100);

@@ -211,10 +211,10 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
   Requirement& requirement = goal.requirements[step.requirements[0]];
   if (ending.outcome != Outcome::kDone) {
     if (ending.outcome == Outcome::kDropped) return;
-    const bool uncheckable = requirement.optional || ending.message.starts_with(kUncheckable);
+    const bool uncheckable = requirement.is_optional || ending.message.starts_with(kUncheckable);
     if (uncheckable) requirement.state = Standing::kUncheckable;
     requirement.note = uncheckable ? step.note : "it has no usable check: " + step.note;
-    if (!requirement.optional)
+    if (!requirement.is_optional)
       add_reason(goal, "check_refused", step.id, "no check for " + requirement.id + ": " + ending.message);
     return;
   }
@@ -381,7 +381,7 @@ void close(Goal& goal) {
   for (Step& step : goal.steps) {
     if (step.outcome == Outcome::kOpen) step.outcome = Outcome::kDropped;
   }
-  const auto counts = [](const Requirement& one) { return !one.optional; };
+  const auto counts = [](const Requirement& one) { return !one.is_optional; };
   if (goal.stop != Stop::kRejected && std::ranges::any_of(goal.requirements, counts))
     record_requirements(goal);
 }
@@ -392,6 +392,14 @@ void go_on_idle(Goal& goal, const Moment& moment) {
   const Scope scope = suspects || !needs_planner(goal) ? Scope::kAll : Scope::kNotHolding;
   if (goal.stop == Stop::kNot && (begin_verification(goal, moment, scope) || plan_on(goal))) return;
   if (!begin_verification(goal, moment, Scope::kAll)) close(goal);
+}
+
+// A record that was cancelled while it landed has moved the head, and no verdict names that commit.
+bool verify_after_failed_record(Goal& goal, const Moment& moment) {
+  if (goal.steps.empty()) return false;
+  const Step& last = goal.steps.back();
+  return last.role == Role::kRecord && last.outcome != Outcome::kDone &&
+         begin_verification(goal, moment, Scope::kAll);
 }
 
 // The planner has to know which of the requirements that the goal began with hold.
@@ -519,7 +527,7 @@ std::optional<Refusal> judge_output(const Goal& goal, Index step, const Value& o
                    true};
   const Requirement& requirement = goal.requirements[goal.steps[step].requirements[0]];
   const std::string_view script = output.string_or("script", "");
-  const bool seen = output.bool_or("seen_to_fail", false) || requirement.optional;
+  const bool seen = output.bool_or("seen_to_fail", false) || requirement.is_optional;
   if (script.empty() || script.size() > kMaxCheckBytes || !seen ||
       (output.bool_or("passes", false) && !requirement.guard))
     return Refusal{Error(Code::CheckRefused,
@@ -572,7 +580,8 @@ void advance(Goal& goal, const Moment& moment) {
       begin_verification(goal, moment, Scope::kAwaiting);
     }
   }
-  if (goal.closing && !has_open(goal, Role::kRecord)) {
+  if (goal.closing && !has_open(goal, Role::kRecord) && !has_open(goal, Role::kVerify) &&
+      !verify_after_failed_record(goal, moment)) {
     const auto has_changed = [](const Step& step) {
       return step.role == Role::kWork && step.outcome == Outcome::kDone;
     };

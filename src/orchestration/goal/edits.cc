@@ -141,7 +141,7 @@ class PlanEdit {
     EZ_ASSIGN(const Index index, requirement_named(id_));
     Requirement& requirement = goal_.requirements[index];
     if (editor_.authority != Authority::kPerson) {
-      if ((requirement.has_held && !lost_its_check(requirement)) || requirement.optional)
+      if ((requirement.has_held && !lost_its_check(requirement)) || requirement.is_optional)
         return refusal("the check of " + id_ + " is protected: only a person changes it");
       if (requirement.renewals >= kMaxRenewals ||
           (requirement.accepted && requirement.rewrites >= kMaxRewrites))
@@ -249,7 +249,7 @@ class PlanEdit {
     requirement.text = text("text");
     requirement.how = text("how");
     requirement.check = text("check");
-    requirement.guard = given_.bool_or("already_holds", requirement.optional);
+    requirement.guard = given_.bool_or("already_holds", requirement.is_optional);
     requirement.base = editor_.head;
     return {};
   }
@@ -519,7 +519,7 @@ void add_suite(Goal& goal, const std::string& script, const std::string& head) {
   suite.id = kSuiteId;
   suite.text = "The project's own tests pass.";
   suite.check = script;
-  suite.guard = suite.optional = true;
+  suite.guard = suite.is_optional = true;
   suite.base = head;
   add_check_step(goal, static_cast<Index>(goal.requirements.size() - 1), "", head);
 }
@@ -536,7 +536,7 @@ Value::List requirement_edits(const Goal& goal) {
     edits.push_back(Value::Map{{"edit", "add_milestone"}, {"id", milestone.id}, {"title", milestone.title}});
   }
   for (const Requirement& requirement : goal.requirements) {
-    if (requirement.optional || requirement.state == Standing::kDropped) continue;
+    if (requirement.is_optional || requirement.state == Standing::kDropped) continue;
     Value edit = Value::Map{
         {"edit", "add_requirement"},    {"id", requirement.id},
         {"text", requirement.text},     {"how", requirement.how},

@@ -61,7 +61,7 @@ Index Goal::add_step(Step step) {
 
 bool is_unmet(const Requirement& requirement) {
   if (requirement.state == Standing::kBroken) return true;
-  return !requirement.optional &&
+  return !requirement.is_optional &&
          (requirement.state == Standing::kOpen || requirement.state == Standing::kUncheckable);
 }
 
@@ -79,7 +79,9 @@ Index first_sketch(const Goal& goal) {
 }
 
 bool is_met(const Goal& goal) {
-  const auto counts = [](const Requirement& one) { return !one.optional && one.state != Standing::kDropped; };
+  const auto counts = [](const Requirement& one) {
+    return !one.is_optional && one.state != Standing::kDropped;
+  };
   return std::ranges::any_of(goal.requirements, counts) &&
          std::ranges::none_of(goal.requirements, is_unmet) &&
          std::ranges::none_of(goal.wishes, is_unplanned) && first_sketch(goal) == kNone;
@@ -127,7 +129,7 @@ std::string shortfall_text(const Goal& goal) {
   std::size_t holding = 0;
   for (const Requirement& requirement : goal.requirements) {
     if (is_unmet(requirement)) unmet.push_back(requirement.id);
-    if (requirement.state == Standing::kHolds && !requirement.optional) ++holding;
+    if (requirement.state == Standing::kHolds && !requirement.is_optional) ++holding;
   }
   std::string text(goal.stop == Stop::kNot ? "no requirement is left" : stop_sentence(goal.stop));
   if (!goal.stop_note.empty()) text += " (" + goal.stop_note + ")";

@@ -58,11 +58,11 @@ struct Requirement {
   std::string how;  // the interfaces through which a check can tell
   Index milestone = kNone;
   Standing state = Standing::kOpen;
-  std::string note;       // why it has that state
-  std::string check;      // a script
-  bool accepted = false;  // the check was seen to fail
-  bool guard = false;     // it may hold before any work
-  bool optional = false;  // it counts only once it has held
+  std::string note;          // why it has that state
+  std::string check;         // a script
+  bool accepted = false;     // the check was seen to fail
+  bool guard = false;        // it may hold before any work
+  bool is_optional = false;  // it counts only once it has held
   bool set_aside = false;
   bool has_held = false;
   bool awaits_verdict = false;  // its task is done, but no merge has run the check

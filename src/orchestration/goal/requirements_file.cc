@@ -310,7 +310,7 @@ std::string requirements_text(const Goal& goal, std::string_view description) {
   std::string sections;
   std::set<Index> kept, dropped;
   for (const Requirement& requirement : goal.requirements) {
-    const bool counts = !requirement.optional && requirement.state != Standing::kDropped;
+    const bool counts = !requirement.is_optional && requirement.state != Standing::kDropped;
     (counts ? kept : dropped).insert(requirement.milestone);
     if (counts) sections += section_of(goal, requirement);
   }
