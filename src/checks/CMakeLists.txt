@@ -1,1 +1,1 @@
-ez_module(checks TIER 6 DEPS base protocol orchestration environments sandbox git workplace LIBS re2)
+ez_module(checks TIER 6 DEPS base config protocol orchestration environments sandbox git workplace LIBS re2)

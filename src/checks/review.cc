@@ -38,6 +38,10 @@ Result<std::string> review_prompt(const protocol::WorkItem& item, const ReviewRe
   for (const std::string& doubt : request.doubts) doubts += doubt + "\n";
   out += quoted_section("Approve this only where the task calls for it", doubts);
   out += quoted_section("Findings of the round before", shortened(request.earlier, kMaxReviewedText));
+  if (!request.pictures.empty())
+    out += "\nScreenshots of the running product, before and after the change:\n";
+  for (const protocol::ArtifactRef& picture : request.pictures)
+    out += "/ez/dependencies/" + picture.name + "\n";
   out += quoted_section("The change", diff);
   return out + quoted_section("The check, which passed, and what it printed",
                               shortened(item.verify + "\n\n" + request.check_output, kMaxReviewedText));
@@ -74,6 +78,10 @@ Result<Review> review_work(const Job& job, const ReviewRequest& request, protoco
   for (const std::string& agent : agents) {
     protocol::WorkItem item = side_item(job.item);
     item.prompt = prompt;
+    for (protocol::ArtifactRef picture : request.pictures) {
+      picture.name = file_name(picture.name);
+      item.dependencies["acceptance"].artifacts.push_back(std::move(picture));
+    }
     item.output_schema = *parse_json(kVerdictSchema);
     const protocol::TaskResult result = request.ask(agent, item, request.changes.work());
     add_share(shares, result, "review/" + round + "/" + item.agent_type + "/");

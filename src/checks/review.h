@@ -17,8 +17,9 @@ struct ReviewRequest {
   const WorkChanges& changes;
   std::uint32_t round = 1;
   std::string check_output;
-  std::vector<std::string> doubts;  // of the protected check
-  std::string earlier;              // the findings of the round before
+  std::vector<std::string> doubts;              // of the protected check
+  std::string earlier;                          // the findings of the round before
+  std::vector<protocol::ArtifactRef> pictures;  // of acceptance, named "acceptance/FILE"
 };
 
 struct Review {

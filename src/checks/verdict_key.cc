@@ -134,6 +134,8 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   for (const auto& [name, value] : item.env) {
     if (name != kCandidateVariable) key.add("variable", name, value);
   }
+  if (const Value* product = item.environment.is_map() ? item.environment.find("product") : nullptr)
+    key.add("product", to_json(*product));
   for (const protocol::WorkflowFile& file : item.files) key.add("file", file.path, file.sha256, file.mode);
   add_machine(key, job, tree, *tools_of_tree(job, tree, *top));
   const std::string task = task_digest(job, *results);

@@ -34,6 +34,7 @@ WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask)
       git_(*place.workspace().git()),
       rules_(orchestration::check_rules_of(place.item().checks)),
       paths_(checks::protected_paths_of(place.item())),
+      acceptance_(place, ask_, rules_),
       base_(place.workspace().start()),
       judged_(base_) {}
 
@@ -46,6 +47,10 @@ Status WorkJudge::begin() {
   EZ_ASSIGN(base_, git_.text({"commit-tree", *tree, "-p", start, "-m", "the test for the work"}));
   EZ_TRY(git_.text(place_.workspace().git_call({"read-tree", "--reset", "-u", base_})));
   return {};
+}
+
+Status WorkJudge::check_tools() {
+  return rules_.scenarios.empty() ? Status() : checks::probe_acceptance(place_);
 }
 
 Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code) {
@@ -64,13 +69,14 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     EZ_ASSIGN(const bool again, judge_once(ask_author));
     if (!again) break;
   }
-  if (!last_.failure) return {};
+  if (!last_.failure) return acceptance_.put_scripts();
   if (last_.work.process.exit_code > 0) exit_code = last_.work.process.exit_code;
   return *last_.failure;
 }
 
 Result<bool> WorkJudge::judge_once(const Mend& mend) {
   last_ = {};
+  EZ_TRY(acceptance_.take_scripts_out(base_));
   EZ_TRY(keep_secrets_out(place_.workspace(), place_.job().secrets));
   EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
@@ -78,7 +84,10 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   const std::string earlier = std::exchange(judged_, work.id.empty() ? place_.workspace().start() : work.id);
   EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));
   EZ_TRY(examine_unless_unchanged(changes, earlier));
-  if (last_.failure) return mend(*last_.failure, last_.details);
+  if (last_.failure) {
+    EZ_TRY(acceptance_.put_scripts());
+    return mend(*last_.failure, last_.details);
+  }
   if (rules_.review && !work.id.empty()) return ask_reviewers(changes, mend);
   if (last_.doubts.empty() || told_doubts_) return false;
   // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
@@ -100,7 +109,7 @@ Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, c
   if (unchanged) {
     place_.log().note(checks::kUnchangedNote);
   } else {
-    EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
+    EZ_TRY(examine(changes));
     // Otherwise the setup failed, which has a network and may pass by itself.
     examined_in_ = examined_.work.passed() || examined_.work.failed_with ? state : std::nullopt;
   }
@@ -108,10 +117,23 @@ Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, c
   return {};
 }
 
+Status WorkJudge::examine(const checks::WorkChanges& changes) {
+  EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
+  if (examined_.failure) return {};
+  EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));
+  return examined_.failure ? Status() : checks::doubt_changed_scripts(changes, examined_);
+}
+
 Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const Mend& mend) {
   ++rounds_;
-  const checks::ReviewRequest request{ask_,         *rules_.review,  changes, rounds_, last_.work.text,
-                                      last_.doubts, review_.findings};
+  const checks::ReviewRequest request{ask_,
+                                      *rules_.review,
+                                      changes,
+                                      rounds_,
+                                      last_.work.text,
+                                      last_.doubts,
+                                      review_.findings,
+                                      acceptance_.pictures()};
   EZ_ASSIGN(review_, checks::review_work(place_.job(), request, shares_));
   last_.evidence.set("reviews", review_.verdicts);
   last_.evidence.set("review_rounds", std::int64_t{rounds_});
@@ -132,13 +154,15 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
 // A service of the attempt runs the agent's code, and may write while the checks run elsewhere.
 Status WorkJudge::is_as_judged(const std::string& commit) const {
   EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths_, judged_, commit));
-  const std::vector<std::string> changed =
-      since.paths([](const checks::WorkFile& file) { return file.guarded; });
+  std::vector<std::string> changed = since.paths([](const checks::WorkFile& file) { return file.guarded; });
+  EZ_TRY(acceptance_.take_own_scripts_from(changed, git_, commit));
   if (changed.empty()) return {};
   return Error(Code::CheckRefused, "protected files changed after the check: " + name_list(changed));
 }
 
 void WorkJudge::report(protocol::TaskResult& result) {
+  shares_.artifacts.insert(shares_.artifacts.end(), acceptance_.pictures().begin(),
+                           acceptance_.pictures().end());
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   protocol::TaskResult of_check;

@@ -1,5 +1,5 @@
-// Judges the work of an attempt whose item has `checks`: examination and review, with the author mending in
-// between, until the work is taken, refused, or left to a person.
+// Judges the work of an attempt whose item has `checks`: examination, acceptance and review, with the author
+// mending in between, until the work is taken, refused, or left to a person.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "checks/acceptance.h"
 #include "checks/examination.h"
 #include "checks/review.h"
 
@@ -22,6 +23,8 @@ class WorkJudge {
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin();
+  // In the prepared place, so that nobody is paid for work that cannot be judged. ACCEPTANCE_UNTRIED.
+  [[nodiscard]] Status check_tools();
   // After the work. Fine also when a person has to decide. `exit_code` gets that of a check that failed.
   [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code);
   // After the commit, however it ended.
@@ -33,6 +36,7 @@ class WorkJudge {
   // Sets last_. Work that is as it was at the last examination is not checked again.
   [[nodiscard]] Status examine_unless_unchanged(const checks::WorkChanges& changes,
                                                 const std::string& earlier);
+  [[nodiscard]] Status examine(const checks::WorkChanges& changes);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
   [[nodiscard]] Status is_as_judged(const std::string& commit) const;
 
@@ -41,6 +45,7 @@ class WorkJudge {
   const Git git_;
   const orchestration::CheckRules rules_;
   const checks::ProtectedPaths paths_;
+  checks::Acceptance acceptance_;
   std::string base_;
   std::string judged_;
   checks::Examination last_;
@@ -49,7 +54,7 @@ class WorkJudge {
   checks::Review review_;
   std::uint32_t rounds_ = 0;
   bool told_doubts_ = false;
-  protocol::TaskResult shares_;  // of the reviewers
+  protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
 };
 
 }  // namespace ez::agents

@@ -1,12 +1,14 @@
 #include "engine/check_items.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
 #include "engine/goal_items.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/scenarios.h"
 
 namespace ez::engine {
 namespace {
@@ -52,13 +54,34 @@ Value rules_of_repair(const orchestration::Task& definition) {
   return orchestration::check_rules_value(rules);
 }
 
+// Those of the tasks that have landed or are ahead, unless a task of the workflow supersedes them.
+std::string scenario_checks(const core::Run& run, std::span<const std::uint32_t> ahead) {
+  std::set<std::string_view> superseded;
+  bool any = false;
+  for (const orchestration::Task& definition : run.definition().tasks) {
+    superseded.insert(definition.supersedes.begin(), definition.supersedes.end());
+    any = any || definition.checks.find("scenarios") != nullptr;
+  }
+  std::set<std::string> scenarios;
+  for (std::uint32_t i = 0; any && i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const orchestration::Task& definition = run.definition_of(task);
+    const bool landed = task.state == core::TaskState::kSucceeded && !task.get().head.empty();
+    if ((!landed && std::ranges::count(ahead, i) == 0) || superseded.contains(definition.id)) continue;
+    const orchestration::CheckRules rules = orchestration::check_rules_of(definition.checks);
+    scenarios.insert(rules.scenarios.begin(), rules.scenarios.end());
+  }
+  return scenarios.empty() ? "" : orchestration::replay_command({scenarios.begin(), scenarios.end()});
+}
+
 }  // namespace
 
 Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead) {
   EZ_ASSIGN(const std::string own, script_of(run, nullptr, *run.definition().gate, "gate"));
-  const std::string requirements = requirement_checks(run, ahead);
-  if (requirements.empty()) return own;
-  return "# the requirements that hold\n" + check_step(own) + requirements;
+  const std::string held = run.goal ? requirement_checks(run, ahead) : scenario_checks(run, ahead);
+  if (held.empty()) return own;
+  return (run.goal ? "# the requirements that hold\n" : "# the scenarios that hold\n") + check_step(own) +
+         held;
 }
 
 Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& flow) {

@@ -3,12 +3,14 @@
 #include <set>
 
 #include "base/clock.h"
+#include "base/name_list.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
 #include "engine/work_item.h"
+#include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
 #include "orchestration/goal/requirements_file.h"
@@ -63,13 +65,19 @@ Value work_request(const goals::Goal& goal) {
 }
 
 Value record_request(const core::Run& run) {
-  Value::List boxes;
+  Value::List boxes, scripts;
   for (const goals::Requirement& requirement : run.goal->requirements) {
+    if (requirement.state != goals::Standing::kDropped && requirement.state != goals::Standing::kWaived) {
+      for (const std::string& scenario : orchestration::scenarios_of_check(requirement.check))
+        scripts.emplace_back(orchestration::script_path(scenario));
+    }
     if (requirement.source.is_null()) continue;
     boxes.emplace_back(requirement.source).set("ticked", requirement.state == goals::Standing::kHolds);
   }
   const std::string description = shortened_in_frames(core::goal_description(run), kMaxRecordedDescription);
-  return Value::Map{{"text", goals::requirements_text(*run.goal, description)}, {"boxes", std::move(boxes)}};
+  return Value::Map{{"text", goals::requirements_text(*run.goal, description)},
+                    {"boxes", std::move(boxes)},
+                    {"scripts", std::move(scripts)}};
 }
 
 }  // namespace
@@ -116,6 +124,7 @@ std::string requirement_checks(const core::Run& run, std::span<const std::uint32
       completed.insert(step->requirements.begin(), step->requirements.end());
   }
   std::vector<goals::NamedCheck> checks;
+  std::vector<std::string> scenarios, accepted;  // they share one start of the product and the browser
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     const goals::Requirement& requirement = run.goal->requirements[i];
     // A guard that has passed on an earlier head is kept green while it waits for its verdict on this one.
@@ -124,8 +133,17 @@ std::string requirement_checks(const core::Run& run, std::span<const std::uint32
     if (requirement.state != goals::Standing::kHolds && !has_passed &&
         !(requirement.accepted && completed.contains(i)))
       continue;
+    if (const auto own = orchestration::scenarios_of_check(requirement.check); !own.empty()) {
+      scenarios.insert(scenarios.end(), own.begin(), own.end());
+      accepted.push_back(requirement.id);
+      continue;
+    }
     checks.push_back({"the check of requirement " + requirement.id, ""});
     append_shell_word(checks.back().word, requirement.check);
+  }
+  if (!scenarios.empty()) {
+    checks.push_back({"a scenario of " + name_list(accepted), ""});
+    append_shell_word(checks.back().word, orchestration::replay_command(scenarios));
   }
   return goals::check_sequence(checks);
 }

@@ -15,6 +15,7 @@
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/file/scenarios.h"
 #include "protocol/session.h"
 
 namespace ez::engine {
@@ -224,6 +225,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
       if (earlier.ok()) rules->write->agent = earlier->string_or("test_writer", "");
     }
     item.checks = orchestration::check_rules_value(*rules);
+    if (!lease.merge && !rules->scenarios.empty()) item.verify = orchestration::without_replay(item.verify);
   } else if (lease.merge) {
     item.checks = definition.checks;  // what `protect` frees, it frees for the resolver too
   }

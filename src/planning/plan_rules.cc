@@ -164,6 +164,8 @@ class PlanRules {
       check_chosen(rules.review->agents.empty(), "review.agents");
       others.insert(others.end(), rules.review->agents.begin(), rules.review->agents.end());
     }
+    if (!rules.scenarios.empty()) check_chosen(rules.accept_agent.empty(), "accept.agent");
+    if (!rules.accept_agent.empty()) others.push_back(rules.accept_agent);
     if (rules.write) {
       check_chosen(rules.write->agent.empty(), "check.agent");
       others.push_back(rules.write->agent);

@@ -31,24 +31,6 @@ Error no_relay(const std::string& what) {
   return Error(Code::SandboxUnavailable, "ports into the sandbox's network: " + what);
 }
 
-RelayTarget address_of(const LocalPort& port) {
-  RelayTarget out;
-  if (port.six) {
-    auto& address = reinterpret_cast<sockaddr_in6&>(out.address);
-    address.sin6_family = AF_INET6;
-    address.sin6_port = htons(port.port);
-    address.sin6_addr = in6addr_loopback;
-    out.size = sizeof address;
-  } else {
-    auto& address = reinterpret_cast<sockaddr_in&>(out.address);
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port.port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    out.size = sizeof address;
-  }
-  return out;
-}
-
 bool listen_at(int socket, const RelayTarget& at) {
   const int on = 1;
   if (at.address.ss_family == AF_INET6) ::setsockopt(socket, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
@@ -66,6 +48,24 @@ struct Connection {
 };
 
 }  // namespace
+
+RelayTarget address_of(const LocalPort& port) {
+  RelayTarget out;
+  if (port.six) {
+    auto& address = reinterpret_cast<sockaddr_in6&>(out.address);
+    address.sin6_family = AF_INET6;
+    address.sin6_port = htons(port.port);
+    address.sin6_addr = in6addr_loopback;
+    out.size = sizeof address;
+  } else {
+    auto& address = reinterpret_cast<sockaddr_in&>(out.address);
+    address.sin_family = AF_INET;
+    address.sin_port = htons(port.port);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    out.size = sizeof address;
+  }
+  return out;
+}
 
 std::set<LocalPort> listening_ports(pid_t process) {
   const std::string folder = "/proc/" + (process == 0 ? "self" : std::to_string(process)) + "/net/";

@@ -34,6 +34,8 @@ struct RelayTarget {
   socklen_t size = 0;
 };
 
+[[nodiscard]] RelayTarget address_of(const LocalPort& port);
+
 class PortRelay {
  public:
   explicit PortRelay(std::size_t max_connections);

@@ -1,10 +1,12 @@
 #include "workplace/workplace.h"
 
+#include "base/json.h"
 #include "git/workspace/repository_path.h"
 #include "sandbox/leftovers.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
+#include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
 
@@ -33,6 +35,11 @@ ScriptEnd end_of(const ProcessOutcome& process, Code failure, const std::string&
   return {Error(failure, what + " with status " + std::to_string(process.exit_code)), process.exit_code};
 }
 
+Workplace::Workplace(const Job& job, Workspace& workspace, PlaceOptions options)
+    : job_(job), workspace_(workspace), options_(std::move(options)) {}
+
+Workplace::~Workplace() = default;
+
 Workplace::Prepared Workplace::prepare() {
   Prepared prepared;
   prepared.status = write_inputs(job_, {workspace_, ez_dir()});
@@ -47,12 +54,49 @@ Workplace::Prepared Workplace::prepare() {
                   "; `ez doctor` says why");
   }
   prepared.status = resume_services();
-  if (!prepared.status.ok() || plan() == nullptr || plan()->start.empty()) return prepared;
-
-  const ScriptEnd started = run_script(plan()->start, Code::EnvironmentFailed, "postStartCommand failed");
-  prepared.status = started.status;
-  if (!started.status.ok()) prepared.exit_code = started.exit_code;
+  if (prepared.status.ok() && plan() != nullptr && !plan()->start.empty()) {
+    const ScriptEnd started = run_script(plan()->start, Code::EnvironmentFailed, "postStartCommand failed");
+    prepared.status = started.status;
+    if (!started.status.ok()) prepared.exit_code = started.exit_code;
+  }
+  // An MCP server lives as long as the work, and so does its product.
+  if (!prepared.status.ok() || job_.item.mcp.is_null()) return prepared;
+  if (const auto provided = provide_product(to_json(job_.item.mcp), false); !provided.ok())
+    prepared.status = provided.error();
   return prepared;
+}
+
+Result<RunningProduct*> Workplace::start_product() {
+  if (product_) return product_.get();
+  EZ_ASSIGN(std::optional<FoundProduct> found, find_product(job_.item, workspace_.tree()));
+  if (!found) return static_cast<RunningProduct*>(nullptr);
+  EZ_TRY(open_network(job_, sandbox_spec(), services_));
+  if (seeded_) found->product.seed.clear();
+  EZ_ASSIGN(product_, RunningProduct::start(job_, *found, sandbox_spec(), seeded_));
+  return product_.get();
+}
+
+void Workplace::stop_product() { product_.reset(); }
+
+Result<bool> Workplace::provide_product(std::string_view text, bool may_wait) {
+  const ProductUse use = product_use_of(text);
+  if (use.acceptance && !has_acceptance_tools_) {
+    EZ_TRY(write_acceptance_tools(ez_dir()));
+    has_acceptance_tools_ = true;
+  }
+  if ((!use.acceptance && !use.address) || use.live || names_live_product(job_.item)) return false;
+  if (has_machine_ports(job_.item.sandbox)) {
+    return Error(Code::ProductFailed, "the product is not started: this task has the machine's own ports",
+                 "Give the task a list as its `sandbox.network`, or none.");
+  }
+  // A command with a network of its own is shown only the ports that are open when it starts.
+  if (may_wait && !use.address && !product_ && !job_.item.sandbox.network) {
+    EZ_TRY(open_network(job_, sandbox_spec(), services_));
+    return true;
+  }
+  EZ_ASSIGN(const RunningProduct* product, start_product());
+  if (product == nullptr && use.address) return no_product();  // scenarios in a terminal need no server
+  return false;
 }
 
 Status Workplace::resume_services() {
@@ -60,6 +104,7 @@ Status Workplace::resume_services() {
 }
 
 void Workplace::stop() {
+  stop_product();
   services_.services.reset();
   services_.network.reset();
 }
@@ -95,7 +140,9 @@ SandboxSpec Workplace::sandbox_spec() const {
   show_repository_path(workspace_, sandbox.read_only(), spec);
   spec.environment.insert(spec.environment.end(), options_.variables.begin(), options_.variables.end());
   spec.limits = item.sandbox;
+  if (has_acceptance_tools_) show_acceptance_tools(ez_dir(), spec);
   services_.join(spec);
+  if (product_) product_->show_in(spec);
   return spec;
 }
 
@@ -120,10 +167,33 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
 Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseconds timeout,
                                             const Sandbox::Sink& sink, bool strict,
                                             std::vector<std::string>* left) {
+  const bool had_product = product_ != nullptr;
+  product_failure_.reset();
+  const Result<bool> provided = provide_product(script, true);
+  if (!provided.ok()) {
+    if (provided.error().code() != Code::ProductFailed) return provided.error();
+    sink("[ez] " + provided.error().message() + "\n");
+    if (strict) {
+      product_failure_ = provided.error();
+      SandboxOutcome failed;
+      failed.process.exit_code = 1;
+      return failed;
+    }
+  }
   SandboxSpec spec = sandbox_spec();
   spec.files.emplace_back("/ez/run.sh", script + "\n");
   spec.argv = shell_for(shell_of(spec.image), "/ez/run.sh", strict);
-  return run_command(std::move(spec), timeout, sink, left);
+  std::unique_ptr<ProductOnDemand> on_demand;
+  if (provided.ok() && *provided) {
+    EZ_ASSIGN(on_demand,
+              ProductOnDemand::open({[this] { return start_product(); }, [this] { stop_product(); }}, spec));
+  }
+  auto outcome = run_command(std::move(spec), timeout, sink, left);
+  on_demand.reset();
+  if (had_product || !product_) return outcome;
+  if (outcome.ok() && !outcome->process.succeeded()) sink("\n[ez] " + product_->report() + "\n");
+  stop_product();
+  return outcome;
 }
 
 ScriptEnd Workplace::run_script(const std::string& script, Code failure, const std::string& what,
@@ -132,6 +202,7 @@ ScriptEnd Workplace::run_script(const std::string& script, Code failure, const s
       script, milliseconds(0), [this](std::string_view bytes) { job_.log.append(bytes); }, true, left);
   if (left != nullptr && !left->empty())
     job_.log.note("processes that still ran were ended with the command: " + names_of_leftovers(*left));
+  if (product_failure_) return {*product_failure_};
   return outcome.ok() ? end_of(outcome->process, failure, what) : ScriptEnd{outcome.error()};
 }
 

@@ -2,7 +2,8 @@
 // all that they do through it.
 //
 // Inside the sandbox: /workspace (current directory), /home/ez, /tmp, /git (read-only), /ez/input.json,
-// /ez/out/output.json, /ez/artifacts, /ez/dependencies, /ez/files. docs/agents/sandbox.md is the user's side.
+// /ez/out/output.json, /ez/artifacts, /ez/dependencies, /ez/files, /ez/pictures.
+// docs/agents/sandbox.md is the user's side.
 //
 // Time: no command runs beyond the job's start_to_close; it then gets SIGTERM, two seconds, SIGKILL.
 // Threads: one at a time; sandbox_spec() from any while nothing is being started or stopped.
@@ -12,6 +13,8 @@
 #include "workplace/steps/services.h"
 
 namespace ez::agents {
+
+class RunningProduct;
 
 struct PlaceOptions {
   std::shared_ptr<const EnvironmentPlan> plan;  // of the workspace's ground; null: it has none
@@ -31,8 +34,8 @@ struct ScriptEnd {
 class Workplace {
  public:
   // The workspace outlives every command and service.
-  Workplace(const Job& job, Workspace& workspace, PlaceOptions options)
-      : job_(job), workspace_(workspace), options_(std::move(options)) {}
+  Workplace(const Job& job, Workspace& workspace, PlaceOptions options);
+  ~Workplace();
   Workplace(const Workplace&) = delete;
   Workplace& operator=(const Workplace&) = delete;
 
@@ -48,6 +51,11 @@ class Workplace {
   // For a while, with the network left as it is. False: none were running.
   bool pause_services() { return std::exchange(services_.services, nullptr) != nullptr; }
   [[nodiscard]] Status resume_services();
+
+  // Starts the product of this tree, unless it runs. Later commands find it at $EZ_PRODUCT_URL, until
+  // stop_product() or stop(). Null: the tree has none. The errors of RunningProduct::start().
+  [[nodiscard]] Result<RunningProduct*> start_product();
+  void stop_product();
 
   [[nodiscard]] const Job& job() const { return job_; }
   [[nodiscard]] const protocol::WorkItem& item() const { return job_.item; }
@@ -67,7 +75,9 @@ class Workplace {
   [[nodiscard]] Result<SandboxOutcome> run_command(SandboxSpec spec, std::chrono::milliseconds timeout,
                                                    const Sandbox::Sink& sink,
                                                    std::vector<std::string>* left = nullptr);
-  // The same for a shell script. `strict`: the first command that fails ends it (bash -eo pipefail).
+  // The same for a shell script. `strict`: the first command that fails ends it (bash -eo pipefail). One that
+  // asks for the product (product/product_use.h) has it while it runs; if that does not start, a strict
+  // script fails with status 1 and the sink gets the reason.
   [[nodiscard]] Result<SandboxOutcome> run_shell(const std::string& script, std::chrono::milliseconds timeout,
                                                  const Sandbox::Sink& sink, bool strict = true,
                                                  std::vector<std::string>* left = nullptr);
@@ -76,12 +86,20 @@ class Workplace {
                                      std::vector<std::string>* left = nullptr);
 
  private:
+  // What a command with that text needs: `ez-accept`, and the product. With `may_wait`, one that only
+  // `ez-accept` needs is not started; the answer is then true. PRODUCT_FAILED.
+  [[nodiscard]] Result<bool> provide_product(std::string_view text, bool may_wait);
+
   const Job job_;
   Workspace& workspace_;
   PlaceOptions options_;
   std::shared_ptr<const ToolView> tools_;
   bool over_disk_ = false;
-  ServicesResponse services_;  // ends first
+  bool has_acceptance_tools_ = false;
+  bool seeded_ = false;
+  std::optional<Error> product_failure_;  // that kept the last script from running
+  ServicesResponse services_;
+  std::unique_ptr<RunningProduct> product_;  // ends first
 };
 
 }  // namespace ez::agents

@@ -21,7 +21,8 @@ from provider import SECRET, Provider, arguments_of  # noqa: E402
 
 Call = tuple[str, dict[str, Any]]
 Turn = list[Call] | str  # calls of tools, or the last words
-TASKS = {"change": r"What the person now asks for", "again": r"Why you are called", "plan": r"You plan work for a fleet",
+TASKS = {r"again-\1": r"(?s)Try one scenario.*?Scenario (\w+)\..*Why the last try did not count", r"try-\1": r"(?s)Try one scenario.*?Scenario (\w+)\.",
+         "review": r"Review a change that somebody", "change": r"What the person now asks for", "again": r"Why you are called", "plan": r"You plan work for a fleet",
          r"check-\1": r"Write the check of requirement (\w+)", r"\1": r"Do (\w+)\."}
 
 

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "config/source_tree.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -91,6 +92,33 @@ bool redirects_dependency(std::string_view before, std::string_view after) {
 }
 
 }  // namespace
+
+bool only_declares_product(std::string_view before, std::string_view after) {
+  const auto members_of = [](std::string_view text) {
+    config::SourceError error;
+    const auto tree = config::SourceTree::parse(text.empty() ? "{}" : text, error, {256 * 1024, 16, 10'000});
+    return tree == nullptr ? Value() : tree->to_value(tree->root());
+  };
+  const Value was = members_of(before);
+  const Value now = members_of(after);
+  if (!was.is_map() || !now.is_map()) return false;
+  const Value old_services = member_or_null(was, "services");
+  const Value new_services = member_or_null(now, "services");
+  for (const Value* file : {&was, &now}) {
+    for (const auto& [key, value] : file->as_map()) {
+      if (key != "product" && key != "services" && member_or_null(was, key) != member_or_null(now, key))
+        return false;
+      if (key != "services" || !value.is_map()) continue;
+      for (const auto& [name, service] : value.as_map()) {
+        const bool is_added = old_services.find(name) == nullptr && service.find("run") == nullptr &&
+                              service.find("ready") == nullptr;
+        if (!is_added && member_or_null(old_services, name) != member_or_null(new_services, name))
+          return false;
+      }
+    }
+  }
+  return true;
+}
 
 bool keeps_check_settings(std::string_view path, std::string_view before, std::string_view after) {
   const std::string_view name = file_name(path);

@@ -10,6 +10,7 @@
 #include "checks/reading/project_files.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/changes.h"
+#include "orchestration/file/environment.h"
 #include "sandbox/files.h"
 
 namespace ez::agents::checks {
@@ -150,6 +151,10 @@ Status WorkChanges::free_project_files() {
         file.guarded = kept != text.after;
         EZ_ASSIGN(file.kept_blob, stored_blob(*git_, std::move(kept)));
       }
+    }
+    if (file.guarded && is_file_mode(file.new_mode) && file.path == orchestration::kEnvironmentFile) {
+      EZ_ASSIGN(const Texts text, texts_of(file));
+      file.guarded = !only_declares_product(text.before, text.after);
     }
     takes_manifest = takes_manifest || (manifest && !file.guarded);
   }

@@ -53,6 +53,7 @@ void print_explained_task(std::ostream& out, const orchestration::Task& task, co
     line("check", "written first by " + (write->agent.empty() ? anyone : write->agent) +
                       (write->approve ? ", then shown to a person" : ""));
   }
+  for (const std::string& scenario : rules->scenarios) line("accept", clipped(scenario, 100));
   if (const auto& review = rules->review) {
     line("review", "by " + (review->agents.empty() ? anyone : name_list(review->agents)) +
                        "; rounds: " + std::to_string(review->rounds));

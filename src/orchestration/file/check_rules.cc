@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestration/file/definition.h"
+#include "orchestration/file/scenarios.h"
 
 namespace ez::orchestration {
 namespace {
@@ -36,6 +37,8 @@ Value check_rules_value(const CheckRules& rules) {
     set_rule_texts(review, "focus", rules.review->focus);
     out.set("review", std::move(review));
   }
+  set_rule_texts(out, "scenarios", rules.scenarios);
+  if (!rules.accept_agent.empty()) out.set("accept_agent", rules.accept_agent);
   set_rule_texts(out, "candidates", rules.candidates);
   set_rule_texts(out, "race", rules.race);
   if (!rules.test.empty()) out.set("test", rules.test);
@@ -56,6 +59,8 @@ CheckRules check_rules_of(const Value& value) {
     review.rounds = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
   }
+  rules.scenarios = rule_texts(value, "scenarios", kMaxScenarios);
+  rules.accept_agent = value.string_or("accept_agent", "");
   rules.candidates = rule_texts(value, "candidates", kMaxTaskCandidates);
   rules.race = rule_texts(value, "race", kMaxRacers);
   rules.test = value.string_or("test", "");
@@ -65,7 +70,8 @@ CheckRules check_rules_of(const Value& value) {
 std::optional<CheckRules> rules_in_force(const Task& task) {
   if (!task.verify || (task.checks.is_null() && !task.prompt)) return std::nullopt;
   CheckRules rules = check_rules_of(task.checks);
-  if (!rules.protect && !rules.red_green && !rules.write && !rules.review && rules.candidates.empty())
+  if (!rules.protect && !rules.red_green && !rules.write && !rules.review && rules.candidates.empty() &&
+      rules.scenarios.empty())
     return std::nullopt;
   return rules;
 }

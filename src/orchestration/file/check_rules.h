@@ -1,5 +1,6 @@
-// How the work of a task is judged: its keys `protect`, `proof`, `check`, `review` and `candidates`
-// (docs/workflows/checks.md). Definitions and work items hold them as the Value that is written here.
+// How the work of a task is judged: its keys `protect`, `proof`, `check`, `review`, `accept` and
+// `candidates` (docs/workflows/checks.md). Definitions and work items hold them as the Value that is written
+// here.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,8 @@ struct CheckRules {
   bool red_green = false;
   std::optional<TestWriting> write;
   std::optional<ReviewRules> review;
+  std::vector<std::string> scenarios;   // of `accept`, as plain_scenario() gives them
+  std::string accept_agent;             // the type that tries them; empty: the worker chooses
   std::vector<std::string> candidates;  // their types, "" is the task's own; empty: one author
   std::vector<std::string> race;        // in work items: the agents that race, each "type/model"
   std::string test;  // in work items: the branch of the approved test; for the author its commit

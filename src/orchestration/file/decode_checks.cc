@@ -1,16 +1,19 @@
 // How the work of a task is judged.
+#include <algorithm>
 #include <array>
 #include <string>
 
 #include "config/text.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/decoder.h"
+#include "orchestration/file/scenarios.h"
 #include "orchestration/file/schema.h"
 
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 5> kCheckKeys{"protect", "proof", "check", "review", "candidates"};
+constexpr std::array<std::string_view, 6> kCheckKeys{"protect", "proof",  "check",
+                                                     "review",  "accept", "candidates"};
 constexpr std::size_t kMaxCheckWordBytes = 255;
 // Of `check: write` without a `verify`: who writes the test also writes how it is run.
 constexpr std::string_view kWrittenVerify = R"(sh ".ez/checks/$EZ_RUN-$EZ_TASK.sh")";
@@ -26,6 +29,7 @@ class CheckReader {
     if (const auto node = fields_.get("protect")) read_protect(*node);
     if (const auto node = fields_.get("check")) read_writing(*node);
     if (const auto node = fields_.get("review")) read_review(*node);
+    if (const auto node = fields_.get("accept")) read_accept(*node);
     if (const auto node = fields_.get("candidates")) read_candidates(*node);
   }
 
@@ -92,6 +96,29 @@ class CheckReader {
     map.read_uint("rounds", review.rounds, 1, kMaxReviewRounds);
   }
 
+  void read_accept(NodeId node) {
+    const std::string example = "accept: [A visitor signs up and sees an empty board]";
+    std::vector<NodeId> nodes;
+    if (tree_.kind(node) == SourceTree::Kind::kMap) {
+      const Fields map(decoder_, node, "`accept`", schema_keys("accept"));
+      if (const auto agent = map.get("agent")) rules_.accept_agent = agent_type(*agent);
+      for (const NodeId one : map.read_list("scenarios", kMaxScenarios, example)) nodes.push_back(one);
+    } else {
+      for (const NodeId one : fields_.read_list("accept", kMaxScenarios, example)) nodes.push_back(one);
+    }
+    for (const NodeId one : nodes) {
+      const std::string scenario = tree_.is_scalar(one) ? plain_scenario(tree_.text(one)) : "";
+      if (scenario.empty() || scenario.size() > kMaxScenarioBytes) {
+        decoder_.error(one, "a scenario must be a text of 1 to 1,000 bytes",
+                       "Write `" + example + "`, with quotes around a text that has a colon.");
+      } else if (scenario.find("${{") != std::string::npos) {
+        decoder_.error(one, "`accept` takes no expressions", "Write `" + example + "`.");
+      } else if (std::ranges::count(rules_.scenarios, scenario) == 0) {
+        rules_.scenarios.push_back(scenario);
+      }
+    }
+  }
+
   void read_candidates(NodeId node) {
     rules_.candidates.clear();
     if (tree_.kind(node) == SourceTree::Kind::kList) {
@@ -141,6 +168,11 @@ void settle_checks(Decoder& decoder, const Fields& fields, Task& task) {
     }
     if (!has_prompt && (key == "check" || key == "candidates"))
       return decoder.error(*fields.key(key), in_quotes(key) + " is for tasks with a `prompt`", "Remove it.");
+  }
+  if (!rules.scenarios.empty()) {
+    const auto whole =
+        Template::parse(with_replay(task.verify ? task.verify->source() : "", rules.scenarios));
+    if (whole.ok()) task.verify = *whole;
   }
   if (task.verify || fields.get("verify")) return;
   if (rules.red_green || rules.review || !rules.candidates.empty() ||

@@ -21,10 +21,11 @@ void read_auction(Decoder& decoder, const Fields& fields, Task& task) {
   if (!fields.read_word("assign", kWays)) return;
   const NodeId key = *fields.key("assign");
   if (!fields.get("prompt")) return decoder.error(key, "`assign` is for tasks with a `prompt`", "Remove it.");
-  if (fields.get("quorum") || has_several_authors(task) || check_rules_of(task.checks).review) {
-    return decoder.error(
-        key, "the winner of an auction works alone",
-        "Remove `quorum`, `race`, `candidates`, `review` and `check`, or make another task of them.");
+  if (fields.get("quorum") || fields.get("accept") || has_several_authors(task) ||
+      check_rules_of(task.checks).review) {
+    return decoder.error(key, "the winner of an auction works alone",
+                         "Remove `quorum`, `race`, `candidates`, `review`, `accept` and `check`, or make "
+                         "another task of them.");
   }
   if (!task.automatic) task.agent.choices = {std::exchange(task.agent.type, std::string(kAutoType))};
   task.automatic = true;

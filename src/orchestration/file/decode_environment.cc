@@ -33,11 +33,13 @@ bool holds_variables(const SourceTree& tree, NodeId map) {
   return first.find_first_of("abcdefghijklmnopqrstuvwxyz") == std::string_view::npos;
 }
 
-// Of an environment, or of one of its services.
+// Of an environment, its product, or one of its services.
 Value with_unix_scripts(Value value) {
-  for (const std::string_view key : {"setup", "run", "ready"}) {
+  for (const std::string_view key : {"setup", "run", "ready", "seed"}) {
     if (auto script = with_unix_line_ends(value.string_or(key, ""))) value.set(key, std::move(*script));
   }
+  if (const Value* product = value.find("product"); product != nullptr && product->is_map())
+    value.set("product", with_unix_scripts(*product));
   const Value* services = value.find("services");
   if (services == nullptr || !services->is_map()) return value;
   Value::Map converted = services->as_map();

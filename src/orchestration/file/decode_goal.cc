@@ -19,8 +19,8 @@ void check_goal_task(Decoder& decoder, const Fields& fields, const Workflow& wor
                          "Give other tasks in `goal.plan`.");
   }
   constexpr std::string_view kMeaningless[] = {
-      "when", "for_each", "verify", "approval",    "output_schema", "workspace",  "artifacts", "check",
-      "race", "quorum",   "assign", "concurrency", "rate",          "on_failure", "checkpoint"};
+      "when", "for_each", "verify", "approval",    "output_schema", "workspace",  "artifacts",  "check",
+      "race", "quorum",   "assign", "concurrency", "rate",          "on_failure", "checkpoint", "accept"};
   refuse_keys(decoder, Fields(decoder, decoder.tree.child(*fields.get("tasks"), 0)), kMeaningless,
               "describes a goal");
 }

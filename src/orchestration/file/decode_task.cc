@@ -390,7 +390,7 @@ class TaskReader {
                        "Letters, digits and `_`, for example `BUILD_TYPE`.");
         continue;
       }
-      if (name.starts_with("EZ_") || name == "HOME") {
+      if ((name.starts_with("EZ_") && name != "EZ_PRODUCT_URL") || name == "HOME") {
         decoder_.error(key, in_quotes(name) + " is set by ez itself", "Use another name.");
         continue;
       }

@@ -79,6 +79,29 @@ Result<Service> parse_service(const std::string& name, const Value& value) {
   return out;
 }
 
+Result<Product> parse_product(const Value& value) {
+  constexpr std::int64_t kLongestStartMs = 30 * 60'000;
+  const std::string hint = "Write `product: {run: npm start, port: 3000, ready: /health}`.";
+  if (!value.is_map()) return Error(Code::RequestInvalid, "environment.product has to be a map", hint);
+  ez::Fields fields(value, "environment.product");
+  Product out;
+  out.run = fields.text("run", kMaxSetupBytes);
+  out.port = static_cast<std::uint16_t>(fields.number("port", 0, 1024, 65'535));
+  out.ready = fields.line("ready", kMaxPathBytes);
+  out.seed = fields.text("seed", kMaxSetupBytes);
+  if (out.run.empty()) fields.fail("run", "is missing: the command that starts the product");
+  if (!out.ready.empty() && (out.ready[0] != '/' || out.ready.find(' ') != std::string::npos))
+    fields.fail("ready", "must be a path without spaces, such as /health");
+  if (const std::string timeout = fields.line("timeout", kMaxPathBytes); !timeout.empty()) {
+    out.timeout_ms = config::parse_duration_ms(timeout).value_or(0);
+    if (out.timeout_ms < 1'000 || out.timeout_ms > kLongestStartMs)
+      fields.fail("timeout", "must be a duration from 1s to 30m");
+  }
+  if (const Status read = fields.done(); !read.ok())
+    return Error(Code::RequestInvalid, read.error().message(), hint);
+  return out;
+}
+
 void read_image_fields(ez::Fields& fields, Environment& out) {
   out.image = fields.line("image", kMaxPathBytes);
   out.devcontainer = fields.line("devcontainer", kMaxPathBytes);
@@ -151,8 +174,13 @@ Result<Environment> parse_environment(const Value& value) {
   const Value variables = fields.map("env");
   const Value services = fields.map("services");
   const Value secrets = fields.any("secrets");
+  const Value product = fields.any("product");
   read_image_fields(fields, out);
   EZ_TRY(fields.done());
+  if (!product.is_null()) {
+    EZ_ASSIGN(out.product, parse_product(product));
+    out.only_product = value.as_map().size() == 1;
+  }
   if (!secrets.is_null()) {
     if (!secrets.is_list() || secrets.as_list().size() > kMaxSetupSecrets) {
       return Error(Code::RequestInvalid,

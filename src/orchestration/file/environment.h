@@ -3,6 +3,8 @@
 // agent.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,6 +30,15 @@ struct Service {
   std::string setup;  // runs once, when the environment is prepared and the service answers
 };
 
+// How the repository's own server starts: for acceptance, previews and checks (docs/agents/product.md).
+struct Product {
+  std::string run;                    // a shell script that does not end
+  std::uint16_t port = 0;             // 0: whichever it listens on
+  std::string ready = "";             // a path that answers with 2xx or 3xx; empty: any answer at /
+  std::string seed = "";              // a shell script that runs before the first start
+  std::int64_t timeout_ms = 120'000;  // of the seed, and until it is ready
+};
+
 // A secret of the setup alone.
 struct SetupSecret {
   std::string name;
@@ -43,6 +54,8 @@ struct Environment {
       network;  // ecosystems and hosts that the setup may ask; empty: those of the lock files
   std::vector<std::pair<std::string, std::string>> env;  // of the setup and of all commands after it
   std::vector<Service> services;
+  std::optional<Product> product;
+  bool only_product = false;  // it says nothing else, so what is installed is still guessed
   std::vector<SetupSecret> secrets;
   std::string image;           // its name in a registry, or a path; empty: the machine's own programs
   bool setup_as_root = false;  // in an image

@@ -55,6 +55,10 @@ class WorkflowReader {
     workflow_.outputs = read_named_expressions(decoder_, fields_, "outputs");
     read_tasks();
     read_goal(decoder_, fields_, workflow_);
+    // Each merge adds the scenarios of the tasks before it (engine/check_items.h).
+    const auto accepts = [](const Task& task) { return task.checks.find("scenarios") != nullptr; };
+    if (!workflow_.gate && std::ranges::any_of(workflow_.tasks, accepts))
+      workflow_.gate = *Template::parse("");
     read_publish(decoder_, fields_, workflow_);
     workflow_.inputs = std::move(decoder_.inputs);
     return std::move(workflow_);

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/json_schema.h"
 #include "base/name_list.h"
+#include "orchestration/file/scenarios.h"
 #include "orchestration/publishing.h"
 
 namespace ez::orchestration::goals {
@@ -34,12 +35,6 @@ bool is_settled(const Requirement& requirement) {
   return requirement.state == Standing::kWaived || requirement.state == Standing::kDropped;
 }
 
-// Another type than the one that does the work, where the goal has one.
-std::string writer_for(const Goal& goal, std::string_view implementer) {
-  const auto other = std::ranges::find_if(goal.agents, [&](const auto& one) { return one != implementer; });
-  return other == goal.agents.end() ? goal.agents.front() : *other;
-}
-
 void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head) {
   Requirement& requirement = goal.requirements[index];
   Step step;
@@ -48,7 +43,7 @@ void add_check_step(Goal& goal, Index index, std::string_view implementer, const
   for (const char c : requirement.id)
     step.id += c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
-  if (requirement.check.empty()) step.agent = writer_for(goal, implementer);
+  if (requirement.check.empty()) step.agent = other_agent(goal, implementer);
   step.requirements = {index};
   step.milestone = requirement.milestone;
   step.commit = requirement.guard ? head : requirement.base;
@@ -249,6 +244,15 @@ class PlanEdit {
     requirement.text = text("text");
     requirement.how = text("how");
     requirement.check = text("check");
+    std::vector<std::string> scenarios;
+    for (const Value& scenario : names("accept")) {
+      scenarios.push_back(plain_scenario(scenario.as_string()));
+      if (scenarios.back().empty() || scenarios.back().size() > kMaxScenarioBytes)
+        return refusal("a scenario is a text of 1 to " + std::to_string(kMaxScenarioBytes) + " bytes");
+    }
+    if (!scenarios.empty() && !requirement.check.empty())
+      return refusal("a requirement has either `check` or `accept`");
+    if (!scenarios.empty()) requirement.check = check_of_scenarios(scenarios);
     requirement.guard = given_.bool_or("already_holds", requirement.is_optional);
     requirement.base = editor_.head;
     return {};
@@ -308,6 +312,9 @@ class PlanEdit {
   }
 
   [[nodiscard]] Status can_have_checks(const Step& step) const {
+    if (scenarios_of(goal_, step).size() > kMaxScenarios)
+      return refusal("the requirements of one task have at most " + std::to_string(kMaxScenarios) +
+                     " scenarios");
     for (const Index index : step.requirements) {
       const Requirement& requirement = goal_.requirements[index];
       if (lost_its_check(requirement))

@@ -6,6 +6,7 @@
 #include "config/text.h"
 #include "orchestration/dag.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
 
 namespace ez::orchestration::goals {
@@ -103,12 +104,20 @@ class Expansion {
       checks.push_back({"the task's own check", Template::escape(word)});
     }
     for (std::size_t i = 0; i < step.checks.size(); ++i) {
+      if (!scenarios_of_check(goal_.requirements[step.requirements[i]].check).empty()) continue;
       checks.push_back({"the check of requirement " + goal_.requirements[step.requirements[i]].id,
                         "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}"});
     }
-    const auto verify = Template::parse(check_sequence(checks));
-    task.verify = verify.ok() ? *verify : literal("false");
     CheckRules rules = check_rules_of(model_.checks);
+    rules.scenarios = scenarios_of(goal_, step);
+    const std::string scripts = check_sequence(checks);
+    const auto verify =
+        Template::parse(rules.scenarios.empty() ? scripts : with_replay(scripts, rules.scenarios));
+    task.verify = verify.ok() ? *verify : literal("false");
+    if (!rules.scenarios.empty() && rules.accept_agent.empty()) {
+      const std::string other = other_agent(goal_, step.agent);
+      if (other != kAutoType) rules.accept_agent = other.substr(0, other.find('/'));
+    }
     // First, so that the workflow's own patterns can free them.
     rules.patterns.insert(rules.patterns.begin(), {"accept*.sh", "smoke*.sh", "e2e*.sh"});
     if (step.review && !rules.review) rules.review.emplace();

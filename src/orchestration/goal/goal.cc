@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "expression/expression.h"
+#include "orchestration/file/scenarios.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -143,6 +144,21 @@ std::string shortfall_text(const Goal& goal) {
 }
 
 // In a condition, `set -e` would have no effect.
+std::string other_agent(const Goal& goal, std::string_view implementer) {
+  const auto other = std::ranges::find_if(goal.agents, [&](const auto& one) { return one != implementer; });
+  return other == goal.agents.end() ? goal.agents.front() : *other;
+}
+
+std::vector<std::string> scenarios_of(const Goal& goal, const Step& step) {
+  std::vector<std::string> all;
+  for (const Index index : step.requirements) {
+    for (std::string& scenario : scenarios_of_check(goal.requirements[index].check)) {
+      if (std::ranges::count(all, scenario) == 0) all.push_back(std::move(scenario));
+    }
+  }
+  return all;
+}
+
 std::string check_script(std::string_view label, std::string_view word) {
   std::string script = "# ";
   script.append(label).append("\nset +e\n(set -e; eval ").append(word).append(") < /dev/null\n");

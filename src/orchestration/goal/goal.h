@@ -175,6 +175,10 @@ struct Goal {
 [[nodiscard]] bool is_met(const Goal& goal);
 // What the step waits for: its checks, and its dependencies or what has replaced them.
 [[nodiscard]] std::vector<Index> needs_of(const Goal& goal, const Step& step);
+// Another agent than the one that does the work, where the goal has one.
+[[nodiscard]] std::string other_agent(const Goal& goal, std::string_view implementer);
+// Of those of its requirements that are checked by acceptance, each once.
+[[nodiscard]] std::vector<std::string> scenarios_of(const Goal& goal, const Step& step);
 // By step: it is open, and waits for nothing that has failed.
 [[nodiscard]] std::vector<bool> live_steps(const Goal& goal);
 // Why the goal is not met, with the requirements that do not hold.

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
+#include "orchestration/file/check_rules.h"
 
 namespace ez::agents {
 namespace {
@@ -121,6 +122,16 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   if (!item.verify.empty())
     section(out, "Check",
             "This has to succeed when you are done:\n\n" + shortened(item.verify, kMaxShownOutput));
+  std::string scenarios;
+  for (const std::string& scenario : orchestration::check_rules_of(item.checks).scenarios)
+    scenarios += "\n- " + scenario;
+  if (!scenarios.empty()) {
+    section(out, "Acceptance",
+            "After the check, another agent tries these on the running product, a server in a browser:\n" +
+                scenarios +
+                "\n\nA server has to start as `product: {run: COMMAND}` of .ez/environment.yaml says, or in "
+                "the usual way of its kind of project, and listen on $PORT. Leave .ez/acceptance as it is.");
+  }
   if (!item.output_schema.is_null()) {
     section(out, "Output",
             reader == PromptReader::kLoop

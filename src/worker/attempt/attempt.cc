@@ -69,7 +69,10 @@ class Attempt {
     const Workplace::Prepared prepared = place_->prepare();
     work_->response.exit_code = prepared.exit_code;
     if (prepared.remark) result_.remarks.push_back(*prepared.remark);
-    return prepared.status;
+    EZ_TRY(prepared.status);
+    const Status tools = check_->check_tools();
+    work_->response.final = !tools.ok() && tools.error().code() == Code::AcceptanceUntried;
+    return tools;
   }
 
   Status work() {

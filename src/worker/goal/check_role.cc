@@ -7,7 +7,9 @@
 #include "base/name_list.h"
 #include "base/split.h"
 #include "expression/expression.h"
+#include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
+#include "sandbox/sandbox_image.h"
 #include "worker/goal/check_reading.h"
 #include "worker/goal/roles.h"
 
@@ -24,7 +26,7 @@ constexpr std::string_view kRemoveFiles =
 
 Error refused_check(const std::string& why) { return Error(Code::CheckRefused, "the check " + why); }
 
-Status check_script_form(Workplace& place, const std::string& script, const std::string& word) {
+Status check_script_form(Workplace& place, const std::string& script) {
   if (strip(script).empty()) return refused_check("is empty");
   if (script.size() > goals::kMaxCheckBytes || to_json(Value(script)).size() > goals::kMaxCheckBytes + 2'048)
     return refused_check("has more than 12 KiB");
@@ -37,8 +39,9 @@ Status check_script_form(Workplace& place, const std::string& script, const std:
   const auto keep = [&](std::string_view bytes) {
     if (printed.size() < kMaxProbeText) printed.append(bytes);
   };
-  EZ_ASSIGN(const SandboxOutcome parsed,
-            place.run_shell("\"${BASH:-sh}\" -n -c " + word, std::chrono::minutes(1), keep));
+  SandboxSpec spec = place.sandbox_spec();
+  spec.argv = {shell_of(spec.image), "-n", "-c", script};
+  EZ_ASSIGN(const SandboxOutcome parsed, place.run_command(std::move(spec), std::chrono::minutes(1), keep));
   return parsed.process.succeeded()
              ? Status()
              : refused_check("is no valid script: " + shortened(printed, kMaxProbeText));
@@ -81,6 +84,7 @@ Result<bool> passes_with_own_text(const Workplace& place, const std::string& scr
 // For a check that fails before the work.
 Status check_why_it_fails(const Workplace& place, const std::string& script, const std::string& whole,
                           const std::string& printed) {
+  if (!orchestration::scenarios_of_check(script).empty()) return {};  // its task has the steps recorded
   if (looks_at_nothing(script)) return refused_check("cannot pass: it does not look at the product");
   EZ_ASSIGN(const bool finds_itself, passes_with_own_text(place, script, whole));
   if (finds_itself)
@@ -108,7 +112,7 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& given) 
   const std::string script = plain_script(given);
   std::string word;
   append_shell_word(word, script);
-  if (!optional) EZ_TRY(check_script_form(place, script, word));
+  if (!optional) EZ_TRY(check_script_form(place, script));
   const std::string whole = goals::check_script("the check", word);
   EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, whole, !optional));
   if (ran.process.stopped) return refused_check("does not end: " + ran.process.stopped->message());

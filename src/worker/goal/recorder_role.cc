@@ -1,7 +1,11 @@
 // Writes the requirements file, and sets the boxes of specifications to what holds.
+#include <unistd.h>
+
+#include <algorithm>
 #include <filesystem>
 #include <map>
 
+#include "orchestration/file/scenarios.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/goal.h"
 #include "sandbox/files.h"
@@ -13,11 +17,39 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxSpecificationBytes = 4 * 1024 * 1024;
+constexpr std::size_t kMaxRequirementsBytes = 16 * 1024 * 1024;
+constexpr std::size_t kMaxScripts = 10'000;
 
 bool is_in_the_way(const std::string& tree, const std::string& path) {
   std::error_code failed;
   return passes_link(tree, path) || std::filesystem::is_directory(tree + "/" + path, failed) ||
          open_beneath(tree, path.substr(0, path.rfind('/'))).ok();
+}
+
+// A script that this goal has recorded, or that its file has named, goes with its requirement. Whoever
+// replays the whole folder must not meet it.
+Status remove_outdated_scripts(const Workplace& place, const Value::List& in_force) {
+  const Workspace& workspace = place.workspace();
+  const std::string folder(orchestration::kScriptFolder.substr(0, orchestration::kScriptFolder.size() - 1));
+  if (passes_link(workspace.tree(), folder)) return {};
+  std::vector<std::string> paths;
+  for (const std::string& name : list_files(workspace.tree() + "/" + folder, kMaxScripts).files) {
+    std::string path = std::string(orchestration::kScriptFolder) + name;
+    if (std::ranges::count(in_force, Value(path)) == 0) paths.push_back(std::move(path));
+  }
+  if (paths.empty()) return {};
+  EZ_ASSIGN(const std::string start, workspace.git()->start_of(place.item().workspace.base));
+  EZ_ASSIGN(const std::string at_start,
+            workspace.git()->text({"ls-tree", "-r", "--name-only", start, folder}));
+  std::string named;
+  if (const auto file = open_beneath(workspace.tree(), std::string(goals::kRequirementsPath)); file.ok()) {
+    EZ_ASSIGN(named, read_all(file->get(), kMaxRequirementsBytes));
+  }
+  for (const std::string& path : paths) {
+    if (at_start.find(path) == std::string::npos || named.find(path) != std::string::npos)
+      ::unlink((std::filesystem::path(workspace.tree()) / path).c_str());
+  }
+  return {};
 }
 
 Status write_requirements(const Workspace& workspace, std::string_view text, RunnerResponse& response) {
@@ -56,6 +88,8 @@ class RecorderRole final : public Runner {
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     const Workplace& place = request.place;
     const Value& asked = place.item().goal;
+    if (const Value* scripts = asked.find("scripts"); scripts != nullptr && scripts->is_list())
+      EZ_TRY(remove_outdated_scripts(place, scripts->as_list()));
     EZ_TRY(write_requirements(place.workspace(), asked.string_or("text", ""), response));
     std::map<std::string, std::vector<goals::Box>> files;
     if (const Value* boxes = asked.find("boxes"); boxes != nullptr && boxes->is_list()) {

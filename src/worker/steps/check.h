@@ -23,6 +23,8 @@ class CheckStep {
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin() { return judge_ ? judge_->begin() : Status(); }
+  // Once the place is prepared: whether this worker has what the check needs.
+  [[nodiscard]] Status check_tools() { return judge_ ? judge_->check_tools() : Status(); }
   // After the work. `exit_code` is that of the work, and gets that of a check that failed.
   [[nodiscard]] Status run(std::optional<std::int64_t>& exit_code);
   // After the commit, however it ended: evidence and remarks, or that a person has to decide.

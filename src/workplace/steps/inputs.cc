@@ -29,7 +29,7 @@ Status write_inputs(const Job& job, const InputsRequest& request) {
   const std::string& base = request.ez_dir;
   if (job.secrets.any()) EZ_TRY(write_file(secret_mark(request.workspace), ""));
   link_repository_path(request.workspace);
-  for (const char* name : {"/artifacts", "/out", "/dependencies", "/files"})
+  for (const char* name : {"/artifacts", "/out", "/dependencies", "/files", "/pictures"})
     EZ_TRY(make_folders(base + name));
   EZ_TRY(fetch_dependencies(job.item, base + "/dependencies", job.artifacts));
   EZ_TRY(fetch_files(job.item, base + "/files", job.artifacts));
@@ -72,6 +72,7 @@ void show_inputs(const Job& job, const InputsRequest& request, SandboxSpec& spec
   spec.mounts.insert(spec.mounts.end(), {{base + "/input.json", "/ez/input.json", false},
                                          {base + "/dependencies", "/ez/dependencies", false},
                                          {base + "/files", "/ez/files", false},
+                                         {base + "/pictures", "/ez/pictures", false},
                                          {base + "/artifacts", "/ez/artifacts", true},
                                          {base + "/out", "/ez/out", true}});
   spec.measured.insert(spec.measured.end(), {base + "/artifacts", base + "/out"});

@@ -9,17 +9,25 @@ void ServicesResponse::join(SandboxSpec& spec) const {
   if (services) spec.services_process = services->process();
 }
 
+Status open_network(const Job& job, const SandboxSpec& command, ServicesResponse& response) {
+  if (response.network) return {};
+  EZ_ASSIGN(SharedNetwork network,
+            SharedNetwork::open(command.place, job.item.sandbox.hosts, "sandbox.network", job.log));
+  response.network.emplace(std::move(network));
+  return {};
+}
+
+bool has_machine_ports(const protocol::SandboxLimits& limits) {
+  return limits.network && (limits.shared_ports || !SandboxNetwork::why_not().empty());
+}
+
 Status start_services(const Job& job, const ServicesRequest& request, ServicesResponse& response) {
   using std::chrono::milliseconds;
   const auto& sandbox = job.item.sandbox;
   const bool has_services = request.plan != nullptr && !request.plan->wish.services.empty();
-  if (!response.network && (has_services || !sandbox.hosts.empty())) {
-    EZ_ASSIGN(SharedNetwork network,
-              SharedNetwork::open(request.make_spec().place, sandbox.hosts, "sandbox.network", job.log));
-    response.network.emplace(std::move(network));
-  }
+  if (has_services || !sandbox.hosts.empty()) EZ_TRY(open_network(job, request.make_spec(), response));
   if (!has_services) return {};
-  if (sandbox.network && (sandbox.shared_ports || !SandboxNetwork::why_not().empty())) {
+  if (has_machine_ports(sandbox)) {
     job.log.note(
         "no services are started: this task has the machine's own ports. With a list as its "
         "`sandbox.network` it reaches them");

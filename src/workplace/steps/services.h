@@ -22,6 +22,10 @@ struct ServicesResponse {
   void join(SandboxSpec& spec) const;
 };
 
+// Does nothing when it is open.
+[[nodiscard]] Status open_network(const Job& job, const SandboxSpec& command, ServicesResponse& response);
+// Whether its commands listen and connect on the machine itself, and so reach nothing of a shared network.
+[[nodiscard]] bool has_machine_ports(const protocol::SandboxLimits& limits);
 // May be called again after `services` was reset; the network stays.
 [[nodiscard]] Status start_services(const Job& job, const ServicesRequest& request,
                                     ServicesResponse& response);

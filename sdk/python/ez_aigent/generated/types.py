@@ -2,6 +2,7 @@
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
 ErrorCode = Literal[
+    "ACCEPTANCE_UNTRIED",
     "ACCOUNT_NOT_FOUND",
     "ADDRESS_IN_USE",
     "ADDRESS_REFUSED",
@@ -129,6 +130,7 @@ ErrorCode = Literal[
     "PRICES_INVALID",
     "PRICE_UNKNOWN",
     "PROCESS_LIMIT",
+    "PRODUCT_FAILED",
     "PROOF_INVALID",
     "PROVIDER_ANSWER_INVALID",
     "PROVIDER_STREAM_CUT",
@@ -243,6 +245,7 @@ AddRequirementEdit = TypedDict("AddRequirementEdit", {
     "how": NotRequired["str"],
     "milestone": NotRequired["str"],
     "check": NotRequired["str"],
+    "accept": NotRequired["list[str]"],
     "already_holds": NotRequired["bool"],
     "has_held": NotRequired["bool"],
     "source": NotRequired["AddRequirementEdit_Source"],
@@ -461,6 +464,7 @@ ChangeRequirementEdit = TypedDict("ChangeRequirementEdit", {
     "text": "str",
     "how": NotRequired["str"],
     "check": NotRequired["str"],
+    "accept": NotRequired["list[str]"],
     "already_holds": NotRequired["bool"],
 })
 Changes_Files_Item = TypedDict("Changes_Files_Item", {

@@ -1,6 +1,7 @@
 // Made by scripts/reference from openapi.json and the catalogue of errors. Do not edit.
 
 export type ErrorCode =
+  | "ACCEPTANCE_UNTRIED"
   | "ACCOUNT_NOT_FOUND"
   | "ADDRESS_IN_USE"
   | "ADDRESS_REFUSED"
@@ -128,6 +129,7 @@ export type ErrorCode =
   | "PRICES_INVALID"
   | "PRICE_UNKNOWN"
   | "PROCESS_LIMIT"
+  | "PRODUCT_FAILED"
   | "PROOF_INVALID"
   | "PROVIDER_ANSWER_INVALID"
   | "PROVIDER_STREAM_CUT"
@@ -253,6 +255,8 @@ export type AddRequirementEdit = {
   milestone?: string;
   /** A shell script that passes only when it holds, such as tests that exist already. Left out, another agent writes one. */
   check?: string;
+  /** In place of a check, for what a person does on a page: scenarios in plain words, which another agent tries in a browser. */
+  accept?: Array<string>;
   /** It is true now and has to stay so. It needs no task. */
   already_holds?: boolean;
   /** For people only: it has held with this check, which no planner may replace. */
@@ -553,6 +557,7 @@ export type ChangeRequirementEdit = {
   text: string;
   how?: string;
   check?: string;
+  accept?: Array<string>;
   already_holds?: boolean;
 };
 

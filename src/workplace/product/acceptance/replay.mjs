@@ -1,0 +1,118 @@
+// Replays acceptance scripts without a model. Exit status 0: all hold; 1: one fails; 2: one could not be tried.
+import { randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { startFailure, stopProduct, url } from './product.mjs';
+import { terminal } from './terminal.mjs';
+import { playwrightModules, Untried } from './tools.mjs';
+import { launch, STEP_MS, Visitor } from './visitor.mjs';
+
+const FOLDER = '.ez/acceptance';
+const LONGEST_SCRIPT_MS = 300_000;
+const LONGEST_LOOK_MS = 15_000;
+const AsyncFunction = (async () => {}).constructor;
+const results = path.join(process.env.EZ_ARTIFACTS ?? '/tmp', 'acceptance');
+// For the tree before the work, where most scripts are expected to fail.
+const stepMs = Number(process.env.EZ_ACCEPT_STEP_MS) || STEP_MS;
+let browser;
+
+function within(ms, work) {
+  let timer;
+  const late = new Promise((_, reject) => (timer = setTimeout(() => reject(new Error(`it took more than ${ms / 1000} s`)), ms)));
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}
+
+const headers = (lines, name) => lines.filter((line) => line.startsWith(`// ${name}: `)).map((line) => line.slice(name.length + 5).trim());
+
+/** Runs the steps. `state` gets the number of the line that runs, and counts the assertions. */
+async function play(lines, visitor, unique, state) {
+  const assertion = (check) => (...values) => {
+    state.assertions += 1;
+    return check(...values);
+  };
+  const names = {
+    page: visitor?.page,
+    url,
+    unique,
+    expect: visitor && assertion(playwrightModules()('playwright/test').expect.configure({ timeout: stepMs })),
+    terminal: assertion(terminal),
+    newVisitor: () => visitor.forget(),
+    answerDialog: (accept, text) => visitor.page.once('dialog', (dialog) => (accept ? dialog.accept(text) : dialog.dismiss())),
+    nextLine: async (number) => {
+      // Typing needs no wait. Anything else could overtake a request, and find a text absent that has not arrived yet.
+      if (!/\)\.fill\(/.test(lines[number - 1])) await visitor?.settle();
+      state.line = number;
+    },
+  };
+  const source = lines.map((line, index) => (line.startsWith('await ') ? `await nextLine(${index + 1}); ${line}` : line)).join('\n');
+  await new AsyncFunction(...Object.keys(names), source)(...Object.values(names));
+  await visitor?.settle();
+}
+
+async function replay(file) {
+  const result = { script: file, scenario: path.basename(file), verdict: 'holds', faults: [], observations: [] };
+  const state = { line: 0, assertions: 0 };
+  const unique = `u${randomBytes(4).toString('hex')}`;
+  let lines = [];
+  let visitor;
+  try {
+    if (!fs.existsSync(file)) throw new Error('its steps have not been recorded');
+    lines = fs.readFileSync(file, 'utf8').replace(/^\uFEFF/, '').split(/\r?\n/);
+    result.scenario = headers(lines, 'Scenario')[0] ?? result.scenario;
+    if (lines.some((line) => !line.startsWith('//') && !line.startsWith('await terminal(') && line.trim())) {
+      visitor = await Visitor.open(await (browser ??= launch()));
+      visitor.context.setDefaultTimeout(stepMs);
+    }
+    await within(LONGEST_SCRIPT_MS, play(lines, visitor, unique, state));
+    if (state.assertions === 0) throw new Untried('the script asserts nothing');
+  } catch (error) {
+    result.verdict = error instanceof Untried ? 'could_not_try' : 'fails';
+    result.error = stripVTControlCharacters(String(error?.message ?? error)).trim().slice(0, 1500);
+    if (state.line && result.verdict === 'fails') result.steps = lines.slice(0, state.line).filter((line) => line && !line.startsWith('//'));
+  }
+  if (!visitor) return result;
+  const picture = path.join(results, `${path.basename(file, '.js')}.png`);
+  // A page that hangs gives neither; the verdict does not depend on them.
+  await visitor.page.screenshot({ path: picture, timeout: LONGEST_LOOK_MS }).catch(() => {});
+  await within(LONGEST_LOOK_MS, visitor.checkAccessibility()).catch(() => {});
+  await within(LONGEST_LOOK_MS, visitor.context.close()).catch(() => {});
+  const general = (texts) => [...texts].map((text) => text.replaceAll(unique, 'UNIQUE'));
+  const known = headers(lines, 'Known error');
+  result.faults = general(visitor.faults).filter((fault) => !known.includes(fault));
+  result.observations = [...general(visitor.faults).filter((fault) => known.includes(fault)), ...general(visitor.observations)];
+  if (result.faults.length > 0 && result.verdict === 'holds') result.verdict = 'fails';
+  return result;
+}
+
+function describe(result) {
+  const indented = (text) => text.replace(/^/gm, '    ');
+  const parts = [`${result.verdict === 'could_not_try' ? 'could not be tried' : result.verdict}: ${result.scenario} (${result.script})`];
+  if (result.steps) parts.push('  its steps, of which the last one failed:', indented(result.steps.slice(-30).join('\n')));
+  if (result.error) parts.push(indented(result.error));
+  return [...parts, ...result.faults.map((text) => `  ${text}`), ...result.observations.map((text) => `  noticed: ${text}`)].join('\n');
+}
+
+const wanted = process.argv.slice(2);
+const recorded = fs.existsSync(FOLDER) ? fs.readdirSync(FOLDER).filter((name) => name.endsWith('.js')).sort() : [];
+const files = wanted.length > 0 ? [...new Set(wanted)] : recorded.map((name) => `${FOLDER}/${name}`);
+if (files.length === 0) {
+  console.log(`could not be tried: there are no scripts in ${FOLDER}`);
+  process.exit(2);
+}
+fs.mkdirSync(results, { recursive: true });
+const scripts = {};
+for (const file of startFailure ? [] : files) {
+  const result = await replay(file);
+  const name = path.basename(file, '.js');
+  scripts[Object.hasOwn(scripts, name) ? file : name] = { ...result, text: describe(result) };
+  if (result.verdict === 'holds') console.log(describe(result));
+}
+const product = startFailure ?? (await stopProduct());
+const others = Object.values(scripts).filter((result) => result.verdict !== 'holds');
+// Last, because readers of a failed check get the end of its output.
+for (const result of others) console.log(result.text);
+if (product && (startFailure || others.length > 0)) console.log(product);
+fs.writeFileSync(path.join(results, 'report.json'), JSON.stringify({ scripts, product, product_failed: Boolean(startFailure) }));
+await within(LONGEST_LOOK_MS, Promise.resolve(browser).then((running) => running?.close())).catch(() => {});
+process.exit(startFailure || others.some((result) => result.verdict === 'fails') ? 1 : others.length > 0 ? 2 : 0);
