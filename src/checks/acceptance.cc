@@ -133,8 +133,10 @@ Status Acceptance::record(Scenario& scenario, const std::string& work, protocol:
   const std::string prefix = "acceptance/agents/" + std::to_string(++trials_) + "/";
   EZ_ASSIGN(scenario.trial,
             try_scenario(place_.job(), {ask_, agent_, scenario.text, work, earlier}, shares, prefix));
+  place_.log().note("the agent's verdict: " + std::string(to_text(scenario.trial->verdict)) + ": " +
+                    orchestration::plain_scenario(scenario.trial->reason));
   scenario.script = scenario.trial->script;
-  scenario.agent_type = scenario.trial->agent_type;
+  agent_ = scenario.agent_type = scenario.trial->agent_type;
   scenario.after = {};
   return {};
 }
@@ -147,6 +149,14 @@ ReplayRequest Acceptance::replay_of(const std::string& commit) const {
   return request;
 }
 
+Status Acceptance::take_failure(const Error& error) {
+  constexpr Code kOfWork[] = {Code::ProductFailed, Code::EnvironmentFailed, Code::RequestInvalid};
+  if (std::ranges::count(kOfWork, error.code()) == 0) return error;
+  product_ = error.message();
+  product_failed_ = true;
+  return {};
+}
+
 Status Acceptance::record_and_replay(const std::string& work, protocol::TaskResult& shares) {
   const auto needs_agent = [](const Scenario& one) {
     if (one.tries >= kTriesOfScenario) return false;
@@ -156,18 +166,15 @@ Status Acceptance::record_and_replay(const std::string& work, protocol::TaskResu
   do {
     for (Scenario& scenario : scenarios_) {
       const Status recorded = needs_agent(scenario) ? record(scenario, work, shares) : Status();
-      if (recorded.ok()) continue;
-      if (recorded.error().code() != Code::ProductFailed) return recorded;
-      product_ = recorded.error().message();
-      product_failed_ = true;
-      return {};
+      if (!recorded.ok()) return take_failure(recorded.error());
     }
     const ReplayRequest request = replay_of(work);
     if (request.scripts.empty()) continue;
-    EZ_ASSIGN(Replay replay, replay_scripts(place_.job(), request));
-    product_ = std::move(replay.product);
-    product_failed_ = replay.product_failed;
-    for (Scenario& scenario : scenarios_) scenario.after = std::move(replay.scripts[scenario.name]);
+    Result<Replay> replay = replay_scripts(place_.job(), request);
+    if (!replay.ok()) return take_failure(replay.error());
+    product_ = std::move(replay->product);
+    product_failed_ = replay->product_failed;
+    for (Scenario& scenario : scenarios_) scenario.after = std::move(replay->scripts[scenario.name]);
   } while (!product_failed_ && std::ranges::any_of(scenarios_, needs_agent));
   return {};
 }
@@ -259,11 +266,12 @@ Status Acceptance::report(Examination& examination) {
     examination.failure =
         Error(Code::AcceptanceUntried, "a scenario could not be tried: " + name_list(untried));
   } else {
-    const auto is_new = [](const Scenario& one) {
-      return !one.before || one.before->verdict != ScenarioVerdict::kHolds;
+    const auto was_red = [](const Scenario& one) {
+      return one.before && one.before->verdict != ScenarioVerdict::kHolds;
     };
-    if (std::ranges::any_of(scenarios_, is_new))
-      std::erase_if(examination.remarks, [](const auto& one) { return one.kind == "check_green_before"; });
+    if (std::ranges::none_of(scenarios_, was_red)) return {};
+    examination.evidence.set("red_before", !examination.evidence.bool_or("flaky", false));
+    std::erase_if(examination.remarks, [](const auto& one) { return one.kind == "check_green_before"; });
     return {};
   }
   examination.details = shortened(details, kMaxCheckText - 2 * kMaxScriptDiff) + product_ + "\n";

@@ -53,6 +53,8 @@ class Acceptance {
 
   [[nodiscard]] Status record_and_replay(const std::string& work, protocol::TaskResult& shares);
   [[nodiscard]] Status record(Scenario& scenario, const std::string& work, protocol::TaskResult& shares);
+  // One that keeps the product from running is for the author to fix; any other is returned.
+  [[nodiscard]] Status take_failure(const Error& error);
   [[nodiscard]] ReplayRequest replay_of(const std::string& commit) const;
   [[nodiscard]] Status compare_with(const std::string& base);
   [[nodiscard]] Result<std::string> keep_picture(const std::string& name, const std::string& bytes);
@@ -61,7 +63,7 @@ class Acceptance {
 
   Workplace& place_;
   const AskColleague& ask_;
-  const std::string agent_;
+  std::string agent_;  // once the worker has chosen, it stays with that one
   std::vector<Scenario> scenarios_;
   std::string product_;  // as in the last Replay, like the next
   bool product_failed_ = false;

@@ -11,6 +11,7 @@
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/verdict_cache.h"
+#include "orchestration/file/scenarios.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -65,7 +66,16 @@ class Examiner {
   }
 
  private:
+  [[nodiscard]] bool has_only_scenarios() const {
+    return !rules_.scenarios.empty() && std::string_view(place_.item().verify) == orchestration::kNoOwnCheck;
+  }
+
   Result<CheckRun> run(std::string_view tree, const std::string& commit, const CheckOptions& options) {
+    if (has_only_scenarios()) {
+      CheckRun passed;
+      passed.process.exit_code = 0;
+      return passed;
+    }
     EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
     if (!options.of_work)
       place_.log().note("verify on the tree `" + std::string(tree) +
@@ -109,7 +119,7 @@ class Examiner {
   }
 
   Status check_work() {
-    place_.log().note("verify: " + check_name(place_.item().verify));
+    if (!has_only_scenarios()) place_.log().note("verify: " + check_name(place_.item().verify));
     CheckOptions options;
     options.of_work = &place_;
     options.leaves_cache =

@@ -110,8 +110,10 @@ Status probe_acceptance(Workplace& place) {
   };
   EZ_ASSIGN(const SandboxOutcome ran, place.run_command(std::move(spec), std::chrono::minutes(1), keep));
   if (ran.process.stopped) return *ran.process.stopped;
-  if (ran.process.exit_code == 0) return {};
-  return Error(Code::AcceptanceUntried, "its scenarios " + std::string(strip(said)));
+  if (ran.process.exit_code != 0)
+    return Error(Code::AcceptanceUntried, "its scenarios " + std::string(strip(said)));
+  if (!strip(said).empty()) place.log().note(strip(said));
+  return {};
 }
 
 Result<Replay> replay_scripts(const Job& job, const ReplayRequest& request) {

@@ -91,6 +91,8 @@ Result<Trial> try_scenario(const Job& job, const TrialRequest& request, protocol
   item.mcp = Value::Map{{"product", Value::Map{{"command", command}, {"timeout_ms", kLongestToolCallMs}}}};
   const protocol::TaskResult result = request.ask(request.agent, item, request.commit);
   add_share(shares, result, prefix);
+  std::erase_if(shares.artifacts,
+                [&](const auto& one) { return one.name == prefix + std::string(kStepsArtifact); });
   if (job.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during acceptance");
   Trial trial;
   trial.agent_type = item.agent_type;

@@ -22,7 +22,7 @@ constexpr std::size_t kMaxPackagedTools = 40;  // of pipx and `uv tool`
 
 constexpr std::string_view kKnownPrograms =
     "python3 python pip3 pip uv uvx poetry pipx pdm hatch pipenv tox nox pytest ruff mypy black "
-    "node npm npx corepack pnpm pnpx yarn bun bunx deno "
+    "node npm npx corepack pnpm pnpx yarn bun bunx deno playwright-mcp "
     "go gofmt golangci-lint staticcheck gotestsum "
     "rustc cargo rustdoc rustfmt cargo-fmt cargo-clippy cargo-nextest cargo-insta "
     "java javac mvn gradle kotlinc sbt ruby bundle rake dotnet zig cmake ctest ninja meson just";

@@ -43,6 +43,9 @@ def page(text):
     return [shell(writes({"page.html": text}))]
 
 
+BUILT = [("finish", {"summary": "Built."})]  # later tasks are told this, so it has no number of a turn
+
+
 def word_of(scenario):
     return "q" + hashlib.sha256(scenario.encode()).hexdigest()[8:15]
 
@@ -70,13 +73,15 @@ class AcceptanceCase(ModelGoalCase):
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "the product")
 
-    def work(self, scripts, *tasks, files=FILES):
+    def work(self, scripts, *tasks, files=FILES, chosen=False):
         """Plain tasks on the product; their views once none can go on."""
         self.commit(files)
         self.model.scripts = scripts
         if not hasattr(self, "server"):
             self.serve()
         usual = {"agent": {"type": self.agent}, "on_failure": "fail", "retry": {"max_attempts": 1}, "timeout": {"heartbeat": "2m"}}
+        # Otherwise the agents of other vendors are tried first, for whom there is no key.
+        tasks = [{**task, "accept": {"agent": self.agent, "scenarios": task["accept"]}} if "accept" in task and not chosen else task for task in tasks]
         name = f"a{next(self.numbers)}"
         self.server.register(json.dumps({"name": name, "repository": str(self.repository),
                                          "tasks": [{**usual, "prompt": f"Do {task['id']}.", **task} for task in tasks]}))

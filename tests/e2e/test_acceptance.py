@@ -1,7 +1,7 @@
 """Scenarios of `accept`: tried by an agent in real Chromium, replayed without it, and kept green afterwards."""
 import unittest
 
-from acceptance_case import ADDS, DEAD_BUTTON, EMPTY, FILES, FORM, AcceptanceCase, adding, page
+from acceptance_case import ADDS, BUILT, DEAD_BUTTON, EMPTY, FILES, FORM, AcceptanceCase, adding, page
 from goal_case import task
 from goal_models import shell
 from harness import git
@@ -26,6 +26,7 @@ class Tasks(AcceptanceCase):
         seen = "\n".join(evidence["observations"])
         for text in ("console: no colours", "request: GET /gone.png answered 404", "accessibility: Images must have alternative text"):
             self.assertIn(text, seen)
+        self.assertTrue(done["evidence"]["red_before"])
         self.assertEqual([remark["kind"] for remark in done["remarks"]], ["acceptance_noticed"])
         pictures = {one["sha256"] for one in done["artifacts"] if one["name"].endswith(".png")}
         self.assertEqual(pictures, {evidence["before"], evidence["after"]})
@@ -42,7 +43,7 @@ class Tasks(AcceptanceCase):
         self.assert_heard("form", "the last one failed", "toHaveCount", "/ez/pictures/scenario-adds", "served GET /")
 
     def test_the_author_fixes_an_error_of_the_page_and_the_script_is_replayed_without_the_agent(self):
-        forged = shell(writes({".ez/acceptance/placeholder": ""}) + "rm .ez/acceptance/placeholder; for f in .ez/acceptance/*.js; do echo 'await terminal(\"true\");' > $f; done")
+        forged = shell("for f in .ez/acceptance/*.js; do echo 'await terminal(\"true\");' > $f; done")
         scripts = {"form": [page(FORM + "<script>missing()</script>"), "Done.", [forged, *page(FORM)]], "try-adds": [adding(), self.verdict("holds")]}
         self.assert_merged(self.work(scripts, {"id": "form", "accept": [ADDS]})["form"])
         self.assert_heard("form", "uncaught error: missing is not defined")
@@ -58,7 +59,7 @@ class Tasks(AcceptanceCase):
         self.assertIn("also before the work", done["remarks"][0]["text"])
 
     def test_a_later_task_that_breaks_the_scenario_is_not_merged(self):
-        tasks = self.work({"form": [page(FORM)], "try-adds": [adding(), self.verdict("holds")], "later": [page(DEAD_BUTTON)]},
+        tasks = self.work({"form": [page(FORM), BUILT], "try-adds": [adding(), self.verdict("holds")], "later": [page(DEAD_BUTTON)]},
                           {"id": "form", "accept": [ADDS]}, {"id": "later", "dependencies": ["form"], "verify": "test -s page.html"})
         self.assert_merged(tasks["form"])
         self.assertIsNone(tasks["later"]["merged_head"])
@@ -116,7 +117,7 @@ class WithoutBrowser(AcceptanceCase):
     def test_a_command_line_tool_is_accepted_in_a_terminal(self):
         scripts = {"tool": [[shell("echo 'echo Hello $1' > greet.sh")]],
                    "try-greets": [[("terminal", {"command": "sh greet.sh Ann | grep -x 'Hello Ann'"})], self.verdict("holds")]}
-        done = self.work(scripts, {"id": "tool", "accept": ["Scenario greets. It greets by name."]}, files={"notes.txt": "a tool\n"})["tool"]
+        done = self.work(scripts, {"id": "tool", "accept": ["Scenario greets. It greets by name."]}, files={"notes.txt": "a tool\n"}, chosen=True)["tool"]
         self.assert_merged(done)
         self.assertEqual(list(self.scripts_on_branch().values()),
                          ["// Scenario: Scenario greets. It greets by name.\nawait terminal(\"sh greet.sh Ann | grep -x 'Hello Ann'\");\n"])
@@ -129,7 +130,7 @@ class Goals(AcceptanceCase):
     def test_a_requirement_holds_by_its_replay_and_stays_green(self):
         self.commit(FILES)
         later = task("later", verify="grep -q Footer page.html", dependencies=["form"])
-        scripts = {"form": [page(FORM)], "try-adds": [adding(), self.verdict("holds")], "later": [page(DEAD_BUTTON + "Footer"), "Done.", page(FORM + "Footer")]}
+        scripts = {"form": [page(FORM), BUILT], "try-adds": [adding(), self.verdict("holds")], "later": [page(DEAD_BUTTON + "Footer"), "Done.", page(FORM + "Footer")]}
         self.play(scripts, task={"retry": {"max_attempts": 2, "backoff": "1ms"}}, complete=True, plan=[self.requirement("R1", ADDS), task("form", "R1"), later])
         self.end()
         self.assertEqual((self.states(), self.merged("page.html"), self.model.turns("try-adds")), ({"R1": "holds"}, FORM + "Footer", [0, 1]))

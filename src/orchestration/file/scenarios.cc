@@ -61,15 +61,19 @@ std::vector<std::string> scenarios_of_check(std::string_view check) {
   if (!check.starts_with(kScenarioComment)) return {};
   std::vector<std::string> scenarios;
   for (const std::string_view line : split_ended<std::string_view>(check, '\n')) {
-    if (line.starts_with(kScenarioComment))
+    if (line.starts_with(kScenarioComment)) {
       scenarios.push_back(plain_scenario(line.substr(kScenarioComment.size())));
+    } else if (!strip(line).empty() &&
+               (!line.starts_with("ez-accept ") || line.find_first_of(";&|<>$`") != std::string_view::npos)) {
+      return {};
+    }
   }
-  return strip(check_of_scenarios(scenarios)) == strip(check) ? scenarios : std::vector<std::string>();
+  return scenarios;
 }
 
 std::string with_replay(std::string_view verify, const std::vector<std::string>& scenarios) {
   return std::string(kBeforeOwnCheck)
-      .append(verify.empty() ? "true" : verify)
+      .append(verify.empty() ? kNoOwnCheck : verify)
       .append(kAfterOwnCheck)
       .append(replay_command(scenarios));
 }

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::int64_t kMaxRenewals = 6;
 constexpr std::int64_t kMaxRewrites = 2;
+constexpr std::size_t kMaxScenariosOfRequirement = 10;  // they fit into kMaxCheckBytes
 constexpr std::size_t kMaxQuotedBytes = 200;
 constexpr std::int64_t kBytesPerDependency = 16;  // so that the limit of text bounds their number too
 
@@ -237,6 +238,19 @@ class PlanEdit {
     return requirement.guard || !requirement.check.empty();
   }
 
+  [[nodiscard]] Result<std::vector<std::string>> read_scenarios() const {
+    if (!names("accept").empty() && !text("check").empty())
+      return refusal("a requirement has either `check` or `accept`");
+    std::vector<std::string> scenarios = scenarios_of_check(text("check"));
+    for (const Value& scenario : names("accept")) scenarios.push_back(plain_scenario(scenario.as_string()));
+    const auto is_wrong = [](const std::string& one) {
+      return one.empty() || one.size() > kMaxScenarioBytes;
+    };
+    if (scenarios.size() > kMaxScenariosOfRequirement || std::ranges::any_of(scenarios, is_wrong))
+      return refusal("a requirement has at most 10 scenarios, each of 1 to 1,000 bytes");
+    return scenarios;
+  }
+
   Status describe(Requirement& requirement) const {
     if (text("check").size() > kMaxCheckBytes)
       return refusal("a check has at most " + std::to_string(kMaxCheckBytes) + " bytes");
@@ -244,14 +258,7 @@ class PlanEdit {
     requirement.text = text("text");
     requirement.how = text("how");
     requirement.check = text("check");
-    std::vector<std::string> scenarios;
-    for (const Value& scenario : names("accept")) {
-      scenarios.push_back(plain_scenario(scenario.as_string()));
-      if (scenarios.back().empty() || scenarios.back().size() > kMaxScenarioBytes)
-        return refusal("a scenario is a text of 1 to " + std::to_string(kMaxScenarioBytes) + " bytes");
-    }
-    if (!scenarios.empty() && !requirement.check.empty())
-      return refusal("a requirement has either `check` or `accept`");
+    EZ_ASSIGN(const std::vector<std::string> scenarios, read_scenarios());
     if (!scenarios.empty()) requirement.check = check_of_scenarios(scenarios);
     requirement.guard = given_.bool_or("already_holds", requirement.is_optional);
     requirement.base = editor_.head;

@@ -6,6 +6,7 @@
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/scenarios.h"
 
 namespace ez::agents {
 namespace {
@@ -119,15 +120,15 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   place += reader == PromptReader::kLoop ? " Files for people go into /ez/artifacts (by run_command)."
                                          : " Files for people go into /ez/artifacts.";
   section(out, "Place", place);
-  if (!item.verify.empty())
+  const std::vector<std::string> accept = orchestration::check_rules_of(item.checks).scenarios;
+  if (!item.verify.empty() && (accept.empty() || std::string_view(item.verify) != orchestration::kNoOwnCheck))
     section(out, "Check",
             "This has to succeed when you are done:\n\n" + shortened(item.verify, kMaxShownOutput));
   std::string scenarios;
-  for (const std::string& scenario : orchestration::check_rules_of(item.checks).scenarios)
-    scenarios += "\n- " + scenario;
+  for (const std::string& scenario : accept) scenarios += "\n- " + scenario;
   if (!scenarios.empty()) {
     section(out, "Acceptance",
-            "After the check, another agent tries these on the running product, a server in a browser:\n" +
+            "Another agent then tries these on the running product, in a browser or a terminal:\n" +
                 scenarios +
                 "\n\nA server has to start as `product: {run: COMMAND}` of .ez/environment.yaml says, or in "
                 "the usual way of its kind of project, and listen on $PORT. Leave .ez/acceptance as it is.");

@@ -1,4 +1,5 @@
 // record.mjs WORD: the MCP server of an acceptance agent. It is Playwright's own, with a few more tools, and writes down each step.
+import './variables.mjs';
 import path from 'node:path';
 import readline from 'node:readline';
 import { url } from './product.mjs';
