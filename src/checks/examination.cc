@@ -7,6 +7,7 @@
 
 #include "base/re2_text.h"
 #include "base/shortened.h"
+#include "base/split.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
@@ -407,6 +408,12 @@ Status merge_keeps_tests(const protocol::WorkItem& item, const Git& git, const s
                                     {"skips tests: ", &lost.skipped},
                                     {"drops or changes lines of tests: ", &lost.weakened}}) {
     if (!names->empty()) text += (text.empty() ? "the merge " : "; it ") + (what + name_list(*names));
+  }
+  EZ_ASSIGN(const std::string scripts, git.text({"diff-tree", "-c", "-r", "--name-only", "--no-commit-id",
+                                                 merge, "--", std::string(orchestration::kScriptFolder)}));
+  if (!scripts.empty()) {
+    text += (text.empty() ? "the merge " : "; it ") +
+            ("changes acceptance scripts: " + name_list(split_ended(scripts, '\n')));
   }
   if (text.empty()) return {};
   // The commit stays in the cache of a worker elsewhere, out of a person's reach.

@@ -1,10 +1,11 @@
 """Scenarios of `accept`: tried by an agent in real Chromium, replayed without it, and kept green afterwards."""
+import json
 import unittest
 
 from acceptance_case import ADDS, BUILT, DEAD_BUTTON, EMPTY, FILES, FORM, AcceptanceCase, adding, page
 from goal_case import task
 from goal_models import shell
-from harness import git
+from harness import git, wait_until
 from scripted_agents import writes
 
 FORGED = "// Scenario: anything\nawait terminal('true');\n"
@@ -122,6 +123,20 @@ class WithoutBrowser(AcceptanceCase):
         self.assertEqual(list(self.scripts_on_branch().values()),
                          ["// Scenario: Scenario greets. It greets by name.\nawait terminal(\"sh greet.sh Ann | grep -x 'Hello Ann'\");\n"])
 
+    def test_a_resolver_cannot_change_a_script(self):
+        script = ".ez/acceptance/old.js"
+        settles = f"echo both > notes.txt; echo \"await terminal('true');\" > {script}"
+        meets = f"echo began; until [ -e {self.scripts}/released ]; do sleep 0.05; done; "
+        self.commit({"notes.txt": "none\n", script: "await terminal('test -s notes.txt');\n"})
+        self.serve()
+        self.server.register(json.dumps({"name": "two", "repository": str(self.repository), "resolver": {"run": settles, "tries": 1}, "tasks": [
+            {"id": name, "run": f"{meets}echo {name} > notes.txt", "verify": "ez-accept"} for name in ("one", "two")]}))
+        self.run_id = self.server.start_run("two")
+        wait_until(lambda: all(one["attempt"] and "began" in self.ez("logs", self.run_id, name) for name, one in self.tasks().items()), "both tasks")
+        (self.scripts / "released").touch()
+        [held] = wait_until(lambda: [one for one in self.tasks().values() if one["state"] == "conflict"], "the conflict", 120)
+        self.assertIn("changes acceptance scripts: " + script, held["conflict"])
+
 
 class Goals(AcceptanceCase):
     def requirement(self, name, *scenarios):
@@ -136,6 +151,25 @@ class Goals(AcceptanceCase):
         self.assertEqual((self.states(), self.merged("page.html"), self.model.turns("try-adds")), ({"R1": "holds"}, FORM + "Footer", [0, 1]))
         self.assert_heard("later", "fails: " + ADDS)
         self.assertIn(f"# Scenario: {ADDS}\nez-accept {next(iter(self.scripts_on_branch()))}\n", self.merged(".ez/requirements.md"))
+
+    def test_a_script_task_has_its_scenario_tried_within_the_budget_and_a_change_survives_a_restart(self):
+        """In a terminal. The requirement is changed while the run is under way, after its task is done."""
+        def greets(name, word):
+            return f"Scenario {name}. It says {word}.", [[("terminal", {"command": f"sh greet.sh | grep -x {word}"})], self.verdict("holds")]
+        (hello, says_hello), (bye, says_bye) = greets("hello", "Hello"), greets("bye", "Bye")
+        first = {"edit": "add_task", "id": "first", "run": "echo echo Hello > greet.sh", "requirements": ["R1"]}
+        waits = self.hold("slow", 0)
+        self.play({"try-hello": says_hello, "try-bye": says_bye}, top={"budget": {"cost_usd": 5}}, complete=True,
+                  plan=[self.requirement("R1", hello), first, task("slow", verify="test -e SLOW", budget_usd=1)])
+        self.wait_for("first", "succeeded")
+        self.server.call("POST", f"/v1/runs/{self.run_id}/goal/edits", {"reason": "Another word.", "edits": [
+            {"edit": "change_requirement", "id": "R1", "text": "It says Bye.", "check": f"# Scenario: {bye}"},
+            {**first, "id": "second", "run": "echo echo Bye > greet.sh"}]})
+        self.wait_for("second", "succeeded")
+        self.kill("server")
+        waits.set()
+        self.end()
+        self.assertEqual((self.states(), [path.split("-")[1] for path in self.scripts_on_branch()]), ({"R1": "holds"}, ["bye"]))
 
     def test_the_script_of_a_changed_requirement_goes(self):
         self.commit(FILES)

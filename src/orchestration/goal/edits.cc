@@ -45,6 +45,8 @@ void add_check_step(Goal& goal, Index index, std::string_view implementer, const
     step.id += c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
   if (requirement.check.empty()) step.agent = other_agent(goal, implementer);
+  // Tasks are made from the step, which does not change when the requirement does.
+  if (!scenarios_of_check(requirement.check).empty()) step.run = requirement.check;
   step.requirements = {index};
   step.milestone = requirement.milestone;
   step.commit = requirement.guard ? head : requirement.base;
@@ -319,15 +321,16 @@ class PlanEdit {
   }
 
   [[nodiscard]] Status can_have_checks(const Step& step) const {
-    if (scenarios_of(goal_, step).size() > kMaxScenarios)
-      return refusal("the requirements of one task have at most " + std::to_string(kMaxScenarios) +
-                     " scenarios");
+    std::size_t scenarios = 0;
     for (const Index index : step.requirements) {
       const Requirement& requirement = goal_.requirements[index];
       if (lost_its_check(requirement))
         return refusal("requirement " + requirement.id + " has no usable check; use rewrite_check first");
+      scenarios += scenarios_of_check(requirement.check).size();
     }
-    return {};
+    if (scenarios <= kMaxScenarios) return {};
+    return refusal("the requirements of one task have at most " + std::to_string(kMaxScenarios) +
+                   " scenarios");
   }
 
   void drop(Index index, const std::string& why) {

@@ -104,12 +104,12 @@ class Expansion {
       checks.push_back({"the task's own check", Template::escape(word)});
     }
     for (std::size_t i = 0; i < step.checks.size(); ++i) {
-      if (!scenarios_of_check(goal_.requirements[step.requirements[i]].check).empty()) continue;
+      if (!goal_.steps[step.checks[i]].run.empty()) continue;
       checks.push_back({"the check of requirement " + goal_.requirements[step.requirements[i]].id,
                         "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}"});
     }
     CheckRules rules = check_rules_of(model_.checks);
-    rules.scenarios = scenarios_of(goal_, step);
+    rules.scenarios = scenarios_of(goal_, step.checks);
     const std::string scripts = check_sequence(checks);
     const auto verify =
         Template::parse(rules.scenarios.empty() ? scripts : with_replay(scripts, rules.scenarios));

@@ -149,10 +149,10 @@ std::string other_agent(const Goal& goal, std::string_view implementer) {
   return other == goal.agents.end() ? goal.agents.front() : *other;
 }
 
-std::vector<std::string> scenarios_of(const Goal& goal, const Step& step) {
+std::vector<std::string> scenarios_of(const Goal& goal, const std::vector<Index>& checks) {
   std::vector<std::string> all;
-  for (const Index index : step.requirements) {
-    for (std::string& scenario : scenarios_of_check(goal.requirements[index].check)) {
+  for (const Index index : checks) {
+    for (std::string& scenario : scenarios_of_check(goal.steps[index].run)) {
       if (std::ranges::count(all, scenario) == 0) all.push_back(std::move(scenario));
     }
   }

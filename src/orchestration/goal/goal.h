@@ -86,7 +86,7 @@ struct Step {
   std::string id;
   std::string title;
   std::string prompt;  // of a check: what its writer is told besides. Of an approval: its message
-  std::string run;
+  std::string run;     // of a check: its text, if it is one of scenarios
   std::string verify;
   std::string agent;  // "type" or "type/model"; empty: no agent is asked
   std::string size;
@@ -177,8 +177,8 @@ struct Goal {
 [[nodiscard]] std::vector<Index> needs_of(const Goal& goal, const Step& step);
 // Another agent than the one that does the work, where the goal has one.
 [[nodiscard]] std::string other_agent(const Goal& goal, std::string_view implementer);
-// Of those of its requirements that are checked by acceptance, each once.
-[[nodiscard]] std::vector<std::string> scenarios_of(const Goal& goal, const Step& step);
+// Of these check steps, each once.
+[[nodiscard]] std::vector<std::string> scenarios_of(const Goal& goal, const std::vector<Index>& checks);
 // By step: it is open, and waits for nothing that has failed.
 [[nodiscard]] std::vector<bool> live_steps(const Goal& goal);
 // Why the goal is not met, with the requirements that do not hold.

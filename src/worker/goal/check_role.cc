@@ -84,7 +84,8 @@ Result<bool> passes_with_own_text(const Workplace& place, const std::string& scr
 // For a check that fails before the work.
 Status check_why_it_fails(const Workplace& place, const std::string& script, const std::string& whole,
                           const std::string& printed) {
-  if (!orchestration::scenarios_of_check(script).empty()) return {};  // its task has the steps recorded
+  // The steps of given scenarios are recorded with their task.
+  if (place.item().prompt.empty() && !orchestration::scenarios_of_check(script).empty()) return {};
   if (looks_at_nothing(script)) return refused_check("cannot pass: it does not look at the product");
   EZ_ASSIGN(const bool finds_itself, passes_with_own_text(place, script, whole));
   if (finds_itself)
