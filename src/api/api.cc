@@ -52,6 +52,7 @@ void Api::add_routes(Router& router) {
   add_check_routes(router, context);
   add_proof_routes(router, context);
   add_change_routes(router, context);
+  add_preview_routes(router, context);
   add_batch_routes(router, context);
   add_export_routes(router, context);
   add_budget_routes(router, context);

@@ -50,6 +50,9 @@ class Store;
 namespace ez::orchestration {
 struct AgentTypes;
 }
+namespace ez::previews {
+class Previews;
+}
 namespace ez::queue {
 class Manager;
 }
@@ -118,6 +121,7 @@ struct Services {
   queue::Manager* queue_manager = nullptr;
   messaging::Triggers* triggers = nullptr;  // likewise
   teamwork::Teamwork* teamwork = nullptr;   // likewise
+  previews::Previews* previews = nullptr;   // likewise
 };
 
 struct Context;

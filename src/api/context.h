@@ -196,6 +196,7 @@ void add_proof_routes(Router& router, Context& context);
 void add_forge_routes(Router& router, Context& context);
 void add_answer_link_routes(Router& router, Context& context);
 void add_change_routes(Router& router, Context& context);
+void add_preview_routes(Router& router, Context& context);
 void add_batch_routes(Router& router, Context& context);
 void add_export_routes(Router& router, Context& context);
 void add_budget_routes(Router& router, Context& context);

@@ -136,6 +136,7 @@ Result<Value> make_report(const Services& services, const Deferred& answer, cons
                                           page.next_cursor));
     limit -= std::ssize(page.rows);
     for (const storage::HistoryRow& listed : page.rows) {
+      if (filter.hides(listed.workflow)) continue;
       const auto row = services.history.get(listed.id);
       if (!row.ok() && row.error().code() == Code::RunNotFound) continue;  // its retention has just ended
       if (!row.ok()) return row.error();

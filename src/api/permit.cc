@@ -1,5 +1,6 @@
 // What handlers ask the Authorizer, and tell the audit.
 #include "api/context.h"
+#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -9,7 +10,11 @@ constexpr std::int64_t kNoRunAnswerUs = 25'000;
 
 }  // namespace
 
-security::Object object_of(const core::Run& run) { return {run.definition().name, run.principal}; }
+security::Object object_of(const core::Run& run) {
+  if (run.definition().name != orchestration::kPreviewWorkflow) return {run.definition().name, run.principal};
+  // Its log is for those who may read the run that it shows.
+  return {run.inputs.string_or("workflow", ""), run.inputs.string_or("started_by", "")};
+}
 
 security::Question Deferred::question(security::Permission permission, std::string_view name_space) const {
   return {*principal_, permission, name_space, http::method_name(method_), path_, address_, request_id_};

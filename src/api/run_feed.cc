@@ -9,6 +9,7 @@
 #include "api/follower.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -106,7 +107,8 @@ class RunFeed final : public Follower {
 
   [[nodiscard]] bool visible(const core::Run& run) const {
     const std::string& home = run.workflow->namespace_name;
-    return (name_space_ == "*" || name_space_ == home) &&
+    return run.definition().name != orchestration::kPreviewWorkflow &&
+           (name_space_ == "*" || name_space_ == home) &&
            caller_->may(security::Permission::kRunRead, home, object_of(run));
   }
 

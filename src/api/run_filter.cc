@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include "base/ascii.h"
+#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -119,7 +120,12 @@ bool RunFilter::is_empty() const {
          text.empty() && !created_from_ms && !created_before_ms && !finished_from_ms && !finished_before_ms;
 }
 
+bool RunFilter::hides(std::string_view of_workflow) const {
+  return workflow.empty() && of_workflow == orchestration::kPreviewWorkflow;
+}
+
 bool RunFilter::matches(const core::Run& run) const {
+  if (hides(run.definition().name)) return false;
   if (name_space != "*" && run.workflow->namespace_name != name_space) return false;
   if (!workflow.empty() && run.definition().name != workflow) return false;
   const bool over = core::is_terminal(run.state);

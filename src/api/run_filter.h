@@ -26,6 +26,8 @@ struct RunFilter {
   [[nodiscard]] bool wants_finished() const;
   // Nothing but a namespace is asked for.
   [[nodiscard]] bool is_empty() const;
+  // The runs of previews are for those who name their workflow. of_history() does not leave them out.
+  [[nodiscard]] bool hides(std::string_view of_workflow) const;
   [[nodiscard]] bool matches(const core::Run& run) const;
   [[nodiscard]] storage::HistoryFilter of_history() const;
 };

@@ -56,7 +56,7 @@ Status add_history(Context& context, const RunListRequest& request, Page& page) 
     EZ_ASSIGN(const storage::HistoryPage rows,
               context.services.history.list(wanted, request.limit + 1, cursor));
     for (const storage::HistoryRow& row : rows.rows) {
-      if (!request.is_older(row.created_ms, row.id)) continue;
+      if (!request.is_older(row.created_ms, row.id) || request.filter.hides(row.workflow)) continue;
       if (page.emplace(std::pair(row.created_ms, row.id), row_view(row)).second) ++taken;
     }
     cursor = rows.next_cursor;

@@ -9,6 +9,7 @@
 #include "http/message.h"
 #include "http/problem.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -109,6 +110,8 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
         moved->namespace_name = wanted;
         parsed.workflow = std::move(moved);
       }
+      if (parsed.workflow->name == orchestration::kPreviewWorkflow)
+        return Error(Code::RequestInvalid, "name: ez-preview is the server's own", "Choose another name.");
       const std::string name_space = parsed.workflow->namespace_name;
       EZ_TRY(answer->permit(Permission::kWorkflowWrite, name_space, security::Object{parsed.workflow->name}));
       core::pb::Command command;
@@ -167,7 +170,8 @@ Status list_workflows(Context& context, Request& request, const DeferredPtr& ans
     for (auto at = state.workflows.upper_bound(after); at != state.workflows.end() && page.size() <= limit;
          ++at) {
       if (name_space != "*" && at->first.first != name_space) continue;
-      if (!at->second.empty()) page.push_back(at->second.back());
+      if (!at->second.empty() && at->first.second != orchestration::kPreviewWorkflow)
+        page.push_back(at->second.back());
     }
     render(context, answer, [answer, page, limit] {
       Value::List items;

@@ -1,6 +1,6 @@
 ez_module(app TIER 9 DEPS base config expression protocol orchestration core fleet telemetry security log
           storage http queue environments identity secrets models engine planning cluster messaging
-          observability rehearsal kube healing forge teamwork datadir api cli serving sandbox git workplace
+          observability rehearsal kube healing forge teamwork previews datadir api cli serving sandbox git workplace
           checks runners worker)
 
 add_executable(ez main.cc)

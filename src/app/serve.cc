@@ -31,6 +31,7 @@
 #include "messaging/dispatch.h"
 #include "messaging/stored_triggers.h"
 #include "observability/observer.h"
+#include "previews/gateway.h"
 #include "sandbox/private_paths.h"
 #include "secrets/master_key.h"
 #include "security/token_file.h"
@@ -197,6 +198,10 @@ class Running final : public serving::Role {
         queues.dispatch,
         messaging::Ports{*engine_, *queue_manager_, *stores_.blobs, *stores_.logs, *metrics_});
     EZ_TRY(dispatch_->start());
+    const auto accounts = std::make_shared<identity::AccountAuthenticator>(
+        identity_->realm, std::make_shared<security::TokenAuthenticator>(token));
+    authenticator_ = secrets::with_gateway_keys(
+        gateway_keys, std::make_shared<security::LeaseAuthenticator>(models_->keys(), accounts));
     api::Services services{*engine_,  *stores_.history, *stores_.blobs,  *stores_.logs,
                            *metrics_, system_clock(),   options.version, options.data};
     services.authorizer = authorizer_;
@@ -226,6 +231,8 @@ class Running final : public serving::Role {
     services.healer = healer_.get();
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
+    EZ_TRY(start_previews(security_file));
+    services.previews = previews_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
     http::Router router;
     api::add_console_routes(router);
@@ -243,17 +250,14 @@ class Running final : public serving::Role {
     settings.io_threads = options.io_threads;
     settings.upload_dir = options.data + "/uploads";
     settings.on_access = api_->on_access();
+    settings.on_preview = std::bind_front(&previews::Gateway::take, preview_gateway_.get());
     if (leadership_) leadership_->configure(settings);
     http::GateOptions gate{options.hosts, options.origins};
     gate.limiter = settings.limiter;
     gate.hosts.push_back(listen.address);
     gate.authorizer = authorizer_;
-    const auto accounts = std::make_shared<identity::AccountAuthenticator>(
-        identity_->realm, std::make_shared<security::TokenAuthenticator>(token));
-    const auto authenticator = std::make_shared<security::LeaseAuthenticator>(models_->keys(), accounts);
     EZ_ASSIGN(server_,
-              http::Server::start(std::move(settings), std::move(router),
-                                  http::Gate(secrets::with_gateway_keys(gateway_keys, authenticator), gate)));
+              http::Server::start(std::move(settings), std::move(router), http::Gate(authenticator_, gate)));
     api_->observe(server_.get());
     url_ = url_of(listen.address, server_->port(), options.tls);
     data_ = options.data;
@@ -283,6 +287,8 @@ class Running final : public serving::Role {
     if (api_) api_->stop();
     if (identity_) identity_->federation.stop();
     if (server_) server_->stop(kServerGrace);
+    if (previews_) previews_->stop();
+    preview_gateway_.reset();
     forges_.cancel();
     if (repositories_) repositories_->stop();
     forges_.stop();
@@ -324,6 +330,15 @@ class Running final : public serving::Role {
   Status open_identity(const security::SecurityFile& file, const std::string& data) {
     EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
+    return {};
+  }
+
+  Status start_previews(const security::SecurityFile& file) {
+    EZ_ASSIGN(previews::Settings settings, previews::read_settings(file));
+    const previews::Ports ports{*engine_, *authenticator_, *authorizer_,
+                                tls_ ? tls_->authority().get() : nullptr, system_clock()};
+    previews_ = std::make_unique<previews::Previews>(ports, std::move(settings));
+    preview_gateway_ = std::make_unique<previews::Gateway>(*previews_);
     return {};
   }
 
@@ -384,6 +399,9 @@ class Running final : public serving::Role {
   std::unique_ptr<messaging::EventPublisher> events_;
   std::unique_ptr<messaging::Triggers> triggers_;
   std::unique_ptr<messaging::Dispatch> dispatch_;
+  std::shared_ptr<const security::Authenticator> authenticator_;
+  std::unique_ptr<previews::Previews> previews_;
+  std::unique_ptr<previews::Gateway> preview_gateway_;
   std::unique_ptr<api::Api> api_;
   std::unique_ptr<http::Server> server_;
   std::unique_ptr<healing::ChildAgent> agent_;

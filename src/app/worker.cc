@@ -272,7 +272,7 @@ Status work(const config::AgentOptions& given) {
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     const agents::WorkerPorts ports{
-        {sandbox, workspaces, &environments, &verdicts}, *planes[i], runners, &server};
+        {sandbox, workspaces, &environments, &verdicts}, *planes[i], runners, &server, &client};
     agents::Worker::Runner run = std::bind_front(agents::run_item, ports);
     run = with_usage(std::move(run));
     workers.push_back(

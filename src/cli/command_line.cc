@@ -192,11 +192,11 @@ std::vector<std::string> with_help(std::vector<std::string> given) {
   return given;
 }
 
-// `ez goal TEXT` is `ez goal start TEXT`.
-std::vector<std::string> with_goal_start(std::vector<std::string> given) {
-  if (given.front() != "goal") return given;
+// `ez goal TEXT` is `ez goal start TEXT`, and likewise `ez preview RUN`.
+std::vector<std::string> with_start(std::vector<std::string> given) {
+  if (given.front() != "goal" && given.front() != "preview") return given;
   const std::string word = given.size() > 1 ? given[1] : "";
-  const auto is_named = [&](const Command& command) { return command.path == "goal " + word; };
+  const auto is_named = [&](const Command& command) { return command.path == given[0] + " " + word; };
   if (word != "--help" && word != "-h" && std::ranges::none_of(all_commands(), is_named))
     given.insert(given.begin() + 1, "start");
   return given;
@@ -218,7 +218,7 @@ Value problem_of(const Error& error) {
 int run_command_line(const std::vector<std::string>& typed, const Ports& ports, std::ostream& out,
                      std::ostream& err) {
   Session session(ports, out, err);
-  const std::vector<std::string> given = with_goal_start(with_help(typed));
+  const std::vector<std::string> given = with_start(with_help(typed));
   if (given.front() == "--help" || given.front() == "-h") {
     out << help_text(all_commands());
     return kExitOk;

@@ -25,7 +25,7 @@ const std::vector<Group>& groups() {
   static const std::vector<Group> all{
       {"Begin here", {"do", "goal", "init", "run", "show", "logs", "up"}},
       {"Look at runs",
-       {"ps", "follow", "top", "open", "why", "trace", "graph", "artifacts", "cost", "query"}},
+       {"ps", "follow", "top", "open", "preview", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},
       {"Watch the server", {"status", "health", "alerts"}},
       {"Decide about runs",
@@ -61,6 +61,7 @@ std::string group_summary(std::string_view group) {
       {"auth", "Who may do what: whoami, why, check and reload a policy"},
       {"bench", "Measure this ez"},
       {"env", "Prepared environments of this machine: look, try, rebuild, remove"},
+      {"preview", "See the product of a run; `ez preview RUN` is `ez preview start RUN`"},
       {"goal", "Have agents work until requirements hold; `ez goal TEXT` is `ez goal start TEXT`"},
       {"cluster", "Servers that share one log: status, step-down, remove"},
       {"tls", "Workers with certificates: invite, list, revoke"},

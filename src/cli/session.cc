@@ -190,7 +190,7 @@ void Session::end_started(const Arguments& arguments) {
   const auto say = [&](const std::string& text) {
     if (!arguments.has("json")) err << text << "\n";
   };
-  end_own_server(server, api.ok() ? api->get() : nullptr, {data.ok() ? *data : "", "", false, say});
+  end_own_server(server, api.ok() ? api->get() : nullptr, {data.ok() ? *data : "", "", keeps_started_, say});
 }
 
 Result<Value::List> list_all(Api& api, const std::string& target, std::size_t most) {

@@ -60,10 +60,12 @@ class Session {
   void say_nothing_moves();
   // After the command: the server that connect() started goes on only while runs need it.
   void end_started(const Arguments& arguments);
+  void keep_started() { keeps_started_ = true; }  // whatever runs need
 
  private:
   bool reads_data_ = false;
   bool said_nothing_moves_ = false;
+  bool keeps_started_ = false;
   StartedServer started_;
 };
 

@@ -253,6 +253,10 @@ struct Client::Impl {
           return Error(Code::ServerUnreachable,
                        "what answers there does not speak HTTP: " + fed.error().message());
         }
+        if (parser.done() && parser.head().status == 101 && request.on_switch) {
+          request.on_switch(std::move(wire), pending.substr(used + *fed));
+          return ClientAnswer{101, {}, {}};
+        }
         if (parser.done() && parser.head().status / 100 == 1) {
           used += *fed;
           parser.reset(request.method == Method::kHead);

@@ -32,6 +32,7 @@
 namespace ez::http {
 
 class TlsContext;
+class Wire;
 
 struct ClientOptions {
   std::string server = "http://127.0.0.1:7878";  // or several of one cluster, with commas between them
@@ -64,6 +65,8 @@ struct ClientRequest {
   const Cancellation* cancellation = nullptr;       // besides the client's own; outlives the call
   // Answers of 400 and more are answers, not errors: for servers that do not speak problem documents.
   bool any_status = false;
+  // Gets the connection after an answer 101, with what has come behind it.
+  std::function<void(Wire, std::string came)> on_switch;
 };
 
 struct ClientAnswer {

@@ -61,11 +61,15 @@ void Connection::refuse(const Error& error) {
 
 void Connection::close() {
   if (phase_ == Phase::kClosed) return;
+  leave();
+  ::close(fd_);
+}
+
+void Connection::leave() {
   phase_ = Phase::kClosed;
   unlink();
   forget_admission();
   shard_.loop()->forget(fd_);
-  ::close(fd_);
   incoming_.reset();
   source_ = nullptr;
   shard_.bury(*this);
@@ -160,6 +164,7 @@ bool Connection::receive(std::string_view bytes, std::size_t& used) {
   }
   used += *fed;
   if (!had_head && incoming.parser.head_done()) {
+    if (divert(bytes.substr(*fed))) return false;
     head_complete();
     if (phase_ != Phase::kReceiving) return false;
   }
@@ -294,6 +299,7 @@ void Connection::write_head(std::string& out, const Answer& answer, std::uint64_
 }
 
 void Connection::write_answer(Answer answer) {
+  if (answer.take) return switch_protocols(answer);
   if (answer.render) answer.body = answer.render();
   if (shard_.draining()) keep_alive_ = false;
   if (open_ended(answer) && !http11_)

@@ -31,7 +31,8 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
     Connection& owner;
   };
 
-  Connection(Shard& shard, int fd) : shard_(shard), fd_(fd) {}
+  Connection(Shard& shard, int fd, std::unique_ptr<TlsSession> tls)
+      : shard_(shard), fd_(fd), tls_(std::move(tls)) {}
   ~Connection() override;
 
   void begin();                     // after it was registered with the loop
@@ -62,6 +63,10 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
     kClosed
   };
 
+  void leave();  // as close(), but the socket stays open
+  [[nodiscard]] Wire release();
+  [[nodiscard]] bool divert(std::string_view unread);  // false: the request stays here
+  void switch_protocols(const Answer& answer);
   void read_ready();
   void consume_pending();
   std::size_t consume(std::string_view bytes);

@@ -28,6 +28,7 @@ struct Answer {
   std::optional<std::uint64_t> length;  // of source
   bool stream = false;
   StreamOptions stream_options;
+  std::function<void(Wire)> take;  // instead of all but the headers: Responder::switch_protocols()
 };
 
 // What a connection does when its exchange has news. Loop thread.

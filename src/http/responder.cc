@@ -9,6 +9,7 @@
 #include "http/exchange.h"
 #include "http/message.h"
 #include "http/problem.h"
+#include "http/wire.h"
 
 namespace ez::http {
 namespace {
@@ -102,6 +103,14 @@ bool Responder::json_later(int status, std::function<std::string()> render) {
   answer.content_type = "application/json";
   answer.headers = std::move(headers_);
   answer.render = std::move(render);
+  return take()->complete(std::move(answer));
+}
+
+bool Responder::switch_protocols(std::string_view protocol, std::function<void(Wire)> taker) {
+  header("Upgrade", protocol);
+  Answer answer;
+  answer.headers = std::move(headers_);
+  answer.take = std::move(taker);
   return take()->complete(std::move(answer));
 }
 

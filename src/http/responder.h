@@ -23,6 +23,7 @@
 namespace ez::http {
 
 class Exchange;
+class Wire;
 
 // Gives the next at most `limit` bytes of a body; empty at the end. Called on the I/O thread whenever the
 // client can take more, with a limit of 64 KiB: a file or memory, not something that waits.
@@ -91,6 +92,8 @@ class Responder {
   bool source(int status, std::string_view content_type, std::optional<std::uint64_t> length, Source source);
   // 200 with a body that is sent piece by piece.
   [[nodiscard]] Stream begin_stream(std::string_view content_type, StreamOptions options = {});
+  // 101: the connection leaves the server. `taker` gets it on the I/O thread, unless the client is gone.
+  bool switch_protocols(std::string_view protocol, std::function<void(Wire)> taker);
 
   // For long-polls: called once when the client leaves before the answer (and when the server stops; the
   // client is then told SHUTTING_DOWN). Called at once (on the I/O thread) when it is gone already. One

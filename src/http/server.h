@@ -31,6 +31,7 @@ class Authority;
 
 namespace ez::http {
 
+struct Diverted;
 class Limiter;
 class TlsContext;
 
@@ -67,6 +68,8 @@ struct ServerOptions {
   int socket = -1;  // one that listens on that address and port already; it stays its owner's
   // Sees each request before the gate does, and may refuse it. I/O thread, must not block.
   std::function<Status(Request&)> before_gate;
+  // Takes each request to the host of a preview (preview_host.h) in the router's place. Likewise.
+  std::function<void(Diverted)> on_preview;
 };
 
 struct ServerFigures {

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "http/limiter.h"
+#include "http/wire.h"
 
 namespace ez::http {
 namespace {
@@ -71,7 +72,7 @@ Shard::Shard(std::shared_ptr<EventLoop> loop, ServerShared& shared)
 
 Shard::~Shard() = default;
 
-void Shard::adopt(int fd, bool beyond_limit) {
+void Shard::adopt(int fd, bool beyond_limit, std::unique_ptr<TlsSession> tls) {
   std::string address = peer_address_of(fd);
   const bool has_its_share =
       !draining_ && !beyond_limit && options().limiter && !options().limiter->connect(address);
@@ -85,7 +86,7 @@ void Shard::adopt(int fd, bool beyond_limit) {
     if (!beyond_limit) --shared_.connections;
     return;
   }
-  auto connection = std::make_unique<Connection>(*this, fd);
+  auto connection = std::make_unique<Connection>(*this, fd, std::move(tls));
   Connection& adopted = *connection;
   adopted.beyond_limit = beyond_limit;
   adopted.peer_address = std::move(address);
@@ -104,6 +105,17 @@ void Shard::adopt(int fd, bool beyond_limit) {
 
 void Shard::hand_over(int fd, bool beyond_limit) {
   (void)loop_->post(std::make_shared<Adoption>(*this, fd, beyond_limit));
+}
+
+std::function<void(Wire)> Shard::way_back() {
+  return [this, loop = loop_](Wire wire) {
+    // Shared because a std::function is copyable. `this` is used only by a loop that still runs.
+    (void)loop->post(std::make_shared<Call>([this, held = std::make_shared<Wire>(std::move(wire))] {
+      auto [fd, tls] = std::move(*held).release();
+      ++shared_.connections;
+      adopt(fd, false, std::move(tls));
+    }));
+  };
 }
 
 void Shard::bury(Connection& connection) {

@@ -32,7 +32,7 @@ class Shard final : public LoopOwner {
   void run() { loop_->run(*this); }
   // Loop thread (or any, before run()): takes over a connected socket. `beyond_limit`: only to be told
   // SERVER_BUSY.
-  void adopt(int fd, bool beyond_limit);
+  void adopt(int fd, bool beyond_limit, std::unique_ptr<TlsSession> tls = nullptr);
   // Any thread; ends run() when all connections are gone or at the deadline.
   void stop(std::int64_t deadline_us);
   void recheck();  // any thread
@@ -56,6 +56,7 @@ class Shard final : public LoopOwner {
   [[nodiscard]] std::string fresh_request_id();
   [[nodiscard]] const std::string& date();
   void bury(Connection& connection);
+  [[nodiscard]] std::function<void(Wire)> way_back();  // Diverted::give_back
 
   std::unique_ptr<char[]> read_buffer;  // kReadBytes, for the connection that reads just now
   std::string decrypted;                // what TLS made of it

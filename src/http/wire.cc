@@ -128,6 +128,33 @@ Status Wire::send_all(std::string_view bytes, const WaitLimits& limits) {
   return {};
 }
 
+Status Wire::send_ready(std::string_view bytes) {
+  if (!tls_) unsent_.append(bytes);
+  if (tls_ && !bytes.empty() && !tls_->send(bytes, unsent_))
+    return broken("the connection broke while sending", EPROTO);
+  if (unsent_.empty()) return {};
+  const ssize_t n = ::send(fd_.get(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);
+  if (n >= 0) unsent_.erase(0, static_cast<std::size_t>(n));
+  if (n >= 0 || errno == EAGAIN || errno == EINTR) return {};
+  unsent_.clear();
+  return broken("the connection broke while sending", errno);
+}
+
+Result<bool> await_wires(std::initializer_list<AwaitedWire> wires, const WaitLimits& limits) {
+  std::vector<pollfd> watched;
+  for (const auto& [wire, to_read] : wires) {
+    const auto events = static_cast<short>((to_read ? POLLIN : 0) | (wire.unsent() != 0 ? POLLOUT : 0));
+    if (events != 0) watched.push_back({wire.fd(), events, 0});
+  }
+  for (const Cancellation* each : limits.cancellations) watched.push_back({each->fd(), POLLIN, 0});
+  const std::int64_t left_ms = (limits.deadline_us - system_clock().monotonic_us() + 999) / 1000;
+  const int ready = ::poll(watched.data(), static_cast<nfds_t>(watched.size()),
+                           static_cast<int>(std::clamp<std::int64_t>(left_ms, 0, 3'600'000)));
+  if (std::ranges::any_of(limits.cancellations, &Cancellation::cancelled))
+    return Error(Code::CallCancelled, "the call was broken off");
+  return ready != 0;
+}
+
 Result<std::size_t> Wire::write(std::string_view bytes, const WaitLimits& limits, bool until_answer) {
   if (!tls_) return write_raw(bytes, limits, until_answer);
   std::string wire = std::exchange(unsent_, {});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string_view>
 #include <vector>
 
@@ -22,7 +23,12 @@ struct WaitLimits {
 class Wire {
  public:
   Wire() = default;
-  explicit Wire(int fd) : fd_(fd) {}  // a connected socket that does not block
+  // A connected socket that does not block; with `tls`, after its handshake.
+  explicit Wire(int fd, std::unique_ptr<TlsSession> tls = nullptr) : fd_(fd), tls_(std::move(tls)) {}
+  // Gives up both again.
+  [[nodiscard]] std::pair<int, std::unique_ptr<TlsSession>> release() && {
+    return {fd_.release(), std::move(tls_)};
+  }
 
   // Tries the addresses of the host one after the other. Errors: SERVER_UNREACHABLE, CALL_CANCELLED. The
   // look-up of a name (not of a literal address) may take longer than the deadline: the system's resolver
@@ -45,6 +51,11 @@ class Wire {
   // closed.
   [[nodiscard]] Result<bool> receive_ready(std::string& bytes);
   [[nodiscard]] Status send_all(std::string_view bytes, const WaitLimits& limits);
+  // Never waits: what the kernel does not take is kept for the next call, which may have no bytes of its own.
+  [[nodiscard]] Status send_ready(std::string_view bytes);
+  [[nodiscard]] std::size_t unsent() const { return unsent_.size(); }
+  // So much is kept that the caller should stop reading what it passes on.
+  [[nodiscard]] bool congested() const { return unsent_.size() >= 64 * 1024; }
   [[nodiscard]] int fd() const { return fd_.get(); }
 
   // Whether an unused connection is still open and silent.
@@ -64,7 +75,14 @@ class Wire {
   UniqueFd fd_;
   std::unique_ptr<TlsSession> tls_;
   std::string unread_;  // decrypted
-  std::string unsent_;  // what TLS itself has to say; goes with the next write
+  std::string unsent_;  // what TLS itself has to say, or send_ready() has kept; goes with the next write
 };
+
+struct AwaitedWire {
+  const Wire& wire;
+  bool to_read;
+};
+// Until one has something to read, or room for what it has kept. False at the deadline. CALL_CANCELLED.
+[[nodiscard]] Result<bool> await_wires(std::initializer_list<AwaitedWire> wires, const WaitLimits& limits);
 
 }  // namespace ez::http

@@ -19,7 +19,7 @@ using config::SourceTree;
 constexpr std::size_t kMaxSecurityFileBytes = 1024 * 1024;
 constexpr std::string_view kSectionNames[] = {"policy", "audit",      "signin",     "secrets",
                                               "vault",  "master_key", "encryption", "tls",
-                                              "limits", "outbound",   "git"};
+                                              "limits", "outbound",   "git",        "previews"};
 
 Error mistake_at(const std::string& path, config::Position at, const std::string& what) {
   const std::string place =

@@ -1,6 +1,7 @@
 #include "serving/server_tls.h"
 
 #include "base/thread_name.h"
+#include "previews/settings.h"
 #include "security/crypto/private_file.h"
 #include "telemetry/log.h"
 
@@ -27,7 +28,9 @@ Result<std::unique_ptr<ServerTls>> ServerTls::start(const config::ServeOptions& 
   EZ_ASSIGN(tls->authority_, security::Authority::open(options.data + "/tls", lifetime_ms, system_clock()));
   tls->context_ = http::TlsContext::for_server(tls->authority_->certificate());
   tls->hosts_ = options.hosts;
-  tls->hosts_.insert(tls->hosts_.end(), {"localhost", "127.0.0.1", "::1", address});
+  EZ_ASSIGN(const previews::Settings previews, previews::read_settings(file));
+  tls->hosts_.insert(tls->hosts_.end(),
+                     {"localhost", "127.0.0.1", "::1", address, previews.certified_hosts()});
   tls->certificate_file_ = options.tls_certificate;
   tls->key_file_ = options.tls_key;
   EZ_TRY(tls->renew_when_due());

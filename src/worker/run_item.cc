@@ -1,9 +1,11 @@
 #include "worker/run_item.h"
 
 #include "checks/final_check.h"
+#include "orchestration/preview.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
+#include "worker/preview/preview.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
 #include "workplace/job/run_job.h"
@@ -24,6 +26,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   JobRequest request{ports.host, ports.artifacts, item, log, cancel};
   if (server != nullptr) request.secrets = {&server->secrets, &server->sealed_inputs};
   return run_job(request, [&](const Job& job) {
+    if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
+      return run_preview(job, *ports.link);
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
     return knowledge.reported(*runner != nullptr           ? execute_voted(attempt, **runner)

@@ -2,6 +2,7 @@
 // check.
 #pragma once
 
+#include "http/client.h"
 #include "worker/attempt/attempt.h"
 
 namespace ez::agents {
@@ -11,7 +12,8 @@ struct WorkerPorts {
   Host host;
   ArtifactPort& artifacts;
   const Agents& agents;
-  const ServerPorts* server = nullptr;  // null: there is none
+  const ServerPorts* server = nullptr;        // null: there is none
+  const http::ClientOptions* link = nullptr;  // to it; null: no preview is served
 };
 
 // Blocks; any number of threads at once. Cancelling ends the work soon, with the outcome cancelled. Always

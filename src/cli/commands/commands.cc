@@ -49,6 +49,7 @@ std::vector<Command> list_all_commands() {
        mcp_logout_command(),
        login_command(),
        logout_command()},
+      preview_commands(),
       account_commands(),
       key_commands(),
       namespace_commands(),

@@ -113,6 +113,7 @@ namespace ez::cli {
 
 [[nodiscard]] std::vector<Command> auth_commands();
 [[nodiscard]] std::vector<Command> audit_commands();
+[[nodiscard]] std::vector<Command> preview_commands();
 [[nodiscard]] std::vector<Command> account_commands();
 [[nodiscard]] std::vector<Command> key_commands();
 [[nodiscard]] std::vector<Command> knowledge_commands();

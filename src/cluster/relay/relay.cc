@@ -10,6 +10,7 @@
 #include "base/thread_name.h"
 #include "cluster/relay/caller.h"
 #include "http/gate.h"
+#include "http/preview_host.h"
 #include "http/problem.h"
 
 namespace ez::cluster {
@@ -126,14 +127,14 @@ class RelayedConnection {
     keep_alive_ = request().keep_alive && request().http11;
     EZ_ASSIGN(const http::Target target, http::split_target(request().target));
     const bool only_reads = request().method == http::Method::kGet && client_.parser.done();
-    if (only_reads && (target.path == "/healthz" || target.path == "/readyz"))
-      return answer_probe(target.path);
+    const bool for_ez = only_reads && http::preview_name_of(request().headers).empty();
+    if (for_ez && (target.path == "/healthz" || target.path == "/readyz")) return answer_probe(target.path);
     const auto relayed_for = request().headers.find(kCallerHeader);
     const std::string caller = relayed_for ? std::string(*relayed_for) : describe_caller(target);
-    const bool asks_status = only_reads && target.path == kStatusPath;
+    const bool asks_status = for_ez && target.path == kStatusPath;
     const bool may_hop = request().headers.count(kHopHeader) < kMaxHops;
     if (!relayed_for && may_hop) {
-      if (only_reads && caller_.host_checked) {
+      if (for_ez && caller_.host_checked) {
         EZ_ASSIGN(const auto own, settings_.answer_here(request(), caller));
         if (own) return answer(*own);
       }
@@ -213,7 +214,24 @@ class RelayedConnection {
         return lost;
       }
     }
+    if (leader_.parser.head().status == 101) return carry_both_ways();
     keep_alive_ = keep_alive_ && sending && client_.parser.done() && leader_.parser.head().keep_alive;
+    return {};
+  }
+
+  // What follows a change of protocol: a preview's WebSocket, or its tunnel. Ends with either connection.
+  Status carry_both_ways() {
+    const auto pass = [](RelaySide& from, RelaySide& to) {
+      const bool open = to.wire.congested() || from.receive();
+      return to.wire.send_ready(std::exchange(from.unparsed, {})).ok() && open;
+    };
+    while (pass(leader_, client_) && pass(client_, leader_) && settings_.leader().url == leader_url_) {
+      EZ_TRY(http::await_wires(
+          {{leader_.wire, !client_.wire.congested()}, {client_.wire, !leader_.wire.congested()}},
+          within(kRelayLook)));
+    }
+    keep_alive_ = false;
+    leader_.wire = {};
     return {};
   }
 
@@ -224,7 +242,7 @@ class RelayedConnection {
       if (leader_.parser.head().status == 100) {
         EZ_TRY(client_.wire.send_all(std::exchange(leader_.parsed, {}), within(kRelayWrite)));
         leader_.parser.reset();
-      } else if (!keep_alive_ && leader_.parser.head().keep_alive) {
+      } else if (!keep_alive_ && leader_.parser.head().keep_alive && leader_.parser.head().status != 101) {
         leader_.add_header("Connection", "close");
       }
     }

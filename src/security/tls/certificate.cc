@@ -26,7 +26,8 @@ Result<std::string> alternative_names(const std::vector<std::string>& hosts) {
   std::string names;
   for (const std::string& host : hosts) {
     const auto address = openssl::own(a2i_IPADDRESS(host.c_str()), ASN1_OCTET_STRING_free);
-    if (!address && (host.empty() || host.find_first_not_of(kOfNames) != std::string::npos))
+    if (!address && (host.empty() ||
+                     host.find_first_not_of(kOfNames, host.starts_with("*.") ? 1 : 0) != std::string::npos))
       return Error(Code::InvalidArgument, "'" + host + "' is neither the name nor the address of a host",
                    "Give --host without scheme and port.");
     names.append(names.empty() ? "" : ",").append(address ? "IP:" : "DNS:").append(host);

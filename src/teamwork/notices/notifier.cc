@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "orchestration/preview.h"
 #include "orchestration/publishing.h"
 #include "telemetry/log.h"
 
@@ -46,6 +47,7 @@ bool Notifier::concerns(const ChannelSettings& channel, const core::Run& run) co
 }
 
 void Notifier::look_at(const core::Run& run) {
+  if (run.definition().name == orchestration::kPreviewWorkflow) return;
   for (Line& line : lines_) {
     if (!concerns(*line.settings, run) || line.jobs.wake(to_text(run.id))) continue;
     if (line.jobs.size() >= kMaxUntoldRuns) {

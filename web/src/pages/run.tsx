@@ -13,6 +13,7 @@ import { getRunBranch } from "../run/branches";
 import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
 import { MergeQueue } from "../run/merge-queue";
+import { PreviewButton, PreviewEntrance } from "../run/preview";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
 import { useRun } from "../run/use-run";
@@ -74,7 +75,10 @@ function Head({ run }: { run: FullRun }) {
         <State state={run.state} />
         <h1>{line(run.workflow, 80)} <span class="id">{run.id}</span></h1>
         <span class="grow" />
-        <div class="buttons">{actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}</div>
+        <div class="buttons">
+          {run.head && <PreviewButton run={run.id} />}
+          {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
+        </div>
       </div>
       <p class="facts">
         <Progress counts={run.counts} />
@@ -108,6 +112,7 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
       <Trouble problem={problem} />
       {ofGoal && <GoalPage run={run} view={view} selected={task} waiting={waiting} />}
       {view === "changes" && <RunReview run={run} />}
+      {view === "preview" && <PreviewEntrance run={run.id} task={task} />}
       {view === "costs" && <RunCosts run={run} />}
       {view === "files" && <RunFiles run={run} />}
       {view === "about" && <About run={run} />}

@@ -17,6 +17,7 @@ import { checkOut } from "./branches";
 import { Log } from "./log";
 import { BatchFact } from "./merge-queue";
 import { Transcript } from "./transcript";
+import { PreviewButton } from "./preview";
 
 const WHY_MS = 3000; // a reason also changes with other tasks and with agents
 const NO_LOG = new Set(["waiting", "approval", "ready", "throttled", "skipped", "timer", "signal"]);
@@ -85,6 +86,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         {task.name !== task.id && <code class="id">{plain(task.id)}</code>}
         <span class="grow" />
         <div class="buttons">
+          {task.commit && <PreviewButton run={run.id} task={task.id} />}
           {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
         </div>
         <a class="button bare" href={path`/runs/${run.id}` + (run.goal ? "/tasks" : "")} aria-label="Close the task"><Icon name="cross" /></a>

@@ -1,0 +1,47 @@
+#include "worker/preview/preview.h"
+
+#include "worker/preview/tunnels.h"
+#include "workplace/product/running_product.h"
+#include "workplace/visit.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::chrono::milliseconds kProductLook{100};
+
+Status serve_product(Workplace& place, http::Client& server) {
+  const Job& job = place.job();
+  EZ_ASSIGN(RunningProduct* const product, place.start_product());
+  if (product == nullptr) return no_product();
+  const PreviewTunnels tunnels(server, job.item.workspace.key, [product] { return product->connect(); });
+  while (!job.cancel.wait_for(kProductLook)) {
+    if (product->ended()) return Error(Code::ProductFailed, product->report());
+    if (const auto left = job.time_left(); left && left->count() <= 0) return {};
+    if (const std::optional<Error> why = tunnels.given_up())
+      return why->code() == Code::LeaseStale ? Status() : why->in("a tunnel to the server");
+  }
+  return Error(Code::TaskCancelled, "the preview was stopped");
+}
+
+Status show_preview(const Job& job, http::Client& server) {
+  // Anybody who may start runs can name the workflow; only the server's own previews run.
+  http::ClientRequest claim =
+      preview_request(http::Method::kPost, "/v1/work/preview", job.item.workspace.key);
+  claim.cancellation = &job.cancel;
+  EZ_TRY(server.send(claim));
+  return visit_tree(job, {view_of(job.item, job.item.workspace.base), /*certain=*/true},
+                    [&server](Workplace& place) { return serve_product(place, server); })
+      .status;
+}
+
+}  // namespace
+
+protocol::TaskResult run_preview(const Job& job, http::ClientOptions server) {
+  protocol::TaskResult result = unfinished_result(job);
+  server.max_connections = kMaxPreviewTunnels;
+  const auto client = http::Client::create(std::move(server));
+  conclude(job, client.ok() ? show_preview(job, **client) : client.error(), result);
+  return result;
+}
+
+}  // namespace ez::agents
