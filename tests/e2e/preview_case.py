@@ -37,14 +37,14 @@ class Viewer:
         self.address, self.trust, self.cookie = urlsplit(address), trust, ""
         self.port = port or self.address.port
 
-    def socket(self) -> socket.socket:
+    def dial(self) -> socket.socket:
         plain = socket.create_connection(("127.0.0.1", self.port), PATIENCE)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return self.trust.wrap_socket(plain, server_hostname=self.address.hostname) if self.trust else plain
 
     def connect(self) -> http.client.HTTPConnection:
         connection = http.client.HTTPConnection(self.address.netloc)
-        connection.sock, connection.auto_open = self.socket(), 0
+        connection.sock, connection.auto_open = self.dial(), 0
         return connection
 
     def ask(self, path: str, headers: dict | None = None, method: str = "GET", body: Any = None) -> tuple[http.client.HTTPResponse, bytes]:
@@ -75,7 +75,7 @@ class Viewer:
 
     def websocket(self) -> socket.socket:
         """The product sends every byte back."""
-        wire = self.socket()
+        wire = self.dial()
         wire.sendall(f"GET /bytes HTTP/1.1\r\nHost: {self.address.netloc}\r\nCookie: {self.cookie}\r\n"
                      "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\n\r\n".encode())
         head = b""

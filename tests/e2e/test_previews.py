@@ -285,7 +285,7 @@ class Kills(PreviewCase):
                     victim.kill()
                 self.assertEqual(wire.recv(1), b"")
             if self.server in victims:
-                self.assertRaises(ConnectionRefusedError, viewer.socket)
+                self.assertRaises(ConnectionRefusedError, viewer.dial)
             if worker in victims:
                 wait_until(lambda: not processes_with(mark), "the end of the product and its service")
             for victim in victims:
