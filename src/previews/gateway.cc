@@ -104,6 +104,9 @@ void Gateway::serve(http::Diverted& request) {
   if (head.method == http::Method::kOther)
     return answer_here(request, 501, "Previews do not carry this method.");
   if (is_foreign_request(head)) return answer_here(request, 403, "Other sites may not call a preview.");
+  // It would see later tickets, and could keep them from arriving.
+  if (head.headers.find("service-worker"))
+    return answer_here(request, 403, "A preview has no service workers.");
 
   const std::string name = http::preview_name_of(head.headers);
   const bool enters = target->path == kEntrance;

@@ -53,7 +53,8 @@ Result<std::uint32_t> preview_workflow_version(engine::Engine& engine, const Sou
 std::optional<Error> failure_of_preview(const core::Run& run) {
   const core::TaskError& error = run.tasks[0].get().error;
   const CodeInfo* code = find_code(error.code);
-  if (run.state != core::RunState::kFailed || error.code == "LEASE_EXPIRED" || error.code == "SHUTTING_DOWN")
+  if (run.state != core::RunState::kFailed || error.code == "LEASE_EXPIRED" ||
+      error.code == "SHUTTING_DOWN" || error.code == "SERVER_UNREACHABLE")
     return std::nullopt;
   if (run.tasks[0].attempt == 0)
     return Error(Code::Overloaded, "no worker of the type exec has taken the preview: " + error.message);

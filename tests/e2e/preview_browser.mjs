@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { open, world } from "../console/browser.mjs";
 
 const { browser, context, page } = await open();
-const link = `${world.url}/runs/${world.run}/preview`;
+const link = `${world.url}/runs/${world.run}/preview?namespace=web`;
 
 async function signIn(tab, name) {
   await tab.getByLabel("Name").fill(name);
@@ -44,6 +44,7 @@ const got = await page.evaluate(async ({ ez, other, sessionName }) => {
     apiAtOwnHost: await read("/v1/me", { headers: { "X-Ez-Console": ez } }),
     neighbour: await read(`${other}/headers`),
     neighbourSocket: await talk(other),
+    serviceWorker: await navigator.serviceWorker.register("/set?Content-Type=text/javascript").then(() => "registered", () => "refused"),
     ownSocket: await talk(location.origin),
   };
   const parent = location.hostname.slice(location.hostname.indexOf(".") + 1);
@@ -54,7 +55,7 @@ const got = await page.evaluate(async ({ ez, other, sessionName }) => {
 }, { ez: world.url, other: new URL(neighbour.url()).origin, sessionName: session.name });
 assert.deepEqual(got, {
   cookies: "", storage: 0, api: "refused", apiAsConsole: "refused", blindStart: "", blindRead: "", apiAtOwnHost: "",
-  neighbour: "refused", neighbourSocket: "refused", ownSocket: "hello", atServer: "own=1",
+  neighbour: "refused", neighbourSocket: "refused", serviceWorker: "refused", ownSocket: "hello", atServer: "own=1",
 });
 assert.deepEqual(answers.filter((answer) => answer.url().startsWith(world.url) && answer.ok()), []);
 
@@ -67,6 +68,6 @@ assert.equal((await stranger.goto(page.url())).status(), 403);
 await stranger.getByText("You are not signed in to this preview").waitFor();
 await stranger.goto(link);
 await signIn(stranger, "bob");
-await stranger.getByText(`no run ${world.run}`).waitFor();
+await stranger.getByText("lacks run.read in namespace web").waitFor();
 assert.equal((await stranger.goto(page.url())).status(), 403);
 await browser.close();

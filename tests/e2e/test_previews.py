@@ -1,6 +1,7 @@
 """Previews over the real binary: what is shown, who gets in, what the product learns, and how previews end."""
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -14,6 +15,8 @@ from urllib.parse import urlencode
 
 from clusters import ClusterCase
 from far_worker import FarWorker, need_namespaces
+from forge_case import ForgeCase, script
+from github_stand_in import GitHub
 from harness import ROOT, Problem, Server, Worker, ez, git, wait_until
 from people import PASSWORD, invite
 from preview_case import PRODUCT, PreviewCase, Viewer, make_shop, shop_workflow
@@ -140,7 +143,7 @@ class Access(PreviewCase):
         member, outsider = invite(self.server, "ann", "viewer@web"), invite(self.server, "bob", "maintainer@default")
         with self.assertRaisesRegex(Problem, "RUN_NOT_FOUND"):
             outsider.post(f"/v1/runs/{run}/previews")
-        address = member.post(f"/v1/runs/{run}/previews")["ticket_url"]
+        address = member.post(f"/v1/runs/{run}/previews?namespace=web")["ticket_url"]
         theirs = Viewer(outsider.post(f"/v1/runs/{other}/previews")["ticket_url"])
         self.assertEqual([one["run"] for one in outsider.call("GET", "/v1/previews")["items"]], [other])
 
@@ -160,7 +163,7 @@ class Access(PreviewCase):
         for headers in ({"Origin": f"http://{theirs.address.netloc}"}, {"Sec-Fetch-Site": "same-site", "Sec-Fetch-Dest": "iframe"}):
             self.assertEqual(viewer.status("/", headers), 403)
         with self.assertRaisesRegex(Problem, "PERMISSION_DENIED"):
-            member.post(f"/v1/runs/{run}/previews/stop")
+            member.post(f"/v1/runs/{run}/previews/stop?namespace=web")
 
         with viewer.websocket() as wire:
             self.ez("account", "logout", "ann")
@@ -170,7 +173,8 @@ class Access(PreviewCase):
     def test_the_product_gets_nothing_of_ez_and_cannot_set_its_cookies(self) -> None:
         self.serve()
         self.server.call("POST", "/v1/secrets/deploy", {"value": "a-secret-of-the-task"})
-        viewer = self.view(self.play("First", defaults={"secrets": ["deploy"], "sandbox": {"network": True, "shared_ports": True}}))
+        viewer = self.view(self.play(tasks=[{"id": "first", "run": "printf First > title.txt", "secrets": ["deploy"],
+                                             "sandbox": {"network": True, "shared_ports": True}}]))
         token = (self.data / "token").read_text().strip()
         self.assertNotRegex(viewer.text("/knows"), "a-secret-of-the-task|ezl_")
         got = viewer.text("/headers", {"Cookie": f"ez_session_7878=one; own=1; {viewer.cookie}; __Host-ez_session=two",
@@ -293,6 +297,17 @@ class Kills(PreviewCase):
             wait_until(lambda: not processes_with(mark) and not any(mark in files for _, _, files in os.walk(self.box.root)), "the clean-up")
             self.wait_until_none_runs()
             self.assertEqual(viewer.status(), 403 if self.server in victims else 200)
+
+
+class InPullRequests(ForgeCase):
+    def test_each_of_a_stack_links_to_its_tree_if_that_has_a_product(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.start([script("one"), {"id": "two", "run": "echo 'web: serve' > Procfile", "dependencies": ["one"]},
+                    script("three", dependencies=["two"])], publish=None)
+        self.succeeds()
+        self.ez("pr", "r1", "--stacked")
+        self.assertEqual([re.findall(r"\[Open a preview\]\(https://ez.example.test(.*?)\)", one.body) for one in self.forge.requests],
+                         [[], ["/runs/r1/preview/two?namespace=default"], ["/runs/r1/preview?namespace=default"]])
 
 
 class Elsewhere(PreviewCase):

@@ -17,6 +17,7 @@
 #include "orchestration/publishing.h"
 #include "storage/attempt_logs.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/preview_link.h"
 #include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
@@ -155,16 +156,6 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
                      : "<details><summary>" + run.key_of(task) + "</summary>\n\n" + out + "</details>\n\n";
 }
 
-// It leads through the console, which signs the reader in and starts the preview then.
-std::string preview_line(const Ports& ports, const core::Run& run, const Layer& layer) {
-  const std::vector<std::uint32_t> merges = merges_of(run);
-  const auto top =
-      std::ranges::find(merges, layer.commit, [&](std::uint32_t i) { return run.tasks[i].get().head; });
-  const bool is_lower = layer.commit != run.head && top != merges.end();
-  return "[Open a preview](" + ports.link_to(run) + "/preview" +
-         (is_lower ? "/" + run.key_of(run.tasks[*top]) : "") + ") to see the product running.\n\n";
-}
-
 template <typename Items, typename Write>
 std::string bounded_section(const Items& items, const Write& write) {
   std::string out;
@@ -298,7 +289,7 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });
-  out += preview_line(ports, run, layer);
+  out += preview_link(ports, run, layer.commit);
   out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
          " cost " + core::dollars(run.cost_microusd);
   if (run.budget_microusd != 0) out += " of " + core::dollars(run.budget_microusd);

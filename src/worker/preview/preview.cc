@@ -16,9 +16,8 @@ Status serve_product(Workplace& place, http::Client& server) {
   const PreviewTunnels tunnels(server, job.item.workspace.key, [product] { return product->connect(); });
   while (!job.cancel.wait_for(kProductLook)) {
     if (product->ended()) return Error(Code::ProductFailed, product->report());
-    if (const auto left = job.time_left(); left && left->count() <= 0) return {};
-    if (const std::optional<Error> why = tunnels.given_up())
-      return why->code() == Code::LeaseStale ? Status() : why->in("a tunnel to the server");
+    if (const auto left = job.time_left(); left && left->count() <= 0) return job.timed_out();
+    if (const std::optional<Error> why = tunnels.given_up()) return why->in("a tunnel to the server");
   }
   return Error(Code::TaskCancelled, "the preview was stopped");
 }

@@ -7,7 +7,8 @@
 
 namespace ez::agents {
 
-// Blocks until the job is cancelled, the product ends, or the server no longer wants it.
+// Blocks until the job is cancelled, the product ends, or the server no longer wants it. It never succeeds,
+// so its duration says nothing about the worker's speed.
 [[nodiscard]] protocol::TaskResult run_preview(const Job& job, http::ClientOptions server);
 
 }  // namespace ez::agents

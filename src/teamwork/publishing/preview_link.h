@@ -1,0 +1,12 @@
+// The link to a preview in a pull request. It leads to the console, which signs the reader in and opens the
+// preview then, so it outlasts a restart of the server.
+#pragma once
+
+#include "teamwork/ports.h"
+
+namespace ez::teamwork {
+
+// A paragraph; empty when that commit of the run has no product. Reads the repository.
+[[nodiscard]] std::string preview_link(const Ports& ports, const core::Run& run, const std::string& commit);
+
+}  // namespace ez::teamwork
