@@ -2,6 +2,8 @@
 //
 // Merged work is what its merge brought into the run's branch; work that is not merged is compared with where
 // it began. The repository is read on the server's machine, on the pool for what takes longer.
+#include "api/changes.h"
+
 #include <array>
 
 #include "api/context.h"
@@ -22,6 +24,12 @@ struct Range {
   std::string from, to;  // commits; empty: nothing was changed
   bool merged = false;
 };
+
+Result<Git> open_repository_of(const std::string& data, const core::Run& run) {
+  EZ_ASSIGN(const std::string folder,
+            config::repository_folder(data, run.workflow->namespace_name, run.repository));
+  return folder == run.repository ? Git::open(folder) : Git::open_dir(folder);
+}
 
 Result<std::string> common_ancestor(const Git& git, const std::string& one, const std::string& other) {
   return git.text({"merge-base", one, other});
@@ -100,9 +108,7 @@ Result<Value> changes_view(const std::string& data, const core::Run& run, std::o
   Range range;
   agents::Changes changes;
   if (!run.repository.empty()) {
-    EZ_ASSIGN(const std::string folder,
-              config::repository_folder(data, run.workflow->namespace_name, run.repository));
-    EZ_ASSIGN(const Git git, folder == run.repository ? Git::open(folder) : Git::open_dir(folder));
+    EZ_ASSIGN(const Git git, open_repository_of(data, run));
     if (task) {
       const core::Task& one = run.tasks[*task];
       EZ_ASSIGN(range, range_of_task(git, run, one,
@@ -152,6 +158,11 @@ Status show_changes(Context& context, Request& request, const DeferredPtr& answe
 }
 
 }  // namespace
+
+Result<std::string> unmerged_commit(const std::string& data, const core::Run& run, const core::Task& task) {
+  EZ_ASSIGN(const Git git, open_repository_of(data, run));
+  return unmerged_work(git, run, task, task.attempt);
+}
 
 void add_change_routes(Router& router, Context& context) {
   add_route(router, context,

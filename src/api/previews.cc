@@ -1,6 +1,7 @@
 // Previews: people open, list and stop them; the worker that runs one claims it and opens its tunnels.
 #include "previews/previews.h"
 
+#include "api/changes.h"
 #include "api/context.h"
 #include "base/fields.h"
 #include "protocol/repository_calls.h"
@@ -32,14 +33,18 @@ Status open_preview(Context& context, Request& request, const DeferredPtr& answe
             all->settings().url_for(request.headers.find("host").value_or(""), request.secure));
   http::Admission by;
   http::Gate::remember(request, by);
-  const auto open = [=](const core::Run& found) -> Result<Value> {
-    EZ_ASSIGN(Source source, previews::source_of(found, task, all->settings()));
+  const auto open = [=, &context](const core::Run& found) -> Result<Value> {
+    const auto unmerged = [&](const core::Task& one) {
+      return unmerged_commit(context.services.data_dir, found, one);
+    };
+    EZ_ASSIGN(Source source, previews::source_of(found, task, all->settings(), unmerged));
     EZ_TRY(answer->record("preview.open", "run/" + to_text(run),
                           Value::Map{{"task", task}, {"commit", source.commit}}));
     return all->open(std::move(source), url, by, start);
   };
-  with_run(context, answer, run, Permission::kRunRead,
-           [answer, open](const Cow<core::Run>& found) { answer->result(200, open(*found)); });
+  with_run(context, answer, run, Permission::kRunRead, [&context, answer, open](const Cow<core::Run>& found) {
+    transfer(context, answer, [answer, open, found] { answer->result(200, open(*found)); });
+  });
   return {};
 }
 

@@ -83,7 +83,8 @@ Value Source::inputs() const {
       {"repository", repository}, {"run", to_text(run)}, {"workflow", workflow}, {"started_by", started_by}};
 }
 
-Result<Source> source_of(const core::Run& run, const std::string& task, const Settings& settings) {
+Result<Source> source_of(const core::Run& run, const std::string& task, const Settings& settings,
+                         const FindUnmerged& unmerged) {
   const std::string id = to_text(run.id);
   if (run.repository.empty() || run.definition().name == orchestration::kPreviewWorkflow)
     return Error(Code::WrongState, id + " has no repository to preview", "Name a run that works on one.");
@@ -104,8 +105,10 @@ Result<Source> source_of(const core::Run& run, const std::string& task, const Se
   } else {
     const std::uint32_t index = run.find(task);
     if (index == UINT32_MAX) return Error(Code::TaskNotFound, id + " has no task " + task);
-    const core::TaskDetail& detail = run.tasks[index].get();
-    source.commit = detail.head.empty() ? detail.commit : detail.head;
+    source.commit = run.tasks[index].get().head;
+    if (source.commit.empty()) {
+      EZ_ASSIGN(source.commit, unmerged(run.tasks[index]));
+    }
     model = &run.definition_of(run.tasks[index]);
   }
   if (source.commit.empty()) {

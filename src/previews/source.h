@@ -1,6 +1,7 @@
 // What a preview shows: one commit of a run, and how it is run. Pure.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "core/run.h"
@@ -23,9 +24,11 @@ struct Source {
   [[nodiscard]] Value inputs() const;
 };
 
-// Errors: TASK_NOT_FOUND, WRONG_STATE (there is no commit to show).
+using FindUnmerged = std::function<Result<std::string>(const core::Task&)>;  // its commit; empty: none
+
+// Errors: TASK_NOT_FOUND, WRONG_STATE (there is no commit to show), those of `unmerged`.
 [[nodiscard]] Result<Source> source_of(const core::Run& run, const std::string& task,
-                                       const Settings& settings);
+                                       const Settings& settings, const FindUnmerged& unmerged);
 
 // The workflow that runs products, as it is shown to people.
 [[nodiscard]] std::string_view workflow_text();

@@ -321,6 +321,18 @@ class Elsewhere(PreviewCase):
         with viewer.websocket() as wire:
             self.assertEqual(echoed(wire, b"far away"), b"far away")
 
+    def test_unmerged_work_in_a_mirror_is_shown_by_a_server_that_the_command_starts(self) -> None:
+        self.serve()
+        tasks = [{"id": "red", "run": "printf Unmerged > title.txt", "verify": "false", "retry": {"max_attempts": 1}, "on_failure": "fail"}]
+        self.server.register(shop_workflow(f"file://{self.shop}#main", tasks=tasks))
+        run = self.server.start_run("shop")
+        self.assertEqual(self.server.wait_for_run(run)["state"], "failed")
+        with self.view(run).websocket() as wire:
+            self.assertEqual((self.server.stop(), wire.recv(1)), (0, b""))
+        self.addCleanup(ez, "down", data=self.data)
+        self.assertIn("Unmerged", self.view(run, "red").text())
+        self.assertIn("Before", self.view(run).text())
+
     def test_over_tls_with_a_worker_that_has_joined(self) -> None:
         self.serve(agents=0, kind=SecureServer, extra=("--tls", "auto"))
         token = self.ez("tls", "invite", "far")

@@ -86,7 +86,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         {task.name !== task.id && <code class="id">{plain(task.id)}</code>}
         <span class="grow" />
         <div class="buttons">
-          {task.commit && <PreviewButton run={run.id} task={task.id} />}
+          {(task.commit || task.error?.code === "VERIFY_FAILED") && <PreviewButton run={run.id} task={task.id} />}
           {actions.map((action) => <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>)}
         </div>
         <a class="button bare" href={path`/runs/${run.id}` + (run.goal ? "/tasks" : "")} aria-label="Close the task"><Icon name="cross" /></a>
