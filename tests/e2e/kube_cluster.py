@@ -36,9 +36,13 @@ def condition(resource: dict, kind: str) -> dict:
                  if one["type"] == kind and one["observedGeneration"] == resource["metadata"]["generation"]), {})
 
 
+def programs() -> Path:
+    return conda_prefix("kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=3") / "bin"
+
+
 class Cluster:
     def __init__(self, folder: Path, stack: ExitStack) -> None:
-        self.bin = conda_prefix("kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=3") / "bin"
+        self.bin = programs()
         try:
             etcd = Etcd().start()
         except Unavailable as why:

@@ -94,9 +94,9 @@ def from_conda_forge(package: str, version: str) -> Path:
         program("micromamba"), "create", "-qy", "-p", folder, "-c", "conda-forge", f"{package}={version}"])
 
 
-def answers(port: int) -> bool:
+def answers(port: int, host: str = "127.0.0.1") -> bool:
     try:
-        with socket.create_connection(("127.0.0.1", port), timeout=2):
+        with socket.create_connection((host, port), timeout=2):
             return True
     except OSError:
         return False
