@@ -1,10 +1,9 @@
 #include "workplace/product/product_use.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include "base/embedded_file.h"
-#include "environments/guess.h"
+#include "environments/product_files.h"
 #include "environments/product_guess.h"
 #include "sandbox/files.h"
 
@@ -16,37 +15,12 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxProductFileBytes = 1 << 20;
-constexpr std::size_t kMaxProductEntries = 20'000;  // that are looked at to recognise a project
 
 std::string text_in_tree(const std::string& tree, const std::string& path) {
   const auto file = open_beneath(tree, path);
   if (!file.ok()) return "";
   auto text = read_all(file->get(), kMaxProductFileBytes);
   return text.ok() ? std::move(*text) : "";
-}
-
-// Level by level, so that the limit cuts the deepest ones.
-std::vector<std::string> files_of_project(const std::string& tree) {
-  std::vector<std::string> files;
-  std::vector<std::string> folders = {""};
-  std::size_t seen = 0;
-  for (int depth = 0; depth <= environments::kProductDepth; ++depth) {
-    for (const std::string& folder : std::exchange(folders, {})) {
-      std::error_code failed;
-      for (std::filesystem::directory_iterator entry(std::filesystem::path(tree) / folder, failed), end;
-           !failed && entry != end && ++seen <= kMaxProductEntries; entry.increment(failed)) {
-        const std::string name = entry->path().filename();
-        std::error_code gone;
-        const auto kind = entry->symlink_status(gone).type();
-        if (kind == std::filesystem::file_type::regular) files.push_back(folder + name);
-        if (kind == std::filesystem::file_type::directory && name[0] != '.' &&
-            environments::is_project_folder(folder + name + "/"))
-          folders.push_back(folder + name + "/");
-      }
-    }
-  }
-  std::ranges::sort(files);
-  return files;
 }
 
 }  // namespace
@@ -63,7 +37,7 @@ Result<std::optional<FoundProduct>> find_product(const protocol::WorkItem& item,
     if (written->product) return std::optional(FoundProduct{*written->product, file});
   }
   const auto guess = environments::guess_product(
-      {files_of_project(tree), [&](const std::string& path) { return text_in_tree(tree, path); }});
+      {environments::product_files(tree), [&](const std::string& path) { return text_in_tree(tree, path); }});
   if (!guess) return std::optional<FoundProduct>();
   return std::optional(FoundProduct{{.run = guess->run, .seed = guess->seed}, guess->by});
 }
