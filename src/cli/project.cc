@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "environments/guess.h"
 #include "environments/python_packages.h"
+#include "orchestration/file/environment.h"
 
 namespace ez::cli {
 namespace {
@@ -41,7 +42,7 @@ class Look {
       if (found.language.empty()) found.known_by = "Makefile";
       break;
     }
-    if (has(".ez/environment.yaml")) found.setup.clear();  // a workflow's own would take its place
+    if (describes_environment()) found.setup.clear();  // a workflow's own would take its place
     return found;
   }
 
@@ -65,6 +66,12 @@ class Look {
   }
   [[nodiscard]] bool says(const std::string& name, std::string_view word) const {
     return has(name) && text(name).find(word) != std::string::npos;
+  }
+  [[nodiscard]] bool describes_environment() const {
+    const std::string file(orchestration::kEnvironmentFile);
+    if (!has(file)) return false;
+    const auto written = orchestration::parse_environment_file(text(file));
+    return !written.ok() || !written->only_product;
   }
   [[nodiscard]] bool has_target(const std::string& target) const {
     const std::string file = first({"GNUmakefile", "makefile", "Makefile"});

@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/doctor_acceptance.h"
 #include "cli/commands/doctor_models.h"
 #include "cli/server_file.h"
 #include "cli/text.h"
@@ -32,8 +33,9 @@ class Doctor {
   Doctor(const Session& session, std::string data, bool named)
       : session_(session), data_(std::move(data)), named_(named) {}
 
-  std::vector<storage::DataFinding> examine(const std::string& security_file) {
-    look_at_sandbox();
+  std::vector<storage::DataFinding> examine(const std::string& security_file,
+                                            const agents::Sandbox& sandbox) {
+    look_at_sandbox(sandbox);
     look_at_environments();
     look_at_git();
     if (!fs::is_directory(data_)) {
@@ -60,8 +62,8 @@ class Doctor {
     say(verdict, subject, std::string(error.name()) + ": " + error.message(), std::string(error.hint()));
   }
 
-  void look_at_sandbox() {
-    const Status probe = agents::Sandbox().probe();
+  void look_at_sandbox(const agents::Sandbox& sandbox) {
+    const Status probe = sandbox.probe();
     if (probe.ok()) {
       say(DataVerdict::kGood, "sandbox", "bubblewrap works here");
     } else {
@@ -75,6 +77,7 @@ class Doctor {
       say(DataVerdict::kNotice, "network", "tasks with a network share this machine's ports: " + why_not,
           "Install slirp4netns, and let this user open /dev/net/tun.");
     }
+    findings_.push_back(examine_acceptance(sandbox));
   }
 
   // Where workspaces are; without a data directory yet, in the folder for temporary files.
@@ -184,8 +187,10 @@ class Doctor {
 
 Result<int> run_doctor(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  const agents::Sandbox sandbox(agents::Sandbox::Options{"", arguments.list("show"), data, {}, true});
+  EZ_TRY(sandbox.check_shown());
   const std::vector<storage::DataFinding> findings =
-      Doctor(session, data, arguments.has("data")).examine(arguments.text("security"));
+      Doctor(session, data, arguments.has("data")).examine(arguments.text("security"), sandbox);
   bool bad = false;
   bool lacking = false;  // what runs need of the machine
   Value::List items;
@@ -231,6 +236,7 @@ Command doctor_command() {
           "  ez doctor\n  ez doctor --data /var/lib/ez --json\n",
           {{"--data", "DIR", "data directory (EZ_DATA; else ~/.local/state/ez)"},
            {"--security", "FILE", "the one that the server is given (DIR/security.yaml when it is there)"},
+           {"--show", "A,B", "more folders or programs that tasks see, as the worker is given them", true},
            {"--json", "", "as JSON"}},
           {},
           false,

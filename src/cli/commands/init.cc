@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "cli/commands/commands.h"
+#include "cli/first_product.h"
 #include "cli/first_workflow.h"
 #include "cli/project_tools.h"
 #include "cli/repository.h"
@@ -59,6 +60,7 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   if (project.only_builds) session.out << "It has no test files yet, so that command only builds it.\n";
   if (!project.test.empty() && !project.programs.empty())
     session.out << "Tools: " << printable(tools_text(project, top)) << ".\n";
+  session.out << declare_product(top);
   if (!has_commit(top))
     session.out << "First make a commit, because runs work on commits: git add -A && git commit\n";
   session.out << "\n  ez run " << printable(about.file) << " --follow\n";
@@ -69,7 +71,7 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
 
 Command init_command() {
   return {"init",
-          "Write a first workflow for the repository here",
+          "Write a first workflow for the repository here, and how its product starts",
           "  ez init\n  ez init --output ci.yaml\n",
           {{"-o,--output", "FILE", "the file to write (ez.yaml); never over one that is there"}},
           {},
