@@ -1,16 +1,12 @@
 // The beginning of each check that uses the service over HTTP.
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, readdir, rm } from 'node:fs/promises';
 import http from 'node:http';
-import os from 'node:os';
-import path from 'node:path';
 
 const PASSWORD = 'a long enough one';
 
-async function withSite({ load }, use) {
+async function withSite({ load, database }, use) {
   const { createApp } = await load('src/app.js');
-  const dataDir = await mkdtemp(path.join(os.tmpdir(), 'check-site-'));
-  const { handler } = await createApp({ dataDir });
+  const { handler } = createApp({ database: await database() });
   const server = http.createServer(handler).listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   const base = `http://127.0.0.1:${server.address().port}`;
@@ -28,9 +24,8 @@ async function withSite({ load }, use) {
     return { ...JSON.parse(answer.text), cookie: answer.cookie.split(';')[0], flags: answer.cookie };
   };
   try {
-    await use({ ask, signUp, dataDir });
+    await use({ ask, signUp });
   } finally {
     await new Promise((resolve) => server.close(resolve));
-    await rm(dataDir, { recursive: true });
   }
 }

@@ -55,6 +55,7 @@ function leave() {
   session = null;
   document.title = 'Task board';
   for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close();
+  $('#board').replaceChildren();
   $('#desk').hidden = true;
   $('#door').hidden = false;
 }

@@ -1,5 +1,5 @@
-// Teams, their members, and sessions. Documents: `accounts` and `sessions`.
-import { createHash, randomBytes, randomUUID } from 'node:crypto';
+// Teams, their members, and sessions.
+import { createHash, randomBytes } from 'node:crypto';
 import { HttpError } from './http.js';
 import { MAX_LENGTH, MIN_LENGTH, hashPassword, verifyPassword } from './passwords.js';
 
@@ -7,28 +7,19 @@ const SESSION_MS = 12 * 3_600_000;
 const MAX_MEMBERS = 200;
 const EMAIL = /^[^\s@]+@[^\s@]+\.[^\s@]+$/;
 
-export function createAccounts({ store, clock = Date.now }) {
-  // Whoever signs in with an unknown address waits as long as one with a wrong password.
-  const nobody = hashPassword(randomBytes(16).toString('hex'));
+export function createAccounts({ database, clock = Date.now }) {
+  let nobody = null;
 
-  const users = async () => Object.values((await store.read('accounts'))?.users ?? {});
-  const userOf = async (email) => (await users()).find((user) => user.email === email);
-
-  async function addUser(input, place) {
+  // `teamOf(query)` gives the id of the team, in the transaction that adds the user.
+  async function addUser(input, role, teamOf) {
     const email = emailOf(input.email);
     const name = textOf(input.name, 'name', 80);
     const hash = await hashPassword(passwordOf(input.password));
-    return store.update('accounts', (data) => {
-      data.teams ??= {};
-      data.users ??= {};
-      const everybody = Object.values(data.users);
-      if (everybody.some((user) => user.email === email)) throw new HttpError(409, 'That address has an account.');
-      const { team, role } = place(data);
-      if (everybody.filter((user) => user.team === team).length >= MAX_MEMBERS) {
-        throw new HttpError(409, `A team has at most ${MAX_MEMBERS} members.`);
-      }
-      const user = { id: randomUUID(), team, role, name, email, password: hash, created: clock() };
-      data.users[user.id] = user;
+    return database.transaction(async (query) => {
+      const [user] = await query(
+        'INSERT INTO users (team, role, name, email, password) VALUES ($1, $2, $3, $4, $5) ON CONFLICT (email) DO NOTHING RETURNING *',
+        await teamOf(query), role, name, email, hash);
+      if (!user) throw new HttpError(409, 'That address has an account.');
       return user;
     });
   }
@@ -37,22 +28,24 @@ export function createAccounts({ store, clock = Date.now }) {
     /** A new team and its owner. */
     async signUp(input) {
       const name = textOf(input.team, 'team', 80);
-      return addUser(input, (data) => {
-        const team = { id: randomUUID(), name, created: clock() };
-        data.teams[team.id] = team;
-        return { team: team.id, role: 'owner' };
+      return addUser(input, 'owner', async (query) => (await query('INSERT INTO teams (name) VALUES ($1) RETURNING id', name))[0].id);
+    },
+
+    async addMember({ user, team }, input) {
+      if (user.role !== 'owner') throw new HttpError(403, 'Only owners add members.');
+      return addUser(input, 'member', async (query) => {
+        await query('SELECT FROM teams WHERE id = $1 FOR NO KEY UPDATE', team.id);
+        const [{ count }] = await query('SELECT count(*)::int FROM users WHERE team = $1', team.id);
+        if (count >= MAX_MEMBERS) throw new HttpError(409, `A team has at most ${MAX_MEMBERS} members.`);
+        return team.id;
       });
     },
 
-    async addMember(session, input) {
-      if (session.user.role !== 'owner') throw new HttpError(403, 'Only owners add members.');
-      return addUser(input, () => ({ team: session.team.id, role: 'member' }));
-    },
-
     async signIn(input) {
-      const user = await userOf(String(input.email ?? '').trim().toLowerCase());
+      const [user] = await database.query('SELECT * FROM users WHERE email = $1', String(input.email ?? '').trim().toLowerCase());
       const password = String(input.password ?? '').slice(0, MAX_LENGTH + 1);
-      const right = await verifyPassword(password, user?.password ?? (await nobody));
+      // An unknown address takes as long as a wrong password.
+      const right = await verifyPassword(password, user?.password ?? (await (nobody ??= hashPassword(randomBytes(16).toString('hex')))));
       if (!user || !right) throw new HttpError(401, 'The address or the password is wrong.');
       return user;
     },
@@ -60,33 +53,27 @@ export function createAccounts({ store, clock = Date.now }) {
     /** Opens a session. Only the hash of its token is kept. */
     async open(user) {
       const token = randomBytes(32).toString('base64url');
-      const csrf = randomBytes(24).toString('base64url');
-      const now = clock();
-      await store.update('sessions', (sessions) => {
-        for (const [key, session] of Object.entries(sessions)) if (session.ends <= now) delete sessions[key];
-        sessions[keyOf(token)] = { user: user.id, csrf, ends: now + SESSION_MS };
-      });
+      await database.query('DELETE FROM sessions WHERE ends <= $1', new Date(clock()));
+      await database.query('INSERT INTO sessions (token_hash, member, csrf, ends) VALUES ($1, $2, $3, $4)',
+        keyOf(token), user.id, randomBytes(24).toString('base64url'), new Date(clock() + SESSION_MS));
       return { token, maxAgeS: SESSION_MS / 1000 };
     },
 
     async close(token) {
-      await store.update('sessions', (sessions) => {
-        delete sessions[keyOf(token)];
-      });
+      await database.query('DELETE FROM sessions WHERE token_hash = $1', keyOf(token));
     },
 
     /** {user, team, csrf} of a token that is good, else null. */
     async session(token) {
-      if (!token) return null;
-      const found = (await store.read('sessions'))?.[keyOf(token)];
-      if (!found || found.ends <= clock()) return null;
-      const data = await store.read('accounts');
-      const user = data?.users[found.user];
-      return user ? { user: shown(user), team: data.teams[user.team], csrf: found.csrf } : null;
+      const [found] = await database.query(
+        `SELECT users.*, teams.name AS team_name, csrf
+         FROM sessions JOIN users ON users.id = member JOIN teams ON teams.id = team
+         WHERE token_hash = $1 AND ends > $2`, keyOf(token), new Date(clock()));
+      return found ? { user: shown(found), team: { id: found.team, name: found.team_name }, csrf: found.csrf } : null;
     },
 
     async members(team) {
-      return (await users()).filter((user) => user.team === team).map(shown);
+      return (await database.query('SELECT * FROM users WHERE team = $1 ORDER BY created', team)).map(shown);
     },
   };
 }
@@ -100,7 +87,7 @@ function keyOf(token) {
   return createHash('sha256').update(token).digest('hex');
 }
 
-export function textOf(value, what, longest) {
+function textOf(value, what, longest) {
   const text = typeof value === 'string' ? value.trim() : '';
   if (!text) throw new HttpError(400, `Please give a ${what}.`);
   if (text.length > longest) throw new HttpError(400, `The ${what} has at most ${longest} characters.`);

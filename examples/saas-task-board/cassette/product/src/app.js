@@ -5,22 +5,19 @@ import { createBoard } from './board.js';
 import { createHandler } from './http.js';
 import { accountRoutes } from './routes/accounts.js';
 import { boardRoutes } from './routes/board.js';
-import { openStore } from './store.js';
 import { createThrottle } from './throttle.js';
 
 const publicDir = fileURLToPath(new URL('../public', import.meta.url));
 
-export async function createApp({ dataDir }) {
-  const store = await openStore(dataDir);
-  const accounts = createAccounts({ store });
-  const board = createBoard({ store });
-  const throttle = createThrottle({ limit: 10, windowMs: 15 * 60_000 });
+export function createApp({ database }) {
+  const accounts = createAccounts({ database });
+  const throttle = (limit) => createThrottle({ limit, windowMs: 15 * 60_000 });
+  const health = async () => ({ body: (await database.query('SELECT true AS ok'))[0] });
   const routes = [
-    { method: 'GET', path: '/api/health', access: 'anybody', handle: () => ({ body: { ok: true } }) },
-    ...accountRoutes({ accounts, throttle }),
-    ...boardRoutes({ board, accounts }),
+    { method: 'GET', path: '/api/health', access: 'anybody', handle: health },
+    ...accountRoutes({ accounts, signIns: throttle(10), signUps: throttle(100) }),
+    ...boardRoutes({ board: createBoard({ database }) }),
   ];
   const authenticate = (token) => accounts.session(token);
-  const handler = createHandler({ routes, authenticate, publicDir });
-  return { handler, routes, dataDir };
+  return { handler: createHandler({ routes, authenticate, publicDir }), routes };
 }

@@ -147,7 +147,7 @@ async function readJson(incoming) {
   }
   let body;
   try {
-    body = JSON.parse(Buffer.concat(chunks).toString('utf8'));
+    body = JSON.parse(Buffer.concat(chunks).toString('utf8'), withoutNul);
   } catch {
     throw new HttpError(400, 'The request is no JSON.');
   }
@@ -155,6 +155,11 @@ async function readJson(incoming) {
     throw new HttpError(400, 'The request must be a JSON object.');
   }
   return body;
+}
+
+// PostgreSQL cannot store that character.
+function withoutNul(key, value) {
+  return typeof value === 'string' ? value.replaceAll('\0', '') : value;
 }
 
 function send(outgoing, { status = 200, body, headers = {} }) {

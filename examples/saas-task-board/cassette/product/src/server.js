@@ -1,12 +1,13 @@
-// node src/server.js: serves the board until it is told to stop. PORT, HOST and DATA_DIR say where.
+// node src/server.js: serves the board until it is told to stop. PORT and HOST say where.
 import http from 'node:http';
 import { createApp } from './app.js';
+import { openDatabase } from './database.js';
 
 const port = Number(process.env.PORT ?? 8080);
 const host = process.env.HOST ?? '127.0.0.1';
-const dataDir = process.env.DATA_DIR ?? 'data';
 
-const app = await createApp({ dataDir });
+const database = await openDatabase();
+const app = createApp({ database });
 const server = http.createServer(app.handler);
 server.requestTimeout = 30_000;
 server.listen(port, host, () => {
@@ -16,7 +17,7 @@ server.listen(port, host, () => {
 
 for (const signal of ['SIGINT', 'SIGTERM']) {
   process.once(signal, () => {
-    server.close(() => process.exit(0));
+    server.close(() => database.close());
     server.closeIdleConnections();
   });
 }

@@ -1,31 +1,28 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import os from 'node:os';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { createAccounts } from '../src/accounts.js';
 import { accountRoutes } from '../src/routes/accounts.js';
-import { openStore } from '../src/store.js';
 import { createThrottle } from '../src/throttle.js';
-import { serve } from './serve.js';
+import { emptyDatabase } from './helpers/database.js';
+import { serve } from './helpers/serve.js';
 
 const PASSWORD = 'a long enough one';
 const ada = { team: 'Engines', name: 'Ada', email: 'ada@example.com', password: PASSWORD };
-let folder;
+let database;
 let site;
 
 before(async () => {
-  folder = await mkdtemp(path.join(os.tmpdir(), 'account-routes-'));
-  const accounts = createAccounts({ store: await openStore(folder) });
-  const throttle = createThrottle({ limit: 3, windowMs: 60_000 });
+  database = await emptyDatabase();
+  const accounts = createAccounts({ database });
+  const throttle = () => createThrottle({ limit: 3, windowMs: 60_000 });
   site = await serve({
-    routes: accountRoutes({ accounts, throttle }),
+    routes: accountRoutes({ accounts, signIns: throttle(), signUps: throttle() }),
     authenticate: (token) => accounts.session(token),
   });
 });
 after(async () => {
   await site.close();
-  await rm(folder, { recursive: true });
+  await database.drop();
 });
 
 const post = (address, body, rest = {}) => site.ask('POST', `/api/${address}`, { body, ...rest });

@@ -1,21 +1,18 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import os from 'node:os';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { createAccounts } from '../src/accounts.js';
-import { openStore } from '../src/store.js';
+import { emptyDatabase } from './helpers/database.js';
 
 const PASSWORD = 'a long enough one';
 const time = { now: Date.UTC(2026, 0, 5) };
-let folder;
+let database;
 let accounts;
 
 before(async () => {
-  folder = await mkdtemp(path.join(os.tmpdir(), 'accounts-'));
-  accounts = createAccounts({ store: await openStore(folder), clock: () => time.now });
+  database = await emptyDatabase();
+  accounts = createAccounts({ database, clock: () => time.now });
 });
-after(() => rm(folder, { recursive: true }));
+after(() => database.drop());
 
 const signUp = (team, email) => accounts.signUp({ team, name: 'Ada', email, password: PASSWORD });
 const refused = (status) => (error) => error.status === status;
@@ -49,6 +46,7 @@ test('a wrong password and an unknown address are refused alike', async () => {
 test('an address has one account', async () => {
   await signUp('First', 'once@example.com');
   await assert.rejects(signUp('Second', 'ONCE@example.com'), refused(409));
+  assert.deepEqual(await database.query('SELECT FROM teams WHERE name = $1', 'Second'), []);
 });
 
 test('what is missing or too short is named', async () => {
@@ -85,10 +83,10 @@ test('a session ends when it is closed, and after 12 hours', async () => {
   assert.equal(await accounts.session(''), null);
 });
 
-test('neither a password nor a token is on the disk', async () => {
+test('neither a password nor a token is in the database', async () => {
   const { token } = await accounts.open(await signUp('Kept', 'kept@example.com'));
-  for (const name of ['accounts', 'sessions']) {
-    const text = await readFile(path.join(folder, `${name}.json`), 'utf8');
+  for (const table of ['users', 'sessions']) {
+    const text = JSON.stringify(await database.query(`SELECT * FROM ${table}`));
     assert.ok(!text.includes(PASSWORD));
     assert.ok(!text.includes(token));
   }

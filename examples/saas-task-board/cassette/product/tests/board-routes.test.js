@@ -1,36 +1,32 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import os from 'node:os';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { createBoard } from '../src/board.js';
 import { boardRoutes } from '../src/routes/board.js';
-import { openStore } from '../src/store.js';
-import { serve } from './serve.js';
+import { addTeam, emptyDatabase } from './helpers/database.js';
+import { serve } from './helpers/serve.js';
 
-const sessions = {
-  red: { user: { id: 'u-red' }, team: { id: 'red' }, csrf: 'csrf-of-red' },
-  blue: { user: { id: 'u-blue' }, team: { id: 'blue' }, csrf: 'csrf-of-blue' },
-};
-const accounts = { members: async (team) => [{ id: `u-${team}` }] };
-let folder;
+const sessions = {};
+let database;
 let site;
 
 before(async () => {
-  folder = await mkdtemp(path.join(os.tmpdir(), 'board-routes-'));
-  const board = createBoard({ store: await openStore(folder) });
-  site = await serve({ routes: boardRoutes({ board, accounts }), sessions });
+  database = await emptyDatabase();
+  for (const name of ['red', 'blue']) {
+    const { team, user } = await addTeam(database);
+    sessions[name] = { user: { id: user }, team: { id: team }, csrf: `csrf-of-${name}` };
+  }
+  site = await serve({ routes: boardRoutes({ board: createBoard({ database }) }), sessions });
 });
 after(async () => {
   await site.close();
-  await rm(folder, { recursive: true });
+  await database.drop();
 });
 
 test('the life of a task', async () => {
   const made = await site.ask('POST', '/api/tasks', { as: 'red', body: { title: 'Paint' } });
-  assert.deepEqual([made.status, made.body.column, made.body.author], [201, 'todo', 'u-red']);
+  assert.deepEqual([made.status, made.body.column, made.body.author], [201, 'todo', sessions.red.user.id]);
   const path = `/api/tasks/${made.body.id}`;
-  const moved = await site.ask('PATCH', path, { as: 'red', body: { column: 'done', assignee: 'u-red' } });
+  const moved = await site.ask('PATCH', path, { as: 'red', body: { column: 'done', assignee: sessions.red.user.id } });
   assert.deepEqual([moved.status, moved.body.column], [200, 'done']);
   const list = await site.ask('GET', '/api/tasks', { as: 'red' });
   assert.deepEqual(list.body.tasks.map((task) => task.title), ['Paint']);
@@ -46,7 +42,7 @@ test('nothing without a session, no change without its CSRF token', async () => 
 });
 
 test('the team is the session\'s, whatever the request says', async () => {
-  const { body: task } = await site.ask('POST', '/api/tasks', { as: 'red', body: { title: 'Secret', team: 'blue' } });
+  const { body: task } = await site.ask('POST', '/api/tasks', { as: 'red', body: { title: 'Secret', team: sessions.blue.team.id } });
   assert.deepEqual((await site.ask('GET', '/api/tasks', { as: 'blue' })).body.tasks, []);
   const path = `/api/tasks/${task.id}`;
   assert.equal((await site.ask('PATCH', path, { as: 'blue', body: { title: 'Mine' } })).status, 404);
@@ -55,6 +51,6 @@ test('the team is the session\'s, whatever the request says', async () => {
 
 test('only members of the team can be assigned', async () => {
   const give = (assignee) => site.ask('POST', '/api/tasks', { as: 'red', body: { title: 'Paint', assignee } });
-  assert.equal((await give('u-blue')).status, 400);
+  assert.equal((await give(sessions.blue.user.id)).status, 400);
   assert.equal((await give(null)).status, 201);
 });

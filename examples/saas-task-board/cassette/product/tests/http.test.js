@@ -47,6 +47,7 @@ test('routes answer by method and path', async () => {
 test('bodies are JSON objects of a bounded size', async () => {
   const post = (body, headers = json) => ask('POST', '/api/open', { headers, body });
   assert.deepEqual((await post('{"a":1}')).body, { a: 1 });
+  assert.deepEqual((await post('{"a":"x\\u0000y"}')).body, { a: 'xy' });
   assert.equal((await post('{"a":')).status, 400);
   assert.equal((await post('[1]')).status, 400);
   assert.equal((await post('a=1', { 'content-type': 'application/x-www-form-urlencoded' })).status, 415);

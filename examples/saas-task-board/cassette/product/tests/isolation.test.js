@@ -1,13 +1,11 @@
 // Two teams on one server, through everything that the API offers: neither sees or changes anything of the other.
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
 import http from 'node:http';
-import os from 'node:os';
-import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { createApp } from '../src/app.js';
+import { emptyDatabase } from './helpers/database.js';
 
-let folder;
+let database;
 let server;
 let base;
 let app;
@@ -15,8 +13,8 @@ let red;
 let blue;
 
 before(async () => {
-  folder = await mkdtemp(path.join(os.tmpdir(), 'isolation-'));
-  app = await createApp({ dataDir: folder });
+  database = await emptyDatabase();
+  app = createApp({ database });
   server = http.createServer(app.handler).listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   base = `http://127.0.0.1:${server.address().port}`;
@@ -25,7 +23,7 @@ before(async () => {
 });
 after(async () => {
   server.close();
-  await rm(folder, { recursive: true });
+  await database.drop();
 });
 
 async function ask(method, address, { as, body, headers = {} } = {}) {

@@ -6,14 +6,14 @@ const cookie = (value, maxAgeS) => ({
   'set-cookie': `session=${value}; Path=/; HttpOnly; SameSite=Strict; Max-Age=${maxAgeS}`,
 });
 
-export function accountRoutes({ accounts, throttle }) {
+export function accountRoutes({ accounts, signIns, signUps }) {
   async function opened(user, status) {
     const { token, maxAgeS } = await accounts.open(user);
     return { status, body: await accounts.session(token), headers: cookie(token, maxAgeS) };
   }
 
-  function count(key) {
-    const { allowed, retryAfterS } = throttle.take(key);
+  function count(throttle, address) {
+    const { allowed, retryAfterS } = throttle.take(address);
     if (allowed) return;
     throw new HttpError(429, 'Too many tries. Please wait a little.', { 'retry-after': String(retryAfterS) });
   }
@@ -24,7 +24,7 @@ export function accountRoutes({ accounts, throttle }) {
       path: '/api/sign-up',
       access: 'anybody',
       handle: async ({ body, address }) => {
-        count(`sign-up ${address}`);
+        count(signUps, address);
         return opened(await accounts.signUp(body), 201);
       },
     },
@@ -34,10 +34,9 @@ export function accountRoutes({ accounts, throttle }) {
       access: 'anybody',
       handle: async ({ body, address }) => {
         // Counted before the password is looked at, so that many at once do not slip through; a right one does not count.
-        const key = `sign-in ${address}`;
-        count(key);
+        count(signIns, address);
         const user = await accounts.signIn(body);
-        throttle.giveBack(key);
+        signIns.giveBack(address);
         return opened(user, 200);
       },
     },

@@ -1,6 +1,6 @@
 // For tests of routes: serves them with sessions that the test makes up.
 import http from 'node:http';
-import { createHandler } from '../src/http.js';
+import { createHandler } from '../../src/http.js';
 
 /** {ask, close}: ask(method, path, {as, body, headers}) with the session that `sessions[as]` gives. */
 export async function serve({ routes, sessions = {}, authenticate = async (token) => sessions[token] ?? null }) {
