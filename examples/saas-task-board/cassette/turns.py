@@ -1,6 +1,7 @@
 """The agents' replies, task by task, in the order in which they are asked for. This is a model-written script, written for this
 example; it is not a recording of the vendors' models. build.py turns it into the cassette."""
-from script import Turn, edit, files, finish, plan, product, read, run, search, tests, turn, write, writes_check
+import scenarios
+from script import Turn, edit, files, finish, plan, product, read, search, tests, turn, write, writes_check
 
 # ---- the planner ----
 
@@ -8,47 +9,44 @@ plan_1 = [
     turn("I look at what there is.", files()),
     turn("An empty repository, so everything is new. Two milestones; I plan the first one in detail.",
          plan("add_milestone", id="parts", title="The service starts, and its parts work"),
-         plan("add_milestone", id="teams", title="Teams use the board over HTTP"),
+         plan("add_milestone", id="teams", title="Teams use the board in a browser"),
          plan("add_requirement", id="R1", milestone="parts", text="The service answers, and its answers cannot be framed or sniffed.",
-              how="`createApp({dataDir})` of src/app.js gives `{handler, routes}`; `handler` is a listener for http.createServer. "
-                  "GET /api/health answers {\"ok\": true}."),
-         plan("add_requirement", id="R2", milestone="parts", text="There is a web page, for phones too, light and dark.",
-              how="GET / gives the page, and each file that it names is served."),
-         plan("add_requirement", id="R3", milestone="parts", text="Tasks are stored, and a change sets only the fields that people may set.",
-              how="`createBoard({store})` of src/board.js, over `await openStore(folder)` of src/store.js, gives `list(team)`, "
-                  "`create(team, author, fields)`, `change(team, id, fields)` and `remove(team, id)`."),
-         plan("add_requirement", id="R4", milestone="parts", text="Tries are limited within any window of time.",
+              how="`createApp({database})` of src/app.js, over `await openDatabase({schema})` of src/database.js, gives a `handler` for "
+                  "http.createServer. GET /api/health answers {\"ok\": true}."),
+         plan("add_requirement", id="R2", milestone="parts", text="Tasks are stored, and a change sets only the fields that people may set.",
+              how="`createBoard({database})` of src/board.js gives `list(team)`, `create(team, author, fields)`, "
+                  "`change(team, id, fields)` and `remove(team, id)`. Teams and authors are rows of `teams (name)` and "
+                  "`users (team, role, name, email, password)`."),
+         plan("add_requirement", id="R3", milestone="parts", text="Tries are limited within any window of time.",
               how="`createThrottle({limit, windowMs, clock})` of src/throttle.js gives `take(key)`, which answers "
                   "`{allowed, retryAfterS}`. A refused try does not count."),
-         plan("add_requirement", id="R5", milestone="parts", text="Passwords are kept as scrypt hashes with a salt each.",
+         plan("add_requirement", id="R4", milestone="parts", text="Passwords are kept as scrypt hashes with a salt each.",
               how="`hashPassword(password)` and `verifyPassword(password, stored)` of src/passwords.js. A hash begins with `scrypt$`."),
-         plan("add_requirement", id="R6", milestone="teams", text="People sign up and out; a change needs the session's CSRF token.",
-              how="The routes of accounts in the description, through the handler of `createApp`."),
-         plan("add_requirement", id="R7", milestone="teams", text="Each team has a board, and never sees anything of another team.",
-              how="The routes of tasks in the description, with two teams. What belongs to the other one is not found (404)."),
-         plan("add_requirement", id="R8", milestone="teams", text="The documents say how to start and test it, and describe every route.",
-              how="README.md names the commands, PORT and DATA_DIR. docs/API.md has `METHOD path` for each of `routes`.")),
-    turn("The foundation first; the three others need only that, and run side by side.",
+         plan("add_requirement", id="R5", milestone="teams", text="The API asks for a session and its CSRF token, and keeps teams apart.",
+              how="The routes of the description, through the handler of `createApp`. What belongs to another team is not found (404)."),
+         plan("add_requirement", id="R6", milestone="teams", text="A team signs up in the browser and works on its board.",
+              accept=[scenarios.TASKS, scenarios.MEMBERS]),
+         plan("add_requirement", id="R7", milestone="teams", text="A team never sees the tasks of another one.",
+              accept=[scenarios.TENANTS])),
+    turn("The foundation first; the two others need only that, and run side by side.",
          plan("add_task", id="foundation", title="The foundation of the service", agent="claude", requirements=["R1"],
-              prompt="Write package.json (an ES module without dependencies), src/http.js, src/app.js and src/server.js, with tests. "
-                     "src/http.js exports `HttpError(status, message)` and `createHandler({routes, authenticate, publicDir})`, which looks "
-                     "after sessions, CSRF tokens, origins, bodies, headers and the files of public/. Later tasks add their routes."),
-         plan("add_task", id="page", title="The web page", agent="mistral", requirements=["R2"], dependencies=["foundation"],
-              prompt="Write the page into public/, without a framework, with tests. Everything works by keyboard, and no text of a person "
-                     "becomes markup."),
-         plan("add_task", id="board", title="Storage, tasks and columns", agent="gpt", requirements=["R3"], dependencies=["foundation"],
-              prompt="Write src/store.js (JSON documents that are replaced whole) and src/board.js (one document for each team), with tests."),
-         plan("add_task", id="guards", title="Passwords and the limit of tries", agent="deepseek", requirements=["R4", "R5"],
+              prompt="Write package.json with its lock file, .ez/environment.yaml, the migration of teams and users, src/database.js, "
+                     "src/http.js, src/app.js and src/server.js, with tests. src/http.js exports `HttpError(status, message)` and "
+                     "`createHandler({routes, authenticate, publicDir})`, which looks after sessions, CSRF tokens, origins, bodies, headers "
+                     "and the files of public/. Later tasks add their routes."),
+         plan("add_task", id="board", title="Tasks and columns", agent="gpt", requirements=["R2"], dependencies=["foundation"],
+              prompt="Write the migration of tasks and src/board.js, with tests."),
+         plan("add_task", id="guards", title="Passwords and the limit of tries", agent="deepseek", requirements=["R3", "R4"],
               dependencies=["foundation"], prompt="Write src/passwords.js and src/throttle.js, with tests.")),
-    turn("", finish("Eight requirements in two milestones. Four tasks make the parts; the routes are planned when those work.")),
+    turn("", finish("Seven requirements in two milestones. Three tasks make the parts; the API and the page are planned when those work.")),
 ]
 
 plan_2 = [
     turn("The task guards never got the window right, and that holds the passwords back too. I split it, and give the throttle to "
          "another agent.",
-         plan("add_task", id="passwords", title="Hashes of passwords", agent="deepseek", requirements=["R5"], replaces="guards",
+         plan("add_task", id="passwords", title="Hashes of passwords", agent="deepseek", requirements=["R4"], replaces="guards",
               prompt="Write src/passwords.js, with tests. Compare in constant time."),
-         plan("add_task", id="throttle", title="The limit of tries", agent="gpt", requirements=["R4"], replaces="guards",
+         plan("add_task", id="throttle", title="The limit of tries", agent="gpt", requirements=["R3"], replaces="guards",
               prompt="Write src/throttle.js, with tests. The window slides: keep the time of each try. `giveBack(key)` takes the newest "
                      "try back.")),
     turn("", finish("guards is split into passwords and throttle.")),
@@ -56,17 +54,15 @@ plan_2 = [
 
 plan_3 = [
     turn("The parts work. I read what the routes have to fit into.", files(folder="src"), read("src/app.js")),
-    turn("Both sets of routes go into the same lines of src/app.js, so one waits for the other.",
-         plan("add_task", id="accounts", title="Accounts and their routes", agent="claude", requirements=["R6"],
-              prompt="Write src/accounts.js and src/routes/accounts.js, with tests, and put them into src/app.js with the throttle."),
-         plan("add_task", id="board-api", title="The routes of the board", agent="gpt", requirements=["R7"], dependencies=["accounts"],
-              prompt="Write src/routes/board.js and put it into src/app.js. The team is the session's. Test that no team reaches "
-                     "another one, and say in docs/SECURITY.md what protects them."),
-         plan("add_task", id="docs", title="Documents", agent="mistral", requirements=["R8"], dependencies=["board-api"],
-              prompt="Write README.md and docs/API.md from the code."),
-         plan("add_task", id="end-to-end", title="The end-to-end test", agent="deepseek", milestone="teams", dependencies=["board-api"],
-              verify="node tests/e2e.js", prompt="Write tests/e2e.js, which starts src/server.js, uses it as two teams, and restarts it.")),
-    turn("", finish("Accounts, the routes of the board, then documents and the end-to-end test side by side.")),
+    turn("The page is tried against the running API, so it waits for that.",
+         plan("add_task", id="api", title="Accounts, the routes and the seed", agent="claude", requirements=["R5"],
+              prompt="Write the migration of sessions, src/accounts.js, src/routes/ and src/seed.js, with tests, and put them into src/app.js "
+                     "and .ez/environment.yaml. The team is the session's. Describe the routes in docs/API.md, and in docs/SECURITY.md what "
+                     "protects the teams."),
+         plan("add_task", id="page", title="The web page", agent="mistral", requirements=["R6", "R7"], dependencies=["api"],
+              prompt="Write the page into public/, without a framework, with tests, and README.md. Everything works by keyboard, and no "
+                     "text of a person becomes markup.")),
+    turn("", finish("The API, then the page.")),
 ]
 
 # ---- the work ----
@@ -77,62 +73,40 @@ import { createHandler } from './http.js';
 
 const publicDir = fileURLToPath(new URL('../public', import.meta.url));
 
-export async function createApp({ dataDir }) {
-  const routes = [
-    { method: 'GET', path: '/api/health', access: 'anybody', handle: () => ({ body: { ok: true } }) },
-  ];
-  const handler = createHandler({ routes, publicDir });
-  return { handler, routes, dataDir };
+export function createApp({ database }) {
+  const health = async () => ({ body: (await database.query('SELECT true AS ok'))[0] });
+  const routes = [{ method: 'GET', path: '/api/health', access: 'anybody', handle: health }];
+  return { handler: createHandler({ routes, publicDir }), routes };
 }
 """
 
 foundation = [
     turn("I look at what there is.", files()),
-    turn("The handler first: everything that all routes share belongs there, so that no route can forget it.",
-         write("package.json"), write(".gitignore"), write("src/http.js"),
-         write("src/app.js", content=APP_BEFORE), write("src/server.js")),
-    turn("Now its tests, and a helper for the tests of routes to come.",
-         write("tests/serve.js"), write("tests/http.test.js"), tests("http")),
-    turn("The server has to start and to stop as it is told.",
-         run("PORT=0 node src/server.js > /tmp/out & pid=$!\n"
-             "for i in $(seq 300); do grep -q http:// /tmp/out && break; sleep 0.1; done\n"
-             "node -e \"fetch(process.argv[1] + '/api/health').then((answer) => answer.text()).then(console.log)\" \\\n"
-             "  \"$(grep -o 'http://.*' /tmp/out)\"\n"
-             "kill $pid; wait $pid; echo \"ended with $?\"")),
-    turn("", finish("package.json, the handler with sessions, CSRF, origins, bounded JSON bodies and static files, the server, "
-                    "and tests of the handler. They pass, and the server starts and stops. No feature has routes yet.")),
+    turn("One package, and a PostgreSQL beside every task. The service applies its migrations when it starts.",
+         write("package.json"), write("package-lock.json"), write(".gitignore"), write(".ez/environment.yaml", ("  seed: node src/seed.js\n", "")),
+         write("migrations/001-teams.sql"), write("src/database.js")),
+    turn("Everything that all routes share belongs in the handler, so that no route can forget it.",
+         write("src/http.js"), write("src/app.js", content=APP_BEFORE), write("src/server.js")),
+    turn("The tests, and helpers for those to come. This workspace has no database yet; the check will have one.",
+         write("tests/helpers/database.js"), write("tests/helpers/serve.js"), write("tests/database.test.js"), write("tests/http.test.js"),
+         tests("http")),
+    turn("", finish("The environment, the database with migrations, the handler with sessions, CSRF, origins, bounded JSON bodies and static "
+                    "files, and the server. The tests of the handler pass. No feature has routes yet.")),
 ]
 
-page = [
-    turn("", search("content-security-policy|TYPES|publicDir", glob="src/http.js")),
-    turn("The page: a form for those who are not signed in, a board with three columns, two dialogs.",
-         write("public/index.html"), write("public/icon.svg")),
-    turn("Calm colours, one accent, dark where people like it dark.", write("public/style.css")),
-    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js")),
-    turn("", write("tests/page.test.js"), tests("page")),
-    turn("", finish("The page with sign-in, sign-up, the board, a task's dialog and members; light and dark, for phones and keyboards. "
-                    "Tests hold that it keeps to the content security policy and that no text becomes markup. They pass.")),
-]
-
-# The first version lets a request set every field of a task. Its tests do not see that, the check does, and the model fixes it.
-KNOWN = "        Object.assign(task, others, { changed: clock() });\n"
-ALL = "        Object.assign(task, input, others, { changed: clock() });\n"
-FORGED = """  await board.change('red', a, { id: 'other', author: 'other' });
-  assert.equal((await board.list('red'))[0].id, a);
-"""
+# The first version takes every field of a request. Its tests do not see that, the check does, and the model fixes it.
+KNOWN = "update(query, team, await find(query, team, id), fields)"
+ALL = "update(query, team, { ...await find(query, team, id), ...input }, fields)"
+LAST_TEST = "[0, 1, 2, 3]);\n});\n"
+FORGED = product("tests/board.test.js").partition(LAST_TEST)[2]
 board = [
-    turn("A document is written aside, synced and renamed; updates wait for each other in a chain of promises.",
-         write("src/store.js"), write("tests/store.test.js")),
-    turn("One document for each team, named after it: a function that gets the wrong team finds nothing.",
-         write("src/board.js", (KNOWN, ALL)), write("tests/board.test.js", (FORGED, ""))),
-    turn("", tests("store", "board")),
-    turn("", finish("src/store.js, and src/board.js with list, create, change and remove; positions without gaps. The tests pass.")),
-    turn("The check is right: a change copies the whole request, so it can name an id or an author. Only the fields that were "
-         "looked at may be set, and a test has to say so.",
-         edit("src/board.js", ALL, KNOWN),
-         edit("tests/board.test.js", "  assert.equal(await titles('red', 'todo'), 'a');\n});\n",
-              "  assert.equal(await titles('red', 'todo'), 'a');\n" + FORGED + "});\n"),
-         tests("board")),
+    turn("", read("src/database.js"), read("migrations/001-teams.sql")),
+    turn("Every query names the team: a function that gets the wrong one finds nothing.",
+         write("migrations/002-tasks.sql"), write("src/board.js", (KNOWN, ALL)), write("tests/board.test.js", (FORGED, "")), tests("board")),
+    turn("", finish("The table of tasks, and src/board.js with list, create, change and remove; positions without gaps. The tests pass.")),
+    turn("The check is right: a change copies the whole request, so it can name another id. Only the fields that were looked at may be "
+         "set, and a test has to say so.",
+         edit("src/board.js", ALL, KNOWN), edit("tests/board.test.js", LAST_TEST, LAST_TEST + FORGED), tests("board")),
     turn("", finish("A change sets title, notes, column, position and assignee, and nothing else; a test holds that. All pass.")),
 ]
 
@@ -163,6 +137,11 @@ guards = [
     fixed_window("Then the newest try has to count.", "now - times.at(-1) >= windowMs", "The window is counted from the newest try."),
     fixed_window("That was worse. I go back.", "now - times[0] >= windowMs", "As it was; the check asks for more than the task says."),
 ]
+guards_again = [
+    turn("", write("src/passwords.js")),
+    fixed_window("The window begins with the first try.", "now - times[0] >= windowMs", "Passwords and the throttle."),
+    *[turn("", finish("I see nothing to change."))] * 3,
+]
 
 throttle = [
     turn("The window slides, so each try has to leave it by itself. I keep the time of each.",
@@ -176,63 +155,46 @@ passwords = [
     turn("", finish("hashPassword and verifyPassword with scrypt (N = 32768), salt and cost kept in the hash. The tests pass.")),
 ]
 
-APP_WITHOUT_BOARD = [(line, "") for line in product("src/app.js").splitlines(keepends=True) if "oard" in line]
-accounts = [
-    turn("I read what I build upon.", read("src/app.js"), read("src/store.js"), read("src/passwords.js"), read("src/throttle.js")),
+api = [
+    turn("I read what I build upon.", read("src/board.js"), read("src/passwords.js"), read("src/throttle.js")),
     turn("An unknown address is compared with the hash of a password that nobody knows, so that it takes as long.",
-         write("src/accounts.js"), write("tests/accounts.test.js")),
-    turn("The routes: a try counts before the password is looked at, and a right one is given back.",
-         write("src/routes/accounts.js"), write("tests/account-routes.test.js"), write("src/app.js", *APP_WITHOUT_BOARD),
-         tests("accounts", "account-routes")),
-    turn("", finish("Teams, members and sessions of 12 hours, with their routes and a limit of ten tries in 15 minutes. The tests pass.")),
+         write("migrations/003-sessions.sql"), write("src/accounts.js"), write("tests/accounts.test.js")),
+    turn("The routes: a try counts before the password is looked at, and no route takes a team from the request.",
+         write("src/routes/accounts.js"), write("src/routes/board.js"), write("src/app.js"),
+         write("tests/account-routes.test.js"), write("tests/board-routes.test.js")),
+    turn("Now one team against another, through the whole application.", write("tests/isolation.test.js"), tests("isolation")),
+    turn("Two teams for previews, and the documents.",
+         write("src/seed.js"), write(".ez/environment.yaml"), write("docs/API.md"), write("docs/SECURITY.md")),
+    turn("", finish("Teams, members, sessions of 12 hours and the board, with their routes; the seed; the documents. The tests of "
+                    "isolation pass.")),
 ]
 
-board_api = [
-    turn("", read("src/app.js"), read("src/board.js"), read("tests/serve.js")),
-    turn("No route takes a team from the request.", write("src/routes/board.js"), write("tests/board-routes.test.js"), write("src/app.js")),
-    turn("Now one team against another, through the whole application.",
-         write("tests/isolation.test.js"), write("docs/SECURITY.md"), tests("board-routes", "isolation")),
-    turn("", finish("The routes of the board. An assignee has to be a member of the session's team. docs/SECURITY.md says what protects "
-                    "the teams and what is not done. The tests pass.")),
-]
-
-docs = [
-    turn("I describe what the code does, so I read it.", files(folder="src"), read("src/server.js"), read("src/app.js"),
-         read("src/routes/accounts.js"), read("src/routes/board.js"), search("MAX_|SESSION_MS =|COLUMNS =", folder="src")),
-    turn("", write("README.md"), write("docs/API.md")),
-    turn("Is there a route that I forgot?",
-         run("for route in $(grep -rhoE \"path: '/api/[^']*'\" src | cut -d\"'\" -f2 | sort -u); do\n"
-             "  grep -q \" $route\\$\" docs/API.md || echo \"missing: $route\"; done; echo looked")),
-    turn("", finish("README.md and docs/API.md. Each route of the code has its section.")),
-]
-
-end_to_end = [
-    turn("", files(), read("src/server.js")),
-    turn("The service as a process of its own, with a new folder; whatever happens, it is stopped.", write("tests/e2e.js")),
-    turn("", finish("tests/e2e.js uses the service over HTTP as two teams, with a restart.")),
+page = [
+    turn("", read("docs/API.md"), search("content-security-policy|TYPES|publicDir", glob="src/http.js")),
+    turn("The page: a form for those who are not signed in, a board with three columns, two dialogs.",
+         write("public/index.html"), write("public/icon.svg")),
+    turn("Calm colours, one accent, dark where people like it dark.", write("public/style.css")),
+    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js")),
+    turn("", write("README.md"), write("tests/page.test.js"), tests("page")),
+    turn("", finish("The page with sign-in, sign-up, the board, a task's dialog and members; light and dark, for phones and keyboards. "
+                    "Tests hold that it keeps to the content security policy and that no text becomes markup. They pass.")),
 ]
 
 # The turns of each task.
 TASKS = {
     "plan-1": plan_1,
     "check-r1": writes_check("site", "service"),
-    "check-r2": writes_check("site", "page"),
-    "check-r3": writes_check("board"),
-    "check-r4": writes_check("throttle"),
-    "check-r5": writes_check("passwords"),
+    "check-r2": writes_check("board"),
+    "check-r3": writes_check("throttle"),
+    "check-r4": writes_check("passwords"),
     "foundation": foundation,
-    "page": page,
     "board": board,
-    "guards": guards * 5,  # for up to five attempts
+    "guards": guards + guards_again * 4,  # five attempts
     "plan-2": plan_2,
     "passwords": passwords,
     "throttle": throttle,
     "plan-3": plan_3,
-    "check-r6": writes_check("site", "accounts"),
-    "check-r7": writes_check("site", "teams"),
-    "check-r8": writes_check("docs"),
-    "accounts": accounts,
-    "board-api": board_api,
-    "docs": docs,
-    "end-to-end": end_to_end,
+    "check-r5": writes_check("site", "api"),
+    "api": api,
+    "page": page,
 }
