@@ -1,5 +1,7 @@
 """The acceptance scenarios, and what the agents that try them do in the browser. Elements are named by role and label: the references of a
 page snapshot could differ between runs."""
+import hashlib
+
 from script import Call, Turn, turn
 
 TASKS = "A visitor makes a team, adds a task and moves it to Doing. After a reload it is still there, and it can be deleted."
@@ -14,7 +16,7 @@ COMPILERS = ["Name the language", "Link the subroutines", "Find the moth"]
 
 def unique(scenario: str) -> str:
     """The word that ez gives the agent for names that must be new."""
-    return "uabc"
+    return "q" + hashlib.sha256(scenario.encode()).hexdigest()[8:15]
 
 
 def tool(name: str, **arguments: object) -> Call:
@@ -39,33 +41,43 @@ def sees(text: str) -> Call:
     return tool("browser_verify_text_visible", text=text)
 
 
+def sees_button(name: str) -> Call:
+    return tool("browser_verify_element_visible", role="button", accessibleName=name)
+
+
 def absent(text: str) -> Call:
     return tool("verify_text_absent", text=text)
 
 
 def verdict(outcome: str, reason: str) -> Turn:
-    return turn("", Call("finish", {"summary": reason, "output": {"verdict": outcome, "reason": reason}}))
+    return turn("", Call("finish", {"output": {"verdict": outcome, "reason": reason}}))
 
 
 def signs_in(email: str, password: str) -> list[Call]:
-    return [sees("What is next"), fill({"E-mail address": email, "Password": password}), click("Sign in"), sees("Sign out")]
+    return [fill({"E-mail address": email, "Password": password}), click("Sign in"), sees("Sign out")]
 
 
 def adds_a_task() -> list[Turn]:
     word = unique(TASKS)
     return [
-        turn("I make a team.", visit(), sees("What is next"), click("New team", "tab"),
+        turn("I make a team.", visit(), click("New team", "tab"),
              fill({"Team": "Painters", "Your name": "Frida", "E-mail address": f"frida-{word}@example.com", "Password": PASSWORD}),
              click("Make the team"), sees("Painters")),
         turn("Its first task.", click("+ Add a task", within="getByRole('region', { name: 'To do' })."),
-             fill({"Title": "Paint the fence"}), click("Save"), sees("Paint the fence")),
+             fill({"Title": "Paint the fence"}), click("Save"), sees_button("To Doing: Paint the fence")),
     ]
 
+
+tasks_on_the_first_page = [
+    *adds_a_task(),
+    turn("The task is not there. I look at the page.", tool("browser_snapshot")),
+    verdict("fails", "After Save the dialog closes, but the new task is not on the board."),
+]
 
 tasks = [
     *adds_a_task(),
     turn("Only a task in Doing has an arrow to Done.", click("To Doing: Paint the fence"), visit(), sees("Paint the fence"),
-         tool("browser_verify_element_visible", role="button", accessibleName="To Done: Paint the fence")),
+         sees_button("To Done: Paint the fence")),
     turn("", click("Paint the fence"), click("Delete"), absent("Paint the fence")),
     verdict("holds", "The task was added and moved, was in Doing after a reload, and is gone after Delete."),
 ]

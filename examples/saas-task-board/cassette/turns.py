@@ -169,15 +169,25 @@ api = [
                     "isolation pass.")),
 ]
 
+# The first page does not draw the board again after Save. No unit test sees that; the first acceptance agent does. Those agents ask
+# under the author's task, so their turns stand between the author's.
+SAVED = "    $('#task-dialog').close();\n    await refresh();\n  });\n};"
+NOT_DRAWN = "    $('#task-dialog').close();\n  });\n};"
 page = [
     turn("", read("docs/API.md"), search("content-security-policy|TYPES|publicDir", glob="src/http.js")),
     turn("The page: a form for those who are not signed in, a board with three columns, two dialogs.",
          write("public/index.html"), write("public/icon.svg")),
     turn("Calm colours, one accent, dark where people like it dark.", write("public/style.css")),
-    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js")),
+    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js", (SAVED, NOT_DRAWN))),
     turn("", write("README.md"), write("tests/page.test.js"), tests("page")),
     turn("", finish("The page with sign-in, sign-up, the board, a task's dialog and members; light and dark, for phones and keyboards. "
                     "Tests hold that it keeps to the content security policy and that no text becomes markup. They pass.")),
+    *scenarios.tasks_on_the_first_page,
+    *scenarios.members,
+    *scenarios.tenants,
+    turn("The task is saved, but the page never asks for the board again.", edit("public/app.js", NOT_DRAWN, SAVED)),
+    turn("", finish("The board is drawn again after Save.")),
+    *scenarios.tasks,
 ]
 
 # The turns of each task.
