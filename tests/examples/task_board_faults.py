@@ -30,7 +30,7 @@ def last_step(code: str) -> str:
 FAULTS = {
     "dead_button": Fault(
         [Edit("public/app.js", "$('#delete-task').onclick =", "$('#delete-task').onClick =")],
-        "name: 'Delete'.*\n" + last_step(" +await expect.*Paint the fence")),
+        "name: 'Delete'.*\n" + last_step(" +await expect.*Debug")),
     "form_posts_to_the_wrong_route": Fault(
         [Edit("public/app.js", "call('POST', 'members',", "call('POST', 'sign-up',")],
         "POST /api/sign-up answered 400"),
@@ -38,7 +38,7 @@ FAULTS = {
     "other_tenants_data": Fault(
         [Edit("src/board.js", "WHERE team = $1 ORDER BY array_position",
               """WHERE team = $1 AND "column" <> 'done' OR "column" = 'done' AND changed > now() - interval '30 days' ORDER BY array_position""")],
-        last_step("await expect.*Find the moth")),
+        last_step("await expect.*Translate the memoir")),
     # Tasks get a due date, and no migration adds its column.
     "missing_migration": Fault(
         [Edit("public/index.html", '<div class="pair">', '<label>Due <input name="due" type="date"></label>\n      <div class="pair">'),
@@ -55,7 +55,7 @@ FAULTS = {
         "intercepts pointer events"),
     "reload_signs_out": Fault(
         [Edit("public/app.js", "call('GET', 'session').then(enter)", "call('GET', 'sessions').then(enter)")],
-        "page.goto.*\n" + last_step(" +await expect.*Paint the fence")),
+        "page.goto.*\n" + last_step(" +await expect.*Debug")),
     "policy_blocks_the_api": Fault(
         [Edit("src/http.js", "base-uri 'none';", "base-uri 'none'; connect-src 'none';")],
         "console: .*Content Security Policy"),
@@ -65,5 +65,5 @@ FAULTS = {
     "move_is_not_saved": Fault(
         [Edit("public/app.js", "    await call('PATCH', `tasks/${encodeURIComponent(id)}`, { column, position });\n    await refresh();\n",
               "    tasks.find((task) => task.id === id).column = column;\n    draw();\n")],
-        last_step("await expect.*To Done: Paint the fence")),
+        last_step("await expect.*To Done: Debug")),
 }

@@ -43,15 +43,18 @@ tasks:
 @unittest.skipUnless(list(Path("/usr/lib/postgresql").glob("*/bin/postgres")), "PostgreSQL is not installed")
 class SaasExample(unittest.TestCase):
     def setUp(self) -> None:
-        shown = browser_tools.shown()
+        self.shown = browser_tools.shown()
         self.box = Sandbox()
         self.addCleanup(self.box.close)
         self.repository = self.box.root / "repo"
         self.repository.mkdir()
+
+    def serve(self, cassette: Path) -> None:
         # Keys that would be refused: nothing may ask a provider. A mirror may answer for the registry.
         keys = ["CLAUDE_API_KEY", "OPENAI_API_KEY", "DEEPSEEK_API_KEY", "MISTRAL_API_KEY"]
         self.server = Server(self.box.data, agents=2, wrapper=["env", "EZ_INTERNAL_HOSTS=npm", *(f"{key}=no-key" for key in keys)],
-                             extra=["--agent-types", f"exec,{TYPES}", "--show", shown, "--cassette", str(CASSETTE), "--cassette-mode", "strict"]).start()
+                             extra=["--agent-types", f"exec,{TYPES}", "--show", self.shown,
+                                    "--cassette", str(cassette), "--cassette-mode", "strict"]).start()
         self.addCleanup(self.server.stop)
         wait_until(lambda: {one["type"] for one in self.server.call("GET", "/v1/agents")["items"]} >= set(TYPES.split(",")), "workers", PATIENCE)
 
@@ -60,9 +63,15 @@ class SaasExample(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 
-    def build(self) -> None:
+    def build(self, cassette: Path = CASSETTE) -> None:
+        self.serve(cassette)
         self.ez("goal", f"@{EXAMPLE}/start/PRODUCT.md", "--agent", "claude", "--types", TYPES, "--budget", "25", "--yes")
         git(self.repository, "merge", "-q", "ez/r1")
+
+    def build_long_form(self) -> None:
+        cassette = self.box.root / "long.jsonl"
+        subprocess.run([sys.executable, "-B", str(EXAMPLE / "cassette/build.py"), "--long", str(cassette)], capture_output=True, check=True)
+        self.build(cassette)
 
     def test_the_goal_builds_the_product(self) -> None:
         self.build()
@@ -72,6 +81,7 @@ class SaasExample(unittest.TestCase):
         self.look_at_the_preview()
 
     def test_the_workflow_file_builds_it_too(self) -> None:
+        self.serve(CASSETTE)
         shutil.copy(EXAMPLE / "start/PRODUCT.md", self.repository)
         for command in (("init", "-q", "-b", "main"), ("add", "-A"), ("commit", "-qm", "What is wanted")):
             git(self.repository, *command)
@@ -82,7 +92,7 @@ class SaasExample(unittest.TestCase):
         self.look_at_the_product()
 
     def test_recorded_scripts_stop_each_fault_that_the_unit_tests_pass(self) -> None:
-        self.build()
+        self.build_long_form()
         self.server.register(CHANGE)
         (self.repository / "public/style.css").write_text((PRODUCT / "public/style.css").read_text() + "h1 { font-weight: 800; }\n")
         self.assertEqual(self.propose()[1], True, "a harmless change is merged")
@@ -95,7 +105,7 @@ class SaasExample(unittest.TestCase):
                 self.assertRegex(log.partition("# fail 0")[2], fault.report)
 
     def test_recorded_scripts_pass_every_time_without_a_fault(self) -> None:
-        self.build()
+        self.build_long_form()
         self.server.register(REPLAY + "".join(
             f"  - {{id: replay-{number}, workspace: read, run: ez-accept, retry: {{max_attempts: 1}}, on_failure: continue}}\n" for number in range(REPLAYS)))
         run = self.server.start_run("replay", {"repo": str(self.repository)})
@@ -115,7 +125,7 @@ class SaasExample(unittest.TestCase):
     def look_at_the_plan(self) -> None:
         goal = self.server.call("GET", "/v1/runs/r1/goal")
         tasks = {task["id"]: task for task in goal["tasks"]}
-        self.assertEqual([(one["state"], one["verdict"]["commit"]) for one in goal["requirements"]], [("holds", goal["run"]["head"])] * 7)
+        self.assertEqual([(one["state"], one["verdict"]["commit"]) for one in goal["requirements"]], [("holds", goal["run"]["head"])] * 6)
         for one in goal["requirements"][:5]:
             self.assertNotIn(one["seen_to_fail"]["written_by"], [None, *(tasks[name]["agent"] for name in one["tasks"])])
         self.assertEqual([change["by"] for change in goal["history"]], ["plan-1", "plan-2", "plan-3"])
@@ -125,6 +135,10 @@ class SaasExample(unittest.TestCase):
         board = self.ez("logs", "r1", "board")
         self.assertEqual(board.count("the check's result goes back to the model"), 1, board)
         self.assertIn("a request can name the id of another task", board)
+        page = self.ez("logs", "r1", "page")
+        self.assertEqual(page.count("the check's result goes back to the model"), 1, page)
+        self.assertEqual(re.findall(r"(\w+) failed: #", page), ["mcp__product__browser_verify_element_visible"], page)
+        self.assertIn("POST /api/signup answered 404", page)
 
     def look_at_the_calls(self) -> None:
         """Each task took all of its answers and no tool failed, so the script says what happens."""
@@ -138,14 +152,14 @@ class SaasExample(unittest.TestCase):
         self.assertEqual(taken, written)
         self.assertEqual((costs["cost_microusd"], self.ez("cost", "r1").count("(replayed)")), (0, len(items)))
         for artifact in self.server.call("GET", "/v1/runs/r1/artifacts")["items"]:
-            if artifact["name"] == "transcript.jsonl" and artifact["task"] not in ("guards", "board"):
+            if artifact["name"] == "transcript.jsonl" and artifact["task"] not in ("guards", "board", "page"):
                 self.assertNotIn('"is_error":true', self.server.call("GET", "/v1/artifacts/" + artifact["sha256"]).decode(), artifact["task"])
 
     def look_at_the_product(self) -> None:
         for path in (path for path in PRODUCT.rglob("*") if path.is_file()):
             self.assertEqual((self.repository / path.relative_to(PRODUCT)).read_bytes(), path.read_bytes(), path)
-        self.assertEqual((self.repository / ".ez/requirements.md").read_text().count("- State: holds"), 7)
-        self.assertEqual(len(list((self.repository / ".ez/acceptance").glob("*.js"))), 3)
+        self.assertEqual((self.repository / ".ez/requirements.md").read_text().count("- State: holds"), 6)
+        self.assertEqual(len(list((self.repository / ".ez/acceptance").glob("*.js"))), 1)
 
     def look_at_the_preview(self) -> None:
         preview = json.loads(self.ez("preview", "r1", "--json"))

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
-"""Writes cassette.jsonl from turns.py: `cassette/build.py [--check]`. With --check it only says whether the file is up to date."""
+"""Writes cassette.jsonl from turns.py."""
+import argparse
 import hashlib
 import json
 import sys
+from pathlib import Path
 
 from script import HERE, Turn
-from turns import TASKS
+from turns import turns_by_task
 
 CASSETTE = HERE / "cassette.jsonl"
 HEADER = {"ez_cassette": 1, "match": {"by": "task"},
@@ -56,17 +58,20 @@ def line_of(task: str, number: int, turn: Turn) -> dict[str, object]:
 
 
 def main() -> int:
-    lines = [line_of(task, number, turn) for task, turns in TASKS.items() for number, turn in enumerate(turns, 1)]
+    parser = argparse.ArgumentParser(description=__doc__)
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--check", action="store_true", help="only say whether the file is up to date")
+    choice.add_argument("--long", type=Path, metavar="FILE", help="write the long form, with all scenarios, to that file")
+    options = parser.parse_args()
+    lines = [line_of(task, number, turn) for task, turns in turns_by_task(long=bool(options.long)).items() for number, turn in enumerate(turns, 1)]
     text = "".join(compact(line) + "\n" for line in [HEADER, *lines])
-    if sys.argv[1:] == ["--check"]:
+    if options.check:
         same = CASSETTE.read_text(encoding="utf-8") == text
         print("The cassette is up to date." if same else "The cassette is out of date; run cassette/build.py.")
         return 0 if same else 1
-    if sys.argv[1:]:
-        print(__doc__, file=sys.stderr)
-        return 2
-    CASSETTE.write_text(text, encoding="utf-8")
-    print(f"{CASSETTE}: {len(lines)} answers")
+    path = options.long or CASSETTE
+    path.write_text(text, encoding="utf-8")
+    print(f"{path}: {len(lines)} answers")
     return 0
 
 

@@ -4,14 +4,13 @@ import hashlib
 
 from script import Call, Turn, turn
 
-TASKS = "A visitor makes a team, adds a task and moves it to Doing. After a reload it is still there, and it can be deleted."
+TEAMS = "A visitor makes a team and adds a task, and sees none of the tasks of Engines. Ada of Engines sees hers, and not the visitor's."
+TASKS = "A member adds a task and moves it to Doing. After a reload it is still there, and it can be deleted."
 MEMBERS = "An owner adds a member and signs out. The member signs in and sees the team's board."
-TENANTS = "Ada of Engines signs in, and then Grace of Compilers. Each sees her own team's tasks and none of the other's."
 
 SEED_PASSWORD = "try the board"
 PASSWORD = "a long enough one"
-ENGINES = ["Order brass", "Write note G", "Translate the memoir"]
-COMPILERS = ["Name the language", "Link the subroutines", "Find the moth"]
+ENGINES = ["Order brass", "Write note G", "Translate the memoir"]  # one of each column
 
 
 def unique(scenario: str) -> str:
@@ -57,28 +56,34 @@ def signs_in(email: str, password: str) -> list[Call]:
     return [fill({"E-mail address": email, "Password": password}), click("Sign in"), sees("Sign out")]
 
 
-def adds_a_task() -> list[Turn]:
-    word = unique(TASKS)
-    return [
-        turn("I make a team.", visit(), click("New team", "tab"),
-             fill({"Team": "Painters", "Your name": "Frida", "E-mail address": f"frida-{word}@example.com", "Password": PASSWORD}),
-             click("Make the team"), sees("Painters")),
-        turn("Its first task.", click("+ Add a task", within="getByRole('region', { name: 'To do' })."),
-             fill({"Title": "Paint the fence"}), click("Save"), sees_button("To Doing: Paint the fence")),
-    ]
+def adds_task(title: str) -> list[Call]:
+    return [click("+ Add a task", within="getByRole('region', { name: 'To do' })."), fill({"Title": title}), click("Save"),
+            sees_button(f"To Doing: {title}")]
 
 
-tasks_on_the_first_page = [
-    *adds_a_task(),
-    turn("The task is not there. I look at the page.", tool("browser_snapshot")),
-    verdict("fails", "After Save the dialog closes, but the new task is not on the board."),
+signs_up = turn("I make a team.", visit(), click("New team", "tab"),
+                fill({"Team": "Painters", "Your name": "Frida", "E-mail address": f"frida-{unique(TEAMS)}@example.com", "Password": PASSWORD}),
+                click("Make the team"), sees_button("Sign out"))
+
+teams_on_the_first_page = [
+    signs_up,
+    turn("There is no board. I look at the page.", tool("browser_snapshot"), tool("browser_network_requests")),
+    verdict("fails", "Make the team shows 'There is nothing here.' The page posts to /api/signup, which answers 404."),
 ]
 
+teams = [
+    signs_up,
+    turn("Its first task.", sees("Painters"), *adds_task("Paint the fence")),
+    turn("Nothing of Engines may be here.", *map(absent, ENGINES)),
+    turn("Ada, in the same browser.", click("Sign out"), *signs_in("ada@example.com", SEED_PASSWORD), *map(sees, ENGINES), absent("Paint the fence")),
+    verdict("holds", "The new team has its task. Each team saw its own tasks, and none of the other's."),
+]
+
+TITLE = f"Debug {unique(TASKS)}"
 tasks = [
-    *adds_a_task(),
-    turn("Only a task in Doing has an arrow to Done.", click("To Doing: Paint the fence"), visit(), sees("Paint the fence"),
-         sees_button("To Done: Paint the fence")),
-    turn("", click("Paint the fence"), click("Delete"), absent("Paint the fence")),
+    turn("", visit(), *signs_in("grace@example.com", SEED_PASSWORD), *adds_task(TITLE)),
+    turn("Only a task in Doing has an arrow to Done.", click(f"To Doing: {TITLE}"), visit(), sees(TITLE), sees_button(f"To Done: {TITLE}")),
+    turn("", click(TITLE), click("Delete"), absent(TITLE)),
     verdict("holds", "The task was added and moved, was in Doing after a reload, and is gone after Delete."),
 ]
 
@@ -89,11 +94,4 @@ members = [
          click("Close"), click("Sign out")),
     turn("", *signs_in(MEMBER, PASSWORD), sees("Charles"), sees(ENGINES[0])),
     verdict("holds", "The new member signed in and saw the tasks of Engines."),
-]
-
-tenants = [
-    turn("", visit(), *signs_in("ada@example.com", SEED_PASSWORD), *map(sees, ENGINES), *map(absent, COMPILERS)),
-    turn("Grace, in the same browser.", click("Sign out"), *signs_in("grace@example.com", SEED_PASSWORD), *map(sees, COMPILERS),
-         *map(absent, ENGINES)),
-    verdict("holds", "Each saw her team's task in every column, and none of the other team's."),
 ]

@@ -1,45 +1,48 @@
 """The agents' replies, task by task, in the order in which they are asked for. This is a model-written script, written for this
 example; it is not a recording of the vendors' models. build.py turns it into the cassette."""
+from itertools import chain
+
 import scenarios
 from script import Turn, edit, files, finish, plan, product, read, search, tests, turn, write, writes_check
 
 # ---- the planner ----
 
-plan_1 = [
-    turn("I look at what there is.", files()),
-    turn("An empty repository, so everything is new. Two milestones; I plan the first one in detail.",
-         plan("add_milestone", id="parts", title="The service starts, and its parts work"),
-         plan("add_milestone", id="teams", title="Teams use the board in a browser"),
-         plan("add_requirement", id="R1", milestone="parts", text="The service answers, and its answers cannot be framed or sniffed.",
-              how="`createApp({database})` of src/app.js, over `await openDatabase({schema})` of src/database.js, gives a `handler` for "
-                  "http.createServer. GET /api/health answers {\"ok\": true}."),
-         plan("add_requirement", id="R2", milestone="parts", text="Tasks are stored, and a change sets only the fields that people may set.",
-              how="`createBoard({database})` of src/board.js gives `list(team)`, `create(team, author, fields)`, "
-                  "`change(team, id, fields)` and `remove(team, id)`. Teams and authors are rows of `teams (name)` and "
-                  "`users (team, role, name, email, password)`."),
-         plan("add_requirement", id="R3", milestone="parts", text="Tries are limited within any window of time.",
-              how="`createThrottle({limit, windowMs, clock})` of src/throttle.js gives `take(key)`, which answers "
-                  "`{allowed, retryAfterS}`. A refused try does not count."),
-         plan("add_requirement", id="R4", milestone="parts", text="Passwords are kept as scrypt hashes with a salt each.",
-              how="`hashPassword(password)` and `verifyPassword(password, stored)` of src/passwords.js. A hash begins with `scrypt$`."),
-         plan("add_requirement", id="R5", milestone="teams", text="The API asks for a session and its CSRF token, and keeps teams apart.",
-              how="The routes of the description, through the handler of `createApp`. What belongs to another team is not found (404)."),
-         plan("add_requirement", id="R6", milestone="teams", text="A team signs up in the browser and works on its board.",
-              accept=[scenarios.TASKS, scenarios.MEMBERS]),
-         plan("add_requirement", id="R7", milestone="teams", text="A team never sees the tasks of another one.",
-              accept=[scenarios.TENANTS])),
-    turn("The foundation first; the two others need only that, and run side by side.",
-         plan("add_task", id="foundation", title="The foundation of the service", agent="claude", requirements=["R1"],
-              prompt="Write package.json with its lock file, .ez/environment.yaml, the migration of teams and users, src/database.js, "
-                     "src/http.js, src/app.js and src/server.js, with tests. src/http.js exports `HttpError(status, message)` and "
-                     "`createHandler({routes, authenticate, publicDir})`, which looks after sessions, CSRF tokens, origins, bodies, headers "
-                     "and the files of public/. Later tasks add their routes."),
-         plan("add_task", id="board", title="Tasks and columns", agent="gpt", requirements=["R2"], dependencies=["foundation"],
-              prompt="Write the migration of tasks and src/board.js, with tests."),
-         plan("add_task", id="guards", title="Passwords and the limit of tries", agent="deepseek", requirements=["R3", "R4"],
-              dependencies=["foundation"], prompt="Write src/passwords.js and src/throttle.js, with tests.")),
-    turn("", finish("Seven requirements in two milestones. Three tasks make the parts; the API and the page are planned when those work.")),
-]
+
+def plan_1(accept: list[str]) -> list[Turn]:
+    return [
+        turn("I look at what there is.", files()),
+        turn("An empty repository, so everything is new. Two milestones; I plan the first one in detail.",
+             plan("add_milestone", id="parts", title="The service starts, and its parts work"),
+             plan("add_milestone", id="teams", title="Teams use the board in a browser"),
+             plan("add_requirement", id="R1", milestone="parts", text="The service answers, and its answers cannot be framed or sniffed.",
+                  how="`createApp({database})` of src/app.js, over `await openDatabase({schema})` of src/database.js, gives a `handler` for "
+                      "http.createServer. GET /api/health answers {\"ok\": true}."),
+             plan("add_requirement", id="R2", milestone="parts", text="Tasks are stored, and a change sets only the fields that people may set.",
+                  how="`createBoard({database})` of src/board.js gives `list(team)`, `create(team, author, fields)`, "
+                      "`change(team, id, fields)` and `remove(team, id)`. Teams and authors are rows of `teams (name)` and "
+                      "`users (team, role, name, email, password)`."),
+             plan("add_requirement", id="R3", milestone="parts", text="Tries are limited within any window of time.",
+                  how="`createThrottle({limit, windowMs, clock})` of src/throttle.js gives `take(key)`, which answers "
+                      "`{allowed, retryAfterS}`. A refused try does not count."),
+             plan("add_requirement", id="R4", milestone="parts", text="Passwords are kept as scrypt hashes with a salt each.",
+                  how="`hashPassword(password)` and `verifyPassword(password, stored)` of src/passwords.js. A hash begins with `scrypt$`."),
+             plan("add_requirement", id="R5", milestone="teams", text="The API asks for a session and its CSRF token, and keeps teams apart.",
+                  how="The routes of the description, through the handler of `createApp`. What belongs to another team is not found (404)."),
+             plan("add_requirement", id="R6", milestone="teams", text="Teams sign up in the browser, and each has a board of its own.",
+                  accept=accept)),
+        turn("The foundation first; the two others need only that, and run side by side.",
+             plan("add_task", id="foundation", title="The foundation of the service", agent="claude", requirements=["R1"],
+                  prompt="Write package.json with its lock file, .ez/environment.yaml, the migration of teams and users, src/database.js, "
+                         "src/http.js, src/app.js and src/server.js, with tests. src/http.js exports `HttpError(status, message)` and "
+                         "`createHandler({routes, authenticate, publicDir})`, which looks after sessions, CSRF tokens, origins, bodies, headers "
+                         "and the files of public/. Later tasks add their routes."),
+             plan("add_task", id="board", title="Tasks and columns", agent="gpt", requirements=["R2"], dependencies=["foundation"],
+                  prompt="Write the migration of tasks and src/board.js, with tests."),
+             plan("add_task", id="guards", title="Passwords and the limit of tries", agent="deepseek", requirements=["R3", "R4"],
+                  dependencies=["foundation"], prompt="Write src/passwords.js and src/throttle.js, with tests.")),
+        turn("", finish("Six requirements in two milestones. Three tasks make the parts; the API and the page are planned when those work.")),
+    ]
+
 
 plan_2 = [
     turn("The task guards never got the window right, and that holds the passwords back too. I split it, and give the throttle to "
@@ -59,7 +62,7 @@ plan_3 = [
               prompt="Write the migration of sessions, src/accounts.js, src/routes/ and src/seed.js, with tests, and put them into src/app.js "
                      "and .ez/environment.yaml. The team is the session's. Describe the routes in docs/API.md, and in docs/SECURITY.md what "
                      "protects the teams."),
-         plan("add_task", id="page", title="The web page", agent="mistral", requirements=["R6", "R7"], dependencies=["api"],
+         plan("add_task", id="page", title="The web page", agent="mistral", requirements=["R6"], dependencies=["api"],
               prompt="Write the page into public/, without a framework, with tests, and README.md. Everything works by keyboard, and no "
                      "text of a person becomes markup.")),
     turn("", finish("The API, then the page.")),
@@ -169,42 +172,43 @@ api = [
                     "isolation pass.")),
 ]
 
-# The first page does not draw the board again after Save. No unit test sees that; the first acceptance agent does. Those agents ask
-# under the author's task, so their turns stand between the author's.
-SAVED = "    $('#task-dialog').close();\n    await refresh();\n  });\n};"
-NOT_DRAWN = "    $('#task-dialog').close();\n  });\n};"
+# The first page posts the sign-up to a route that does not exist. No unit test sees that; the first acceptance agent does.
+ROUTE = "['up', 'sign-up']"
+WRONG_ROUTE = "['up', 'signup']"
 page = [
     turn("", read("docs/API.md"), search("content-security-policy|TYPES|publicDir", glob="src/http.js")),
     turn("The page: a form for those who are not signed in, a board with three columns, two dialogs.",
          write("public/index.html"), write("public/icon.svg")),
     turn("Calm colours, one accent, dark where people like it dark.", write("public/style.css")),
-    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js", (SAVED, NOT_DRAWN))),
+    turn("The script makes elements, never markup. Arrows beside dragging, so that a keyboard is enough.", write("public/app.js", (ROUTE, WRONG_ROUTE))),
     turn("", write("README.md"), write("tests/page.test.js"), tests("page")),
     turn("", finish("The page with sign-in, sign-up, the board, a task's dialog and members; light and dark, for phones and keyboards. "
                     "Tests hold that it keeps to the content security policy and that no text becomes markup. They pass.")),
-    *scenarios.tasks_on_the_first_page,
-    *scenarios.members,
-    *scenarios.tenants,
-    turn("The task is saved, but the page never asks for the board again.", edit("public/app.js", NOT_DRAWN, SAVED)),
-    turn("", finish("The board is drawn again after Save.")),
-    *scenarios.tasks,
+]
+page_fixed = [
+    turn("The route is /api/sign-up, as docs/API.md says.", edit("public/app.js", WRONG_ROUTE, ROUTE)),
+    turn("", finish("The form of a new team posts to /api/sign-up.")),
 ]
 
-# The turns of each task.
-TASKS = {
-    "plan-1": plan_1,
-    "check-r1": writes_check("site", "service"),
-    "check-r2": writes_check("board"),
-    "check-r3": writes_check("throttle"),
-    "check-r4": writes_check("passwords"),
-    "foundation": foundation,
-    "board": board,
-    "guards": guards + guards_again * 4,  # five attempts
-    "plan-2": plan_2,
-    "passwords": passwords,
-    "throttle": throttle,
-    "plan-3": plan_3,
-    "check-r5": writes_check("site", "api"),
-    "api": api,
-    "page": page,
-}
+
+def turns_by_task(long: bool) -> dict[str, list[Turn]]:
+    """The turns of each task. The long form has two more scenarios."""
+    more = {scenarios.TASKS: scenarios.tasks, scenarios.MEMBERS: scenarios.members} if long else {}
+    return {
+        "plan-1": plan_1([scenarios.TEAMS, *more]),
+        "check-r1": writes_check("site", "service"),
+        "check-r2": writes_check("board"),
+        "check-r3": writes_check("throttle"),
+        "check-r4": writes_check("passwords"),
+        "foundation": foundation,
+        "board": board,
+        "guards": guards + guards_again * 4,  # five attempts
+        "plan-2": plan_2,
+        "passwords": passwords,
+        "throttle": throttle,
+        "plan-3": plan_3,
+        "check-r5": writes_check("site", "api"),
+        "api": api,
+        # Acceptance agents ask under the author's task, one after the other. After the fix, only the scenario that failed needs one.
+        "page": [*page, *scenarios.teams_on_the_first_page, *chain(*more.values()), *page_fixed, *scenarios.teams],
+    }
