@@ -58,6 +58,7 @@ function leave() {
   $('#board').replaceChildren();
   $('#desk').hidden = true;
   $('#door').hidden = false;
+  show('in');
 }
 
 async function refresh() {
