@@ -117,6 +117,27 @@ TEST(Cassette, IgnoresWhatIsVolatile) {
   EXPECT_FALSE(cassette->play("r", ask("took 12ms in /tmp/abc", R"(,"tools":[{"name":"g"}])"), {}).ok());
 }
 
+TEST(Cassette, TheBytesOfImagesCountInNoDialect) {
+  const auto with_image = [](const std::string& data) {
+    return ask("look", R"(,"a":{"media_type":"image/png","data":")" + data +
+                           R"("},"b":{"mimeType":"image/gif","data":")" + data +
+                           R"("},"c":{"url":"data:image/png;base64,)" + data + R"("},"d":{"data":"stays"})");
+  };
+  const auto cassette = make();
+  const std::string line = add(*cassette, with_image("AAAA"), answer({"seen"}));
+  EXPECT_THAT(line, Not(HasSubstr("AAAA")));
+  EXPECT_THAT(line, HasSubstr("stays"));
+  EXPECT_TRUE(cassette->play("r1", with_image("BBBB"), {}).ok());
+
+  // A recording that has the bytes.
+  CassetteEntry old{"POST", "/v1/messages", "", *parse_json(with_image("AAAA").body),
+                    std::make_shared<RecordedAnswer>(answer({"seen"}))};
+  old.hash = request_hash(old.method, old.path, old.body);
+  const auto read = Cassette::parse(cassette->header_line() + entry_line(old));
+  ASSERT_TRUE(read.ok());
+  EXPECT_TRUE((*read)->play("r1", with_image("BBBB"), {}).ok());
+}
+
 TEST(Cassette, WordsOfARunAreExchangedBothWays) {
   const auto cassette = make();
   const Substitutions first{

@@ -37,6 +37,9 @@ class MatchRules {
   std::unique_ptr<Patterns> patterns_;
 };
 
+// The body with a word in place of each image's base64: no two screenshots have the same bytes.
+[[nodiscard]] Value without_image_data(const Value& body);
+
 // Longest values first, those under 4 bytes left out.
 [[nodiscard]] Substitutions ordered(const Substitutions& substitutions);
 // Each value becomes its placeholder, or (back) each placeholder its value.

@@ -134,6 +134,11 @@ Result<CassetteEntry> parse_entry(std::string_view line, std::size_t max_bytes) 
   if (request_hash(entry.method, entry.path, entry.body) != entry.hash) {
     return damaged("the request does not match its hash");
   }
+  // Older recordings have the images.
+  if (Value body = without_image_data(entry.body); body != entry.body) {
+    entry.body = std::move(body);
+    entry.hash = request_hash(entry.method, entry.path, entry.body);
+  }
   entry.answer = std::move(recorded);
   return entry;
 }

@@ -18,6 +18,9 @@ constexpr std::size_t kMaxPatternBytes = 1'000;
 constexpr std::size_t kMinValueBytes = 4;
 constexpr int kMaxDepth = 80;  // deeper than a body can be
 
+constexpr const char* kInPlaceOfImageData = "(image)";
+constexpr std::string_view kMediaTypeMembers[] = {"media_type", "mimeType", "mime_type"};
+
 // What never says anything about the answer: names of users, keys of caches, wishes for the form of a stream.
 constexpr std::string_view kAlwaysIgnored[] = {
     "metadata",      "user",  "safety_identifier",     "prompt_cache_key", "stream_options", "service_tier",
@@ -28,7 +31,9 @@ constexpr std::string_view kAlwaysIgnored[] = {
 const Substitutions& reworded_sentences() {
   static const Substitutions sentences{
       {"/workspace is empty; the files that you leave there are kept as artifacts.",
-       "/workspace is empty and thrown away afterwards."}};
+       "/workspace is empty and thrown away afterwards."},
+      {"Long files are given in parts. Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
+       "Long files are given in parts."}};
   return sentences;
 }
 
@@ -134,8 +139,31 @@ Value without(const Value& value, const std::vector<std::string>& path, std::siz
 
 }  // namespace
 
+Value without_image_data(const Value& body) {
+  if (body.is_string()) {
+    const std::string_view text = body.as_string();
+    const std::size_t data = text.substr(0, 64).find(";base64,");
+    const bool is_image = text.starts_with("data:image/") && data != text.npos && text.find(' ') == text.npos;
+    return is_image ? Value(std::string(text.substr(0, data)) + ";base64," + kInPlaceOfImageData) : body;
+  }
+  if (body.is_list()) {
+    Value::List items;
+    for (const Value& item : body.as_list()) items.push_back(without_image_data(item));
+    return items;
+  }
+  if (!body.is_map()) return body;
+  const bool is_image = std::ranges::any_of(kMediaTypeMembers, [&](std::string_view member) {
+    return body.string_or(member, "").starts_with("image/");
+  });
+  Value::Map members;
+  for (const auto& [key, member] : body.as_map())
+    members.emplace_back(key,
+                         is_image && key == "data" ? Value(kInPlaceOfImageData) : without_image_data(member));
+  return members;
+}
+
 Value MatchRules::canonical(const Value& body, const Substitutions& substitutions) const {
-  Value out = walk(body, ordered(substitutions), 0);
+  Value out = walk(without_image_data(body), ordered(substitutions), 0);
   for (const std::string_view key : kAlwaysIgnored) out = without(out, {std::string(key)}, 0);
   for (const std::vector<std::string>& path : ignore_) out = without(out, path, 0);
   return out;

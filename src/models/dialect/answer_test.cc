@@ -173,6 +173,22 @@ TEST(Estimate, IsAnUpperBound) {
   EXPECT_EQ(output_upper(many, 4'096), 300);
 }
 
+TEST(Estimate, AnImageCountsByItsPixels) {
+  // The beginning of a PNG of 1280 x 720 pixels.
+  const auto with_bytes = [](std::size_t more) {
+    return estimate_request(*parse_request(
+        kC, R"({"model":"m","messages":[{"role":"user","content":[{"type":"image_url","image_url":{"url":
+          "data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAABQAAAALQ)" +
+                std::string(more, 'A') + R"("}}]}]})"));
+  };
+  const Estimate light = with_bytes(0), heavy = with_bytes(4'000'000);
+  EXPECT_EQ(light.input_likely, 46 * 26 + 24);
+  EXPECT_EQ(light.input_upper, 2'500 + 92 * 52 + 96);
+  EXPECT_EQ(light.input_upper + light.tiles_upper, 2'833 + 6 * 5'667 + 96);
+  EXPECT_EQ(heavy.input_upper, light.input_upper);
+  EXPECT_EQ(heavy.input_likely, light.input_likely);
+}
+
 TEST(Listing, ModelsOfBothVendorsAndOfOurs) {
   EXPECT_EQ(render_token_count(42), R"({"input_tokens":42})");
   EXPECT_EQ(*parse_token_count(R"({"input_tokens":42})"), 42);

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/foreign_json.h"
 #include "models/dialect/codec.h"
+#include "models/dialect/images.h"
 
 namespace ez::models {
 
@@ -68,6 +69,10 @@ Result<Rendered> render_request(Dialect upstream, const ChatRequest& request, st
   Losses losses;
   ChatRequest fitted = request;
   static_cast<void>(fit_settings(fitted, upstream, traits, losses));
+  if (!traits.images && has_images(fitted)) {
+    replace_images(fitted);
+    losses.drop("images");
+  }
   const Value whole = render(upstream, fitted, model, traits, losses);
   if (losses.refused().has_value()) return *losses.refused();
   if (upstream != Dialect::kOpenAiChat || traits.members.empty()) {

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/json.h"
+#include "base/picture.h"
 
 namespace ez::models {
 
@@ -11,7 +12,14 @@ namespace {
 
 // Above what any vendor counts for one image at its largest size (docs/formats/dialects.md has the sums).
 constexpr std::int64_t kImageUpper = 50'000;
-constexpr std::int64_t kImageLikely = 1'600;
+constexpr std::int64_t kImageLikely = 1'600;  // when its size is not known
+constexpr std::int64_t kPerImage = 2'500;     // above the fixed figures that some count for any image
+constexpr std::int64_t kSmallestPatch = 14;   // pixels a side that some count as one token
+// The dearest known way to count tiles.
+constexpr std::int64_t kTileSide = 512;
+constexpr std::int64_t kMostTiles = 8;
+constexpr std::int64_t kPerTiledImage = 2'833;
+constexpr std::int64_t kPerTile = 5'667;
 constexpr std::int64_t kPerRequest = 64;  // frames of the conversation
 constexpr std::int64_t kPerMessage = 16;
 constexpr std::int64_t kPerPart = 16;
@@ -19,9 +27,11 @@ constexpr std::int64_t kPerTool = 64;
 constexpr std::int64_t kWithTools = 1'024;  // the provider's own words about tools
 
 struct Count {
-  std::int64_t bytes = 0;   // of text
-  std::int64_t frames = 0;  // tokens
-  std::int64_t images = 0;
+  std::int64_t bytes = 0;         // of text
+  std::int64_t frames = 0;        // tokens
+  std::int64_t images_upper = 0;  // tokens, as the next two
+  std::int64_t tiles_upper = 0;
+  std::int64_t images_likely = 0;
   std::int64_t pages_bytes = 0;  // of documents
   bool bounded = true;
 
@@ -32,11 +42,21 @@ struct Count {
   void parts(const std::vector<Part>& parts) {
     for (const Part& part : parts) each(part);
   }
+  void image(const Part& part) {
+    const std::optional<PictureInfo> info = picture_info_of_base64(part.data);
+    images_likely += info ? info->likely_tokens() : kImageLikely;
+    const std::int64_t upper =
+        info ? std::min(kPerImage + info->squares(kSmallestPatch), kImageUpper) : kImageUpper;
+    images_upper += upper;
+    if (!info) return;
+    const std::int64_t tiled = kPerTiledImage + kPerTile * std::min(info->squares(kTileSide), kMostTiles);
+    tiles_upper += std::max<std::int64_t>(tiled - upper, 0);
+  }
   void each(const Part& part) {
     frames += kPerPart;
     switch (part.kind) {
       case PartKind::kImage:
-        ++images;
+        image(part);
         break;
       case PartKind::kDocument:
         text(part.text);
@@ -91,10 +111,10 @@ Estimate estimate_request(const ChatRequest& request) {
   if (!request.tools.empty()) count.frames += kWithTools;
   if (request.format.has_value()) count.value(request.format->schema);
   Estimate out;
-  out.input_upper = count.bytes + count.frames + count.images * kImageUpper + count.pages_bytes;
+  out.input_upper = count.bytes + count.frames + count.images_upper + count.pages_bytes;
+  out.tiles_upper = count.tiles_upper;
   // Texts and code have about three and a half bytes to a token; frames are mostly smaller than their bounds.
-  out.input_likely =
-      count.bytes * 2 / 7 + count.frames / 4 + count.images * kImageLikely + count.pages_bytes / 16;
+  out.input_likely = count.bytes * 2 / 7 + count.frames / 4 + count.images_likely + count.pages_bytes / 16;
   // What a provider fetches by itself comes on top, and nobody knows how much.
   for (const std::string_view fetched : {"mcp_servers", "container", "web_search_options"}) {
     hosted = hosted || request.extras.find(fetched) != nullptr;

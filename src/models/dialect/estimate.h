@@ -9,8 +9,11 @@ namespace ez::models {
 
 struct Estimate {
   // At least the input tokens that the provider will count, under the rule of docs/formats/dialects.md: a
-  // token is at least one byte of UTF-8; images and documents count by fixed upper figures. For reservations.
+  // token is at least one byte of UTF-8; images count by their pixels, documents by their bytes. For
+  // reservations.
   std::int64_t input_upper = 0;
+  // What comes on top of that with a model that has the trait image_tiles.
+  std::int64_t tiles_upper = 0;
   // A likely figure: what count_tokens answers where the provider has no such endpoint.
   std::int64_t input_likely = 0;
   // False: the request refers to something that it does not carry (a stored conversation, a file, a URL of a

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "models/dialect/codec.h"
+#include "models/dialect/images.h"
 
 namespace ez::models {
 namespace {
@@ -191,6 +192,7 @@ std::vector<std::string_view> fit_settings(ChatSettings& settings, Dialect upstr
 }
 
 bool messages_fit(const ChatRequest& request, const UpstreamTraits& traits) {
+  if (!traits.images && has_images(request)) return false;
   const Message* last = nullptr;
   for (const Message& message : request.messages) {
     for (const Part& part : message.parts) {

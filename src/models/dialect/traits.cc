@@ -37,6 +37,8 @@ constexpr std::array kNames{
     TraitName{"stop_sequences", &UpstreamTraits::stop_sequences},
     TraitName{"forced_tools", &UpstreamTraits::forced_tools},
     TraitName{"json_schema", &UpstreamTraits::json_schema},
+    TraitName{"images", &UpstreamTraits::images},
+    TraitName{"image_tiles", &UpstreamTraits::image_tiles},
 };
 
 // Lists of top-level members of a Chat request.
@@ -125,6 +127,9 @@ constexpr std::array kTable{
               "https://github.com/NousResearch/hermes-agent/pull/17341"},
     TraitLine{"*", "kimi-*", "+reasoning_content -sampling -forced_tools",
               "https://github.com/Mininglamp-OSS/octo-smart-summary/issues/2"},
+    TraitLine{"*", "*claude-*", "-image_tiles", "https://docs.claude.com/en/docs/vision"},
+    TraitLine{"*", "gpt-4.1* gpt-5* gpt-6*", "-image_tiles", "https://community.openai.com/t/1372291"},
+    TraitLine{"*", "gemini-*", "-image_tiles", "https://ai.google.dev/gemini-api/docs/media-resolution"},
 
     TraitLine{"openrouter", "*",
               "+max_tokens -max_completion_tokens +stop_sequences +chat +chat_tools -reasoning_content "

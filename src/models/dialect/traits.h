@@ -43,6 +43,8 @@ struct UpstreamTraits {
   bool stop_sequences = true;  // takes stop sequences
   bool forced_tools = true;    // takes a tool_choice that forces a call
   bool json_schema = true;     // understands structured output by schema; otherwise JSON mode at most
+  bool images = true;          // sees images
+  bool image_tiles = true;     // may count thousands of tokens for each 512 pixels square of an image
 
   std::int64_t default_max_tokens = 32'000;  // Messages wants max_tokens: used when the client gave none
   std::string_view members;  // Chat: the name of the list of top-level members that it takes; "": all

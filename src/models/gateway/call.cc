@@ -120,7 +120,7 @@ void Call::wait(std::int64_t ms) {
 
 void Call::send(std::size_t target_index, std::size_t key) {
   attempt_ = {target_index, key, core_.clock.monotonic_us()};
-  ++attempts_;
+  if (++attempts_ == 1) recall_refused_images();
   const PlannedTarget& to = target();
   KeyPool& pool = core_.pool(*to.provider);
   Result<Rendered> body = body_for(plan_, to, request_.body);
@@ -149,7 +149,7 @@ void Call::send(std::size_t target_index, std::size_t key) {
 
 void Call::retry(const ProviderError& error) {
   last_error_ = error;
-  if (learn_refusal(error)) return next();
+  if (learn_refused_images(error) || learn_refusal(error)) return next();
   const ProviderKey& used = core_.pool(*target().provider).key(attempt_.key);
   if (error.kind == ErrorKind::kAuthentication && used.credentials) used.credentials->refused();
   if (attempts_ - refusals_ >= core_.config.max_attempts || broken_off()) return fail(error);

@@ -79,6 +79,9 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   [[nodiscard]] http::HeaderList leave_out_refused(std::size_t target, Rendered& rendered);
   [[nodiscard]] bool learn_refusal(const ProviderError& error);
   void remember_refusals();
+  // The same for models that take no images.
+  void recall_refused_images();
+  [[nodiscard]] bool learn_refused_images(const ProviderError& error);
 
   // replay.cc: recordings in place of providers.
   [[nodiscard]] bool replayed();
@@ -127,6 +130,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   std::uint32_t attempts_ = 0;
   std::uint32_t refusals_ = 0;  // attempts that were refused for a member: they do not count
   std::map<std::size_t, RefusedMembers> refused_;  // by target: what it is sent without
+  std::optional<std::size_t> refused_images_;      // the target of which that is to be remembered
   std::int64_t waited_ms_ = 0;
   std::vector<std::vector<bool>> skip_;  // keys not to take any more, by target
   std::optional<ProviderError> last_error_;

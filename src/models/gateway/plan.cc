@@ -51,7 +51,7 @@ Result<PlannedTarget> plan_target(const ModelsConfig& config, const Plan& plan, 
       return Error(Code::DialectUnsupported, "the provider " + target.provider + " has no embeddings");
     }
   }
-  out.input_upper = estimate.input_upper;
+  out.input_upper = estimate.input_upper + (out.traits.image_tiles ? estimate.tiles_upper : 0);
   if (!out.provider->free) {
     EZ_ASSIGN(out.price, config.price_of(provider, target.model));
   }

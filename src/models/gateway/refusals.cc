@@ -1,6 +1,9 @@
-// A call whose provider refuses members of the request by name is repeated without them.
+// A call whose provider refuses members of the request by name is repeated without them, and so is one
+// with images for a model that takes none.
 #include <algorithm>
 
+#include "base/ascii.h"
+#include "models/dialect/images.h"
 #include "models/gateway/call.h"
 #include "telemetry/log.h"
 
@@ -11,6 +14,7 @@ constexpr std::uint32_t kMaxRefusalsOfCall = 16;  // some providers name one mem
 constexpr std::size_t kMaxRefusedOfModel = 64;
 constexpr std::size_t kMaxModelsWithRefusals = 256;
 constexpr std::int64_t kRefusalsKeptMs = 24 * 3'600'000;
+constexpr const char* kOfImages = "\nimages";  // behind a key of the memory
 
 }  // namespace
 
@@ -75,8 +79,35 @@ bool Call::learn_refusal(const ProviderError& error) {
   return true;
 }
 
+void Call::recall_refused_images() {
+  if (!has_images(plan_.request)) return;
+  for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
+    if (!core_.refusals.recall(refusal_key(i) + kOfImages, now_ms()).empty())
+      plan_.targets[i].traits.images = false;
+  }
+}
+
+// Whatever the status: providers say it with 400, 404 and 500.
+bool Call::learn_refused_images(const ProviderError& error) {
+  if (!target().traits.images || plan_.endpoint == Endpoint::kCountTokens || !has_images(plan_.request))
+    return false;
+  const std::string_view words = words_against_images(status_ / 100 == 2 ? error.message : buffer_);
+  if (words.empty()) return false;
+  EZ_LOG(kInfo, "models",
+         "the model takes no images, so the request is sent again with a text in their place",
+         {"provider", target().provider->name}, {"model", target().model});
+  plan_.targets[attempt_.target].traits.images = false;
+  // Errors quote requests, and one client's words must not take the images from all others.
+  if (!contains_ignoring_case(request_.body, words)) refused_images_ = attempt_.target;
+  ++refusals_;
+  core_.metrics.retried(target().provider->name, error_kind_name(error.kind));
+  return true;
+}
+
 // Only once the provider has answered without them: a request that is wrong anyway teaches nothing.
 void Call::remember_refusals() {
+  if (refused_images_ == attempt_.target)
+    core_.refusals.remember(refusal_key(attempt_.target) + kOfImages, {{"", "", "images", false}}, now_ms());
   const auto own = refused_.find(attempt_.target);
   if (refusals_ > 0 && own != refused_.end() && !own->second.empty())
     core_.refusals.remember(refusal_key(attempt_.target), own->second, now_ms());

@@ -133,7 +133,8 @@ void Renderer::add_result(const Part& result, Value::List& out, std::vector<Part
     if (each.kind == PartKind::kText || same_) {
       texts.push_back(&each);
     } else {
-      ++others;
+      if (others++ == 0)
+        pictures.push_back(make_part(PartKind::kText, "From the result of " + tool_id(result.id) + ":"));
       pictures.push_back(each);
     }
   }

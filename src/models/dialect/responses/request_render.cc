@@ -84,6 +84,7 @@ Value Renderer::result_output(const Part& result) {
     return Value(result.is_error ? "Error: " + text : text);
   }
   Value::List out;
+  if (result.is_error) out.emplace_back(Value::Map{{"type", "input_text"}, {"text", "Error:"}});
   for (const Part& each : result.content) {
     if (std::optional<Value> rendered = part(each, false)) out.push_back(std::move(*rendered));
   }
