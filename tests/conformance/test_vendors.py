@@ -1,17 +1,20 @@
 """Conversations over several turns with stand-ins that refuse what their vendors refuse (vendors.py): of the built-in agent,
 of a client of each dialect that gives back what it got, and across a change of vendor."""
+import base64
 import json
 import sys
 import unittest
 import urllib.error
 import urllib.request
 from pathlib import Path
+from urllib.parse import quote
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "e2e"))
 sys.path.insert(0, str(HERE))
 import pairs  # noqa: E402
 from harness import Sandbox, Server, ez, git, make_repository  # noqa: E402
+from pictures import png, store  # noqa: E402
 from vendors import ALL, Vendors  # noqa: E402
 
 WORKFLOW = """
@@ -64,6 +67,75 @@ class BuiltInAgentTest(unittest.TestCase):
                 self.assertIn("the check's result goes back to the model", log)
                 self.assertEqual(len(vendors.all[kind.name].seen), len(SCRIPT), "requests were refused")
                 pairs.check("`llm` (built in)", kind.name, kind.model, pairs.left_out(server.log, kind.name))
+
+
+class ImagesTest(unittest.TestCase):
+    def test_every_vendor_gets_images_where_it_takes_them_or_a_text(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        script = {0: ["one.png", "two.png"], 2: ["cut.png"], 3: []}
+        vendors = Vendors(lambda results: ("", [("read_file", {"path": path}) for path in script[results]] or [("finish", {"summary": "seen"})]))
+        self.addCleanup(vendors.close)
+        repository = make_repository(box.root / "app")
+        for name, data in (("one.png", png(1)), ("two.png", png(2)), ("cut.png", png(3)[:-20])):
+            (repository / name).write_bytes(data)
+        git(repository, "add", "-A")
+        git(repository, "commit", "-qm", "images")
+        box.data.mkdir()
+        (box.data / "agents.yaml").write_text("version: 1\ntypes:\n" + "".join(f"  on-{kind.name}: {{runner: llm, models: [{kind.name}/{kind.model}]}}\n" for kind in ALL))
+        (box.data / "models.yaml").write_text(vendors.models_yaml())
+        server = Server(box.data, agents=2, extra=["--agent-types", ",".join(f"on-{kind.name}" for kind in ALL)]).start()
+        self.addCleanup(server.stop)
+        server.register(json.dumps({
+            "name": "look", "repository": str(repository), "inputs": {"wish": {"type": "string", "default": f"/ez/pictures/{store(server, png(0))}.png"}},
+            "tasks": [{"id": kind.name, "agent": {"type": f"on-{kind.name}"}, "prompt": "Look.", "workspace": "read", "retry": {"max_attempts": 1},
+                       "on_failure": "continue"} for kind in ALL]}))
+        tasks = {task["id"]: task for task in server.wait_for_run(server.start_run("look"), 120)["tasks"]}
+        for name, vendor in vendors.all.items():
+            with self.subTest(vendor=name):
+                self.assertEqual(tasks[name]["state"], "succeeded", tasks[name]["error"])
+                self.assertEqual(len(vendor.seen), len(script) + 1, "one request is refused: the first with an image, or the one with the damaged image")
+                last = json.dumps(vendor.seen[-1])
+                if getattr(vendor, "against_images", None):
+                    self.assertEqual(last.count("this model cannot see images"), 4)
+                else:
+                    self.assertEqual(vendor.images(vendor.seen[-1]), [png(0), png(1), png(2)])
+                    self.assertEqual(last.count("the provider has refused the request with it"), 1)
+
+    def test_clients_of_every_dialect_and_what_the_gateway_remembers(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        vendors = Vendors(lambda _: ("Seen.", []))
+        self.addCleanup(vendors.close)
+        box.data.mkdir()
+        (box.data / "models.yaml").write_text(vendors.models_yaml().replace("  mistral: {", "  mistral: {traits: {images: false}, "))
+        server = Server(box.data).start()
+        self.addCleanup(server.stop)
+        data = base64.b64encode(png(1, 1280, 720)).decode()
+        url = "data:image/png;base64," + data
+
+        def requests(model: str, text: str) -> dict[str, dict]:
+            return {"/v1/messages": {"model": model, "max_tokens": 100, "messages": [{"role": "user", "content": [
+                        {"type": "text", "text": text}, {"type": "image", "source": {"type": "base64", "media_type": "image/png", "data": data}}]}]},
+                    "/v1/chat/completions": {"model": model, "messages": [{"role": "user", "content": [
+                        {"type": "text", "text": text}, {"type": "image_url", "image_url": {"url": url}}]}]},
+                    "/v1/responses": {"model": model, "input": [{"role": "user", "content": [
+                        {"type": "input_text", "text": text}, {"type": "input_image", "image_url": url}]}]},
+                    f"/v1beta/models/{quote(model, safe='')}:generateContent": {"contents": [{"role": "user", "parts": [
+                        {"text": text}, {"inlineData": {"mimeType": "image/png", "data": data}}]}]}}
+
+        for name, text, sees, refusals in (("anthropic", "Look.", True, 0), ("gemini", "Look.", True, 0), ("mistral", "Look.", False, 0), ("deepseek", "Look.", False, 1),
+                                           ("local", "It says: image input is not supported.", False, 4)):
+            vendor = vendors.all[name]
+            for path, body in requests(f"{name}/{vendor.model}", text).items():
+                with self.subTest(vendor=name, path=path):
+                    client = Client(server.url, (box.data / "token").read_text().strip())
+                    client.post(path, body)
+                    self.assertEqual(vendor.images(vendor.seen[-1]), [png(1, 1280, 720)] if sees else [])
+                    self.assertEqual("images" in client.dropped, not sees)
+            self.assertEqual(len(vendor.seen), 4 + refusals, name)
+        counted = client.post("/v1/messages/count_tokens", requests("gemini/gemini-3.8-flash", "Look.")["/v1/messages"])
+        self.assertTrue(1196 < counted["input_tokens"] < 1250, counted)
 
 
 class Client:

@@ -30,6 +30,21 @@ def seal(vendor: str, ident: str) -> str:
     return base64.b64encode(hashlib.sha256(f"{vendor} sealed {ident}".encode()).digest()).decode()
 
 
+def image_bytes(media_type: str, data: str) -> bytes:
+    picture = base64.b64decode(data, validate=True)
+    starts = {"image/png": b"\x89PNG", "image/jpeg": b"\xff\xd8", "image/gif": b"GIF8", "image/webp": b"RIFF"}
+    need(media_type in starts and picture.startswith(starts[media_type]), f"Image does not match the provided media type {media_type}")
+    need(len(data) <= 5 * 1024 * 1024, "image exceeds 5 MB maximum")
+    need(media_type != "image/png" or picture[-8:-4] == b"IEND", "Could not process image")
+    return picture
+
+
+def image_of_url(url: str) -> bytes:
+    head, _, data = url.partition(";base64,")
+    need(head.startswith("data:"), "Invalid image URL")
+    return image_bytes(head.removeprefix("data:"), data)
+
+
 class Vendor:
     """`step(n)` gives the step after n results: (text, [(tool, arguments)])."""
 
@@ -40,6 +55,10 @@ class Vendor:
         self.issued: set[str] = set()  # ids of the calls that it made
         self.seen: list[dict] = []
         self.lock = threading.Lock()
+
+    def images(self, body: dict) -> list[bytes]:
+        """Those of a request, in order; refuses what stands where the vendor takes none."""
+        raise NotImplementedError
 
     def made(self, ident: str) -> bool:
         with self.lock:
@@ -63,6 +82,17 @@ class Anthropic(Vendor):
     name, dialect, model = "anthropic", "anthropic-messages", "claude-opus-5-5"
     KNOWN = {"model", "max_tokens", "messages", "system", "tools", "tool_choice", "stop_sequences", "stream", "metadata", "thinking",
              "output_config", "service_tier", "context_management", "cache_control"}
+
+    def images(self, body: dict) -> list[bytes]:
+        found = []
+        for message in body["messages"]:
+            for outer in message["content"] if isinstance(message["content"], list) else []:
+                for block in outer["content"] if isinstance(outer.get("content"), list) else [outer]:
+                    need(block["type"] in ("text", "image", "thinking", "tool_use", "tool_result"), f"Input tag '{block['type']}' does not match")
+                    if block["type"] == "image":
+                        need(message["role"] == "user" and set(block) <= {"type", "source", "cache_control"}, "image: Extra inputs are not permitted")
+                        found.append(image_bytes(block["source"]["media_type"], block["source"]["data"]))
+        return found
 
     def check(self, body: dict) -> int:
         for member in body:
@@ -125,6 +155,17 @@ class OpenAi(Vendor):
              "text", "reasoning", "include", "metadata", "prompt_cache_key", "service_tier", "safety_identifier", "user",
              "client_metadata"}
 
+    def images(self, body: dict) -> list[bytes]:
+        found = []
+        for item in body["input"] if isinstance(body.get("input"), list) else []:
+            parts = item.get("output", item.get("content"))
+            for part in parts if isinstance(parts, list) else []:
+                need(part["type"] in ("input_text", "input_image", "output_text"), f"Invalid value: '{part['type']}'.")
+                if part["type"] == "input_image":
+                    need(item.get("role") != "assistant" and isinstance(part["image_url"], str), "Invalid type for 'image_url'")
+                    found.append(image_of_url(part["image_url"]))
+        return found
+
     def check(self, body: dict) -> int:
         need("input" in body, f"Function tools with reasoning_effort are not supported for {self.model} in /v1/chat/completions. To use "
              "function tools, use /v1/responses or set reasoning_effort to 'none'.")
@@ -182,6 +223,19 @@ class Chat(Vendor):
              "reasoning_effort").split()
     message_members = "role content tool_calls tool_call_id refusal reasoning_content".split()
     reason = "tool_calls"
+
+    against_images: tuple[str, int] | None = None  # the error of a model that sees none
+
+    def images(self, body: dict) -> list[bytes]:
+        found = []
+        for message in body["messages"]:
+            for part in message["content"] if isinstance(message.get("content"), list) else []:
+                if part["type"] == "image_url":
+                    if self.against_images:
+                        raise Refused(*self.against_images)
+                    need(message["role"] == "user", f"Image URLs are only allowed for messages with role 'user', but this message has role '{message['role']}'.")
+                    found.append(image_of_url(part["image_url"]["url"]))
+        return found
 
     def check_call(self, message: dict, call: dict, first: bool):
         """Refuses a call that lacks what was sent with it."""
@@ -280,6 +334,7 @@ class Mistral(Chat):
 
 class DeepSeek(Chat):
     name, model = "deepseek", "deepseek-v4-pro"
+    against_images = ("Failed to deserialize the JSON body into the target type: messages[1]: unknown variant `image_url`, expected `text`", 400)
 
     def of_message(self, ident: str) -> dict:
         return {"reasoning_content": "sealed " + seal(self.name, ident)}
@@ -296,6 +351,7 @@ class DeepSeek(Chat):
 
 class OpenRouter(Chat):
     name, model = "openrouter", "z-ai/glm-5"
+    against_images = ("No endpoints found that support image input", 404)
     known = [*Chat.known, "store", "prompt_cache_key", "parallel_tool_calls"]
     message_members = [*Chat.message_members, "reasoning_details"]
 
@@ -313,6 +369,7 @@ class Local(Chat):
     tools ends with "stop"."""
 
     name, model = "local", "qwen-coder"
+    against_images = ("image input is not supported - hint: if this is unexpected, you may need to provide the mmproj", 500)
     message_members = [*Chat.message_members, "reasoning_details", "extra_content"]
     late_system = False
     reason = "stop"
@@ -344,6 +401,7 @@ class Vendors:
                 with vendor.lock:
                     vendor.seen.append(body)
                 try:
+                    vendor.images(body)
                     events, whole = vendor.answer(body, vendor.check(body))
                 except Refused as refused:
                     return self.give(refused.status, "application/json", json.dumps(vendor.error(refused)))

@@ -10,12 +10,14 @@
 
 #include "base/json.h"
 #include "runners/conversation/conversation.h"
+#include "runners/conversation/session_files.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/attempt_log.h"
 #include "runners/llm/command_tool.h"
 #include "runners/llm/file_tools.h"
 #include "runners/llm/loop.h"
 #include "runners/llm/model_client.h"
+#include "runners/llm/pictures.h"
 #include "runners/llm/prompts.h"
 #include "runners/llm/question.h"
 #include "runners/llm/replay.h"
@@ -76,6 +78,7 @@ class LlmRunner final : public Runner {
                                                 {"text", shortened(text, 64 * 1024)}});
     tell(has_handed_in_ ? refusal_prompt(failure, text) + " Then call finish again."
                         : check_prompt(place.item(), failure, text));
+    show_pictures(failure.message() + "\n" + text);
     const Status done = drive_to_end(place);
     if (done.ok()) return true;
     const Code code = done.error().code();
@@ -125,9 +128,12 @@ class LlmRunner final : public Runner {
         std::min(limits.max_written_bytes,
                  kMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.disk_mb)));
     const Cancellation& cancel = place.cancel();
-    EZ_TRY(add_file_tools(tools_, TreeFiles(place.workspace().tree()), limits,
-                          [&cancel] { return cancel.cancelled(); }));
+    EZ_TRY(add_file_tools(
+        tools_, TreeFiles(place.workspace().tree()), limits, [&cancel] { return cancel.cancelled(); },
+        place.ez_dir()));
     secrets_ = &place.job().secrets;
+    pictures_ = std::make_unique<PictureStore>(
+        place.ez_dir(), place.ez_dir() + "/" + std::string(kProgramSessionFolder) + "/pictures", *secrets_);
     EZ_TRY(add_command_tool(tools_, place, *log_, milliseconds(type_.limits.command_timeout_ms)));
     EZ_TRY(add_agent_tools(tools_, request));
     for (const char* name : {"read_file", "write_file", "ask_person"}) tools_.allow_repeat(name);
@@ -169,6 +175,9 @@ class LlmRunner final : public Runner {
     log_->note("agent " + type_.name + " with " + settings.models[0]);
     loop_ = std::make_unique<Loop>(std::move(settings), system, task, tools_.definitions());
     if (!talk_->everything().empty()) tell(talk_->everything());
+    // Not the whole prompt: it lists every artifact of the tasks before.
+    show_pictures(std::string(item.prompt) + "\n" + to_json(item.inputs) + to_json(item.item) + "\n" +
+                  item.findings + "\n" + talk_->everything());
     if (!own_talk_) talk_->confirm(true);
     return {};
   }
@@ -176,6 +185,13 @@ class LlmRunner final : public Runner {
   void tell(const std::string& text) {
     transcript_->add("told", Value::Map{{"text", text}});
     loop_->hear(text);
+  }
+
+  void show_pictures(std::string_view text) {
+    Value::List blocks = pictures_->named_in(text);
+    if (blocks.empty()) return;
+    transcript_->add("shown", Value::Map{{"pictures", blocks}});
+    loop_->show(std::move(blocks));
   }
 
   // Whether there is more to do, once the model has been given what was said meanwhile.
@@ -186,6 +202,7 @@ class LlmRunner final : public Runner {
         loop_->stop(news.error());
       } else if (!news->empty()) {
         tell(*news);
+        show_pictures(*news);
         talk_->confirm(true);
       }
     }
@@ -238,7 +255,7 @@ class LlmRunner final : public Runner {
   }
 
   void ask(Workplace& place) {
-    const Value request = loop_->request();
+    const Value request = pictures_->filled(loop_->request());
     transcript_->add("request", Value::Map{{"model", loop_->model()},
                                            {"messages", static_cast<std::int64_t>(loop_->messages().size())},
                                            {"estimated_tokens", loop_->estimated_tokens()}});
@@ -299,13 +316,18 @@ class LlmRunner final : public Runner {
       // After one that ends the attempt the others do not run.
       const bool ended = !answers.empty() && answers.back().fatal;
       ToolAnswer answer = ended ? answers.back() : run_call(call);
+      withhold_secret_pictures(answer, *secrets_);
       answer.text = secrets_->masked(answer.text);
+      for (const std::string& image : std::exchange(answer.images, {}))
+        answer.pictures.push_back(pictures_->keep(image));
       if (answer.is_error) log_->note("  " + call.name + " failed: " + answer.text);
-      transcript_->add("tool", Value::Map{{"id", call.id},
-                                          {"name", call.name},
-                                          {"input", call.input},
-                                          {"is_error", answer.is_error},
-                                          {"text", answer.text}});
+      Value line(Value::Map{{"id", call.id},
+                            {"name", call.name},
+                            {"input", call.input},
+                            {"is_error", answer.is_error},
+                            {"text", answer.text}});
+      if (!answer.pictures.empty()) line.set("pictures", answer.pictures);
+      transcript_->add("tool", std::move(line));
       answers.push_back(std::move(answer));
     }
     loop_->answered(answers);
@@ -320,6 +342,7 @@ class LlmRunner final : public Runner {
   std::unique_ptr<AttemptLog> log_;
   std::unique_ptr<ModelClient> client_;
   std::unique_ptr<McpTools> mcp_;
+  std::unique_ptr<PictureStore> pictures_;
   ToolBox tools_;
   std::function<bool()> has_handed_in_;
   const AttemptSecrets* secrets_ = nullptr;

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "runners/llm/patch.h"
+#include "runners/llm/pictures.h"
 #include "runners/llm/search.h"
 
 namespace ez::agents {
@@ -15,6 +16,7 @@ constexpr std::size_t kMaxLineBytes = 2'000;
 struct Desk {
   TreeFiles files;
   std::uint64_t left_bytes;
+  std::string ez_dir;
 
   // Writes, as long as there is room.
   Status write(std::string_view path, const std::string& bytes) {
@@ -32,9 +34,22 @@ std::string text_of(const Value& input, std::string_view key) {
 
 bool is_binary(const std::string& text) { return text.substr(0, 8'000).find('\0') != std::string::npos; }
 
+ToolAnswer image_answer(const std::string& bytes) {
+  const Result<PictureInfo> info = check_picture(bytes);
+  if (!info.ok())
+    return tool_error("the image cannot be shown: " + info.error().message() + "; make a smaller copy");
+  return {"an image of " + std::to_string(info->width) + " x " + std::to_string(info->height) + " pixels",
+          false,
+          std::nullopt,
+          {bytes}};
+}
+
 ToolAnswer read_file_tool(const Desk& desk, const Value& input) {
-  const auto text = desk.files.read(text_of(input, "path"));
+  const std::string path = text_of(input, "path");
+  const auto text = path.starts_with("/ez/") && !desk.ez_dir.empty() ? read_ez_file(desk.ez_dir, path)
+                                                                     : desk.files.read(path);
   if (!text.ok()) return tool_failure(text.error());
+  if (picture_info(*text)) return image_answer(*text);
   if (is_binary(*text)) return tool_error("the file is binary (" + std::to_string(text->size()) + " bytes)");
   const auto first = static_cast<std::size_t>(std::max<std::int64_t>(1, input.int_or("first_line", 1)));
   const auto most = static_cast<std::size_t>(
@@ -183,10 +198,12 @@ ToolAnswer apply_patch_tool(Desk& desk, const Value& input) {
 }  // namespace
 
 Status add_file_tools(ToolBox& box, TreeFiles files, const FileToolLimits& limits,
-                      std::function<bool()> cancelled) {
-  const DeskPtr desk = std::make_shared<Desk>(Desk{std::move(files), limits.max_written_bytes});
+                      std::function<bool()> cancelled, std::string ez_dir) {
+  const DeskPtr desk =
+      std::make_shared<Desk>(Desk{std::move(files), limits.max_written_bytes, std::move(ez_dir)});
   EZ_TRY(box.add("read_file",
-                 "Reads a text file of the workspace, with line numbers. Long files are given in parts.",
+                 "Reads a text file of the workspace, with line numbers. Long files are given in parts. "
+                 "Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
                  object_schema({{"path", "string", "relative to the workspace"},
                                 {"first_line", "integer", "where to begin; 1 is the first", false},
                                 {"lines", "integer", "how many lines; at most 2000", false}}),

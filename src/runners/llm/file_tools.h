@@ -1,5 +1,6 @@
 // The tools that read and change the working tree: read_file, list_files, search, edit_file, apply_patch,
-// write_file. They run in the worker and reach nothing but the tree (tree_files.h).
+// write_file. They run in the worker and reach nothing but the tree (tree_files.h); read_file also
+// reads what a task was given below /ez, and shows images (pictures.h).
 #pragma once
 
 #include <cstdint>
@@ -20,8 +21,8 @@ struct FileToolLimits {
   std::uint64_t max_written_bytes = 256ULL << 20;
 };
 
-// `files` and `cancelled` are kept by the tools.
+// `files` and `cancelled` are kept by the tools. `ez_dir`: Workplace::ez_dir(); empty: there is none.
 [[nodiscard]] Status add_file_tools(ToolBox& box, TreeFiles files, const FileToolLimits& limits,
-                                    std::function<bool()> cancelled);
+                                    std::function<bool()> cancelled, std::string ez_dir = {});
 
 }  // namespace ez::agents

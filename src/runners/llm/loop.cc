@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/json.h"
 #include "base/sha256.h"
+#include "runners/llm/pictures.h"
 
 namespace ez::agents {
 namespace {
@@ -20,13 +21,36 @@ Value user_message(Value::List content) {
 }
 
 std::int64_t tokens_of(const Value& value) {
-  return static_cast<std::int64_t>(to_json(value).size()) / kBytesPerToken;
+  std::int64_t tokens = static_cast<std::int64_t>(to_json(value).size()) / kBytesPerToken;
+  for (const Value* picture : pictures_in(value)) tokens += picture_tokens(*picture);
+  return tokens;
+}
+
+std::vector<const Value*> pictures_of(const Value::List& messages) {
+  std::vector<const Value*> all;
+  for (const Value& message : messages) {
+    for (const Value* picture : pictures_in(message)) all.push_back(picture);
+  }
+  return all;
+}
+
+// The text of a result, which is a list of blocks when it came with images.
+std::size_t result_bytes(const Value& result) {
+  const Value* content = result.find("content");
+  if (content == nullptr || !content->is_list()) return result.string_or("content", "").size();
+  std::size_t bytes = 0;
+  for (const Value& block : content->as_list()) bytes += block.string_or("text", "").size();
+  return bytes;
 }
 
 Value result_block(const ToolCall& call, const ToolAnswer& answer) {
-  Value block(Value::Map{{"type", "tool_result"},
-                         {"tool_use_id", call.id},
-                         {"content", answer.text.empty() ? "(no output)" : answer.text}});
+  const std::string text = answer.text.empty() ? "(no output)" : answer.text;
+  Value block(Value::Map{{"type", "tool_result"}, {"tool_use_id", call.id}, {"content", text}});
+  if (!answer.pictures.empty()) {
+    Value::List blocks = answer.pictures;
+    blocks.insert(blocks.begin(), text_block(text));
+    block.set("content", std::move(blocks));
+  }
   if (answer.is_error) block.set("is_error", true);
   return block;
 }
@@ -235,7 +259,7 @@ void Loop::note_progress(const std::vector<ToolAnswer>& answers) {
   bool all_failed = true;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const std::string key = calls_[i].name + "\n" + to_json(calls_[i].input) + "\n" + calls_[i].bad_input +
-                            "\n" + answers[i].text;
+                            "\n" + answers[i].text + to_json(answers[i].pictures);
     fresh = seen_.insert(sha256_hex(key)).second || fresh;
     all_failed = all_failed && answers[i].is_error;
   }
@@ -243,15 +267,17 @@ void Loop::note_progress(const std::vector<ToolAnswer>& answers) {
   failing_turns_ = all_failed ? failing_turns_ + 1 : 0;
 }
 
-// Into the user's turn, which may be there already.
-void Loop::tell(std::string text) {
+void Loop::tell(std::string text) { add_to_user_turn(text_block(std::move(text))); }
+
+// That turn may be there already.
+void Loop::add_to_user_turn(Value block) {
   if (messages_.back().string_or("role", "") == "user") {
     Value::List content = messages_.back().find("content")->as_list();
-    content.push_back(text_block(std::move(text)));
+    content.push_back(std::move(block));
     messages_.back().set("content", std::move(content));
     known_messages_ = std::min(known_messages_, messages_.size() - 1);
   } else {
-    messages_.push_back(user_message({text_block(std::move(text))}));
+    messages_.push_back(user_message({std::move(block)}));
   }
 }
 
@@ -274,10 +300,53 @@ void Loop::before_asking() {
   }
   if (settings_.max_turns > 2 * kLastTurns && settings_.max_turns - turns_ == kLastTurns)
     tell("Only " + std::to_string(kLastTurns) + " turns are left. Bring the work to an end and call finish.");
+  bound_pictures();
   if (estimated_tokens() < room() * 8 / 10) return;
+  const std::size_t unseen = pictures_in(messages_.back()).size();
+  if (pictures_of(messages_).size() > unseen) {
+    drop_old_pictures(unseen);
+    if (estimated_tokens() < room() * 6 / 10) return;
+  }
   drop_old_results(kKeptMessages);
   if (estimated_tokens() < room() * 6 / 10) return;
   if (messages_.size() > 2) summarising_ = true;
+}
+
+// Half of them go at a time: each change of an old message costs the provider's cache of the conversation.
+void Loop::bound_pictures() {
+  const std::vector<const Value*> all = pictures_of(messages_);
+  std::size_t keep = all.size();
+  if (keep > kMaxPictures)
+    keep = std::clamp(pictures_in(messages_.back()).size(), kMaxPictures / 2, kMaxPictures);
+  std::int64_t bytes = 0;
+  for (std::size_t i = 0; i < keep; ++i) {
+    bytes += all[all.size() - 1 - i]->int_or("bytes", 0);
+    if (bytes > kMaxConversationPictureBytes) keep = i;
+  }
+  drop_old_pictures(keep);
+}
+
+void Loop::drop_old_pictures(std::size_t keep) {
+  const std::size_t count = pictures_of(messages_).size();
+  if (count <= keep) return;
+  replace_pictures(
+      messages_, count - keep,
+      picture_not_shown("it was taken out to save room; read or make it again when it is needed"));
+  known_messages_ = 0;
+  notes_.push_back(std::to_string(count - keep) + " old images were taken out of the conversation");
+}
+
+// The images that the model has not seen yet are the likely cause; without any, all go.
+bool Loop::drop_refused_pictures(const Error& error) {
+  const std::string text = picture_not_shown("the provider has refused the request with it");
+  Value::List last{messages_.back()};
+  std::size_t count = replace_pictures(last, SIZE_MAX, text);
+  messages_.back() = last.front();
+  if (count == 0) count = replace_pictures(messages_, SIZE_MAX, text);
+  if (count == 0) return false;
+  known_messages_ = 0;
+  notes_.push_back("asking again without " + std::to_string(count) + " images: " + error.message());
+  return true;
 }
 
 void Loop::drop_old_results(std::size_t keep) {
@@ -288,7 +357,7 @@ void Loop::drop_old_results(std::size_t keep) {
     Value::List blocks = content->as_list();
     bool changed = false;
     for (Value& block : blocks) {
-      const std::size_t size = block.string_or("content", "").size();
+      const std::size_t size = result_bytes(block);
       if (block.string_or("type", "") != "tool_result" || size <= kSmallResult) continue;
       block.set("content", "[" + std::to_string(size) +
                                " bytes of this result were taken out to save room; "
@@ -332,6 +401,12 @@ void Loop::refused(const Error& error) {
     notes_.push_back(error.message() + "; going on with " + model());
     return;
   }
+  if (code == Code::ModelContextFull) {
+    const std::size_t unseen = pictures_in(messages_.back()).size();
+    if (pictures_of(messages_).size() > unseen) return drop_old_pictures(unseen);
+  }
+  if ((code == Code::ModelRequestRefused || code == Code::ModelContextFull) && drop_refused_pictures(error))
+    return;
   if (code != Code::ModelContextFull || messages_.size() < 2) return finish(error);
   if (!lost_context_ && !summarising_) {
     lost_context_ = true;
@@ -362,6 +437,11 @@ void Loop::again(const std::string& text) {
 }
 
 void Loop::hear(const std::string& text) { next_ == Next::kDone ? again(text) : tell(text); }
+
+void Loop::show(Value::List blocks) {
+  for (Value& block : blocks) add_to_user_turn(std::move(block));
+  bound_pictures();
+}
 
 void Loop::renew() {
   turns_ = repairs_ = stale_turns_ = failing_turns_ = 0;

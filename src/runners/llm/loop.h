@@ -6,8 +6,9 @@
 //   kDone   status(), and after a success again() goes on when a check found something
 //
 // stop() ends it at any point. Bounds: turns, tokens, calls of one turn, repairs in a row; repeated calls
-// without anything new end in AGENT_STUCK. When the conversation outgrows the model's context, old tool
-// results are taken out first; then the model writes a summary, which replaces what was said.
+// without anything new end in AGENT_STUCK. When the conversation outgrows the model's context, old images are
+// taken out first, then old tool results; then the model writes a summary, which replaces what was said.
+// Images stand in messages and requests as references (pictures.h).
 #pragma once
 
 #include <cstdint>
@@ -58,6 +59,8 @@ class Loop {
   // Words for the model, before it is asked or after a success.
   [[nodiscard]] bool can_hear() const { return next_ != Next::kTools && status_.ok(); }
   void hear(const std::string& text);
+  // Blocks of PictureStore::named_in(), behind the task or what was heard last.
+  void show(Value::List blocks);
   // Another attempt goes on with this conversation: its limits begin anew, and what had ended it is
   // forgotten.
   void renew();
@@ -78,9 +81,13 @@ class Loop {
   void take_calls(const ModelReply& reply);
   [[nodiscard]] ToolAnswer finish_call(const ToolCall& call, bool others_failed);
   void tell(std::string text);
+  void add_to_user_turn(Value block);
   void repair(const std::string& text, const Error& otherwise);
   void note_progress(const std::vector<ToolAnswer>& answers);
   void before_asking();
+  void bound_pictures();
+  void drop_old_pictures(std::size_t keep);
+  [[nodiscard]] bool drop_refused_pictures(const Error& error);
   void drop_old_results(std::size_t keep);
   void take_summary(const ModelReply& reply);
   void finish(Status status);

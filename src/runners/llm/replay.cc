@@ -21,6 +21,13 @@ ModelReply reply_of_line(const Value& line) {
   return reply;
 }
 
+Value::List pictures_of_line(const Value& line) {
+  const Value* given = line.find("pictures");
+  Value::List blocks = given != nullptr && given->is_list() ? given->as_list() : Value::List();
+  std::erase_if(blocks, [](const Value& block) { return !block.is_map(); });
+  return blocks;
+}
+
 // False: the loop does not expect that.
 bool replay_line(ReplayedLoop& replayed, std::string_view type, const Value& line) {
   Loop& loop = *replayed.loop;
@@ -36,10 +43,14 @@ bool replay_line(ReplayedLoop& replayed, std::string_view type, const Value& lin
     if (loop.next() != Loop::Next::kTools) return false;
     replayed.answers.push_back(
         {std::string(line.string_or("text", "")), line.bool_or("is_error", false), std::nullopt});
+    replayed.answers.back().pictures = pictures_of_line(line);
     if (replayed.answers.size() == loop.calls().size()) loop.answered(std::exchange(replayed.answers, {}));
   } else if (type == "told") {
     if (!loop.can_hear()) return false;
     loop.hear(std::string(line.string_or("text", "")));
+  } else if (type == "shown") {
+    if (loop.next() == Loop::Next::kTools) return false;
+    loop.show(pictures_of_line(line));
   } else if (type == "renewed") {
     replayed.attempt = line.int_or("attempt", 0);
     loop.renew();

@@ -27,7 +27,9 @@ struct ToolCall {
 struct ToolAnswer {
   std::string text;
   bool is_error = false;
-  std::optional<Error> fatal;  // ends the attempt with this error
+  std::optional<Error> fatal;            // ends the attempt with this error
+  std::vector<std::string> images = {};  // as the tool gives them: their bytes
+  Value::List pictures = {};             // as the loop takes them: blocks of PictureStore::keep()
 };
 
 [[nodiscard]] inline ToolAnswer tool_error(std::string text) { return {std::move(text), true, std::nullopt}; }

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/base64.h"
 #include "base/json.h"
+#include "base/picture.h"
 #include "base/random.h"
 #include "base/sha256.h"
 #include "http/loopback_server.h"
@@ -16,6 +18,19 @@ constexpr JsonLimits kCallLimits{kMaxMcpMessage, 64, 200'000};
 
 Value error_value(std::int64_t code, const std::string& message) {
   return Value::Map{{"code", code}, {"message", message}};
+}
+
+Value::List content_of(const ToolAnswer& answer) {
+  Value::List content;
+  content.emplace_back(Value::Map{{"type", "text"}, {"text", answer.text}});
+  for (const std::string& image : answer.images) {
+    const std::optional<PictureInfo> info = picture_info(image);
+    if (!info) continue;
+    content.emplace_back(Value::Map{{"type", "image"},
+                                    {"mimeType", "image/" + std::string(info->extension)},
+                                    {"data", to_base64(image)}});
+  }
+  return content;
 }
 
 std::string secret_path() {
@@ -132,8 +147,7 @@ Value McpBridge::result_of(const std::string& server, const std::string& method,
     const Value* arguments = given.find("arguments");
     const std::lock_guard lock(mutex_);
     const ToolAnswer answer = tool->run(arguments != nullptr && arguments->is_map() ? *arguments : none);
-    return Value::Map{{"content", Value::List{Value::Map{{"type", "text"}, {"text", answer.text}}}},
-                      {"isError", answer.is_error}};
+    return Value::Map{{"content", content_of(answer)}, {"isError", answer.is_error}};
   }
   error = error_value(-32601, "Method not found");
   return none;

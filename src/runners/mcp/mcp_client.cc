@@ -7,6 +7,7 @@
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/shortened.h"
+#include "runners/llm/pictures.h"
 
 namespace ez::agents {
 namespace {
@@ -82,9 +83,22 @@ class HeaderReader {
   std::set<std::string> names_;
 };
 
+// The text names no size, so that it is the same for every screenshot.
+std::string take_image(std::string base64, std::vector<std::string>& images) {
+  if (images.size() == kMaxPictures)
+    return picture_not_shown("a result may have " + std::to_string(kMaxPictures) + " images");
+  std::erase_if(base64, [](char c) { return c == '\n' || c == '\r'; });
+  std::optional<std::string> bytes = from_base64(base64);
+  if (!bytes) return picture_not_shown("its data is no base64");
+  if (const auto info = check_picture(*bytes); !info.ok()) return picture_not_shown(info.error().message());
+  images.push_back(std::move(*bytes));
+  return "[image " + std::to_string(images.size()) + "]";
+}
+
 // One block of a tool's result, as text.
-std::string block_text(const Value& block) {
+std::string block_text(const Value& block, std::vector<std::string>& images) {
   const std::string_view type = block.string_or("type", "");
+  if (type == "image") return take_image(std::string(block.string_or("data", "")), images);
   if (type == "text") return std::string(block.string_or("text", ""));
   if (type == "resource_link") return "[resource " + std::string(block.string_or("uri", "")) + "]";
   if (type == "resource") {
@@ -92,6 +106,8 @@ std::string block_text(const Value& block) {
     if (resource == nullptr) return "[resource]";
     if (const Value* text = resource->find("text"); text != nullptr && text->is_string())
       return text->as_string();
+    if (resource->string_or("mimeType", "").starts_with("image/"))
+      return take_image(std::string(resource->string_or("blob", "")), images);
     return "[resource " + std::string(resource->string_or("uri", "")) + ", binary]";
   }
   return "[" + std::string(type) + " " + std::string(block.string_or("mimeType", "")) + ", " +
@@ -310,7 +326,7 @@ Result<McpResult> McpClient::call_tool(const McpTool& tool, const Value& argumen
   if (const Value* content = result.find("content"); content != nullptr && content->is_list()) {
     for (const Value& block : content->as_list()) {
       if (!out.text.empty()) out.text += "\n";
-      out.text += block_text(block);
+      out.text += block_text(block, out.images);
     }
   }
   if (out.text.empty()) {

@@ -30,6 +30,7 @@ struct McpTool {
 struct McpResult {
   std::string text;  // all content as text; what is no text is named
   bool is_error = false;
+  std::vector<std::string> images;  // their bytes, within the bounds of base/picture.h
 };
 
 class McpClient {

@@ -4,6 +4,7 @@
 
 #include "base/sha256.h"
 #include "runners/llm/file_tools.h"
+#include "runners/llm/pictures.h"
 #include "runners/mcp/mcp_http.h"
 #include "runners/mcp/mcp_stdio.h"
 
@@ -114,8 +115,10 @@ ToolAnswer McpTools::call(Server& server, const McpTool& tool, const Value& argu
     }
     return failed(result.error());
   }
-  ToolAnswer answer{shortened(result->text, kMaxReadBytes), result->is_error, std::nullopt};
+  ToolAnswer answer{shortened(result->text, kMaxReadBytes), result->is_error, std::nullopt,
+                    std::move(result->images)};
   if (answer.text.empty()) answer.text = "(no output)";
+  withhold_secret_pictures(answer, place_.job().secrets);
   return answer;
 }
 

@@ -6,6 +6,7 @@
 #include "git/workspace/repository_path.h"
 #include "git/workspace/secret_mark.h"
 #include "sandbox/files.h"
+#include "workplace/steps/input_pictures.h"
 
 namespace ez::agents {
 
@@ -33,6 +34,7 @@ Status write_inputs(const Job& job, const InputsRequest& request) {
     EZ_TRY(make_folders(base + name));
   EZ_TRY(fetch_dependencies(job.item, base + "/dependencies", job.artifacts));
   EZ_TRY(fetch_files(job.item, base + "/files", job.artifacts));
+  EZ_TRY(fetch_input_pictures(job, base + "/pictures"));
   Value::Map tasks;
   for (const auto& [name, dependency] : job.item.dependencies) {
     Value task{Value::Map{}};
