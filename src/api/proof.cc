@@ -6,6 +6,7 @@
 
 #include "api/context.h"
 #include "base/json.h"
+#include "core/acceptance_view.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
@@ -25,6 +26,33 @@ struct TaskSpending {
 Value stored_evidence(const std::string& json) {
   auto value = parse_json(json.empty() ? "null" : json);
   return value.ok() ? std::move(*value) : Value();
+}
+
+// Scenarios have their own place, without what the product printed.
+Value proven_evidence(const std::string& json) {
+  Value evidence = stored_evidence(json);
+  if (evidence.find("acceptance") == nullptr) return evidence;
+  Value rest;
+  for (const auto& [key, member] : evidence.as_map()) {
+    if (key != "acceptance") rest.set(key, member);
+  }
+  return rest;
+}
+
+Value::List proven_scenarios(const core::Run& run) {
+  const auto or_null = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
+  Value::List scenarios;
+  for (const core::ScenarioResult& result : core::scenario_results(run)) {
+    scenarios.emplace_back(Value::Map{{"task", run.key_of(run.tasks[result.task])},
+                                      {"scenario", result.scenario},
+                                      {"verdict", result.verdict},
+                                      {"script", or_null(result.script)},
+                                      {"agent_type", or_null(result.agent_type)},
+                                      {"held_before", result.held_before},
+                                      {"before", or_null(result.before)},
+                                      {"after", or_null(result.after)}});
+  }
+  return scenarios;
 }
 
 // What repeats the check elsewhere. A proof travels, so it holds no variables, inputs or files: null where
@@ -54,7 +82,7 @@ Result<Value> proven_change(const core::Run& run, std::uint32_t index, const Tas
                           {"commit", or_null(detail.commit)},
                           {"merge", detail.head},
                           {"verify", or_null(item.verify)},
-                          {"evidence", stored_evidence(detail.evidence)},
+                          {"evidence", proven_evidence(detail.evidence)},
                           {"merge_check", stored_evidence(detail.merge_evidence)},
                           {"final_check", stored_evidence(detail.final_evidence)},
                           {"agent_type", item.agent_type},
@@ -162,8 +190,11 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
   if (has_claims) {
     EZ_ASSIGN(Value goal, proven_goal(run));
     predicate.set("goal", std::move(goal));
-    if (to_json(predicate).size() > protocol::kMaxStatementBytes) return proof_too_large();
   }
+  if (Value::List scenarios = proven_scenarios(run); !scenarios.empty())
+    predicate.set("acceptance", std::move(scenarios));
+  const bool has_more = has_claims || predicate.find("acceptance") != nullptr;
+  if (has_more && to_json(predicate).size() > protocol::kMaxStatementBytes) return proof_too_large();
   Value subjects;
   subjects.push(Value::Map{{"name", run.branch}, {"digest", Value::Map{{"gitCommit", head}}}});
   const Value statement(Value::Map{{"_type", protocol::kStatementType},

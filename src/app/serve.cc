@@ -184,7 +184,8 @@ class Running final : public serving::Role {
     EZ_ASSIGN(queue_manager_, serving::start_queue_manager(queues, *stores_.queue));
     events_ = serving::start_events(queues, *queue_manager_);
     engine_->tell(events_.get());
-    EZ_TRY(forges_.open(*engine_, *stores_.logs, repositories_->mirrors, *authorizer_, *queue_manager_));
+    EZ_TRY(forges_.open(*engine_, *stores_.logs, *stores_.blobs, repositories_->mirrors, *authorizer_,
+                        *queue_manager_));
     EZ_TRY(make_observer(options));
     EZ_TRY(engine_->start());
     if (events_) events_->live();

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/foreign_json.h"
 #include "base/rfc3339.h"
+#include "base/sha256.h"
 #include "security/jose/jws.h"
 
 namespace ez::forge {
@@ -204,18 +205,56 @@ Result<std::string> Connection::tail(const std::string& repository, const std::s
     if (text.size() > kTailBytes) text.erase(0, text.size() - kTailBytes);
     return (streamed += piece.size()) < kMaxStreamedBytes;
   };
+  EZ_TRY(stream(asked, "GET " + path, [&] { text.clear(); }));
+  return text;
+}
+
+Result<std::string> Connection::download(const std::string& repository, const std::string& url,
+                                         std::size_t max_bytes) {
+  if (!url.starts_with(settings_.url + "/") && !url.starts_with(settings_.api + "/"))
+    return Error(Code::ForgeRefused, "the file is not at " + settings_.name);
+  EZ_ASSIGN(const std::string bearer, token(repository));
+  http::WebRequest asked = request(bearer, "GET", "");
+  asked.url = url;
+  std::erase_if(asked.headers, [](const auto& header) { return header.first == "Accept"; });
+  std::string bytes;
+  asked.sink = [&](std::string_view piece) { return (bytes += piece).size() <= max_bytes; };
+  EZ_TRY(stream(asked, "GET of a file", [&] { bytes.clear(); }));
+  return bytes;
+}
+
+Result<Value> Connection::upload(const std::string& repository, const std::string& path,
+                                 const std::string& field, const PictureFile& file) {
+  EZ_ASSIGN(const std::string bearer, token(repository));
+  http::WebRequest asked = request(bearer, "POST", path);
+  const std::string boundary = sha256_hex(file.bytes);  // no file holds its own hash
+  asked.content_type = "multipart/form-data; boundary=" + boundary;
+  asked.body = "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + field + "\"; filename=\"" +
+               file.name + "\"\r\nContent-Type: " + file.media_type + "\r\n\r\n" + file.bytes + "\r\n--" +
+               boundary + "--\r\n";
+  EZ_ASSIGN(const http::WebAnswer answer, send(asked));
+  const std::string what = settings_.name + ": POST " + path;
+  if (answer.status >= 300) return error_of_answer(what, answer);
+  auto parsed = parse_foreign_json(answer.body);
+  if (!parsed.ok()) return Error(Code::ForgeRefused, what + " is not answered with JSON");
+  return parsed;
+}
+
+Status Connection::stream(http::WebRequest asked, const std::string& what,
+                          const std::function<void()>& restart) {
   EZ_ASSIGN(http::WebAnswer answer, send(asked));
-  if (const auto location = http::find_header(answer.headers, "location"); location && answer.status == 302) {
+  const bool redirects = answer.status == 302 || answer.status == 303 || answer.status == 307;
+  if (const auto location = http::find_header(answer.headers, "location"); location && redirects) {
     asked.url = *location;
     asked.headers.clear();
-    text.clear();
+    restart();
     auto stored = (asked.url.starts_with(settings_.url + "/") ? web_ : web_.guarded()).send(asked);
     if (!stored.ok())
       return Error(Code::ForgeRefused, "its storage gives " + std::string(stored.error().name()));
     answer = std::move(*stored);
   }
-  if (answer.status >= 300) return error_of_answer(settings_.name + ": GET " + path, answer);
-  return text;
+  if (answer.status >= 300) return error_of_answer(settings_.name + ": " + what, answer);
+  return {};
 }
 
 const Value& member_at(const Value& value, std::string_view path) {

@@ -13,6 +13,12 @@
 
 namespace ez::forge {
 
+struct PictureFile {
+  std::string name;  // letters, digits, dots and dashes
+  std::string media_type;
+  std::string bytes;
+};
+
 class Connection {
  public:
   // `outbound` judges where the forge redirects to. `stop` outlives it.
@@ -31,6 +37,14 @@ class Connection {
                                          std::string_view member = {});
   // The last 256 KiB of a text.
   [[nodiscard]] Result<std::string> tail(const std::string& repository, const std::string& path);
+  // A file that the forge serves at that address, which has to be one of its own. It gets the token; a
+  // storage to which it redirects does not. Beyond `max_bytes` the rest is not read, so that more tell a
+  // larger file.
+  [[nodiscard]] Result<std::string> download(const std::string& repository, const std::string& url,
+                                             std::size_t max_bytes);
+  // POSTs a form with one file.
+  [[nodiscard]] Result<Value> upload(const std::string& repository, const std::string& path,
+                                     const std::string& field, const PictureFile& file);
 
  private:
   struct Page {
@@ -46,6 +60,9 @@ class Connection {
   [[nodiscard]] http::WebRequest request(const std::string& bearer, const std::string& method,
                                          const std::string& path) const;
   [[nodiscard]] Result<http::WebAnswer> send(const http::WebRequest& request);
+  // Follows one redirect, before which `restart` is called.
+  [[nodiscard]] Status stream(http::WebRequest asked, const std::string& what,
+                              const std::function<void()>& restart);
   [[nodiscard]] Result<Page> exchange(const std::string& bearer, const std::string& method,
                                       const std::string& path, const Value& body);
   [[nodiscard]] Result<std::string> app_assertion() const;

@@ -93,6 +93,39 @@ class GiteaProject final : public GitHubStyleProject {
     return comment_on_issue(number, text);
   }
 
+  Result<std::vector<std::string>> store_pictures(std::int64_t number,
+                                                  const std::vector<PictureFile>& files) override {
+    const std::string path = issue_path(number) + "/assets";
+    EZ_ASSIGN(const Value known, call("GET", path));
+    std::vector<std::string> addresses;
+    for (const PictureFile& file : files) {
+      Value asset;
+      for (const Value& each : list_at(known, "")) {
+        if (text_at(each, "name") == file.name) asset = each;
+      }
+      if (asset.is_null()) {
+        EZ_ASSIGN(asset, upload(path, "attachment", file));
+      }
+      // Gitea resolves it below the repository, under whichever name its viewers reach it.
+      addresses.push_back("/attachments/" + text_at(asset, "uuid"));
+    }
+    return addresses;
+  }
+
+  // Only what is attached to the issue: a link could name an attachment of any repository that the token
+  // reads.
+  Result<std::vector<Upload>> issue_uploads(const Issue& issue) override {
+    EZ_ASSIGN(const Value assets, call("GET", issue_path(issue.number) + "/assets"));
+    std::vector<Upload> out;
+    for (const Value& asset : list_at(assets, "")) {
+      const std::string id = text_at(asset, "uuid");
+      if (is_upload_id(id))
+        out.push_back(
+            {text_at(asset, "name") + " (attachments/" + id + ")", settings().url + "/attachments/" + id});
+    }
+    return out;
+  }
+
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {
     EZ_ASSIGN(std::vector<CommitStatus> out, combined_status(commit, "status"));
     for (CommitStatus& status : out) {

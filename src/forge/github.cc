@@ -2,6 +2,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/base64.h"
 #include "forge/github_style.h"
 #include "http/url.h"
 
@@ -65,6 +66,42 @@ class GitHubProject final : public GitHubStyleProject {
   Status reply(std::int64_t number, const std::string& thread, const std::string& text) override {
     if (thread.empty()) return comment_on_issue(number, text);
     return change("POST", pull_path(number) + "/comments/" + thread + "/replies", {{"body", text}});
+  }
+
+  // No API attaches a file. They become a commit without a parent, under a reference that is no branch:
+  // clones do not fetch it, and no workflow runs for it.
+  Result<std::vector<std::string>> store_pictures(std::int64_t number,
+                                                  const std::vector<PictureFile>& files) override {
+    Value::List entries;
+    for (const PictureFile& file : files) {
+      EZ_ASSIGN(
+          const Value blob,
+          call("POST", "/git/blobs", Value::Map{{"content", to_base64(file.bytes)}, {"encoding", "base64"}}));
+      entries.emplace_back(Value::Map{
+          {"path", file.name}, {"mode", "100644"}, {"type", "blob"}, {"sha", text_at(blob, "sha")}});
+    }
+    EZ_ASSIGN(const Value tree, call("POST", "/git/trees", Value::Map{{"tree", entries}}));
+    const std::string request = std::to_string(number);
+    EZ_ASSIGN(const Value made, call("POST", "/git/commits",
+                                     Value::Map{{"message", "Screenshots of pull request " + request},
+                                                {"tree", text_at(tree, "sha")}}));
+    const std::string commit = text_at(made, "sha");
+    EZ_TRY(change("POST", "/git/refs",
+                  {{"ref", "refs/ez/screenshots/" + request + "/" + commit}, {"sha", commit}}));
+    std::vector<std::string> addresses;
+    addresses.reserve(files.size());
+    for (const PictureFile& file : files)
+      addresses.push_back(url() + "/blob/" + commit + "/" + file.name + "?raw=true");
+    return addresses;
+  }
+
+  Result<std::vector<Upload>> issue_uploads(const Issue& issue) override {
+    const std::string start = settings().url + "/user-attachments/assets/";
+    std::vector<Upload> out;
+    for (const std::string& id : link_ends(issue.body, start)) {
+      if (is_upload_id(id)) out.push_back({"assets/" + id, start + id});
+    }
+    return out;
   }
 
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {

@@ -99,6 +99,29 @@ class GitLabProject final : public Project {
     return change("POST", request_path(number) + place + "/notes", {{"body", text}});
   }
 
+  Result<std::vector<std::string>> store_pictures(std::int64_t,
+                                                  const std::vector<PictureFile>& files) override {
+    std::vector<std::string> addresses;
+    for (const PictureFile& file : files) {
+      EZ_ASSIGN(const Value stored, upload("/uploads", "file", file));
+      addresses.push_back(text_at(stored, "url"));
+    }
+    return addresses;
+  }
+
+  // Links are /uploads/SECRET/NAME, and this project's API gives only its own files.
+  Result<std::vector<Upload>> issue_uploads(const Issue& issue) override {
+    std::vector<Upload> out;
+    for (const std::string& end : link_ends(issue.body, "/uploads/")) {
+      const std::string secret = end.substr(0, end.find('/'));
+      if (!is_upload_id(secret) || end.size() <= secret.size() + 1) continue;
+      const std::optional<std::string> file = http::percent_decode(end.substr(secret.size() + 1), false);
+      if (!file || file->starts_with('.') || file->find('/') != std::string::npos) continue;
+      out.push_back({"uploads/" + end, api_url("/uploads/" + secret + "/" + http::percent_encode(*file))});
+    }
+    return out;
+  }
+
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {
     EZ_ASSIGN(Value::List items, list("/repository/commits/" + commit + "/statuses"));
     // Each pipeline of the commit has its own.

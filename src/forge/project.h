@@ -64,6 +64,12 @@ struct Issue {
   std::int64_t updated_ms = 0;
 };
 
+// A file that somebody has put on the forge.
+struct Upload {
+  std::string name;  // by which the text of the issue refers to it
+  std::string url;   // for Connection::download()
+};
+
 // Open issues with a label, or else those of an assignee.
 struct IssueFilter {
   std::string label;
@@ -101,6 +107,9 @@ class Project {
   [[nodiscard]] virtual Result<std::vector<Comment>> request_comments(std::int64_t number) = 0;
   [[nodiscard]] virtual Status reply(std::int64_t number, const std::string& thread,
                                      const std::string& text) = 0;
+  // Gives for each file the address under which the request's description shows it to those who may read it.
+  [[nodiscard]] virtual Result<std::vector<std::string>> store_pictures(
+      std::int64_t number, const std::vector<PictureFile>& files) = 0;
 
   // The newest of each name.
   [[nodiscard]] virtual Result<std::vector<CommitStatus>> statuses(const std::string& commit) = 0;
@@ -110,6 +119,8 @@ class Project {
   [[nodiscard]] virtual Result<std::vector<Issue>> issues(const IssueFilter& filter) = 0;
   // The last time that the issue got that label or assignee.
   [[nodiscard]] virtual Result<IssueEvent> issue_event(std::int64_t number, const IssueFilter& filter) = 0;
+  // Those of its description, each once.
+  [[nodiscard]] virtual Result<std::vector<Upload>> issue_uploads(const Issue& issue) = 0;
   [[nodiscard]] virtual Result<std::vector<Comment>> issue_comments(std::int64_t number) = 0;
   [[nodiscard]] virtual Status comment_on_issue(std::int64_t number, const std::string& text) = 0;
 
@@ -123,6 +134,12 @@ class Project {
   [[nodiscard]] Status change(const std::string& method, const std::string& path, Value::Map body);
   [[nodiscard]] Result<Value::List> list(const std::string& path, std::string_view member = {});
   [[nodiscard]] Result<std::string> tail(const std::string& path);
+  [[nodiscard]] Result<Value> upload(const std::string& path, const std::string& field,
+                                     const PictureFile& file);
+  [[nodiscard]] std::string api_url(const std::string& path) const { return settings().api + root_ + path; }
+  // What follows `start` in the text, up to the end of a link: each once, at most 100.
+  [[nodiscard]] static std::vector<std::string> link_ends(std::string_view text, std::string_view start);
+  [[nodiscard]] static bool is_upload_id(std::string_view text);  // hexadecimal digits and dashes
 
  private:
   Connection& connection_;

@@ -26,9 +26,10 @@ void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {
   };
 }
 
-Status ForgeServices::open(engine::Engine& engine, storage::AttemptLogs& logs, const agents::Mirrors& mirrors,
-                           security::Authorizer& authorizer, queue::EmbeddedBus& bus) {
-  const teamwork::Ports ports{engine, logs, mirrors, *forges_, authorizer, stop_, data_};
+Status ForgeServices::open(engine::Engine& engine, storage::AttemptLogs& logs, storage::BlobStore& blobs,
+                           const agents::Mirrors& mirrors, security::Authorizer& authorizer,
+                           queue::EmbeddedBus& bus) {
+  const teamwork::Ports ports{engine, logs, blobs, mirrors, *forges_, authorizer, stop_, data_};
   return teamwork_.emplace(ports, bus, std::move(notices_)).open();
 }
 

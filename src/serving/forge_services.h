@@ -14,7 +14,7 @@ class ForgeServices {
   [[nodiscard]] Status load(const config::ServeOptions& options, const http::AddressGuard& outbound);
   // Git gets the token of a repository's forge.
   void give_logins(agents::MirrorOptions& mirrors) const;
-  [[nodiscard]] Status open(engine::Engine& engine, storage::AttemptLogs& logs,
+  [[nodiscard]] Status open(engine::Engine& engine, storage::AttemptLogs& logs, storage::BlobStore& blobs,
                             const agents::Mirrors& mirrors, security::Authorizer& authorizer,
                             queue::EmbeddedBus& bus);
   void watch(const std::vector<messaging::TriggerSpec>& triggers);

@@ -14,7 +14,8 @@ class Engine;
 }
 namespace ez::storage {
 class AttemptLogs;
-}
+class BlobStore;
+}  // namespace ez::storage
 
 namespace ez::teamwork {
 
@@ -25,6 +26,7 @@ using forge::text_at;
 struct Ports {
   engine::Engine& engine;
   storage::AttemptLogs& logs;
+  storage::BlobStore& blobs;
   const agents::Mirrors& mirrors;
   const forge::Forges& forges;
   security::Authorizer& authorizer;

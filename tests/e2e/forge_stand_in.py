@@ -1,6 +1,7 @@
 """One repository on a forge that is as strict as GitHub and GitLab say they are: small pages, ETags, rate limits, 404 for
 missing rights. Git is the real one. What a client may not do is listed in `mistakes`."""
 import base64
+import email
 import hashlib
 import itertools
 import json
@@ -60,6 +61,13 @@ def stamp(later: float = 0) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + later))
 
 
+def form_files(content_type: str, body: bytes) -> dict[str, tuple[str, bytes]]:
+    """Name and bytes of the file in each field."""
+    form = email.message_from_bytes(f"Content-Type: {content_type}\r\n\r\n".encode() + body)
+    assert not form.defects, form.defects
+    return {part.get_param("name", header="Content-Disposition"): (part.get_filename(), part.get_payload(decode=True)) for part in form.get_payload()}
+
+
 def route(call: str, takes: str = "") -> Callable:
     """`takes`: the names of its parameters, with ! where one is required."""
     def mark(handler: Callable) -> Callable:
@@ -86,6 +94,7 @@ class StandIn:
         self.issues: list[Item] = []
         self.statuses: list[tuple[str, str, bool]] = []
         self.jobs: dict[str, tuple[str, str]] = {}
+        self.uploads: dict[str, bytes] = {}
         self.calls: list[tuple[str, int]] = []
         self.mistakes: list[str] = []
         self.hidden = False
@@ -172,13 +181,14 @@ class StandIn:
 
     def serve_api(self, call: str, request: BaseHTTPRequestHandler, body: bytes) -> Answer:
         assert time.time() >= self.limited_until, "called in spite of a limit"
-        assert not body or request.headers["Content-Type"] == "application/json"
+        is_form = call == "POST ~/uploads"
+        assert not body or request.headers.get_content_type() == ("multipart/form-data" if is_form else "application/json")
         if not self.admits(call, request.headers):
             return Answer(401, {"message": "Bad credentials"})
         if self.hidden and "~" in call:
             return Answer(404, {"message": "Not Found"})
         handler, found = next((one, found) for one in self.routes if (found := re.fullmatch(one.route[0], call)))
-        given = json.loads(body) if body else dict(parse_qsl(urlsplit(request.path).query))
+        given = form_files(request.headers["Content-Type"], body) if is_form else json.loads(body) if body else dict(parse_qsl(urlsplit(request.path).query))
         page = int(given.pop("page", 1))
         assert int(given.pop("per_page", 30)) <= 100
         takes = handler.route[1]

@@ -2,6 +2,7 @@
 import base64
 import getpass
 import json
+import re
 import subprocess
 import sys
 import urllib.error
@@ -9,6 +10,7 @@ import urllib.request
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode, urljoin
 
 from conda import conda_prefix
 from harness import ROOT
@@ -85,6 +87,23 @@ class Gitea:
         now = datetime.now(timezone.utc).isoformat()
         ask("UpdateLog", {"taskId": task["id"], "rows": [{"time": now, "content": line}], "noMore": True})
         ask("UpdateTask", {"state": {"id": task["id"], "result": "RESULT_FAILURE", "stoppedAt": now}})
+
+    def attach(self, issue: int, name: str, data: bytes, user: str = "ada") -> str:
+        """The id of the attachment."""
+        form = f'--end\r\nContent-Disposition: form-data; name="attachment"; filename="{name}"\r\n\r\n'.encode() + data + b"\r\n--end--\r\n"
+        request = urllib.request.Request(f"{self.url}/api/v1/repos/ada/app/issues/{issue}/assets", form, {
+            "Content-Type": "multipart/form-data; boundary=end", "Authorization": "Basic " + base64.b64encode(f"{user}:{PASSWORD}".encode()).decode()})
+        with urllib.request.urlopen(request, timeout=90) as answer:
+            return json.load(answer)["uuid"]
+
+    def page(self, address: str, user: str) -> bytes:
+        """What a browser gets in which that user has signed in."""
+        browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
+        with browser.open(self.url + "/user/login", timeout=90) as form:
+            token = re.findall(r'name="_csrf" value="([^"]*)"', form.read().decode())[0]
+        browser.open(self.url + "/user/login", urlencode({"_csrf": token, "user_name": user, "password": PASSWORD}).encode(), timeout=90).close()
+        with browser.open(urljoin(self.url, address), timeout=90) as answer:
+            return answer.read()
 
     def call(self, method: str, path: str, body: Any = None, user: str = "ada") -> Any:
         request = urllib.request.Request(

@@ -146,6 +146,38 @@ class GitHub(StandIn):
     def stored_log(self, job: str) -> Answer:
         return Answer(200, (self.jobs[job][1] + "\n##[error]exit code 1\n" + "cleaning up\n" * 1000).encode())
 
+    @route("GET /user-attachments/assets/{}")
+    def attachment(self, name: str) -> Answer | None:
+        return Answer(302, headers={"Location": f"{self.url}/storage/files/{name}"}) if name in self.uploads else None
+
+    @route("GET /storage/files/{}")
+    def stored_attachment(self, name: str) -> Answer:
+        return Answer(200, self.uploads[name])
+
+    def git(self, *arguments: str, given: bytes = b"") -> bytes:
+        return subprocess.run(["git", "-C", self.bare, "-c", "user.name=bot", "-c", "user.email=bot@example.test", *arguments],
+                              input=given, capture_output=True, check=True).stdout
+
+    @route("POST ~/git/blobs", "content! encoding")
+    def create_blob(self, given: Json) -> Json:
+        data = base64.b64decode(given["content"], validate=True) if given.get("encoding") == "base64" else given["content"].encode()
+        return {"sha": self.git("hash-object", "-w", "--stdin", given=data).decode().strip()}
+
+    @route("POST ~/git/trees", "tree! base_tree")
+    def create_tree(self, given: Json) -> Json:
+        listing = "".join(f"{one['mode']} {one['type']} {one['sha']}\t{one['path']}\n" for one in given["tree"])
+        return {"sha": self.git("mktree", given=listing.encode()).decode().strip()}
+
+    @route("POST ~/git/commits", "message! tree!")
+    def create_commit(self, given: Json) -> Json:
+        return {"sha": self.git("commit-tree", "-m", given["message"], given["tree"]).decode().strip()}
+
+    @route("POST ~/git/refs", "ref! sha!")
+    def create_reference(self, given: Json) -> Json:
+        assert given["ref"].startswith("refs/") and given["ref"].count("/") >= 2
+        self.git("update-ref", given["ref"], given["sha"], "")
+        return given
+
     @route("GET ~/issues", "state labels assignee")
     def list_issues(self, given: Json) -> list:
         return [{"number": one.number, "html_url": f"{self.address}/issues/{one.number}", "user": user(one.author), "title": one.title,

@@ -43,6 +43,17 @@ class GitLab(StandIn):
     def member(self, number: str) -> Json | None:
         return None if int(number) == USERS["mallory"] else {"access_level": 30}
 
+    @route("POST ~/uploads", "file!")
+    def upload(self, given: Json) -> Json:
+        name, data = given["file"]
+        place = f"{next(self.ids):032x}/{name}"
+        self.uploads[place] = data
+        return {"url": f"/uploads/{place}", "full_path": f"/-/project/1/uploads/{place}"}
+
+    @route("GET ~/uploads/{}/{}")
+    def uploaded(self, secret: str, name: str) -> Answer | None:
+        return Answer(200, self.uploads[f"{secret}/{name}"]) if f"{secret}/{name}" in self.uploads else None
+
     @route("GET ~/merge_requests", "source_branch")
     def merge_requests(self, given: Json) -> list:
         return [self.shown(one) for one in self.requests if one.branch == given["source_branch"]]

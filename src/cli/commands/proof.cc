@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/output_file.h"
 #include "cli/commands/commands.h"
+#include "cli/proof_pictures.h"
 #include "cli/run_checks.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
@@ -179,6 +180,37 @@ void print_proven_change(std::ostream& out, const Value& change) {
   line("decided by", change.string_or("decided_by", ""));
 }
 
+void print_proven_scenarios(std::ostream& out, const Value& predicate) {
+  std::size_t number = 0;
+  for (const Value& scenario : proof_items(predicate, "acceptance")) {
+    const std::string_view verdict = scenario.string_or("verdict", "");
+    out << "\nscenario " << ++number << ": "
+        << (verdict == "holds" || verdict == "fails" ? verdict : "could not be tried")
+        << (scenario.bool_or("held_before", false) ? "; it held before the work" : "") << "\n";
+    print_proof_line(out, "text", scenario.string_or("scenario", ""));
+    for (const std::string_view member : {"task", "script", "before", "after"})
+      print_proof_line(out, member, scenario.string_or(member, ""));
+  }
+}
+
+// Gives what is to be said about them.
+Result<std::string> verify_pictures(Session& session, const Arguments& arguments, const Value& predicate) {
+  const std::size_t count = count_proven_pictures(predicate);
+  if (count == 0) return std::string();
+  const std::string folder = arguments.has("pictures") ? arguments.text("pictures") : "";
+  if (!folder.empty()) {
+    EZ_TRY(verify_pictures_in(folder, predicate));
+  } else if (!parse_run_id(arguments.text("RUN"))) {
+    return std::string("The screenshots were not compared: give their folder with --pictures.\n");
+  }
+  if (parse_run_id(arguments.text("RUN")) && (folder.empty() || arguments.has("save-pictures"))) {
+    EZ_ASSIGN(const auto api, session.connect(arguments));
+    EZ_TRY(verify_pictures_at(*api, predicate,
+                              arguments.has("save-pictures") ? arguments.text("save-pictures") : ""));
+  }
+  return "The screenshots are the ones that were signed: " + std::to_string(count) + " compared.\n";
+}
+
 void print_proof(std::ostream& out, const Value& predicate, const security::Key& key) {
   const auto text = [&](std::string_view name) { return printable(predicate.string_or(name, "")); };
   out << text("run") << " of " << text("workflow") << " " << text("state") << " for "
@@ -187,6 +219,7 @@ void print_proof(std::ostream& out, const Value& predicate, const security::Key&
   if (const Value* goal = predicate.find("goal"))
     print_proven_goal(out, *goal, predicate.string_or("head", ""));
   for (const Value& change : proof_items(predicate, "changes")) print_proven_change(out, change);
+  print_proven_scenarios(out, predicate);
 }
 
 // A requirement in the form of a change, of which checks_of_proof() makes an item.
@@ -241,6 +274,9 @@ Value::List checks_of_proof(const Value& predicate) {
 
 Result<int> run_proof(Session& session, const Arguments& arguments) {
   const std::string name = arguments.text("RUN");
+  if (arguments.has("save-pictures") && !parse_run_id(name))
+    return Error(Code::InvalidArgument,
+                 "--save-pictures needs a run: the file of a proof has only their hashes");
   EZ_ASSIGN(const Value proof, fetch_proof(session, arguments, name));
   EZ_ASSIGN(const security::Key key, trusted_key(arguments, proof));
   const Value envelope = proof_part(proof, "envelope");
@@ -248,7 +284,9 @@ Result<int> run_proof(Session& session, const Arguments& arguments) {
   if (arguments.has("output")) EZ_TRY(save_proof_file(arguments.text("output"), to_json(envelope) + "\n"));
   if (arguments.has("save-key")) EZ_TRY(save_proof_file(arguments.text("save-key"), key.public_pem()));
   const Value predicate = proof_part(statement, "predicate");
+  EZ_ASSIGN(const std::string pictures, verify_pictures(session, arguments, predicate));
   if (!arguments.has("json")) print_proof(session.out, predicate, key);
+  if (!arguments.has("json") && !pictures.empty()) session.out << "\n" << pictures;
   if (!arguments.has("rerun")) {
     if (arguments.has("json")) session.out << to_json(statement) << "\n";
     return kExitOk;
@@ -263,10 +301,13 @@ Result<int> run_proof(Session& session, const Arguments& arguments) {
 }  // namespace
 
 Command proof_command() {
-  std::vector<OptionSpec> options{{"-o,--output", "FILE", "write the signed proof there"},
-                                  {"--save-key", "FILE", "write the public key there"},
-                                  {"--key", "FILE", "the public key that has to have signed it"},
-                                  {"--rerun", "", "run the checks again, each on the tree of its merge"}};
+  std::vector<OptionSpec> options{
+      {"-o,--output", "FILE", "write the signed proof there"},
+      {"--save-key", "FILE", "write the public key there"},
+      {"--key", "FILE", "the public key that has to have signed it"},
+      {"--save-pictures", "DIR", "write the screenshots there"},
+      {"--pictures", "DIR", "compare the screenshots in that folder with the proof"},
+      {"--rerun", "", "run the checks again, each on the tree of its merge"}};
   for (const OptionSpec& option : run_check_options()) options.push_back(option);
   options.push_back({"--json", "", "the statement as JSON; with --rerun the verdicts"});
   return {"proof",

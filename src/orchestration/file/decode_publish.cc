@@ -79,6 +79,9 @@ class PublishReader {
       fields.read_bool(key, on);
       if (on) rules_.set(key, true);
     }
+    bool screenshots = true;
+    fields.read_bool("screenshots", screenshots);
+    if (!screenshots) rules_.set("screenshots", false);
     read_texts(fields, "labels", "labels: [bug]");
     read_texts(fields, "reviewers", "reviewers: [ada]");
   }

@@ -9,13 +9,16 @@
 #include "orchestration/time/cadence.h"
 #include "queue/embedded/embedded_bus.h"
 #include "queue/wait_for.h"
+#include "storage/blob_store.h"
+#include "teamwork/intake/issue_pictures.h"
 #include "teamwork/markdown.h"
 
 namespace ez::teamwork {
 namespace {
 
 constexpr std::size_t kRememberedEvents = 1'000;
-constexpr std::int64_t kSettleMs = 5'000;  // forges tell times to the second, and their lists lag
+constexpr std::int64_t kIssuesWithKeptPictures = 100;  // of a trigger
+constexpr std::int64_t kSettleMs = 5'000;              // forges tell times to the second, and their lists lag
 constexpr std::int64_t kCatchUpMs = 24 * 3'600'000;
 
 std::string cursor_key(const std::string& name_space, const std::string& name) {
@@ -34,7 +37,7 @@ class Intake::Watch {
       const auto entry = owner_.entries_.find(key_);
       trigger_ = entry == owner_.entries_.end() ? ForgeTrigger() : entry->second.trigger;
     }
-    if (trigger_.source.is_null()) return keep({}).ok() ? Jobs::Pause() : backoff_.failed();
+    if (trigger_.source.is_null()) return forget().ok() ? Jobs::Pause() : backoff_.failed();
     const Result<std::int64_t> pause_ms = look();
     if (pause_ms.ok()) backoff_ = {};
     view_.set("problem", pause_ms.ok() ? Value() : Value(pause_ms.error().to_string()));
@@ -70,6 +73,26 @@ class Intake::Watch {
     const std::string text = cursor.is_null() ? "" : to_json(cursor);
     EZ_TRY(queue::wait_for<bool>([&](auto done) { owner_.bus_.set(key_, text, done); }));
     return {};
+  }
+
+  [[nodiscard]] std::string picture_owner(std::int64_t count) const {
+    return key_ + "/pictures/" + std::to_string(count % kIssuesWithKeptPictures);
+  }
+
+  // In place of those of the oldest issue that had some.
+  Status keep_pictures(const std::vector<std::string>& hashes) {
+    if (hashes.empty()) return {};
+    const std::int64_t count = cursor_.int_or("pictured", 0);
+    EZ_TRY(owner_.ports_.blobs.drop_owner(picture_owner(count)));
+    cursor_.set("pictured", count + 1);
+    return owner_.ports_.blobs.add_refs(picture_owner(count), hashes);
+  }
+
+  Status forget() {
+    std::vector<std::string> owners;
+    for (std::int64_t i = 0; i < kIssuesWithKeptPictures; ++i) owners.push_back(picture_owner(i));
+    EZ_TRY(owner_.ports_.blobs.drop_owners(owners));
+    return keep({});
   }
 
   Status emit(const std::string& id, Value event) {
@@ -155,8 +178,10 @@ class Intake::Watch {
          .details = Value::Map{{"issue", issue.url}}}));
     if (may) {
       EZ_ASSIGN(const bool trusted, forge::is_trusted(*project_, issue.author, allowed));
-      EZ_TRY(emit(std::to_string(event.id),
-                  Value::Map{{"actor", event.actor.login}, {"issue", issue_value(issue, trusted)}}));
+      EZ_ASSIGN(const IssuePictures pictures, fetch_issue_pictures(owner_.ports_, *project_, issue));
+      EZ_TRY(keep_pictures(pictures.hashes));
+      EZ_TRY(emit(std::to_string(event.id), Value::Map{{"actor", event.actor.login},
+                                                       {"issue", issue_value(issue, trusted, pictures)}}));
     } else {
       view_.set("refused", view_.int_or("refused", 0) + 1);
       view_.set("last_refused", event.actor.login + " at " + issue.url);
@@ -171,14 +196,19 @@ class Intake::Watch {
     return keep(cursor_);
   }
 
-  static Value issue_value(const forge::Issue& issue, bool trusted) {
-    const auto framed = [&](const std::string& given) {
-      const std::string text = text_start(given, 64 * 1024);
+  static Value issue_value(const forge::Issue& issue, bool trusted, const IssuePictures& pictures) {
+    const auto framed = [&](const std::string& given, const std::string& end = {}) {
+      const std::string text = without_picture_paths(text_start(given, 64 * 1024)) + end;
       return trusted ? text : mark_untrusted(text, "an issue by " + issue.author.login);
     };
-    return Value::Map{{"number", issue.number},    {"url", issue.url},       {"author", issue.author.login},
-                      {"trusted", trusted},        {"labels", issue.labels}, {"title", framed(issue.title)},
-                      {"body", framed(issue.body)}};
+    return Value::Map{{"number", issue.number},
+                      {"url", issue.url},
+                      {"author", issue.author.login},
+                      {"trusted", trusted},
+                      {"labels", issue.labels},
+                      {"title", framed(issue.title)},
+                      {"body", framed(issue.body, pictures.text)},
+                      {"pictures", pictures.paths}};
   }
 
   Intake& owner_;

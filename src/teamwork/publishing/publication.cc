@@ -6,6 +6,7 @@
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/requirements.h"
+#include "teamwork/publishing/screenshots.h"
 
 namespace ez::teamwork {
 namespace {
@@ -202,19 +203,22 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
   EZ_ASSIGN(const std::string title, request_title(*run_, rules_, proposal.layer));
   EZ_ASSIGN(std::string text, request_text(ports_, *run_, rules_, proposal.layer));
   if (is_top && (!run_->goal || is_goal_met(*run_))) text += closing_line(*run_, project);
+  Screenshots screenshots(ports_, *run_, rules_, proposal.layer);
   EZ_TRY(push(proposal, is_ours));
   if (proposal.pushed != proposal.head)
     return is_recorded ? Status() : branch_stuck(proposal, "has commits that the run does not have");
   if (proposal.request.number == 0) {
-    auto opened = project.open_request(
-        {proposal.branch, base, title, framed_text(text, mark_), rules_.bool_or("draft", false)});
+    auto opened =
+        project.open_request({proposal.branch, base, title, framed_text(text + screenshots.section(), mark_),
+                              rules_.bool_or("draft", false)});
     if (opened.ok()) proposal.request = std::move(*opened);
     // An earlier call, whose answer was lost, may have arrived meanwhile.
     if (!opened.ok() && !opened.error().retry()) EZ_TRY(find_request(proposal));
     if (!opened.ok() && proposal.request.number == 0) return opened.error();
   }
   if (!is_recorded) EZ_TRY(invite(proposal));
-  const std::string framed = framed_text(text, mark_);
+  EZ_TRY(screenshots.store(project, proposal.request));
+  const std::string framed = framed_text(text + screenshots.section(), mark_);
   if (replace_frame(proposal.request.body, framed) != proposal.request.body) {
     EZ_ASSIGN(const forge::PullRequest now, project.request(proposal.request.number));
     // Once, together with the run's mark: a title that a person gives it afterwards stays.

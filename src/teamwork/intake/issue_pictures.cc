@@ -1,0 +1,44 @@
+#include "teamwork/intake/issue_pictures.h"
+
+#include "base/picture.h"
+#include "storage/blob_store.h"
+#include "teamwork/markdown.h"
+
+namespace ez::teamwork {
+
+std::string without_picture_paths(std::string text) {
+  for (auto at = text.find(kPictureFolder); at != text.npos; at = text.find(kPictureFolder, at))
+    text.insert(at + kPictureFolder.size() - 1, " ");
+  return text;
+}
+
+Result<IssuePictures> fetch_issue_pictures(const Ports& ports, forge::Project& project,
+                                           const forge::Issue& issue) {
+  IssuePictures out;
+  const Result<std::vector<forge::Upload>> uploads = project.issue_uploads(issue);
+  if (!uploads.ok() && uploads.error().retry()) return uploads.error();
+  if (!uploads.ok() || uploads->empty()) return out;
+  out.text = "\n\nFiles uploaded to this issue:\n";
+  for (std::size_t i = 0; i < uploads->size() && i < kMaxPictures; ++i) {
+    const forge::Upload& upload = (*uploads)[i];
+    out.text += "- " + without_picture_paths(single_line(upload.name, 200)) + ": ";
+    const Result<std::string> bytes =
+        project.connection().download(project.name(), upload.url, kMaxPictureBytes);
+    if (!bytes.ok()) {
+      out.text += "left out, since fetching it failed with " + std::string(bytes.error().name()) + "\n";
+    } else if (const Result<PictureInfo> info = check_picture(*bytes); !info.ok()) {
+      out.text += "left out, since " + info.error().message() + "\n";
+    } else {
+      EZ_ASSIGN(const storage::BlobInfo blob, ports.blobs.put(*bytes));
+      const std::string path = std::string(kPictureFolder) + blob.sha256 + "." + std::string(info->extension);
+      out.hashes.push_back(blob.sha256);
+      out.paths.emplace_back(path);
+      out.text += path + "\n";
+    }
+  }
+  if (uploads->size() > kMaxPictures)
+    out.text += "- " + std::to_string(uploads->size() - kMaxPictures) + " more are left out\n";
+  return out;
+}
+
+}  // namespace ez::teamwork
