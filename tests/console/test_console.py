@@ -64,6 +64,7 @@ class Console(unittest.TestCase):
             runs["hostile"] = world.run(hostile(), repository=True)
             world.waiting(runs["hostile"])
             runs["commit"] = world.hostile_commit()
+            runs["accepted"] = world.accepted()
             runs["loud"] = world.run(LOUD)
             add_messages(world)
             world.server.wait_for_run(runs["loud"], 300)

@@ -13,6 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/e2e"))
 import planner_cassette  # noqa: E402
 from harness import Sandbox, Server, git, make_repository, wait_until  # noqa: E402
+from pictures import png, report_acceptance  # noqa: E402
 
 HOSTILE = "<img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
 
@@ -260,6 +261,19 @@ class World:
         headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/octet-stream"}
         urlopen(Request(f"{self.server.url}/v1/artifacts/{sha256}", lines, headers, method="PUT"), timeout=60).close()
         self.report(*lease, outcome="succeeded", artifacts=[{"name": "transcript.jsonl", "sha256": sha256, "size": len(lines)}])
+        return run
+
+    def accepted(self) -> str:
+        """A finished run whose task `try` has scenarios with screenshots, and some that are not what they should be."""
+        run = self.run(json.dumps({"name": "sign-up", "repository": str(self.repository), "tasks": [
+            {"id": "form", "run": "echo '<form action=/sign-up></form>' > index.html", "verify": "grep -q form index.html"},
+            {"id": "try", "agent": {"type": "tester"}, "prompt": "Try it.", "workspace": "read"}]}))
+        report_acceptance(
+            self.server, {"scenario": "A visitor signs up and sees an empty board.", "before": png(230, 1280, 720), "after": png(160, 1024, 2000)},
+            {"scenario": "The start page loads.", "before": png(200, 640, 400), "after": png(200, 640, 400), "held_before": True},
+            {"scenario": HOSTILE, "verdict": "fails", "after": b"<svg xmlns='http://www.w3.org/2000/svg'/>", "observations": [f"console: {HOSTILE}", 7]},
+            {"scenario": "A board is shared.", "verdict": {"odd": 1}, "after": "../runs", "observations": "none"})
+        self.server.wait_for_run(run)
         return run
 
     def hostile_commit(self) -> str:

@@ -89,6 +89,7 @@ export interface Task {
   commit: string | null;
   merged_head: string | null;
   merge_check?: MergeCheck;
+  evidence?: Json;
   changed_files: number;
   conflict: string | null;
   resolver: Resolution | null;

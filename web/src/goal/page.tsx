@@ -26,7 +26,7 @@ export function GoalPage({ run, view, selected, waiting }: { run: FullRun; view:
       {view === "goal" ? (
         <>
           <Milestones goal={goal} editor={editor} />
-          <Requirements goal={goal} selected={selected} editor={editor} />
+          <Requirements goal={goal} tasks={run.tasks} selected={selected} editor={editor} />
           <AskForChange run={run} goal={goal} />
         </>
       ) : (

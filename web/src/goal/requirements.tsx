@@ -1,8 +1,10 @@
 // The requirements of a goal; the selected one with its check, its evidence and what can be done with it.
 import { Fragment } from "preact";
 import type { Goal, Requirement } from "../api/goal";
+import type { Task } from "../api/types";
 import { usePlace } from "../lib/router";
 import { count, line, plain, words } from "../lib/text";
+import { Acceptance, lastScenarios } from "../review/acceptance";
 import type { Action } from "../run/actions";
 import { Button, Empty, Fact, Section } from "../ui/basics";
 import { Filter } from "../ui/filter";
@@ -37,13 +39,14 @@ function Evidence({ run, one }: { run: string; one: Requirement }) {
   );
 }
 
-function Selected({ goal, one, editor }: { goal: Goal; one: Requirement; editor: Editor }) {
+function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one: Requirement; editor: Editor }) {
   const run = goal.run.id;
   const change = editor.action("Change", "edit", () => changeRequirement(one));
   const actions: Action[] = isSettled(one) ? [change] : [
     change, ...(editor.live ? [editor.action("Add a task", "plus", () => addTask(goal, { requirements: [one.id] }))] : []),
     editor.action("Waive", "pause", () => waiveRequirement(run, one)), editor.action("Drop", "cross", () => dropRequirement(one), "danger"),
   ];
+  const scenarios = lastScenarios(tasks.filter((task) => one.tasks.includes(task.id)));
   return (
     <Panel name={`Requirement ${one.id}`} head={<h3>Requirement {plain(one.id)}</h3>} actions={actions} close={within(run, "goal")}>
       <Text name="Text" text={one.text} />
@@ -51,13 +54,14 @@ function Selected({ goal, one, editor }: { goal: Goal; one: Requirement; editor:
       <Text name="How to tell" text={one.how} />
       {one.check === null ? <Fact name="Check"><span class="soft">No check has been accepted.</span></Fact> : <Text name="Check" text={one.check} code />}
       <Evidence run={run} one={one} />
+      {scenarios.length > 0 && <Fact name="Scenarios"><Acceptance scenarios={scenarios} run={run} /></Fact>}
       {one.tasks.length > 0 && <Fact name="Tasks"><Links run={run} view="plan" ids={one.tasks} /></Fact>}
       {one.source && <Fact name="Source"><code>{plain(one.source.file)}:{one.source.line}</code></Fact>}
     </Panel>
   );
 }
 
-export function Requirements({ goal, selected, editor }: { goal: Goal; selected: string; editor: Editor }) {
+export function Requirements({ goal, tasks, selected, editor }: { goal: Goal; tasks: Task[]; selected: string; editor: Editor }) {
   const { query } = usePlace();
   const [state, text] = [query.get("state") ?? "", query.get("text") ?? ""];
   const found = goal.requirements.filter((one) => one.id === selected || ((state === "" || one.state === state) && hasWords(text, one.id, one.text, one.milestone)));
@@ -88,7 +92,7 @@ export function Requirements({ goal, selected, editor }: { goal: Goal; selected:
                   <td><Standing one={one} /></td>
                   <td class="id wide">{plain(one.milestone ?? "")}</td>
                 </tr>
-                {one.id === selected && <tr class="opened"><td colSpan={3}><Selected goal={goal} one={one} editor={editor} /></td></tr>}
+                {one.id === selected && <tr class="opened"><td colSpan={3}><Selected goal={goal} tasks={tasks} one={one} editor={editor} /></td></tr>}
               </Fragment>
             ))}
           </Table>

@@ -1,6 +1,7 @@
 // The review of a task or of a whole run: the changes, the checks beside them, and comments that send tasks back.
 import { get, path } from "../api/client";
 import type { Attempt, Changes, FullRun, Task } from "../api/types";
+import { Acceptance, lastScenarios, scenariosOf } from "./acceptance";
 import { ChangesView } from "./changes";
 import { RunChecks, TaskCheck } from "./check";
 import { useRemarks } from "./remarks";
@@ -20,7 +21,10 @@ export function RunReview({ run }: { run: FullRun }) {
   return (
     <>
       {remarks.element}
-      <div class="review"><ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.add} /><RunChecks run={run} /></div>
+      <div class="review">
+        <ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.add} />
+        <div class="beside"><Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} /></div>
+      </div>
     </>
   );
 }
@@ -32,7 +36,7 @@ export function TaskReview({ run, task, earlier }: { run: FullRun; task: Task; e
       {remarks.element}
       <div class="review">
         <ChangesView run={run.id} task={task.id} attempt={earlier?.number} stamp={`${task.state} ${task.attempt}`} comment={remarks.add} />
-        <TaskCheck run={run.id} task={task} earlier={earlier} />
+        <div class="beside"><Acceptance scenarios={earlier ? [] : scenariosOf(task)} /><TaskCheck run={run.id} task={task} earlier={earlier} /></div>
       </div>
     </>
   );
