@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "base/json.h"
+#include "core/goal_run.h"
 
 namespace ez::core {
 namespace {
@@ -32,6 +33,14 @@ ScenarioResult scenario_result(const Run& run, std::uint32_t task, const Value& 
   return result;
 }
 
+// A goal's requirement may have been changed, waived or dropped since.
+bool is_still_required(const Run& run, const ScenarioResult& result) {
+  return !run.goal || std::ranges::any_of(run.goal->requirements, [&](const goals::Requirement& requirement) {
+    return requirement.state != goals::Standing::kDropped && requirement.state != goals::Standing::kWaived &&
+           requirement.check.find(result.script) != std::string::npos;
+  });
+}
+
 }  // namespace
 
 std::vector<ScenarioResult> scenario_results(const Run& run, std::vector<std::uint32_t> tasks) {
@@ -48,7 +57,7 @@ std::vector<ScenarioResult> scenario_results(const Run& run, std::vector<std::ui
     if (list == nullptr || !list->is_list()) continue;
     for (const Value& given : list->as_list()) {
       ScenarioResult result = scenario_result(run, task, given);
-      if (result.scenario.empty()) continue;
+      if (result.scenario.empty() || !is_still_required(run, result)) continue;
       const auto [place, is_new] =
           places.try_emplace(result.script.empty() ? result.scenario : result.script, results.size());
       if (is_new) results.emplace_back();

@@ -19,7 +19,8 @@ struct ScenarioResult {
   std::vector<std::string> observations;
 };
 
-// Of those of `tasks` that have succeeded; of each scenario the result of the task that ended last.
+// Of those of `tasks` that have succeeded; of each scenario the result of the task that ended last. Of a
+// goal only the scenarios that its requirements still have.
 [[nodiscard]] std::vector<ScenarioResult> scenario_results(const Run& run, std::vector<std::uint32_t> tasks);
 // The same of all tasks.
 [[nodiscard]] std::vector<ScenarioResult> scenario_results(const Run& run);

@@ -47,7 +47,7 @@ TEST_F(McpPackages, EverythingOverStdioInTheSandbox) {
   EXPECT_THAT(log_.text(), HasSubstr("MCP server all (2025-11-25): 4 tools"));
   EXPECT_THAT(told[0], HasSubstr("grüß dich"));
   EXPECT_THAT(told[1], HasSubstr("42"));
-  EXPECT_THAT(told[2], HasSubstr("[image image/png, "));
+  EXPECT_THAT(told[2], HasSubstr("\"media_type\":\"image/png\""));
   EXPECT_THAT(told[3], HasSubstr("EZ_TASK"));
   EXPECT_THAT(told[4], HasSubstr("\"is_error\":true"));
 }

@@ -129,7 +129,7 @@ class McpAgentTest(unittest.TestCase):
         self.assertIn("MCP server all (2025-11-25): 4 tools", log)
         self.assertIn("grüß dich", told[0])
         self.assertIn("42", told[1])
-        self.assertIn("[image image/png, ", told[2])
+        self.assertIn('"media_type": "image/png"', told[2])
         self.assertIn("EZ_TASK", told[3])
         self.assertNotIn("EZ_TEST_KEY", told[3])
         self.assertIn('"is_error": true', told[4])

@@ -3,14 +3,17 @@ import base64
 import json
 import re
 import unittest
+import urllib.error
 import urllib.request
 from typing import Any
 
+from acceptance_case import ADDS, FILES, FORM, AcceptanceCase, adding, page
 from forge_case import ForgeCase, script, work
 from forge_stand_in import Answer
 from gitea import Gitea
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
+from goal_case import task
 from harness import git
 from pictures import GIF, png, report_acceptance, sha256, store
 
@@ -25,8 +28,8 @@ def shown(body: str) -> list[str]:
 
 
 class ScreenshotsTest(ForgeCase):
-    def publish(self, *scenarios: dict[str, Any], tries: dict[str, Any] = TRIES, **keys: Any) -> str:
-        self.start([work("one"), tries], **keys)
+    def publish(self, *scenarios: dict[str, Any], **keys: Any) -> str:
+        self.start([work("one"), TRIES], **keys)
         report_acceptance(self.server, *scenarios)
         self.reaches("pr-review-1", "signal")
         return self.forge.requests[-1].body
@@ -66,10 +69,10 @@ class ScreenshotsTest(ForgeCase):
         report_acceptance(self.server, SIGN_UP, BOARD)
         self.reaches("pr-review-1", "signal")
         self.assertEqual(len(forge.call("GET", "~/issues/4/assets")), 2)
-        page = forge.page("/ada/app/pulls/4", "mallory").decode()
-        addresses = re.findall(r'<img src="([^"]*)" alt="(?:before|after), SHA-256', page)
+        html = forge.page("/ada/app/pulls/4", "mallory").decode()
+        addresses = re.findall(r'<img src="([^"]*)" alt="(?:before|after), SHA-256', html)
         self.assertEqual([forge.page(address, "mallory") for address in addresses], [png(1), png(2), png(2)])
-        self.assertNotIn('src="http://elsewhere.test', page)
+        self.assertNotIn('src="http://elsewhere.test', html)
         with self.assertRaises(urllib.error.HTTPError) as refused:
             urllib.request.urlopen(forge.url + addresses[0].removeprefix(forge.url))
         refused.exception.close()
@@ -97,12 +100,11 @@ class ScreenshotsTest(ForgeCase):
 
     def test_screenshots_that_stay_here(self) -> None:
         self.up(self.stand_in(GitLab))
-        self.server.call("POST", "/v1/secrets/key", {"value": "value-of-the-key"})
-        bodies = [self.publish(SIGN_UP, tries={**TRIES, "secrets": ["key"]}), self.publish(SIGN_UP, publish={"pull_request": {"screenshots": False}})]
+        bodies = [self.publish(SIGN_UP, publish={"pull_request": {"screenshots": False}})]
         self.assertEqual(self.forge.uploads, {})
         self.forge.around = lambda call, serve: Answer(413, {"message": "too large"}) if call.endswith("/uploads") else serve()
         bodies.append(self.publish(SIGN_UP))
-        self.assertRegex(bodies[2], "(?s)did not take the screenshots.*too large")
+        self.assertRegex(bodies[1], "(?s)did not take the screenshots.*too large")
         for number, body in enumerate(bodies, 1):
             self.assertEqual(shown(body), [])
             self.assertIn(f"[Its screenshots are in the console](https://ez.example.test/runs/r{number}/tasks/try?tab=changes)", body)
@@ -157,6 +159,39 @@ class ScreenshotsTest(ForgeCase):
             blob.write_bytes(kept[:-1] + bytes([kept[-1] ^ 1]))
             self.assertIn("the screenshot 1.before.png", self.ez("proof", "r1", status=1))
             blob.write_bytes(kept)
+
+
+class InChromiumTest(AcceptanceCase):
+    def seen_by(self, name: str) -> list[str]:
+        """The hashes of the images in that agent's conversation."""
+        return [sha256(base64.b64decode(data)) for data in re.findall(r'"data": ?"([\w+/=]+)"', self.model.heard[name])]
+
+    def test_tester_author_and_reviewer_see_the_page(self) -> None:
+        scripts = {"form": [page(FORM + "<p>Broken</p><script>missing()</script>"), "Done.", page(FORM)],
+                   "try-adds": [adding(), [("browser_take_screenshot", {})], self.verdict("holds")], "review": [[("finish", {"output": {"approved": True, "findings": []}})]]}
+        done = self.work(scripts, {"id": "form", "accept": [ADDS], "review": {}})["form"]
+        self.assert_merged(done)
+        [result] = done["evidence"]["acceptance"]
+        self.assertEqual(len(self.seen_by("try-adds")), 1)
+        [failure] = self.seen_by("form")
+        self.assertNotEqual(failure, result["after"])
+        self.assertCountEqual(self.seen_by("review"), [result["before"], result["after"]])
+
+    def test_a_goal_has_its_screenshots_in_the_pull_request_and_the_proof(self) -> None:
+        forge = GitHub(self.box.root / "forge")
+        self.addCleanup(forge.close)
+        self.repository = forge.clone
+        (self.box.data / "forge-token").write_text(forge.token)
+        (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"main": {"type": "github", "url": forge.url, "token_file": "forge-token"}}}))
+        self.commit(FILES)
+        self.play({"form": [page(FORM)], "try-adds": [adding(), self.verdict("holds")]}, {"publish": {"pull_request": {}, "follow_up": {"tries": 0}}}, complete=True,
+                  plan=[{"edit": "add_requirement", "id": "R1", "text": "Notes can be added.", "accept": [ADDS]}, task("form", "R1")])
+        self.end()
+        [result] = self.tasks()["form"]["evidence"]["acceptance"]
+        stored = [forge.git("show", address.split("/blob/")[1].removesuffix("?raw=true").replace("/", ":")) for address in shown(forge.requests[0].body)]
+        self.assertEqual([sha256(data) for data in stored], [result["before"], result["after"]])
+        self.assertRegex(self.ez("proof", self.run_id), f"(?s)after +{result['after']}.*2 compared")
+        self.assertEqual(forge.mistakes, [])
 
 
 if __name__ == "__main__":

@@ -23,7 +23,6 @@ class Screenshots {
   [[nodiscard]] std::string section() const;
 
  private:
-  [[nodiscard]] bool is_published(std::size_t index) const;
   [[nodiscard]] std::string scenario_text(const core::ScenarioResult& result) const;
 
   const Ports& ports_;

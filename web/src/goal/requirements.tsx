@@ -46,7 +46,7 @@ function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one
     change, ...(editor.live ? [editor.action("Add a task", "plus", () => addTask(goal, { requirements: [one.id] }))] : []),
     editor.action("Waive", "pause", () => waiveRequirement(run, one)), editor.action("Drop", "cross", () => dropRequirement(one), "danger"),
   ];
-  const scenarios = lastScenarios(tasks.filter((task) => one.tasks.includes(task.id)));
+  const scenarios = lastScenarios(tasks).filter(({ script }) => script !== "" && one.check?.includes(script));
   return (
     <Panel name={`Requirement ${one.id}`} head={<h3>Requirement {plain(one.id)}</h3>} actions={actions} close={within(run, "goal")}>
       <Text name="Text" text={one.text} />
