@@ -14,8 +14,9 @@ from gitea import Gitea
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
 from goal_case import task
-from harness import git
+from harness import git, wait_until
 from pictures import GIF, png, report_acceptance, sha256, store
+from talking import LONG
 
 TRIES = {"id": "try", "agent": {"type": "tester"}, "prompt": "Try it.", "workspace": "none"}
 SIGN_UP = {"scenario": "A visitor signs up | @ada closes #1", "before": png(1), "after": png(2), "observations": ["console: ![x](http://elsewhere.test/x)\n/merge"]}
@@ -184,10 +185,17 @@ class InChromiumTest(AcceptanceCase):
         (self.box.data / "forge-token").write_text(forge.token)
         (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"main": {"type": "github", "url": forge.url, "token_file": "forge-token"}}}))
         self.commit(FILES)
-        self.play({"form": [page(FORM)], "try-adds": [adding(), self.verdict("holds")]}, {"publish": {"pull_request": {}, "follow_up": {"tries": 0}}}, complete=True,
-                  plan=[{"edit": "add_requirement", "id": "R1", "text": "Notes can be added.", "accept": [ADDS]}, task("form", "R1")])
+        scripts = {"form": [page(FORM)], "try-adds": [adding(), self.verdict("holds")], "try-api": [[("terminal", {"command": "curl -fsS $EZ_PRODUCT_URL/notes"})], self.verdict("holds")]}
+        wanted = [{"edit": "add_requirement", "id": name, "text": text, "accept": [text]} for name, text in (("R1", ADDS), ("R2", "Scenario api. Notes are listed."))]
+        last = self.hold("last", 0)
+        self.play(scripts, {"publish": {"pull_request": {}, "follow_up": {"tries": 0}}}, complete=True,
+                  plan=[*wanted, task("form", "R1", "R2"), task("last", verify="test -e LAST", dependencies=["form"])])
+        wait_until(lambda: self.model.turns("last"), "the last task", 2 * LONG)
+        self.server.call("POST", f"/v1/runs/{self.run_id}/goal/edits", {"edits": [{"edit": "drop_requirement", "id": "R2", "reason": "Not wanted."}]})
+        last.set()
         self.end()
-        [result] = self.tasks()["form"]["evidence"]["acceptance"]
+        result, dropped = self.tasks()["form"]["evidence"]["acceptance"]
+        self.assertNotIn(dropped["scenario"], forge.requests[0].body.partition("### Acceptance")[2])
         stored = [forge.git("show", address.split("/blob/")[1].removesuffix("?raw=true").replace("/", ":")) for address in shown(forge.requests[0].body)]
         self.assertEqual([sha256(data) for data in stored], [result["before"], result["after"]])
         self.assertRegex(self.ez("proof", self.run_id), f"(?s)after +{result['after']}.*2 compared")
