@@ -117,6 +117,8 @@ class ScreenshotsTest(ForgeCase):
         mine, lost = "11111111-2222-3333-4444-555555555555", "11111111-2222-3333-4444-666666666666"
         self.forge.uploads[mine] = elsewhere.uploads[mine] = png(7)
         assets = self.forge.url + "/user-attachments/assets/"
+        outages = [Answer(502)]
+        self.forge.around = lambda call, serve: outages.pop() if outages and call.endswith(mine) else serve()
         self.forge.file_issue("ada", f'<img src="{assets}{mine}"> ![a]({assets}{mine}) ![b]({assets}{lost}) ![c]({elsewhere.url}/user-attachments/assets/{mine})'
                                      f" ![d]({assets}../../api/v3/user)", "ada", label="ez")
         self.assertIn(f"{lost}: left out, since fetching it failed with FORGE_NOT_FOUND", self.assert_agent_has(png=png(7)))

@@ -115,10 +115,10 @@ ToolAnswer McpTools::call(Server& server, const McpTool& tool, const Value& argu
     }
     return failed(result.error());
   }
-  ToolAnswer answer{shortened(result->text, kMaxReadBytes), result->is_error, std::nullopt,
-                    std::move(result->images)};
-  if (answer.text.empty()) answer.text = "(no output)";
-  withhold_secret_pictures(answer, place_.job().secrets);
+  ToolAnswer answer{result->text, result->is_error, std::nullopt, std::move(result->images)};
+  withhold_secret_pictures(answer, place_.job().secrets);  // by the whole text
+  answer.text.replace(0, result->text.size(),
+                      result->text.empty() ? "(no output)" : shortened(result->text, kMaxReadBytes));
   return answer;
 }
 

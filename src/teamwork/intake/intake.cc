@@ -18,7 +18,8 @@ namespace {
 
 constexpr std::size_t kRememberedEvents = 1'000;
 constexpr std::int64_t kIssuesWithKeptPictures = 100;  // of a trigger
-constexpr std::int64_t kSettleMs = 5'000;              // forges tell times to the second, and their lists lag
+constexpr std::int64_t kPicturePatienceMs = 120'000;
+constexpr std::int64_t kSettleMs = 5'000;  // forges tell times to the second, and their lists lag
 constexpr std::int64_t kCatchUpMs = 24 * 3'600'000;
 
 std::string cursor_key(const std::string& name_space, const std::string& name) {
@@ -178,7 +179,9 @@ class Intake::Watch {
          .details = Value::Map{{"issue", issue.url}}}));
     if (may) {
       EZ_ASSIGN(const bool trusted, forge::is_trusted(*project_, issue.author, allowed));
-      EZ_ASSIGN(const IssuePictures pictures, fetch_issue_pictures(owner_.ports_, *project_, issue));
+      const bool may_wait = system_clock().now_ms() - seen_[issue.number].first_ms < kPicturePatienceMs;
+      EZ_ASSIGN(const IssuePictures pictures,
+                fetch_issue_pictures(owner_.ports_, *project_, issue, may_wait));
       EZ_TRY(keep_pictures(pictures.hashes));
       EZ_TRY(emit(std::to_string(event.id), Value::Map{{"actor", event.actor.login},
                                                        {"issue", issue_value(issue, trusted, pictures)}}));

@@ -13,7 +13,7 @@ std::string without_picture_paths(std::string text) {
 }
 
 Result<IssuePictures> fetch_issue_pictures(const Ports& ports, forge::Project& project,
-                                           const forge::Issue& issue) {
+                                           const forge::Issue& issue, bool may_wait) {
   IssuePictures out;
   const Result<std::vector<forge::Upload>> uploads = project.issue_uploads(issue);
   if (!uploads.ok() && uploads.error().retry()) return uploads.error();
@@ -24,6 +24,7 @@ Result<IssuePictures> fetch_issue_pictures(const Ports& ports, forge::Project& p
     out.text += "- " + without_picture_paths(single_line(upload.name, 200)) + ": ";
     const Result<std::string> bytes =
         project.connection().download(project.name(), upload.url, kMaxPictureBytes);
+    if (!bytes.ok() && bytes.error().retry() && may_wait) return bytes.error();
     if (!bytes.ok()) {
       out.text += "left out, since fetching it failed with " + std::string(bytes.error().name()) + "\n";
     } else if (const Result<PictureInfo> info = check_picture(*bytes); !info.ok()) {

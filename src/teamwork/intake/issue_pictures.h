@@ -13,9 +13,9 @@ struct IssuePictures {
 };
 
 // Blocks. An image that cannot be had is named in the text, so that it holds no run back. Errors: those of
-// the blob store, and the forge's when it cannot list the uploads for now.
+// the blob store, and the forge's when it cannot list the uploads for now, or, with `may_wait`, give one.
 [[nodiscard]] Result<IssuePictures> fetch_issue_pictures(const Ports& ports, forge::Project& project,
-                                                         const forge::Issue& issue);
+                                                         const forge::Issue& issue, bool may_wait);
 
 // Whoever writes an issue may not name artifacts of this server.
 [[nodiscard]] std::string without_picture_paths(std::string text);
