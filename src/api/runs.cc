@@ -14,6 +14,7 @@
 #include "core/view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
+#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -97,6 +98,8 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
+  if (start.workflow() == orchestration::kPreviewWorkflow)
+    fields.fail("workflow", "is started by the server alone");
   start.set_version(static_cast<std::uint32_t>(fields.number("version", 0, 0, UINT32_MAX)));
   const std::string name_space = fields.line("namespace", 63);
   start.set_namespace_(name_space.empty() ? std::string(request.name_space()) : name_space);

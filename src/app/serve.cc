@@ -251,6 +251,7 @@ class Running final : public serving::Role {
     settings.io_threads = options.io_threads;
     settings.upload_dir = options.data + "/uploads";
     settings.on_access = api_->on_access();
+    preview_gateway_ = std::make_unique<previews::Gateway>(*previews_, settings.limiter);
     settings.on_preview = std::bind_front(&previews::Gateway::take, preview_gateway_.get());
     if (leadership_) leadership_->configure(settings);
     http::GateOptions gate{options.hosts, options.origins};
@@ -264,7 +265,7 @@ class Running final : public serving::Role {
     data_ = options.data;
     retain_days_ = options.retain_days;
     retain_runs_ = options.retain_runs;
-    forges_.team().start(url_);
+    forges_.team().start(url_, [this](std::string_view url) { return previews_->settings().serves(url); });
     if (leadership_) {
       leadership_->start(*engine_, *stores_.blobs);
     } else {
@@ -339,7 +340,6 @@ class Running final : public serving::Role {
     const previews::Ports ports{*engine_, *authenticator_, *authorizer_,
                                 tls_ ? tls_->authority().get() : nullptr, system_clock()};
     previews_ = std::make_unique<previews::Previews>(ports, std::move(settings));
-    preview_gateway_ = std::make_unique<previews::Gateway>(*previews_);
     return {};
   }
 

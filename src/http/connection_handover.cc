@@ -16,7 +16,7 @@ bool Connection::divert(std::string_view unread) {
   const auto& take = shard_.options().on_preview;
   Head& head = incoming_->parser.head();
   if (!take || preview_name_of(head.headers).empty()) return false;
-  Diverted diverted{std::move(head), {}, std::string(unread), shard_.way_back()};
+  Diverted diverted{std::move(head), {}, peer_address, std::string(unread), shard_.way_back()};
   diverted.wire = release();
   take(std::move(diverted));
   return true;

@@ -12,7 +12,8 @@ namespace ez::http {
 struct Diverted {
   Head head;
   Wire wire;
-  std::string unread;  // what has come behind the head
+  std::string address;  // the peer's
+  std::string unread;   // what has come behind the head
   // Returns the connection for its next request, when the answer has left whole. Any thread, also after the
   // server has gone.
   std::function<void(Wire)> give_back;

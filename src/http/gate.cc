@@ -165,15 +165,18 @@ void Gate::remember(const Request& request, Admission& admission) {
   admission.request_id = request.id;
 }
 
+Result<std::shared_ptr<const security::Principal>> authenticate_again(
+    const Admission& admission, const security::Authenticator& authenticator,
+    const security::Authority* authority) {
+  if (!admission.token.empty()) return authenticator.authenticate(admission.token);
+  if (authority == nullptr || !authority->is_revoked(*admission.principal)) return admission.principal;
+  return Error(Code::Unauthenticated, "the certificate of " + admission.principal->name + " was revoked",
+               "Join with a new token of `ez tls invite NAME`.");
+}
+
 Status Gate::check_again(const Admission& admission, const security::Authority* authority) const {
   const security::Principal& before = *admission.principal;
-  std::shared_ptr<const security::Principal> now = admission.principal;
-  if (!admission.token.empty()) {
-    EZ_ASSIGN(now, authenticator_->authenticate(admission.token));
-  } else if (authority != nullptr && authority->is_revoked(before)) {
-    return Error(Code::Unauthenticated, "the certificate of " + before.name + " was revoked",
-                 "Join with a new token of `ez tls invite NAME`.");
-  }
+  EZ_ASSIGN(const auto now, authenticate_again(admission, *authenticator_, authority));
   const std::string path = percent_decode(admission.path, false).value_or("");
   const security::Decision decision =
       options_.authorizer->decide({.principal = *now,

@@ -49,6 +49,11 @@ struct Admission {
   std::string path, name_space, address, request_id;
 };
 
+// Who the credential of an admission stands for now. `authority` may be null. Errors: UNAUTHENTICATED.
+[[nodiscard]] Result<std::shared_ptr<const security::Principal>> authenticate_again(
+    const Admission& admission, const security::Authenticator& authenticator,
+    const security::Authority* authority);
+
 class Gate {
  public:
   Gate(std::shared_ptr<const security::Authenticator> authenticator, GateOptions options);

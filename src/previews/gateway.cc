@@ -96,17 +96,22 @@ void Gateway::take(http::Diverted request) {
   }
 }
 
+void Gateway::refuse(http::Diverted& request, int status, const std::string& text) const {
+  const Status admitted = limiter_->admit_stranger(request.address, true);
+  if (admitted.ok()) return answer_here(request, status, text);
+  answer_error(request, 429, admitted.error());
+  request.wire = http::Wire();  // no thread waits for its body
+}
+
 void Gateway::serve(http::Diverted& request) {
   const http::Head& head = request.head;
   const auto target = http::split_target(head.target);
   if (!target.ok() || !head.target.starts_with('/') || head.headers.count("host") != 1)
-    return answer_here(request, 400, "The request has no proper path, or several hosts.");
-  if (head.method == http::Method::kOther)
-    return answer_here(request, 501, "Previews do not carry this method.");
-  if (is_foreign_request(head)) return answer_here(request, 403, "Other sites may not call a preview.");
+    return refuse(request, 400, "The request has no proper path, or several hosts.");
+  if (head.method == http::Method::kOther) return refuse(request, 501, "Previews do not carry this method.");
+  if (is_foreign_request(head)) return refuse(request, 403, "Other sites may not call a preview.");
   // It would see later tickets, and could keep them from arriving.
-  if (head.headers.find("service-worker"))
-    return answer_here(request, 403, "A preview has no service workers.");
+  if (head.headers.find("service-worker")) return refuse(request, 403, "A preview has no service workers.");
 
   const std::string name = http::preview_name_of(head.headers);
   const bool enters = target->path == kEntrance;
@@ -118,11 +123,10 @@ void Gateway::serve(http::Diverted& request) {
     pass = previews_.find_pass(name, secret);
   }
   if (!pass) {  // the same answer whether there is such a preview or not
-    return answer_here(
-        request, 403,
-        "You are not signed in to this preview, or it has ended.\n\nOpen it from the run's page "
-        "in the console, or with: ez preview " +
-            name.substr(0, name.find('-')));
+    return refuse(request, 403,
+                  "You are not signed in to this preview, or it has ended.\n\nOpen it from the run's page "
+                  "in the console, or with: ez preview " +
+                      name.substr(0, name.find('-')));
   }
   if (enters)
     return answer_here(request, 303, "",

@@ -8,6 +8,7 @@
 #include <list>
 
 #include "http/diverted.h"
+#include "http/limiter.h"
 #include "previews/previews.h"
 
 namespace ez::previews {
@@ -17,7 +18,8 @@ inline constexpr std::size_t kMaxRequestsOfPreview = 128;
 
 class Gateway {
  public:
-  explicit Gateway(Previews& previews) : previews_(previews) {}
+  Gateway(Previews& previews, std::shared_ptr<http::Limiter> limiter)
+      : previews_(previews), limiter_(std::move(limiter)) {}
   // After Previews::stop() and the server's: breaks off what is under way.
   ~Gateway();
 
@@ -30,9 +32,12 @@ class Gateway {
     std::jthread thread;
   };
   void serve(http::Diverted& request);
+  // Counts against the limit of the address.
+  void refuse(http::Diverted& request, int status, const std::string& text) const;
   void pass_on(http::Diverted& request, const std::string& secret, const Pass& pass);
 
   Previews& previews_;
+  const std::shared_ptr<http::Limiter> limiter_;
   Cancellation stop_;
   std::mutex mutex_;
   std::map<std::string, std::size_t> under_way_;  // by preview

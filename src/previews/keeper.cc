@@ -136,8 +136,9 @@ void Previews::launch_wanted() {
     const std::uint64_t number = next->second.launch = ++launches_;
     const std::shared_ptr<const Source> source = next->second.source;
     const std::string principal = next->second.opened_by;
+    const bool yields = std::exchange(next->second.gave_way, false);
     lock.unlock();
-    const Status launched = launch(*source, principal, number);
+    const Status launched = launch(*source, principal, number, yields);
     lock.lock();
     const auto same = previews_.find(source->name);
     if (!launched.ok() && same != previews_.end() && same->second.launch == number)
@@ -145,7 +146,8 @@ void Previews::launch_wanted() {
   }
 }
 
-Status Previews::launch(const Source& source, const std::string& principal, std::uint64_t number) {
+Status Previews::launch(const Source& source, const std::string& principal, std::uint64_t number,
+                        bool yields) {
   EZ_ASSIGN(const std::uint32_t version, preview_workflow_version(ports_.engine, source));
   core::pb::Command command;
   core::pb::StartRun& start = *command.mutable_start_run();
@@ -155,6 +157,7 @@ Status Previews::launch(const Source& source, const std::string& principal, std:
   start.set_inputs(to_json(source.inputs()));
   start.set_principal(principal);
   start.set_start_commit(source.commit);
+  if (yields) start.set_priority(static_cast<std::uint32_t>(orchestration::Priority::kDeferred) + 1);
   const auto started = [this, name = source.name, number](const core::Reply& reply) {
     const std::lock_guard lock(mutex_);
     const auto same = previews_.find(name);
@@ -209,7 +212,9 @@ void Previews::give_way(const std::vector<RunId>& runs) {
     if (least_used == nullptr) continue;
     const bool unused = least_used->state == State::kRunning &&
                         ports_.clock.now_ms() - least_used->used_ms >= kUnusedEnoughMs;
-    if (worker.work_waits || unused) halt(*least_used);
+    if (!worker.work_waits && !unused) continue;
+    halt(*least_used);
+    least_used->gave_way = worker.work_waits;
   }
 }
 

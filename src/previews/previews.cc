@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "http/url.h"
 #include "security/crypto/primitives.h"
 #include "security/tls/authority.h"
 
@@ -191,17 +192,12 @@ std::shared_ptr<const Pass> Previews::find_pass(const std::string& name, std::st
 
 bool Previews::holds(const Pass& pass) const {
   const http::Admission& asked = pass.admission;
-  std::shared_ptr<const security::Principal> principal = asked.principal;
-  if (!asked.token.empty()) {
-    auto now = ports_.authenticator.authenticate(asked.token);
-    if (!now.ok()) return false;
-    principal = std::move(*now);
-  } else if (ports_.authority != nullptr && ports_.authority->is_revoked(*principal)) {
-    return false;
-  }
+  const auto principal = http::authenticate_again(asked, ports_.authenticator, ports_.authority);
+  if (!principal.ok()) return false;
+  const std::string path = http::percent_decode(asked.path, false).value_or("");
   const security::Decision decision = ports_.authorizer.decide(
-      {*principal, security::Permission::kRunRead, pass.source->name_space, http::method_name(asked.method),
-       asked.path, asked.address, asked.request_id, pass.source->object()});
+      {**principal, security::Permission::kRunRead, pass.source->name_space, http::method_name(asked.method),
+       path, asked.address, asked.request_id, pass.source->object()});
   return decision.allowed || decision.needs_second_factor;  // that was fresh when the ticket was made
 }
 

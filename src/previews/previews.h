@@ -96,6 +96,7 @@ class Previews {
     RunId run;                 // its own, or the last one
     std::uint64_t launch = 0;  // not 0: its run has been asked for, under this number
     std::optional<Error> failure;
+    bool gave_way = false;  // its next run waits behind the tasks
     std::int64_t used_ms = 0, expires_ms = 0, launched_ms = 0;
     std::deque<Entry> tickets, passes;  // the oldest give way
     std::vector<http::Tunnel> tunnels;  // that carry nothing now
@@ -112,7 +113,8 @@ class Previews {
   // The thread's (keeper.cc).
   void keep();
   void launch_wanted();
-  [[nodiscard]] Status launch(const Source& source, const std::string& principal, std::uint64_t number);
+  [[nodiscard]] Status launch(const Source& source, const std::string& principal, std::uint64_t number,
+                              bool yields);
   void notice_ends(const std::vector<RunId>& runs);
   void give_way(const std::vector<RunId>& runs);
   [[nodiscard]] std::vector<RunId> retire_unused();

@@ -1,6 +1,7 @@
 #include "previews/settings.h"
 
 #include "http/gate.h"
+#include "http/url.h"
 
 namespace ez::previews {
 namespace {
@@ -29,6 +30,12 @@ Result<std::string> Settings::url_for(std::string_view authority, bool secure) c
   const bool has_port = colon != authority.npos && !authority.ends_with(']');
   return (secure ? "https://" + std::string(kLocalTlsHosts) : "http://*.localhost") +
          std::string(has_port ? authority.substr(colon) : "");
+}
+
+bool Settings::serves(std::string_view server) const {
+  const std::string root = std::string(server) + "/";
+  const auto target = http::split_target(root);
+  return running > 0 && target.ok() && url_for(target->authority, false).ok();
 }
 
 std::string Settings::certified_hosts() const {

@@ -18,6 +18,8 @@ struct Settings {
   // `url`, or what stands for it when a caller has reached the server at `authority`. WRONG_STATE: that is
   // no name of the loopback.
   [[nodiscard]] Result<std::string> url_for(std::string_view authority, bool secure) const;
+  // Whether those who reach the server at that URL can open previews.
+  [[nodiscard]] bool serves(std::string_view server) const;
   // "*.previews.example.com", for the server's own certificate.
   [[nodiscard]] std::string certified_hosts() const;
 };

@@ -32,7 +32,8 @@ struct Ports {
   security::Authorizer& authorizer;
   const Cancellation& stop;
   std::string data;
-  std::string url{};  // at which people reach this server
+  std::string url{};          // at which people reach this server
+  bool has_previews = false;  // for those people
 
   // These wait for the engine.
   [[nodiscard]] Result<Cow<core::Run>> find_run(RunId id) const;

@@ -17,8 +17,10 @@ Status Teamwork::open() {
   return links_.open();
 }
 
-void Teamwork::start(const std::string& own_url) {
+void Teamwork::start(const std::string& own_url,
+                     const std::function<bool(std::string_view url)>& has_previews) {
   ports_.url = notices_.url.empty() ? own_url : notices_.url;
+  ports_.has_previews = has_previews(ports_.url);
   ports_.engine.read([this](const core::State& state) {
     live_ = true;
     state.each_run([this](const Cow<core::Run>& run) {

@@ -16,7 +16,7 @@ class Teamwork final : private engine::ChangeListener {
   Teamwork(Ports ports, queue::EmbeddedBus& bus, NoticeSettings notices);
 
   [[nodiscard]] Status open();
-  void start(const std::string& own_url);
+  void start(const std::string& own_url, const std::function<bool(std::string_view url)>& has_previews);
   void stop();
 
   [[nodiscard]] Publisher& publisher() { return publisher_; }

@@ -196,6 +196,8 @@ class Access(PreviewCase):
         self.assertEqual(invite(self.server, "bob", "viewer").call("GET", f"/v1/runs/{own_run}")["id"], own_run)
         with self.assertRaisesRegex(Problem, "RUN_NOT_FOUND"):
             invite(self.server, "ann", "viewer").call("GET", f"/v1/runs/{own_run}")
+        with self.assertRaisesRegex(Problem, "started by the server alone"):
+            self.server.start_run("ez-preview")
 
     def test_wrong_settings_and_a_server_without_a_domain_say_what_to_do(self) -> None:
         for url in ("https://previews.example.com", "https://*.example.com/path", "*.example.com", "https://*."):
@@ -272,6 +274,22 @@ class Bounds(PreviewCase):
         self.assertEqual(self.states(), {"first": "stopped", run: "running"})
         self.assertEqual(used.text("/started"), started)
 
+    def test_a_preview_in_use_lets_a_task_have_the_only_slot(self) -> None:
+        self.serve(agents=1)
+        viewer = self.view(self.play("First"))
+        self.server.register("name: work\npriority: low\ntasks: [{id: one, run: 'true'}]")
+        work = self.server.start_run("work")
+        wait_until(lambda: viewer.status() and self.server.call("GET", f"/v1/runs/{work}")["state"] == "succeeded", "the task")
+        self.assertEqual(viewer.status(), 200)
+        self.assertLessEqual(len(self.server.call("GET", "/v1/runs?workflow=ez-preview")["items"]), 2)
+
+    def test_strangers_have_the_limit_of_their_address_and_viewers_do_not(self) -> None:
+        self.serve(limits={"requests_per_address": 1, "exempt": ["token:local"]})
+        run = self.play("First")
+        viewer, stranger = self.view(run), Viewer(self.ez("preview", run))
+        self.assertEqual({stranger.status() for _ in range(40)}, {403, 429})
+        self.assertEqual({viewer.status() for _ in range(40)}, {200})
+
 
 class Kills(PreviewCase):
     def test_kill_9_of_server_and_worker_leaves_no_process_port_or_folder(self) -> None:
@@ -300,7 +318,14 @@ class Kills(PreviewCase):
 
 
 class InPullRequests(ForgeCase):
+    def test_a_server_without_a_domain_for_previews_gives_no_link(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.start([{"id": "one", "run": "echo 'web: serve' > Procfile"}])
+        self.succeeds()
+        self.assertNotIn("preview", self.forge.requests[0].body)
+
     def test_each_of_a_stack_links_to_its_tree_if_that_has_a_product(self) -> None:
+        (self.box.data / "security.yaml").write_text("previews: {url: 'https://*.previews.test'}")
         self.up(self.stand_in(GitHub))
         self.start([script("one"), {"id": "two", "run": "echo 'web: serve' > Procfile", "dependencies": ["one"]},
                     script("three", dependencies=["two"])], publish=None)

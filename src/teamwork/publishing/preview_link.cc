@@ -38,6 +38,7 @@ Result<bool> has_product(const Ports& ports, const core::Run& run, const std::st
 }  // namespace
 
 std::string preview_link(const Ports& ports, const core::Run& run, const std::string& commit) {
+  if (!ports.has_previews) return "";
   // In doubt there is one: the preview says what is wrong.
   if (const auto found = has_product(ports, run, commit); found.ok() && !*found) return "";
   std::string address = ports.link_to(run) + "/preview";

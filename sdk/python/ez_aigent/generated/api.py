@@ -351,6 +351,10 @@ class Api:
         """Report pools and learn how large they should be."""
         return cast("T.ReportPoolsAnswer", self._transport.call("POST", "/v1/pools", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def list_previews(self, *, namespace: str | None = None, repeatable: bool = False) -> T.Previews:
+        """List previews."""
+        return cast("T.Previews", self._transport.call("GET", "/v1/previews", query={"namespace": namespace}, repeatable=repeatable))
+
     def show_prices(self, *, namespace: str | None = None, repeatable: bool = False) -> dict[str, Any]:
         """Show what models cost."""
         return cast("dict[str, Any]", self._transport.call("GET", "/v1/prices", query={"namespace": namespace}, repeatable=repeatable))
@@ -502,6 +506,18 @@ class Api:
     def pause_run(self, run: str, body: T.PauseRunBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.Run:
         """Pause a run."""
         return cast("T.Run", self._transport.call("POST", f"/v1/runs/{segment(run)}/pause", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_previews_of_run(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Previews:
+        """List the previews of a run."""
+        return cast("T.Previews", self._transport.call("GET", f"/v1/runs/{segment(run)}/previews", query={"namespace": namespace}, repeatable=repeatable))
+
+    def open_preview(self, run: str, body: T.OpenPreviewBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.Preview:
+        """Open a preview of a run or a task, and get a ticket for it."""
+        return cast("T.Preview", self._transport.call("POST", f"/v1/runs/{segment(run)}/previews", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def stop_previews(self, run: str, body: T.StopPreviewsBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.Previews:
+        """End the previews of a run."""
+        return cast("T.Previews", self._transport.call("POST", f"/v1/runs/{segment(run)}/previews/stop", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def get_run_proof(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunProofAnswer:
         """The signed proof of a finished run."""
@@ -786,6 +802,10 @@ class Api:
     def add_worker_log(self, body: T.AddWorkerLogBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AddWorkerLogAnswer:
         """Add a worker's own lines to the server's log."""
         return cast("T.AddWorkerLogAnswer", self._transport.call("POST", "/v1/work/log", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def claim_preview(self, *, namespace: str | None = None, repeatable: bool = False) -> None:
+        """Claim the preview of a lease."""
+        return cast("None", self._transport.call("POST", "/v1/work/preview", query={"namespace": namespace}, repeatable=repeatable))
 
     def locate_repository(self, *, namespace: str | None = None, repeatable: bool = False) -> T.RepositoryState:
         """Find the repository of a lease."""

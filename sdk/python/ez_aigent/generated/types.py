@@ -1385,6 +1385,10 @@ OfferTotpAnswer = TypedDict("OfferTotpAnswer", {
     "ticket": "str",
     "uri": "str",
 })
+OpenPreviewBody = TypedDict("OpenPreviewBody", {
+    "start": NotRequired["bool"],
+    "task": NotRequired["str"],
+})
 OpenPullRequestsBody = TypedDict("OpenPullRequestsBody", {
     "base": NotRequired["str"],
     "draft": NotRequired["bool"],
@@ -1484,6 +1488,28 @@ PoolReport = TypedDict("PoolReport", {
     "target_wait_ms": NotRequired["int"],
     "type": "str",
     "workers": NotRequired["int"],
+})
+Preview_Error_1 = TypedDict("Preview_Error_1", {
+    "code": NotRequired["str"],
+    "message": NotRequired["str"],
+})
+Preview = TypedDict("Preview", {
+    "commit": "str",
+    "error": "Preview_Error_1 | None",
+    "expires_at": "str",
+    "name": "str",
+    "namespace": "str",
+    "preview_run": "str | None",
+    "run": "str",
+    "state": "Literal['stopped', 'waiting', 'starting', 'running', 'failed']",
+    "task": "str | None",
+    "ticket_url": NotRequired["str"],
+    "url": "str",
+    "used_at": "str",
+})
+Previews = TypedDict("Previews", {
+    "items": "list[Preview]",
+    "next_cursor": "None",
 })
 Priority: TypeAlias = "Literal['critical', 'high', 'normal', 'low', 'deferred']"
 Problem = TypedDict("Problem", {
@@ -2392,6 +2418,9 @@ Status = TypedDict("Status", {
 })
 StepUpByCodeBody = TypedDict("StepUpByCodeBody", {
     "code": "str",
+})
+StopPreviewsBody = TypedDict("StopPreviewsBody", {
+    "task": NotRequired["str"],
 })
 Stored = TypedDict("Stored", {
     "sha256": "str",

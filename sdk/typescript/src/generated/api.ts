@@ -430,6 +430,11 @@ export class Api {
     return this.transport.call("POST", `/v1/pools`, { body, query, ...options });
   }
 
+  /** List previews. */
+  listPreviews(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Previews> {
+    return this.transport.call("GET", `/v1/previews`, { query, ...options });
+  }
+
   /** Show what models cost. */
   showPrices(query: { namespace?: string; } = {}, options?: CallOptions): Promise<Record<string, unknown>> {
     return this.transport.call("GET", `/v1/prices`, { query, ...options });
@@ -618,6 +623,21 @@ export class Api {
   /** Pause a run. */
   pauseRun(run: string, body: T.PauseRunBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Run> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/pause`, { body, query, ...options });
+  }
+
+  /** List the previews of a run. */
+  listPreviewsOfRun(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Previews> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/previews`, { query, ...options });
+  }
+
+  /** Open a preview of a run or a task, and get a ticket for it. */
+  openPreview(run: string, body: T.OpenPreviewBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Preview> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/previews`, { body, query, ...options });
+  }
+
+  /** End the previews of a run. */
+  stopPreviews(run: string, body: T.StopPreviewsBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Previews> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/previews/stop`, { body, query, ...options });
   }
 
   /** The signed proof of a finished run. */
@@ -973,6 +993,11 @@ export class Api {
   /** Add a worker's own lines to the server's log. */
   addWorkerLog(body: T.AddWorkerLogBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AddWorkerLogAnswer> {
     return this.transport.call("POST", `/v1/work/log`, { body, query, ...options });
+  }
+
+  /** Claim the preview of a lease. */
+  claimPreview(query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
+    return this.transport.call("POST", `/v1/work/preview`, { query, ...options });
   }
 
   /** Find the repository of a lease. */

@@ -1716,6 +1716,13 @@ export type OfferTotpAnswer = {
   uri: string;
 };
 
+export type OpenPreviewBody = {
+  /** Start the product now, not at the first request. */
+  start?: boolean;
+  /** Whose work is shown; without it, all that the run has merged. */
+  task?: string;
+};
+
 export type OpenPullRequestsBody = {
   /** The branch to merge into; by default the run's base, or the default branch. */
   base?: string;
@@ -1844,6 +1851,36 @@ export type PoolReport = {
   target_wait_ms?: number;
   type: string;
   workers?: number;
+};
+
+export type Preview = {
+  commit: string;
+  /** Why it has failed. */
+  error: {
+    code?: string;
+    message?: string;
+  } | null;
+  expires_at: string;
+  /** The first label of its host. */
+  name: string;
+  namespace: string;
+  /** The run that has the product and its log, or had them last. */
+  preview_run: string | null;
+  run: string;
+  /** A request starts one that is stopped. */
+  state: "stopped" | "waiting" | "starting" | "running" | "failed";
+  /** Null: it shows all that the run has merged. */
+  task: string | null;
+  /** Only when it is opened: lets one browser in, within 10 minutes. */
+  ticket_url?: string;
+  /** For a browser that has been let in. */
+  url: string;
+  used_at: string;
+};
+
+export type Previews = {
+  items: Array<Preview>;
+  next_cursor: null;
 };
 
 export type Priority = "critical" | "high" | "normal" | "low" | "deferred";
@@ -2975,6 +3012,11 @@ export type Status = {
 
 export type StepUpByCodeBody = {
   code: string;
+};
+
+export type StopPreviewsBody = {
+  /** Only the previews of this task. */
+  task?: string;
 };
 
 export type Stored = {
