@@ -15,7 +15,7 @@ constexpr std::int64_t kMaxCost = INT64_MAX / 4;
 
 bool takes_all(const Run& run, const Task& task) {
   const orchestration::Task& definition = run.definition_of(task);
-  return !definition.budget_microusd && (definition.agent.type != "exec" || definition.workflow) &&
+  return !definition.budget_microusd && (asks_agents(definition) || definition.workflow) &&
          share_of(run, task) == 0;
 }
 
@@ -138,7 +138,7 @@ bool needs_reserve(const Run& run, const Task& task) {
   if (task.get().selection) return chosen_reserve(task) > 0;
   const orchestration::Task& definition = run.definition_of(task);
   if (definition.budget_microusd) return *definition.budget_microusd > 0;
-  return definition.agent.type != "exec" || definition.workflow;
+  return asks_agents(definition) || definition.workflow;
 }
 
 std::string budget_key(RunId run) { return "b\n" + to_text(run); }

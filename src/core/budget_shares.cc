@@ -16,12 +16,16 @@ constexpr std::uint32_t kMostShares = 256;
 constexpr std::uint8_t kWantsAll = 4;  // each level has four times the share of the one before
 
 bool may_share(const orchestration::Task& task) {
-  return !task.budget_microusd && !task.workflow && task.agent.type != "exec";
+  return !task.budget_microusd && !task.workflow && asks_agents(task);
 }
 
 std::int64_t money_left(const Run& run) { return run.budget_microusd - run.cost_microusd; }
 
 }  // namespace
+
+bool asks_agents(const orchestration::Task& task) {
+  return task.agent.type != "exec" || task.checks.find("scenarios") != nullptr;
+}
 
 std::uint32_t count_sharers(const orchestration::Workflow& workflow) {
   if (!workflow.goal.is_null()) return kMostShares;
@@ -29,7 +33,7 @@ std::uint32_t count_sharers(const orchestration::Workflow& workflow) {
   std::vector<std::uint32_t> paid;
   for (const std::uint32_t index : orchestration::topological_order(workflow.tasks)) {
     const orchestration::Task& task = workflow.tasks[index];
-    if (task.compensates || (task.agent.type == "exec" && task.budget_microusd.value_or(0) == 0)) continue;
+    if (task.compensates || (!asks_agents(task) && task.budget_microusd.value_or(0) == 0)) continue;
     if (task.for_each && task.max_parallel != 1) return kMostShares;
     paid.push_back(index);
   }

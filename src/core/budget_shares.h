@@ -15,6 +15,8 @@ class ReportResult;
 
 inline constexpr std::uint32_t kBudgetSharesSemantics = 8;
 
+// A script does so too when it has scenarios to be tried.
+[[nodiscard]] bool asks_agents(const orchestration::Task& task);
 // How many of its tasks may want money at once; 0 when none of them would share.
 [[nodiscard]] std::uint32_t count_sharers(const orchestration::Workflow& workflow);
 // For a run that starts, and again while its tasks wait for money: agents may have come.

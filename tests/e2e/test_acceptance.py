@@ -125,12 +125,12 @@ class WithoutBrowser(AcceptanceCase):
 
     def test_a_resolver_cannot_change_a_script(self):
         script = ".ez/acceptance/old.js"
-        settles = f"echo both > notes.txt; echo \"await terminal('true');\" > {script}"
+        settles = f"echo \"await terminal('true');\" > {script}"
         meets = f"echo began; until [ -e {self.scripts}/released ]; do sleep 0.05; done; "
-        self.commit({"notes.txt": "none\n", script: "await terminal('test -s notes.txt');\n"})
+        self.commit({script: "await terminal('test -e .git');\n"})
         self.serve()
         self.server.register(json.dumps({"name": "two", "repository": str(self.repository), "resolver": {"run": settles, "tries": 1}, "tasks": [
-            {"id": name, "run": f"{meets}echo {name} > notes.txt", "verify": "ez-accept"} for name in ("one", "two")]}))
+            {"id": name, "run": f"{meets}sed -i 's/test -e .git/echo {name}/' {script}", "verify": "ez-accept"} for name in ("one", "two")]}))
         self.run_id = self.server.start_run("two")
         wait_until(lambda: all(one["attempt"] and "began" in self.ez("logs", self.run_id, name) for name, one in self.tasks().items()), "both tasks")
         (self.scripts / "released").touch()
