@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <map>
 #include <set>
@@ -184,6 +185,13 @@ class PackageJson {
   [[nodiscard]] std::string by_framework() const {
     // Libraries and the assets of other frameworks are built with Vite too, but have no page.
     const bool has_page = folder_.has("index.html") || uses({"@sveltejs/kit", "astro", "nuxt"});
+    // Its build would load the scripts from the site where it is published.
+    const bool has_foreign_base =
+        std::ranges::any_of(std::array{"js", "ts", "mjs", "mts"}, [&](const char* end) {
+          return folder_.says(std::string("vite.config.") + end, R"(\bbase:\s*["'`](https?:)?//)");
+        });
+    if (has_page && has_foreign_base && has_match(script("dev"), R"(^vite( dev)?( -[^&|;]*)?$)"))
+      return run("dev") + (manager_ == "npm" ? " --" : "") + " --base /";
     for (const char* name : {"preview", "serve"}) {
       if (has_page && has_match(script(name), R"(\b(vite|astro) preview)"))
         return build() + run_on_port(name);

@@ -61,6 +61,10 @@ TEST(ProductGuessTest, ViteIsAServerOnlyWithAPage) {
   EXPECT_EQ(started_by(scripts + R"(, "devDependencies": {"@sveltejs/kit": "2"})", {{"pnpm-lock.yaml", ""}}),
             "pnpm run build && pnpm run preview --port $PORT");
   EXPECT_EQ(started_by(R"("scripts": {"dev": "vite"})", {{"index.html", ""}}), "npm run dev -- --port $PORT");
+  EXPECT_EQ(
+      started_by(R"("scripts": {"dev": "vite", "build": "vite build", "preview": "vite preview"})",
+                 {{"index.html", ""}, {"vite.config.js", "export default {base: 'https://a.example/b/'}"}}),
+      "npm run dev -- --base /");
   EXPECT_EQ(started_by(scripts), "none");
 }
 
