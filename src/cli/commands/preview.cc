@@ -34,9 +34,16 @@ Error preview_error(const Value& error) {
   const CodeInfo* known = find_code(error.string_or("code", ""));
   const CodeInfo& code = known != nullptr ? *known : info(Code::CommandFailed);
   const auto lines = split_between<std::string_view>(strip(error.string_or("message", "")), '\n');
-  std::string hint(code.hint);
+  constexpr std::string_view kBeforeOutput = " Its output ends with:";
+  std::string_view message = lines.empty() ? "" : lines.front();
+  std::string hint(code.code == Code::ProductFailed ? "Correct the product, or `product:` of its environment."
+                                                    : code.hint);
+  if (message.ends_with(kBeforeOutput)) {
+    message.remove_suffix(kBeforeOutput.size());
+    hint += kBeforeOutput;
+  }
   for (std::size_t i = 1; i < lines.size(); ++i) hint.append("\n    ").append(lines[i]);
-  return Error(code.code, lines.empty() ? "" : lines.front(), hint);
+  return Error(code.code, std::string(message), hint);
 }
 
 // Until the product answers.
@@ -53,9 +60,9 @@ Status await_preview(Session& session, Api& api, const std::string& target, Valu
                    "Tasks may need the worker's slots. Try again, or give the worker more.");
     }
     if (looks >= kQuietPreviewLooks && std::exchange(said, state) != state) {
-      session.err << (state == "waiting"
-                          ? "Waiting for a free worker of the type exec.\n"
-                          : "Starting the product; `ez logs " + own_run + " product` shows how.\n");
+      session.err << (state == "waiting" ? "Waiting for a free worker of the type exec.\n"
+                                         : "Installing what is missing and starting the product; `ez logs " +
+                                               own_run + " product` shows how.\n");
     }
     std::this_thread::sleep_for(kPreviewLook * (looks < kQuietPreviewLooks ? 1 : 10));
     EZ_ASSIGN(const Value answer, api.get(target));

@@ -9,4 +9,4 @@ for (const find of process.argv[2] === 'terminal' ? [] : [chromiumPath, playwrig
     process.exitCode = 2;
   }
 }
-if (!process.exitCode && process.argv[2] !== 'terminal' && !axeSource()) console.log('accessibility is not checked. Install axe-core: npm install -g axe-core');
+if (!process.exitCode && process.argv[2] !== 'terminal' && !axeSource()) console.log('accessibility is not checked. Install axe-core: npm install -g axe-core. If it is installed, start the worker with --show "$(npm root -g)"');

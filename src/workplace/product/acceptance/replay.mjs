@@ -110,9 +110,10 @@ for (const file of startFailure ? [] : files) {
 }
 const product = startFailure ?? (await stopProduct());
 const others = Object.values(scripts).filter((result) => result.verdict !== 'holds');
+if (product && (startFailure || others.length > 0)) console.log(product);
 // Last, because readers of a failed check get the end of its output.
 for (const result of others) console.log(result.text);
-if (product && (startFailure || others.length > 0)) console.log(product);
+for (const result of others) console.log(result.text.split('\n', 1)[0]);
 fs.writeFileSync(path.join(results, 'report.json'), JSON.stringify({ scripts, product, product_failed: Boolean(startFailure) }));
 await within(LONGEST_LOOK_MS, Promise.resolve(browser).then((running) => running?.close())).catch(() => {});
 process.exit(startFailure || others.some((result) => result.verdict === 'fails') ? 1 : others.length > 0 ? 2 : 0);
