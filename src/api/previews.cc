@@ -99,16 +99,19 @@ Status with_preview_lease(Context& context, const Request& request, const Deferr
 }
 
 Status claim_preview(Context& context, Request& request, const DeferredPtr& answer) {
-  return with_preview_lease(context, request, answer,
-                            [answer](previews::Previews&, RunId) { answer->responder().empty(204); });
+  return with_preview_lease(context, request, answer, [answer](previews::Previews& all, RunId run) {
+    answer->responder().header(http::kPreviewHostHeader, all.host_of(run));
+    answer->responder().empty(204);
+  });
 }
 
 Status open_preview_tunnel(Context& context, Request& request, const DeferredPtr& answer) {
   if (request.headers.find("upgrade") != http::kTunnelProtocol)
     return Error(Code::RequestInvalid, "Upgrade: must be ez-tunnel; a proxy on the way has to pass it on");
-  return with_preview_lease(context, request, answer, [answer](previews::Previews& all, RunId run) {
-    answer->responder().switch_protocols(http::kTunnelProtocol, [&all, run](http::Wire wire) {
-      all.offer(run, http::Tunnel(std::move(wire)));
+  const std::string own_host(request.headers.find(http::kProductHostHeader).value_or(""));
+  return with_preview_lease(context, request, answer, [answer, own_host](previews::Previews& all, RunId run) {
+    answer->responder().switch_protocols(http::kTunnelProtocol, [&all, run, own_host](http::Wire wire) {
+      all.offer(run, http::Tunnel(std::move(wire)), own_host);
     });
   });
 }

@@ -13,6 +13,9 @@
 namespace ez::http {
 
 inline constexpr std::string_view kTunnelProtocol = "ez-tunnel";  // in the header Upgrade
+// Headers: the host of a preview, for its worker; and the only one that its product takes, for the server.
+inline constexpr std::string_view kPreviewHostHeader = "ez-preview-host";
+inline constexpr std::string_view kProductHostHeader = "ez-product-host";
 
 class Tunnel {
  public:

@@ -157,14 +157,15 @@ void Gateway::pass_on(http::Diverted& request, const std::string& secret, const 
   const auto goes_on = [&](bool used) {
     return previews_.note_use(borrowed->run, used) && previews_.find_pass(pass.source->name, secret);
   };
+  const HostNames names{request.head.headers.find("host").value_or(""), pass.secure, borrowed->own_host};
   const PassageEnd end =
-      carry_passage({request, *borrowed->tunnel, head_for_product(request.head, pass.secure, is_credential),
+      carry_passage({request, *borrowed->tunnel, head_for_product(request.head, names, is_credential), names,
                      goes_on, stop_});
   if (!end.answered) answer_here(request, 502, "The product gave no proper answer: " + end.why);
   if (end.keep_alive) request.give_back(std::move(request.wire));
   if (!request.head.has_body) request.wire = http::Wire();
   if (borrowed->tunnel->finish(gateway_limits(kTunnelFinish, stop_)).ok())
-    previews_.offer(borrowed->run, std::move(*borrowed->tunnel));
+    previews_.offer(borrowed->run, std::move(*borrowed->tunnel), borrowed->own_host);
 }
 
 }  // namespace ez::previews

@@ -44,6 +44,16 @@ std::string host_only_cookie(std::string_view cookie) {
   return std::string(cookie.substr(0, end)) + (attributes.empty() ? "" : "; ") + attributes;
 }
 
+std::string viewers_origin(const HostNames& names) {
+  return std::string(names.secure ? "https://" : "http://").append(names.host);
+}
+
+// An address of another origin stays as it is.
+std::string with_origin(std::string_view address, const std::string& from, const std::string& to) {
+  const bool has_it = address.substr(0, address.find_first_of("/?#", from.size())) == from;
+  return has_it ? to + std::string(address.substr(from.size())) : std::string(address);
+}
+
 }  // namespace
 
 std::string pass_cookie(std::string_view pass, bool secure) {
@@ -79,9 +89,10 @@ bool wants_websocket(const http::Head& request) {
          http::same_name(request.headers.find("upgrade").value_or(""), "websocket");
 }
 
-std::string head_for_product(const http::Head& request, bool secure,
+std::string head_for_product(const http::Head& request, const HostNames& names,
                              const std::function<bool(std::string_view)>& is_credential) {
   std::string out = std::string(http::method_name(request.method)) + " " + request.target + " HTTP/1.1\r\n";
+  const bool is_renamed = !names.own_host.empty();
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
     const auto [given, value] = request.headers.at(i);
     const std::string name = lower(given);
@@ -92,14 +103,21 @@ std::string head_for_product(const http::Head& request, bool secure,
     if ((name == "authorization" || name.ends_with("api-key")) &&
         is_credential(strip(value.substr(value.find(' ') + 1))))
       continue;
-    if (name != "cookie") {
+    if (is_renamed && name == "host") {
+      http::append_header(out, given, names.own_host);
+    } else if (is_renamed && (name == "origin" || name == "referer")) {
+      http::append_header(out, given,
+                          with_origin(value, viewers_origin(names), "http://" + std::string(names.own_host)));
+    } else if (name != "cookie") {
       http::append_header(out, given, value);
     } else if (const std::string own = kept_parts(value, std::not_fn(is_cookie_of_ez)); !own.empty()) {
       http::append_header(out, given, own);
     }
   }
-  http::append_header(out, "X-Forwarded-Host", *request.headers.find("host"));
-  http::append_header(out, "X-Forwarded-Proto", secure ? "https" : "http");
+  if (!is_renamed) {
+    http::append_header(out, "X-Forwarded-Host", names.host);
+    http::append_header(out, "X-Forwarded-Proto", names.secure ? "https" : "http");
+  }
   if (request.content_length) {
     http::append_header(out, "Content-Length", std::to_string(*request.content_length));
   } else if (request.has_body) {
@@ -109,7 +127,7 @@ std::string head_for_product(const http::Head& request, bool secure,
                                          : "Connection: close\r\n\r\n");
 }
 
-std::string headers_for_viewer(const http::Headers& answer) {
+std::string headers_for_viewer(const http::Headers& answer, const HostNames& names) {
   std::string out;
   for (std::size_t i = 0; i < answer.size(); ++i) {
     const auto [given, value] = answer.at(i);
@@ -117,7 +135,10 @@ std::string headers_for_viewer(const http::Headers& answer) {
     if (http::list_contains(kOfOneHop, name) || http::list_contains(kNotFromProduct, name) ||
         name.starts_with("x-accel-"))
       continue;
-    if (name != "set-cookie") {
+    if (name == "location" && !names.own_host.empty()) {
+      http::append_header(out, given,
+                          with_origin(value, "http://" + std::string(names.own_host), viewers_origin(names)));
+    } else if (name != "set-cookie") {
       http::append_header(out, given, value);
     } else if (!is_cookie_of_ez(value)) {
       http::append_header(out, given, host_only_cookie(value));

@@ -19,10 +19,18 @@ namespace ez::previews {
 [[nodiscard]] bool is_foreign_request(const http::Head& request);
 [[nodiscard]] bool wants_websocket(const http::Head& request);
 
+struct HostNames {
+  std::string_view host;  // the preview's
+  bool secure = false;
+  // Not empty: the product refuses that host. It gets this one, also in Origin and Referer, and its redirects
+  // to this one lead to the preview.
+  std::string_view own_host;
+};
+
 // The head that the product gets. `is_credential` says whether a bearer token is one of ez.
-[[nodiscard]] std::string head_for_product(const http::Head& request, bool secure,
+[[nodiscard]] std::string head_for_product(const http::Head& request, const HostNames& names,
                                            const std::function<bool(std::string_view)>& is_credential);
 // The product's headers that the browser gets, as complete lines, without those that frame the message.
-[[nodiscard]] std::string headers_for_viewer(const http::Headers& answer);
+[[nodiscard]] std::string headers_for_viewer(const http::Headers& answer, const HostNames& names);
 
 }  // namespace ez::previews

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/clock.h"
-#include "previews/headers.h"
 
 namespace ez::previews {
 namespace {
@@ -134,7 +133,7 @@ class Passage {
       return {};
     }
     out += "HTTP/1.1 " + std::to_string(head.status) + " " + std::string(http::reason_phrase(head.status)) +
-           "\r\n" + headers_for_viewer(head.headers);
+           "\r\n" + headers_for_viewer(head.headers, request_.names);
     const bool has_length = head.status != 204 && head.status != 304 && head.content_length;
     to_viewer_.chunked = head.has_body && !has_length && asked_.http11;
     if (upgraded_) {

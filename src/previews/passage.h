@@ -6,6 +6,7 @@
 
 #include "http/diverted.h"
 #include "http/tunnel.h"
+#include "previews/headers.h"
 
 namespace ez::previews {
 
@@ -13,6 +14,7 @@ struct PassageRequest {
   http::Diverted& viewer;
   http::Tunnel& tunnel;
   std::string head;  // for the product
+  HostNames names;
   // Asked every second, with whether bytes have passed since; false breaks it off.
   std::function<bool(bool used)> goes_on;
   const Cancellation& stop;

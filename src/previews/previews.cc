@@ -145,12 +145,19 @@ bool Previews::claim(RunId run) {
   return preview != nullptr;
 }
 
-void Previews::offer(RunId run, http::Tunnel tunnel) {
+std::string Previews::host_of(RunId run) {
+  const std::lock_guard lock(mutex_);
+  const Preview* preview = of_run(run);
+  return preview == nullptr ? "" : preview->url.substr(preview->url.find("://") + 3);
+}
+
+void Previews::offer(RunId run, http::Tunnel tunnel, std::string own_host) {
   const std::lock_guard lock(mutex_);
   Preview* preview = of_run(run);
   if (preview == nullptr) return;
   if (preview->state != State::kRunning) preview->used_ms = ports_.clock.now_ms();
   preview->state = State::kRunning;
+  preview->own_host = std::move(own_host);
   if (preview->tunnels.size() == kMaxSpareTunnels) preview->tunnels.erase(preview->tunnels.begin());
   preview->tunnels.push_back(std::move(tunnel));
   changed_.notify_all();
@@ -218,7 +225,8 @@ Result<Previews::Borrowed> Previews::borrow(const Pass& pass, std::chrono::milli
     while (!preview.tunnels.empty()) {
       http::Tunnel tunnel = std::move(preview.tunnels.back());
       preview.tunnels.pop_back();
-      if (tunnel.wire().fresh()) return Borrowed{preview.state, preview.run, std::move(tunnel)};
+      if (tunnel.wire().fresh())
+        return Borrowed{preview.state, preview.run, std::move(tunnel), preview.own_host};
     }
     if (!in_time) return Borrowed{preview.state};
   }

@@ -62,8 +62,9 @@ class Previews {
 
   // For workers, by the preview's own run. False: no preview has that run (any more).
   [[nodiscard]] bool claim(RunId run);
-  // A tunnel to its product: a new one, or one that was borrowed.
-  void offer(RunId run, http::Tunnel tunnel);
+  [[nodiscard]] std::string host_of(RunId run);
+  // A tunnel to its product: a new one, or one that was borrowed. `own_host`: as in HostNames.
+  void offer(RunId run, http::Tunnel tunnel, std::string own_host);
 
   // For the gateway.
 
@@ -77,6 +78,7 @@ class Previews {
     State state;
     RunId run = {};
     std::optional<http::Tunnel> tunnel = {};  // none: not in that time
+    std::string own_host = {};
   };
   // Starts the product when it is stopped. Errors: CONCURRENCY_FULL, WRONG_STATE, and why it has failed.
   [[nodiscard]] Result<Borrowed> borrow(const Pass& pass, std::chrono::milliseconds patience);
@@ -91,7 +93,7 @@ class Previews {
   };
   struct Preview {
     std::shared_ptr<const Source> source;
-    std::string url, opened_by;
+    std::string url, opened_by, own_host;
     State state = State::kStopped;
     RunId run;                 // its own, or the last one
     std::uint64_t launch = 0;  // not 0: its run has been asked for, under this number

@@ -21,6 +21,7 @@ const routes = {
 
 require('http').createServer((request, answer) => {
   const { pathname, searchParams } = new URL(request.url, 'http://product');
+  if (process.env.ALLOWED_HOST && !request.headers.host.startsWith(`${process.env.ALLOWED_HOST}:`)) return answer.writeHead(400).end();
   if (searchParams.has('say')) console.log(searchParams.get('say'));
   (routes[pathname] ?? (() => answer.writeHead(404).end()))(request, answer, searchParams);
 }).on('upgrade', (request, socket) => {

@@ -117,6 +117,16 @@ class Showing(PreviewCase):
             self.assertEqual(viewer.status(raw(text)), 502, text)
         self.assertIn("First", viewer.text())
 
+    def test_a_product_with_a_list_of_hosts_gets_one_that_it_allows(self) -> None:
+        self.serve()
+        viewer = self.view(self.play("First", product={"run": f"ALLOWED_HOST=127.0.0.1 {PRODUCT['run']}", "ready": "/"}))
+        [origin] = [one["url"].rstrip("/") for one in self.server.call("GET", "/v1/previews")["items"]]
+        seen = json.loads(viewer.text("/headers", {"Origin": origin, "Referer": f"{origin}/form"}))
+        self.assertEqual([seen.get(name) for name in ("host", "origin", "referer", "x-forwarded-host")],
+                         ["127.0.0.1:8080", "http://127.0.0.1:8080", "http://127.0.0.1:8080/form", None])
+        for given, wanted in (("http://127.0.0.1:8080/next?a", f"{origin}/next?a"), ("http://127.0.0.1:80801/", "http://127.0.0.1:80801/")):
+            self.assertEqual(viewer.ask("/set?" + urlencode({"Location": given}))[0].getheader("Location"), wanted)
+
     def test_a_failure_is_shown_as_text_until_the_preview_is_opened_again(self) -> None:
         self.serve()
         broken = self.play("First", product={"run": "echo 'no <script>database</script>'; exit 3"})

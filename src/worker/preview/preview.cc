@@ -9,11 +9,14 @@ namespace {
 
 constexpr std::chrono::milliseconds kProductLook{100};
 
-Status serve_product(Workplace& place, http::Client& server) {
+Status serve_product(Workplace& place, http::Client& server, const std::string& host) {
   const Job& job = place.job();
   EZ_ASSIGN(RunningProduct* const product, place.start_product());
   if (product == nullptr) return no_product();
-  const PreviewTunnels tunnels(server, job.item.workspace.key, [product] { return product->connect(); });
+  const bool is_renamed = !host.empty() && product->refuses_host(host);
+  if (is_renamed) job.log.note("the product refuses the host " + host + ", so it gets " + product->host());
+  const PreviewTunnels tunnels(server, job.item.workspace.key, is_renamed ? product->host() : "",
+                               [product] { return product->connect(); });
   while (!job.cancel.wait_for(kProductLook)) {
     if (product->ended()) return Error(Code::ProductFailed, product->report());
     if (const auto left = job.time_left(); left && left->count() <= 0) return job.timed_out();
@@ -23,13 +26,14 @@ Status serve_product(Workplace& place, http::Client& server) {
 }
 
 Status show_preview(const Job& job, http::Client& server) {
-  // Anybody who may start runs can name the workflow; only the server's own previews run.
+  // It fails for a run whose preview the server no longer knows.
   http::ClientRequest claim =
       preview_request(http::Method::kPost, "/v1/work/preview", job.item.workspace.key);
   claim.cancellation = &job.cancel;
-  EZ_TRY(server.send(claim));
+  EZ_ASSIGN(const http::ClientAnswer claimed, server.send(claim));
+  const std::string host(claimed.headers.find(http::kPreviewHostHeader).value_or(""));
   return visit_tree(job, {view_of(job.item, job.item.workspace.base), /*certain=*/true},
-                    [&server](Workplace& place) { return serve_product(place, server); })
+                    [&](Workplace& place) { return serve_product(place, server, host); })
       .status;
 }
 

@@ -38,9 +38,11 @@ http::ClientRequest preview_request(http::Method method, std::string target, con
   return request;
 }
 
-PreviewTunnels::PreviewTunnels(http::Client& server, std::string lease_key, Connect connect)
+PreviewTunnels::PreviewTunnels(http::Client& server, std::string lease_key, std::string own_host,
+                               Connect connect)
     : server_(server),
       lease_key_(std::move(lease_key)),
+      own_host_(std::move(own_host)),
       connect_(std::move(connect)),
       connected_us_(system_clock().monotonic_us()) {
   count_busy(0);
@@ -93,6 +95,7 @@ Result<http::Tunnel> PreviewTunnels::open() const {
   http::ClientRequest request = preview_request(http::Method::kGet, "/v1/work/preview/tunnel", lease_key_);
   request.headers.emplace_back("Connection", "Upgrade");
   request.headers.emplace_back("Upgrade", http::kTunnelProtocol);
+  if (!own_host_.empty()) request.headers.emplace_back(http::kProductHostHeader, own_host_);
   request.cancellation = &stop_;
   std::optional<http::Tunnel> tunnel;
   request.on_switch = [&tunnel](http::Wire wire, std::string came) {

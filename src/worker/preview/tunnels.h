@@ -21,8 +21,8 @@ class PreviewTunnels {
  public:
   using Connect = std::function<Result<UniqueFd>()>;  // from any thread
 
-  // The client outlives it.
-  PreviewTunnels(http::Client& server, std::string lease_key, Connect connect);
+  // The client outlives it. `own_host`: the Host that the product wants; empty if it takes the preview's.
+  PreviewTunnels(http::Client& server, std::string lease_key, std::string own_host, Connect connect);
   ~PreviewTunnels();
 
   // The server has refused a tunnel, or has had none for a minute.
@@ -37,6 +37,7 @@ class PreviewTunnels {
 
   http::Client& server_;
   const std::string lease_key_;
+  const std::string own_host_;
   const Connect connect_;
   Cancellation stop_;
   mutable std::mutex mutex_;  // guards the rest

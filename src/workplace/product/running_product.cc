@@ -35,6 +35,9 @@ std::string how_it_ended(const ProcessOutcome& process, const protocol::SandboxL
   return "flooded its log with more than " + std::to_string(limits.output_mb) + " MB (sandbox.output_mb)";
 }
 
+// As Django, Rails and Vite answer a host that they do not allow.
+bool may_refuse_host(int status) { return status == 400 || status == 403 || status == 421; }
+
 }  // namespace
 
 Result<std::unique_ptr<RunningProduct>> RunningProduct::start(const Job& job, const FoundProduct& found,
@@ -124,9 +127,20 @@ Status RunningProduct::wait_until_ready(const orchestration::Product& product) {
         break;
       }
       wrong_since.reset();
-      const int status = ask(port, path, ports.size() <= 2 ? kLongestAnswer : kLongestOtherAnswer);
+      const milliseconds patience = ports.size() <= 2 ? kLongestAnswer : kLongestOtherAnswer;
+      host_ = "localhost:" + std::to_string(port.port);
+      int status = ask(port, host_, path, patience);
+      if (may_refuse_host(status)) {
+        const std::string numeric = "127.0.0.1:" + std::to_string(port.port);
+        if (const int other = ask(port, numeric, path, patience); other != 0 && other != status) {
+          host_ = numeric;
+          status = other;
+        }
+      }
       if (status != 0 && (product.ready.empty() || status < 400)) {
         port_ = port;
+        ready_path_ = path;
+        ready_status_ = status;
         return {};
       }
       problem = listens;
@@ -164,11 +178,17 @@ Result<UniqueFd> RunningProduct::connect_to(LocalPort port) {
   return socket;
 }
 
-int RunningProduct::ask(LocalPort port, const std::string& path, milliseconds patience) {
+bool RunningProduct::refuses_host(const std::string& other) {
+  const int status = ask(port_, other, ready_path_, kLongestAnswer);
+  return may_refuse_host(status) && status != ready_status_;
+}
+
+int RunningProduct::ask(LocalPort port, const std::string& host, const std::string& path,
+                        milliseconds patience) {
   const auto socket = connect_to(port);
   if (!socket.ok()) return 0;
-  const std::string request = "GET " + path + " HTTP/1.1\r\nHost: localhost:" + std::to_string(port.port) +
-                              "\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+  const std::string request =
+      "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nAccept: */*\r\nConnection: close\r\n\r\n";
   if (::send(socket->get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) return 0;
   // The answer is read to its end, or the product would log a broken connection.
   constexpr std::size_t kStatusAt = 9;  // "HTTP/1.1 200"

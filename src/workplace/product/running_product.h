@@ -29,7 +29,10 @@ class RunningProduct {
   RunningProduct& operator=(const RunningProduct&) = delete;
 
   [[nodiscard]] std::uint16_t port() const { return port_.port; }
-  [[nodiscard]] std::string url() const { return "http://localhost:" + std::to_string(port()); }  // inside
+  [[nodiscard]] const std::string& host() const { return host_; }  // inside, with the port
+  [[nodiscard]] std::string url() const { return "http://" + host_; }
+  // Whether it has a list of allowed hosts without this one.
+  [[nodiscard]] bool refuses_host(const std::string& other);
   // A blocking TCP connection to it. PRODUCT_FAILED, SANDBOX_UNAVAILABLE.
   [[nodiscard]] Result<UniqueFd> connect() { return connect_to(port_); }
   [[nodiscard]] bool ended() const { return ended_; }
@@ -47,12 +50,16 @@ class RunningProduct {
   [[nodiscard]] std::set<LocalPort> own_ports() const;
   [[nodiscard]] Result<UniqueFd> connect_to(LocalPort port);
   // The status of the answer to a GET; 0: there is none, or it is not HTTP.
-  [[nodiscard]] int ask(LocalPort port, const std::string& path, std::chrono::milliseconds patience);
+  [[nodiscard]] int ask(LocalPort port, const std::string& host, const std::string& path,
+                        std::chrono::milliseconds patience);
   [[nodiscard]] std::string output_section() const;
 
   const Job job_;
   const PlaceDoor network_;
   LocalPort port_;
+  std::string host_;
+  std::string ready_path_;
+  int ready_status_ = 0;
   Cancellation end_;
   std::atomic<int> process_{0};
   std::atomic<bool> ended_{false};
