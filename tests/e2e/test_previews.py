@@ -81,8 +81,8 @@ class Showing(PreviewCase):
             self.assertEqual((done.returncode > 0, words in done.stderr), (True, True), done.stderr)
         with self.assertRaisesRegex(Problem, "the server's own"):
             self.server.register("name: ez-preview\ntasks: [{id: one, run: 'true'}]")
-        by_hand = self.server.start_run("ez-preview", {"repository": str(self.shop), "run": run, "workflow": "shop", "started_by": "x"})
-        self.assertEqual(self.server.wait_for_run(by_hand)["tasks"][0]["error"]["code"], "LEASE_STALE")
+        with self.assertRaisesRegex(Problem, "started by the server alone"):
+            self.server.start_run("ez-preview", {"repository": str(self.shop), "run": run, "workflow": "shop", "started_by": "x"})
 
     def test_bodies_streams_and_websockets_pass_and_bad_answers_do_not(self) -> None:
         self.serve()

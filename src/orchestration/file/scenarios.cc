@@ -19,7 +19,7 @@ std::string plain_scenario(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     // JavaScript ends a comment at these two as well.
-    const bool ends_line = text.substr(i, 3) == "\u2028" || text.substr(i, 3) == "\u2029";
+    const bool ends_line = text.substr(i).starts_with("\u2028") || text.substr(i).starts_with("\u2029");
     if (ends_line) i += 2;
     if (!ends_line && static_cast<unsigned char>(text[i]) > ' ' && text[i] != 0x7f) {
       out += text[i];
