@@ -31,6 +31,7 @@ tasks:
     run: printf %s ${{ inputs.patch }} | git apply
     verify: node --test --test-reporter=tap
     retry: {max_attempts: 1}
+    on_failure: continue
 """
 REPLAY = """
 name: replay
