@@ -1,6 +1,7 @@
 #include "identity/accounts.h"
 
 #include "base/sha256.h"
+#include "identity/forge_logins.h"
 #include "identity/tokens.h"
 
 namespace ez::identity {
@@ -11,6 +12,7 @@ constexpr std::size_t kMaxAccounts = 10'000;
 Value audit_details(const Account& account, const Settings& settings) {
   return Value::Map{{"principal", account.principal_id()},
                     {"roles", text_list(settings.roles_of(account))},
+                    {"forge_logins", text_list(account.forge_logins)},
                     {"disabled", account.disabled}};
 }
 
@@ -37,7 +39,8 @@ Result<Invited> Accounts::invite(const Records& records, const Caller& caller, A
 }
 
 Result<Invited> Accounts::add(const Caller& caller, const std::string& name, bool service,
-                              const std::vector<std::string>& roles) {
+                              const std::vector<std::string>& roles,
+                              const std::vector<std::string>& forge_logins) {
   EZ_TRY(check_name(name));
   EZ_TRY(check_roles(roles, realm_.authorizer));
   Account account;
@@ -48,6 +51,7 @@ Result<Invited> Accounts::add(const Caller& caller, const std::string& name, boo
   Invited invited;
   const auto decide = [&](const Records& records, Change& change) -> Status {
     EZ_TRY(check_room(records, name));
+    EZ_ASSIGN(account.forge_logins, read_forge_logins(records, name, forge_logins));
     EZ_ASSIGN(invited, invite(records, caller, account));
     change.accounts[name] = invited.account;
     return realm_.record(caller, "account.create", "account/" + name,
@@ -65,6 +69,9 @@ Result<Updated> Accounts::update(const Caller& caller, const std::string& name, 
     EZ_ASSIGN(account, records.account(name));
     account.roles = wanted.roles.value_or(account.roles);
     account.disabled = wanted.disabled.value_or(account.disabled);
+    if (wanted.forge_logins) {
+      EZ_ASSIGN(account.forge_logins, read_forge_logins(records, name, *wanted.forge_logins));
+    }
     if (account.disabled) change.end_sessions(records, name);
     change.accounts[name] = account;
     if (wanted.disabled.value_or(false)) {

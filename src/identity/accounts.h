@@ -15,6 +15,7 @@ struct Invited {
 struct AccountUpdate {
   std::optional<std::vector<std::string>> roles;
   std::optional<bool> disabled;  // disabling ends its sessions; its keys rest until it is enabled
+  std::optional<std::vector<std::string>> forge_logins{};
 };
 
 struct Updated {
@@ -29,7 +30,8 @@ class Accounts {
   explicit Accounts(Realm& realm) : realm_(realm) {}
 
   [[nodiscard]] Result<Invited> add(const Caller& caller, const std::string& name, bool service,
-                                    const std::vector<std::string>& roles);
+                                    const std::vector<std::string>& roles,
+                                    const std::vector<std::string>& forge_logins = {});
   [[nodiscard]] Result<Updated> update(const Caller& caller, const std::string& name,
                                        const AccountUpdate& wanted);
   // Forgets password, second factors and sessions.

@@ -45,6 +45,7 @@ void each_member(Account& account, auto visit) {
   visit("profile", account.profile);
   visit("invited_by", account.invited_by);
   visit("schedules", account.schedules);
+  visit("forge_logins", account.forge_logins);
 }
 
 void each_member(ApiKey& key, auto visit) {

@@ -54,6 +54,7 @@ struct Account {
   Profile profile;
   Sources invited_by;
   std::vector<ScheduleNote> schedules;
+  std::vector<std::string> forge_logins;  // "github:ada", in lower case
 
   [[nodiscard]] bool is_local() const { return profile.provider.empty(); }
   [[nodiscard]] std::string principal_id() const;
