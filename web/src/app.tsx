@@ -1,6 +1,7 @@
 // The frame of every page: where one can go, and what the address asks for.
 import { useEffect, useState } from "preact/hooks";
 import type { Arrival } from "./account/arrival";
+import { CallerContext, useCaller } from "./account/rights";
 import { SecondFactor } from "./account/second-factor";
 import { get, Problem } from "./api/client";
 import { followRuns } from "./api/run-feed";
@@ -75,6 +76,7 @@ function Rail({ first, waiting }: { first: string; waiting: Waits }) {
 function Signed({ refuse }: { refuse: () => void }) {
   const place = usePlace();
   const waiting = useWaiting();
+  const caller = useCaller();
   const ofOneRun = place.parts[0] === "runs" && place.parts.length > 1; // has streams of its own, and connections are few
   useEffect(() => (ofOneRun ? undefined : followRuns()), [ofOneRun]);
   const status = useLive("status", (signal) => get<Status>("/v1/status", {}, signal), 15_000);
@@ -84,7 +86,7 @@ function Signed({ refuse }: { refuse: () => void }) {
   }, [problem]);
   const trouble = problem instanceof Problem && problem.status === 0 ? problem.message : status.data?.problem;
   return (
-    <>
+    <CallerContext.Provider value={caller}>
       <a class="skip" href="#content">Skip to the content</a>
       <Rail first={place.parts[0] ?? ""} waiting={waiting} />
       <main id="content" tabIndex={-1}>
@@ -95,7 +97,7 @@ function Signed({ refuse }: { refuse: () => void }) {
       <SecondFactor />
       <Palette />
       <Keys />
-    </>
+    </CallerContext.Provider>
   );
 }
 

@@ -54,3 +54,13 @@ export function money(microusd: number): string {
 export function shell(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/'/g, "'\\''")}'`;
 }
+
+// The address, if a link may lead there.
+export function webAddress(text: string): string | undefined {
+  return /^https?:\/\//i.test(text) && URL.canParse(text) ? new URL(text).href : undefined;
+}
+
+// "user:ada" and "forge:github:ada" as colleagues say them.
+export function person(principal: string): string {
+  return line(principal.replace(/^user:/, "").replace(/^forge:([^:]+):(.*)$/, "$2 ($1)"), 60);
+}
