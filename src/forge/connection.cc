@@ -7,49 +7,26 @@
 #include "base/foreign_json.h"
 #include "base/rfc3339.h"
 #include "base/sha256.h"
+#include "forge/answers.h"
 #include "security/jose/jws.h"
 
 namespace ez::forge {
 namespace {
 
 constexpr int kMaxListPages = 100;
-constexpr std::size_t kMaxCachedBytes = 16 << 20;
-constexpr std::size_t kMaxAppTokens = 1'000;
+constexpr std::size_t kMaxCachedBytes = 64 << 20;
+constexpr int kMaxRedirects = 3;
+constexpr std::chrono::minutes kMoveLifetime{10};  // another repository can take the old name
+constexpr std::chrono::minutes kLongestTemporaryRefusal{2};
+constexpr std::int64_t kFreshTokenMs = 10'000;
 constexpr std::size_t kTailBytes = 256 << 10;
 constexpr std::size_t kMaxStreamedBytes = 256 << 20;
 
-// -1: absent.
-std::int64_t header_number(const http::WebAnswer& answer, std::string_view name) {
-  const std::string_view text = http::find_header(answer.headers, name).value_or("");
-  std::int64_t number = -1;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::max<std::int64_t>(number, -1);
-}
-
-// How long the forge wants to be left alone; 0: it does not say so.
-std::int64_t asked_pause_s(const http::WebAnswer& answer, std::int64_t now_ms) {
-  const auto bounded = [](std::int64_t seconds) { return std::clamp<std::int64_t>(seconds, 1, 3'600); };
-  if (const auto after = header_number(answer, "retry-after"); after >= 0 && answer.status >= 400)
-    return bounded(after);
-  for (const std::string prefix : {"x-ratelimit-", "ratelimit-"}) {
-    if (header_number(answer, prefix + "remaining") == 0)
-      return bounded(header_number(answer, prefix + "reset") - now_ms / 1000);
-  }
-  const bool secondary = answer.status == 403 && contains_ignoring_case(answer.body, "rate limit");
-  return secondary || answer.status == 429 ? 60 : 0;
-}
-
-Error error_of_answer(const std::string& what, const http::WebAnswer& answer) {
-  std::string message = what + " is answered with " + std::to_string(answer.status);
-  if (answer.status >= 500 || answer.status == 408) return Error(Code::ForgeUnreachable, message);
-  if (answer.status == 404)
-    return Error(Code::ForgeNotFound, message + ": it does not exist, or the token has no right to it");
-  if (answer.status < 400) return Error(Code::ForgeRefused, message + ": the repository has moved");
-  const auto body = parse_foreign_json(answer.body);
-  for (const std::string_view key : {"message", "error", "errors"}) {
-    if (body.ok() && body->find(key) != nullptr) message += ": " + to_json(*body->find(key)).substr(0, 300);
-  }
-  return Error(Code::ForgeRefused, message);
+// The start of an API path that names a repository; empty when there is none.
+std::string repository_root(const std::string& path) {
+  if (path.starts_with("/repos/")) return path.substr(0, path.find_first_of("/?", path.find('/', 7) + 1));
+  if (!path.starts_with("/projects/") && !path.starts_with("/repositories/")) return "";
+  return path.substr(0, path.find_first_of("/?", path.find('/', 1) + 1));
 }
 
 }  // namespace
@@ -60,7 +37,8 @@ Connection::Connection(ForgeSettings settings, http::AddressGuard outbound, cons
       guard_({.kind = "forge",
               .name = settings_.name,
               .timeout = std::chrono::milliseconds(settings_.timeout_ms),
-              .unreachable = Code::ForgeUnreachable}) {
+              .unreachable = Code::ForgeUnreachable}),
+      cache_(kMaxCachedBytes) {
   web_.set_guard(std::move(outbound));
 }
 
@@ -100,34 +78,80 @@ Result<http::WebAnswer> Connection::send(const http::WebRequest& request) {
   return answer;
 }
 
+Result<http::WebAnswer> Connection::follow(http::WebRequest asked, const std::function<void()>& restart) {
+  if (!asked.url.starts_with(settings_.api + "/")) return send(asked);
+  const std::string root = repository_root(asked.url.substr(settings_.api.size()));
+  // A redirect counts against the rate limit, so the new place is remembered.
+  if (const Value moved = cache_.get("moved " + root); moved.is_string())
+    asked.url.replace(settings_.api.size(), root.size(), moved.as_string());
+  for (int redirects = 0;; ++redirects) {
+    EZ_ASSIGN(http::WebAnswer answer, send(asked));
+    EZ_ASSIGN(const std::string path, new_path(asked, answer));
+    if (path.empty() || redirects == kMaxRedirects) return answer;
+    if (const std::string now = repository_root(path); !root.empty() && !now.empty())
+      cache_.put("moved " + root, now, kMoveLifetime);
+    asked.url = settings_.api + path;
+    if (restart) restart();
+  }
+}
+
+Result<std::string> Connection::new_path(const http::WebRequest& asked, const http::WebAnswer& answer) {
+  if (answer.status != 405 || !contains_ignoring_case(answer.body, "moved projects"))
+    return redirect_within(settings_.api, answer);
+  // GitLab redirects only a GET.
+  const std::string path = asked.url.substr(settings_.api.size());
+  const std::string root = repository_root(path);
+  http::WebRequest lookup = asked;
+  lookup.method = "GET";
+  lookup.url = settings_.api + root;
+  lookup.body.clear();
+  EZ_ASSIGN(const http::WebAnswer found, send(lookup));
+  const std::string moved = repository_root(redirect_within(settings_.api, found));
+  return moved.empty() ? moved : moved + path.substr(root.size());
+}
+
+Error Connection::refusal(const http::WebRequest& asked, const std::string& what,
+                          const http::WebAnswer& answer) {
+  Error error = error_of_answer(settings_.name + ": " + what, answer);
+  bool is_temporary = is_temporary_refusal(answer);
+  const std::string authorization(http::find_header(asked.headers, "authorization").value_or(""));
+  if (const Value made = cache_.get(authorization); answer.status == 401 && !made.is_null()) {
+    // An app's new token takes some seconds to become valid everywhere. An older one was revoked.
+    is_temporary = true;
+    if (system_clock().now_ms() - made.int_or("at_ms", 0) > kFreshTokenMs) cache_.erase(text_at(made, "key"));
+  }
+  if (!is_temporary || cache_.age("temporary " + sha256_hex(what + asked.body), std::chrono::minutes(10)) >
+                           kLongestTemporaryRefusal)
+    return error;
+  return Error(Code::ForgeUnreachable, error.message());
+}
+
+Result<Value> Connection::json_of(const http::WebRequest& asked, const std::string& path,
+                                  const http::WebAnswer& answer) {
+  const std::string what = asked.method + " " + path.substr(0, path.find('?'));
+  if (answer.status >= 300) return refusal(asked, what, answer);
+  auto parsed = parse_foreign_json(answer.body.empty() ? "null" : answer.body);
+  if (parsed.ok()) return parsed;
+  return Error(Code::ForgeUnreachable, settings_.name + ": " + what + " is not answered with JSON");
+}
+
 Result<Connection::Page> Connection::exchange(const std::string& bearer, const std::string& method,
                                               const std::string& path, const Value& body) {
   http::WebRequest asked = request(bearer, method, path);
   if (!body.is_null()) asked.body = to_json(body);
-  Page page;
-  if (method == "GET") {
-    const std::lock_guard lock(mutex_);
-    if (const auto known = pages_.find(path); known != pages_.end()) page = known->second;
-  }
-  if (!page.etag.empty()) asked.headers.emplace_back("If-None-Match", page.etag);
-  EZ_ASSIGN(const http::WebAnswer answer, send(asked));
-  if (answer.status == 304 && !page.etag.empty()) return page;
-  const std::string what = settings_.name + ": " + method + " " + path.substr(0, path.find('?'));
-  const std::lock_guard lock(mutex_);
-  if (answer.status == 401) app_tokens_.clear();
-  if (answer.status >= 300) return error_of_answer(what, answer);
-  const auto parsed = parse_foreign_json(answer.body.empty() ? "null" : answer.body);
-  if (!parsed.ok()) return Error(Code::ForgeUnreachable, what + " is not answered with JSON");
-  page.body = *parsed;
-  page.more = contains_ignoring_case(http::find_header(answer.headers, "link").value_or(""), "rel=\"next\"");
-  page.etag = http::find_header(answer.headers, "etag").value_or("");
-  if (method != "GET" || page.etag.empty()) return page;
-  page_bytes_ += answer.body.size() + path.size();
-  if (page_bytes_ > kMaxCachedBytes) {
-    pages_.clear();
-    page_bytes_ = answer.body.size();
-  }
-  return pages_[path] = page;
+  const Value known = method == "GET" ? cache_.get(path) : Value();
+  if (!known.is_null()) asked.headers.emplace_back("If-None-Match", text_at(known, "etag"));
+  EZ_ASSIGN(const http::WebAnswer answer, follow(asked));
+  if (answer.status == 304 && !known.is_null())
+    return Page{member_at(known, "body"), known.bool_or("more", false)};
+  EZ_ASSIGN(const Value parsed, json_of(asked, path, answer));
+  const bool more =
+      contains_ignoring_case(http::find_header(answer.headers, "link").value_or(""), "rel=\"next\"");
+  const std::string_view etag = http::find_header(answer.headers, "etag").value_or("");
+  if (method == "GET" && !etag.empty())
+    cache_.put(path, Value::Map{{"body", parsed}, {"etag", etag}, {"more", more}}, std::chrono::days(30),
+               answer.body.size());
+  return Page{parsed, more};
 }
 
 Result<std::string> Connection::app_assertion() const {
@@ -139,33 +163,76 @@ Result<std::string> Connection::app_assertion() const {
 
 Result<std::string> Connection::token(const std::string& repository) {
   if (!settings_.app_key) return settings_.token.read();
-  {
-    const std::lock_guard lock(mutex_);
-    const auto known = app_tokens_.find(repository);
-    if (known != app_tokens_.end() && known->second.until_ms > system_clock().now_ms())
-      return known->second.text;
-  }
+  const std::string key = "token " + repository;
+  if (const Value known = cache_.get(key); known.is_string()) return known.as_string();
   EZ_ASSIGN(const std::string assertion, app_assertion());
   EZ_ASSIGN(const Page installed, exchange(assertion, "GET", "/repos/" + repository + "/installation", {}));
-  Value names;
-  names.push(repository.substr(repository.find('/') + 1));
-  const Value scope(Value::Map{{"repositories", names}});
+  // A renamed repository is redirected to its id, and its old name gets no token.
+  const std::string moved = text_at(cache_.get("moved /repos/" + repository), "");
+  const std::string& named = moved.empty() ? repository : moved;
+  const std::string last = named.substr(named.rfind('/') + 1);
+  const bool by_id = moved.starts_with("/repositories/");
+  Value only;
+  only.push(by_id ? Value(leading_number(last)) : Value(last));
+  const Value scope(Value::Map{{by_id ? "repository_ids" : "repositories", only}});
   const std::string path = "/app/installations/" + text_at(installed.body, "id") + "/access_tokens";
   EZ_ASSIGN(const Page made, exchange(assertion, "POST", path, scope));
-  const std::lock_guard lock(mutex_);
-  if (app_tokens_.size() >= kMaxAppTokens) app_tokens_.clear();
-  app_tokens_[repository] = {text_at(made.body, "token"), time_at(made.body, "expires_at") - 900'000};
-  return app_tokens_[repository].text;
+  std::string text = text_at(made.body, "token");
+  const std::int64_t now = system_clock().now_ms();
+  const std::chrono::milliseconds lifetime(time_at(made.body, "expires_at") - now);
+  cache_.put("Bearer " + text, Value::Map{{"at_ms", now}, {"key", key}}, lifetime);
+  cache_.put(key, text, lifetime - std::chrono::minutes(15));
+  return text;
 }
 
 Result<std::string> Connection::account() {
   if (const std::lock_guard lock(mutex_); !account_.empty()) return account_;
-  const bool app = settings_.app_key.has_value();
-  EZ_ASSIGN(const std::string bearer, app ? app_assertion() : settings_.token.read());
-  EZ_ASSIGN(const Page page, exchange(bearer, "GET", app ? "/app" : "/user", {}));
+  EZ_ASSIGN(const std::string login, read_account());
+  // The comments of deleted accounts have no login either, and must not pass for ez's.
+  if (login.empty()) return Error(Code::ForgeRefused, settings_.name + " does not say whose token it is");
   const std::lock_guard lock(mutex_);
-  if (app) return account_ = text_at(page.body, "slug") + "[bot]";
-  return account_ = text_at(page.body, settings_.type == ForgeType::kGitLab ? "username" : "login");
+  return account_ = login;
+}
+
+Result<std::string> Connection::read_account() {
+  if (settings_.app_key) {
+    EZ_ASSIGN(const std::string assertion, app_assertion());
+    EZ_ASSIGN(const Page app, exchange(assertion, "GET", "/app", {}));
+    return text_at(app.body, "slug") + "[bot]";
+  }
+  const auto user = call("", "GET", "/user");
+  if (user.ok()) return text_at(*user, settings_.type == ForgeType::kGitLab ? "username" : "login");
+  if (settings_.type != ForgeType::kGitHub ||
+      !contains_ignoring_case(user.error().message(), "by integration"))
+    return user.error();
+  // An installation token. Without the suffix, the login could be that of a person.
+  EZ_ASSIGN(const Value data, query("", "query { viewer { login } }"));
+  const std::string login = text_at(data, "viewer.login");
+  return login.empty() || login.ends_with("[bot]") ? login : login + "[bot]";
+}
+
+Result<http::WebAnswer> Connection::probe(const std::string& repository, const std::string& method,
+                                          const std::string& path, const Value& body) {
+  EZ_ASSIGN(const std::string bearer, token(repository));
+  http::WebRequest asked = request(bearer, method, path);
+  if (!body.is_null()) asked.body = to_json(body);
+  return follow(std::move(asked));
+}
+
+Result<Value> Connection::query(const std::string& repository, const std::string& text,
+                                Value::Map variables) {
+  EZ_ASSIGN(const std::string bearer, token(repository));
+  http::WebRequest asked = request(bearer, "POST", "/graphql");
+  // An Enterprise Server has /api/graphql beside /api/v3.
+  if (settings_.api.ends_with("/v3")) asked.url.erase(settings_.api.size() - 3, 3);
+  asked.body = to_json(Value(Value::Map{{"query", text}, {"variables", std::move(variables)}}));
+  EZ_ASSIGN(const http::WebAnswer answer, send(asked));
+  EZ_ASSIGN(const Value result, json_of(asked, "/graphql", answer));
+  const Value::List& errors = list_at(result, "errors");
+  if (errors.empty()) return member_at(result, "data");
+  return Error(
+      text_at(errors.front(), "type") == "RATE_LIMITED" ? Code::ForgeUnreachable : Code::ForgeRefused,
+      settings_.name + ": a GraphQL query fails: " + text_at(errors.front(), "message").substr(0, 300));
 }
 
 Result<Value> Connection::call(const std::string& repository, const std::string& method,
@@ -232,9 +299,9 @@ Result<Value> Connection::upload(const std::string& repository, const std::strin
   asked.body = "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + field + "\"; filename=\"" +
                file.name + "\"\r\nContent-Type: " + file.media_type + "\r\n\r\n" + file.bytes + "\r\n--" +
                boundary + "--\r\n";
-  EZ_ASSIGN(const http::WebAnswer answer, send(asked));
+  EZ_ASSIGN(const http::WebAnswer answer, follow(asked));
   const std::string what = settings_.name + ": POST " + path;
-  if (answer.status >= 300) return error_of_answer(what, answer);
+  if (answer.status >= 300) return refusal(asked, "POST " + path, answer);
   auto parsed = parse_foreign_json(answer.body);
   if (!parsed.ok()) return Error(Code::ForgeRefused, what + " is not answered with JSON");
   return parsed;
@@ -242,7 +309,7 @@ Result<Value> Connection::upload(const std::string& repository, const std::strin
 
 Status Connection::stream(http::WebRequest asked, const std::string& what,
                           const std::function<void()>& restart) {
-  EZ_ASSIGN(http::WebAnswer answer, send(asked));
+  EZ_ASSIGN(http::WebAnswer answer, follow(asked, restart));
   const bool redirects = answer.status == 302 || answer.status == 303 || answer.status == 307;
   if (const auto location = http::find_header(answer.headers, "location"); location && redirects) {
     asked.url = *location;
@@ -253,7 +320,7 @@ Status Connection::stream(http::WebRequest asked, const std::string& what,
       return Error(Code::ForgeRefused, "its storage gives " + std::string(stored.error().name()));
     answer = std::move(*stored);
   }
-  if (answer.status >= 300) return error_of_answer(settings_.name + ": " + what, answer);
+  if (answer.status >= 300) return refusal(asked, what, answer);
   return {};
 }
 
@@ -279,6 +346,12 @@ const Value::List& list_at(const Value& value, std::string_view path) {
 
 std::int64_t time_at(const Value& value, std::string_view path) {
   return parse_rfc3339(text_at(value, path)).value_or(0);
+}
+
+std::int64_t leading_number(std::string_view text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return std::max<std::int64_t>(number, 0);
 }
 
 }  // namespace ez::forge

@@ -3,40 +3,50 @@
 #include <algorithm>
 
 #include "base/ascii.h"
-#include "base/foreign_json.h"
-#include "security/crypto/primitives.h"
-#include "security/token_file.h"
+#include "forge/github_style.h"
 
 namespace ez::forge {
-namespace {
 
-std::string webhook_signature(ForgeType type, const std::string& secret, std::string_view body) {
-  if (type == ForgeType::kGitLab) return secret;
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string out = "sha256=";
-  for (const unsigned char byte : security::hmac_sha256(secret, body))
-    out += {kDigits[byte >> 4], kDigits[byte & 15]};
-  return out;
+Forges::Forges(std::vector<ForgeSettings> settings, http::AddressGuard outbound, const Cancellation& stop)
+    : outbound_(std::move(outbound)), stop_(stop) {
+  for (ForgeSettings& forge : settings)
+    connections_.push_back(std::make_shared<Connection>(std::move(forge), outbound_, stop_));
 }
 
-}  // namespace
+void Forges::put(ForgeSettings settings) {
+  auto made = std::make_shared<Connection>(std::move(settings), outbound_, stop_);
+  const std::lock_guard lock(mutex_);
+  for (auto& connection : connections_) {
+    if (connection->settings().name == made->settings().name) return connection.swap(made);
+  }
+  connections_.push_back(std::move(made));
+}
 
-Forges::Forges(std::vector<ForgeSettings> settings, const http::AddressGuard& outbound,
-               const Cancellation& stop) {
-  for (ForgeSettings& forge : settings)
-    connections_.push_back(std::make_unique<Connection>(std::move(forge), outbound, stop));
+bool Forges::remove(std::string_view name) {
+  const std::string copy(name);  // it may belong to the connection that goes
+  const std::lock_guard lock(mutex_);
+  return std::erase_if(connections_, [&](const auto& each) { return each->settings().name == copy; }) > 0;
+}
+
+std::vector<std::shared_ptr<Connection>> Forges::connections() const {
+  const std::lock_guard lock(mutex_);
+  return connections_;
+}
+
+std::unique_ptr<Project> project_on(const std::shared_ptr<Connection>& connection, const std::string& name) {
+  if (connection->settings().type == ForgeType::kGitHub) return github_project(*connection, name);
+  if (connection->settings().type == ForgeType::kGitLab) return gitlab_project(*connection, name);
+  return gitea_project(*connection, name);
 }
 
 Result<std::unique_ptr<Project>> Forges::project(const std::string& name_space,
                                                  std::string_view address) const {
-  for (const auto& connection : connections_) {
+  for (const auto& connection : connections()) {
     const ForgeSettings& forge = connection->settings();
     const std::string name = repository_on(forge, address);
     if (name.empty() || !matches_any(forge.namespaces, name_space) || !matches_any(forge.repositories, name))
       continue;
-    if (forge.type == ForgeType::kGitHub) return github_project(*connection, name);
-    if (forge.type == ForgeType::kGitLab) return gitlab_project(*connection, name);
-    return gitea_project(*connection, name);
+    return project_on(connection, name);
   }
   // What stands before an @ may be a password.
   return Error(Code::ForgeUnknown, "the namespace " + name_space + " has no forge for " +
@@ -46,16 +56,23 @@ Result<std::unique_ptr<Project>> Forges::project(const std::string& name_space,
 
 Result<std::string> Forges::read_webhook(std::string_view forge, std::string_view signature,
                                          std::string_view body) const {
-  for (const auto& connection : connections_) {
-    const ForgeSettings& settings = connection->settings();
-    if (settings.name != forge) continue;
-    const auto secret = settings.webhook_secret.read();
-    if (!secret.ok() || !security::same_secret(signature, webhook_signature(settings.type, *secret, body)))
+  const HeaderLookup header = [&](std::string_view) { return signature; };
+  EZ_ASSIGN(const WebhookSubject subject, read_webhook(forge, header, body));
+  return subject.repository;
+}
+
+Result<WebhookSubject> Forges::read_webhook(std::string_view forge, const HeaderLookup& header,
+                                            std::string_view body) const {
+  for (const auto& connection : connections()) {
+    const ForgeSettings& known = connection->settings();
+    if (known.name != forge) continue;
+    const auto secret = known.webhook_secret.read();
+    if (!secret.ok() || !is_authentic_webhook(known.type, *secret, header, body, system_clock().now_ms()))
       break;
-    EZ_ASSIGN(const Value event, parse_foreign_json(body));
-    const bool gitlab = settings.type == ForgeType::kGitLab;
-    return settings.url + "/" +
-           text_at(event, gitlab ? "project.path_with_namespace" : "repository.full_name");
+    EZ_ASSIGN(WebhookSubject subject, webhook_subject(known, header, body));
+    if (header("X-GitHub-Event") == "pull_request_review_thread" && !subject.requests.empty())
+      connection->cache().erase(threads_cache_key(subject.repository, subject.requests.front()));
+    return subject;
   }
   return Error(Code::Unauthenticated, "the webhook is not signed with the secret of that forge",
                "Give the forge the `webhook_secret` of forges.yaml.");

@@ -12,9 +12,8 @@ class GiteaProject final : public GitHubStyleProject {
  public:
   using GitHubStyleProject::GitHubStyleProject;
 
-  Result<std::string> branch_head(const std::string& branch) override {
-    EZ_ASSIGN(const Value item, call("GET", "/branches/" + http::percent_encode(branch)));
-    return text_at(item, "commit.id");
+  Result<std::map<std::int64_t, std::string>> merge_queue() override {
+    return std::map<std::int64_t, std::string>();
   }
 
   // Only administrators of the repository are told the rights of others.
@@ -26,13 +25,15 @@ class GiteaProject final : public GitHubStyleProject {
                      ", ez's account has to be its administrator; or name people in `allow`");
   }
 
-  Result<std::vector<PullRequest>> requests_from(const std::string& branch) override {
+  Result<std::vector<PullRequest>> find_requests(const std::string& source,
+                                                 const std::string& fork) override {
+    EZ_ASSIGN(const std::string holder, present_name(fork));
     EZ_ASSIGN(Value::List items, list("/pulls?state=open"));
     EZ_ASSIGN(const Value ended, call("GET", "/pulls?state=closed&sort=recentupdate&limit=50"));
     items.insert(items.end(), list_at(ended, "").begin(), list_at(ended, "").end());
     std::vector<PullRequest> out;
     for (const Value& item : items) {
-      if (!is_from_fork(item) && text_at(item, "head.label") == branch) out.push_back(request_of(item));
+      if (is_from(item, holder) && text_at(item, "head.label") == source) out.push_back(request_of(item));
     }
     return out;
   }
@@ -45,7 +46,8 @@ class GiteaProject final : public GitHubStyleProject {
   }
 
   Result<PullRequest> open_request(const NewPullRequest& wanted) override {
-    const Value body(Value::Map{{"head", wanted.branch},
+    EZ_ASSIGN(const std::string head, head_of(wanted));
+    const Value body(Value::Map{{"head", head},
                                 {"base", wanted.base},
                                 {"title", (wanted.draft ? "WIP: " : "") + wanted.title},
                                 {"body", wanted.body}});
@@ -73,24 +75,30 @@ class GiteaProject final : public GitHubStyleProject {
   Result<std::vector<Comment>> request_comments(std::int64_t number) override {
     EZ_ASSIGN(std::vector<Comment> out, issue_comments(number));
     EZ_ASSIGN(const Value::List reviews, list(pull_path(number) + "/reviews"));
-    for (const Value& review : reviews) {
-      if (text_at(review, "state") == "PENDING") continue;
-      out.push_back(comment_of(review, "review"));
-      out.back().asks_for_change = text_at(review, "state") == "REQUEST_CHANGES";
-      if (review.int_or("comments_count", 0) == 0) continue;
-      EZ_ASSIGN(const Value::List lines,
-                list(pull_path(number) + "/reviews/" + text_at(review, "id") + "/comments"));
-      for (const Value& item : lines) {
-        Comment& comment = out.emplace_back(comment_of(item, "line"));
-        comment.asks_for_change = member_at(item, "resolver").is_null();
-        if (item.int_or("position", 0) > 0) comment.line = text_at(item, "position");
-      }
-    }
+    add_reviews(reviews, "REQUEST_CHANGES", out);
+    EZ_ASSIGN(const std::vector<Comment> lines, line_comments(number, reviews));
+    out.insert(out.end(), lines.begin(), lines.end());
     return out;
   }
 
-  Status reply(std::int64_t number, const std::string&, const std::string& text) override {
-    return comment_on_issue(number, text);
+  // Gitea 1.25 has no call for a reply. A review with one comment at the same line joins the thread.
+  Status reply(std::int64_t number, const std::string& thread, const std::string& text) override {
+    if (thread.empty()) return comment_on_issue(number, text);
+    EZ_ASSIGN(const std::string account, connection().account());
+    EZ_ASSIGN(const Value::List reviews, list(pull_path(number) + "/reviews"));
+    EZ_ASSIGN(const std::vector<Comment> lines, line_comments(number, reviews));
+    const auto first = std::ranges::find(lines, thread, &Comment::thread);
+    // A new review would submit the one that the token's owner is still writing.
+    const bool has_draft = std::ranges::any_of(reviews, [&](const Value& review) {
+      return text_at(review, "state") == "PENDING" && text_at(review, "user.login") == account;
+    });
+    if (has_draft || first == lines.end() || first->line.empty()) return comment_on_issue(number, text);
+    Value comments;
+    comments.push(
+        Value::Map{{"path", first->path},
+                   {"body", text},
+                   {first->on_old_side ? "old_position" : "new_position", leading_number(first->line)}});
+    return change("POST", pull_path(number) + "/reviews", {{"event", "COMMENT"}, {"comments", comments}});
   }
 
   Result<std::vector<std::string>> store_pictures(std::int64_t number,
@@ -135,6 +143,15 @@ class GiteaProject final : public GitHubStyleProject {
     return out;
   }
 
+  Result<Checks> checks(const PullRequest&, const std::string& commit) override {
+    EZ_ASSIGN(std::vector<CommitStatus> all, statuses(commit));
+    // Gitea Actions reports a cancelled job as a failure.
+    for (CommitStatus& status : all) {
+      if (!status.job.empty() && status.description == "Has been cancelled") status.failed = false;
+    }
+    return Checks{std::move(all), ""};
+  }
+
   // A status names the page of its job, whose numbers are not the ids that the API takes.
   Result<std::string> job_log(const std::string& job) override {
     const std::string commit = job.substr(0, job.find('/')), page = job.substr(commit.size());
@@ -167,6 +184,44 @@ class GiteaProject final : public GitHubStyleProject {
   }
 
  private:
+  static Comment line_comment_of(const Value& item) {
+    Comment comment = comment_of(item, "line");
+    comment.on_old_side = item.int_or("original_position", 0) > 0;
+    const std::int64_t line = item.int_or(comment.on_old_side ? "original_position" : "position", 0);
+    if (line > 0) comment.line = std::to_string(line);
+    comment.resolved = !member_at(item, "resolver").is_null();
+    return comment;
+  }
+
+  // The oldest first. A thread is all comments at one line. A reply that is written in the browser joins the
+  // review of the comment that it answers, and only that comment is marked as resolved.
+  Result<std::vector<Comment>> line_comments(std::int64_t number, const Value::List& reviews) {
+    Value::List items;
+    for (const Value& review : reviews) {
+      if (text_at(review, "state") == "PENDING" || review.int_or("comments_count", 0) == 0) continue;
+      EZ_ASSIGN(const Value::List lines,
+                list(pull_path(number) + "/reviews/" + text_at(review, "id") + "/comments"));
+      items.insert(items.end(), lines.begin(), lines.end());
+    }
+    std::ranges::sort(items, {}, [](const Value& item) { return item.int_or("id", 0); });
+    std::map<std::string, std::string> threads;
+    std::map<std::string, std::size_t> first_in_review;
+    std::vector<Comment> out;
+    for (const Value& item : items) {
+      Comment& comment = out.emplace_back(line_comment_of(item));
+      const std::string place = (comment.on_old_side ? "-" : "+") + comment.line + " " + comment.path;
+      const std::string id = text_at(item, "id");
+      const Comment& first =
+          out[first_in_review.try_emplace(text_at(item, "pull_request_review_id") + place, out.size() - 1)
+                  .first->second];
+      comment.thread = threads.try_emplace(place, id).first->second;
+      comment.resolved = comment.resolved || first.resolved;
+      comment.asks_for_change = !comment.resolved && comment.author.login == first.author.login;
+      comment.is_open_reply = !comment.resolved && comment.thread != id;
+    }
+    return out;
+  }
+
   Result<std::string> id_of_page(const std::string& path, std::string_view member, const std::string& page) {
     EZ_ASSIGN(const Value::List items, list(path, member));
     for (const Value& item : items) {

@@ -2,36 +2,75 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "forge/gitlab_ci.h"
 #include "forge/project.h"
 #include "http/url.h"
 
 namespace ez::forge {
 namespace {
 
+constexpr std::int64_t kDeveloper = 30;
+constexpr std::int64_t kMaintainer = 40;
+
 class GitLabProject final : public Project {
  public:
   GitLabProject(Connection& forge, const std::string& repository)
-      : Project(forge, repository, "/projects/" + http::percent_encode(repository)) {}
+      : Project(forge, repository, root_of(repository)) {}
 
-  Result<std::string> branch_head(const std::string& branch) override {
-    EZ_ASSIGN(const Value item, call("GET", "/repository/branches/" + http::percent_encode(branch)));
-    return text_at(item, "commit.id");
+  Result<RepositoryFacts> facts() override {
+    EZ_ASSIGN(const Value repository, call("GET", ""));
+    RepositoryFacts out = facts_of(repository, "path_with_namespace", "forked_from_project");
+    const std::int64_t level =
+        std::max(member_at(repository, "permissions.project_access").int_or("access_level", 0),
+                 member_at(repository, "permissions.group_access").int_or("access_level", 0));
+    if (level > 0) {
+      out.may_push = level >= kDeveloper;
+      out.is_admin = level >= kMaintainer;
+    }
+    return out;
+  }
+
+  Result<Branch> branch(const std::string& wanted) override {
+    EZ_ASSIGN(const Value item, call("GET", "/repository/branches/" + http::percent_encode(wanted)));
+    return Branch{wanted, text_at(item, "commit.id")};
   }
 
   Result<bool> may_write(const Person& person) override {
-    constexpr std::int64_t kDeveloper = 30;
     if (person.id.empty()) return false;
     const auto member = call("GET", "/members/all/" + person.id);
     if (member.ok()) return member->int_or("access_level", 0) >= kDeveloper;
     return member.error().code() == Code::ForgeNotFound ? Result<bool>(false) : member.error();
   }
 
-  Result<std::vector<PullRequest>> requests_from(const std::string& branch) override {
-    EZ_ASSIGN(const Value::List items, list("/merge_requests?source_branch=" + http::percent_encode(branch)));
+  Result<std::vector<PullRequest>> find_requests(const std::string& source,
+                                                 const std::string& fork) override {
+    EZ_ASSIGN(const Value holder,
+              fork.empty() ? Result<Value>(Value()) : connection().call(fork, "GET", root_of(fork)));
+    EZ_ASSIGN(const Value::List items, list("/merge_requests?source_branch=" + http::percent_encode(source)));
     std::vector<PullRequest> out;
     for (const Value& item : items) {
-      if (text_at(item, "source_project_id") == text_at(item, "target_project_id"))
+      if (text_at(item, "source_project_id") ==
+          (fork.empty() ? text_at(item, "target_project_id") : text_at(holder, "id")))
         out.push_back(request_of(item));
+    }
+    return out;
+  }
+
+  Result<std::vector<PullRequest>> open_requests() override {
+    EZ_ASSIGN(const Value::List items, list("/merge_requests?state=opened&sort=asc"));
+    std::vector<PullRequest> out;
+    for (const Value& item : items) out.push_back(request_of(item));
+    return out;
+  }
+
+  Result<std::map<std::int64_t, std::string>> merge_queue() override {
+    const auto cars = optional_list("trains", "/merge_trains?scope=active");
+    if (!cars.ok() && cars.error().retry()) return cars.error();
+    std::map<std::int64_t, std::string> out;
+    if (!cars.ok()) return out;  // the free tier has no merge trains
+    for (const Value& car : *cars) {
+      if (const std::string commit = text_at(car, "pipeline.sha"); !commit.empty())
+        out[member_at(car, "merge_request").int_or("iid", 0)] = commit;
     }
     return out;
   }
@@ -42,11 +81,16 @@ class GitLabProject final : public Project {
   }
 
   Result<PullRequest> open_request(const NewPullRequest& wanted) override {
-    const Value body(Value::Map{{"source_branch", wanted.branch},
-                                {"target_branch", wanted.base},
-                                {"title", (wanted.draft ? "Draft: " : "") + wanted.title},
-                                {"description", wanted.body}});
-    EZ_ASSIGN(const Value item, call("POST", "/merge_requests", body));
+    Value body(Value::Map{{"source_branch", wanted.branch},
+                          {"target_branch", wanted.base},
+                          {"title", (wanted.draft ? "Draft: " : "") + wanted.title},
+                          {"description", wanted.body}});
+    if (!wanted.fork.empty()) {
+      EZ_ASSIGN(const Value target, call("GET", ""));
+      body.set("target_project_id", member_at(target, "id"));
+    }
+    const std::string& holder = wanted.fork.empty() ? name() : wanted.fork;
+    EZ_ASSIGN(const Value item, connection().call(holder, "POST", root_of(holder) + "/merge_requests", body));
     return request_of(item);
   }
 
@@ -78,19 +122,23 @@ class GitLabProject final : public Project {
   Result<std::vector<Comment>> request_comments(std::int64_t number) override {
     EZ_ASSIGN(const Value::List discussions, list(request_path(number) + "/discussions"));
     std::vector<Comment> out;
+    std::vector<Comment> verdicts;
     for (const Value& discussion : discussions) {
       const Value::List& notes = list_at(discussion, "notes");
       for (const Value& note : notes) {
-        if (note.bool_or("system", false) || note.bool_or("internal", false)) continue;
+        if (note.bool_or("system", false) && text_at(note, "body") == "requested changes")
+          verdicts.push_back(comment_of(note));
+        if (!is_public_comment(note)) continue;
         Comment& comment = out.emplace_back(comment_of(note));
         comment.thread = text_at(discussion, "id");
-        comment.path = text_at(note, "position.new_path");
-        comment.line = text_at(note, "position.new_line");
-        const bool is_open = !note.bool_or("resolved", false);
+        read_position(member_at(note, "position"), comment);
+        comment.resolved = note.bool_or("resolved", false);
+        const bool is_open = !comment.resolved;
         comment.asks_for_change = is_open && &note == &notes.front() && text_at(note, "type") == "DiffNote";
         comment.is_open_reply = is_open && &note != &notes.front();
       }
     }
+    if (!verdicts.empty()) EZ_TRY(mark_summaries(number, verdicts, out));
     return out;
   }
 
@@ -123,28 +171,30 @@ class GitLabProject final : public Project {
   }
 
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {
-    EZ_ASSIGN(Value::List items, list("/repository/commits/" + commit + "/statuses"));
-    // Each pipeline of the commit has its own.
-    std::ranges::sort(items, {}, [](const Value& item) { return item.int_or("id", 0); });
-    std::vector<CommitStatus> out;
-    for (const Value& item : items) {
-      std::erase_if(out, [&](const CommitStatus& older) { return older.name == text_at(item, "name"); });
-      out.push_back({text_at(item, "name"),
-                     text_at(item, "status") == "failed" && !item.bool_or("allow_failure", false),
-                     text_at(item, "description"), text_at(item, "target_url"), text_at(item, "id")});
-    }
-    return out;
+    return gitlab_statuses(*this, commit);
+  }
+
+  Result<Checks> checks(const PullRequest& known, const std::string& commit) override {
+    return gitlab_checks(*this, known, commit);
   }
 
   Status set_status(const std::string& commit, const CommitStatus& status) override {
     Value::Map body{{"name", status.name},
-                    {"state", status.failed ? "failed" : "success"},
+                    {"state", status.pending  ? "pending"
+                              : status.failed ? "failed"
+                                              : "success"},
                     {"description", status.description}};
     if (!status.url.empty()) body.emplace_back("target_url", status.url);
-    return change("POST", "/statuses/" + commit, std::move(body));
+    Status set = change("POST", "/statuses/" + commit, std::move(body));
+    // GitLab refuses to make a status pending that is so already.
+    if (!set.ok() && status.pending && contains_ignoring_case(set.error().message(), "cannot transition"))
+      return {};
+    return set;
   }
 
-  Result<std::string> job_log(const std::string& job) override { return tail("/jobs/" + job + "/trace"); }
+  Result<std::string> job_log(const std::string& job) override {
+    return connection().tail(name(), job + "/trace");
+  }
 
   Result<std::vector<Issue>> issues(const IssueFilter& filter) override {
     const std::string query = filter.label.empty()
@@ -153,12 +203,13 @@ class GitLabProject final : public Project {
     // What a confidential issue says would be shown in the request.
     EZ_ASSIGN(const Value::List items, list("/issues?state=opened&confidential=false&" + query));
     std::vector<Issue> out;
-    for (const Value& item : items) {
-      out.push_back({item.int_or("iid", 0), text_at(item, "web_url"), person_of(item, "author"),
-                     text_at(item, "title"), text_at(item, "description"), list_at(item, "labels"),
-                     time_at(item, "updated_at")});
-    }
+    for (const Value& item : items) out.push_back(issue_of(item));
     return out;
+  }
+
+  Result<Issue> issue(std::int64_t number) override {
+    EZ_ASSIGN(const Value item, call("GET", issue_path(number)));
+    return issue_of(item);
   }
 
   Result<IssueEvent> issue_event(std::int64_t number, const IssueFilter& filter) override {
@@ -176,7 +227,9 @@ class GitLabProject final : public Project {
   }
 
   Result<std::vector<Comment>> issue_comments(std::int64_t number) override {
-    EZ_ASSIGN(const Value::List notes, list(issue_path(number) + "/notes"));
+    EZ_ASSIGN(Value::List notes, list(issue_path(number) + "/notes"));
+    std::erase_if(notes, std::not_fn(is_public_comment));
+    std::ranges::sort(notes, {}, [](const Value& note) { return note.int_or("id", 0); });
     std::vector<Comment> out;
     for (const Value& note : notes) out.push_back(comment_of(note));
     return out;
@@ -187,11 +240,18 @@ class GitLabProject final : public Project {
   }
 
  private:
+  static std::string root_of(const std::string& repository) {
+    return "/projects/" + http::percent_encode(repository);
+  }
   static std::string request_path(std::int64_t number) { return "/merge_requests/" + std::to_string(number); }
   static std::string issue_path(std::int64_t number) { return "/issues/" + std::to_string(number); }
 
   static Person person_of(const Value& item, std::string_view key) {
-    return {text_at(member_at(item, key), "username"), text_at(member_at(item, key), "id")};
+    const std::string login = text_at(member_at(item, key), "username");
+    // The users of access tokens are named project_ID_bot_… and group_ID_bot_….
+    const bool is_bot =
+        (login.starts_with("project_") || login.starts_with("group_")) && login.find("_bot") != login.npos;
+    return {login, text_at(member_at(item, key), "id"), is_bot};
   }
 
   static PullRequest request_of(const Value& item) {
@@ -205,7 +265,27 @@ class GitLabProject final : public Project {
             .head = text_at(item, "sha"),
             .base = text_at(item, "target_branch"),
             .may_conflict = item.bool_or("has_conflicts", false),
-            .draft = item.bool_or("draft", false)};
+            .draft = item.bool_or("draft", false),
+            .title = text_at(item, "title"),
+            .updated_ms = time_at(item, "updated_at")};
+  }
+
+  static Issue issue_of(const Value& item) {
+    Issue out{.number = item.int_or("iid", 0),
+              .url = text_at(item, "web_url"),
+              .author = person_of(item, "author"),
+              .title = text_at(item, "title"),
+              .body = text_at(item, "description"),
+              .labels = list_at(item, "labels"),
+              .updated_ms = time_at(item, "updated_at"),
+              .open = text_at(item, "state") != "closed",
+              .comments = item.int_or("user_notes_count", 0)};
+    for (const Value& user : list_at(item, "assignees")) out.assignees.push_back(text_at(user, "username"));
+    return out;
+  }
+
+  static bool is_public_comment(const Value& note) {
+    return !note.bool_or("system", false) && !note.bool_or("internal", false);
   }
 
   static Comment comment_of(const Value& note) {
@@ -213,7 +293,41 @@ class GitLabProject final : public Project {
     comment.id = "note-" + text_at(note, "id");
     comment.author = person_of(note, "author");
     comment.text = text_at(note, "body");
+    comment.created_ms = time_at(note, "created_at");
     return comment;
+  }
+
+  static void read_position(const Value& position, Comment& comment) {
+    comment.path = text_at(position, "new_path");
+    comment.on_old_side = text_at(position, "new_line").empty() && !text_at(position, "old_line").empty();
+    const std::string side = comment.on_old_side ? "old_line" : "new_line";
+    comment.line = text_at(position, side);
+    comment.start_line = text_at(position, "line_range.start." + side);
+    if (comment.start_line == comment.line) comment.start_line.clear();
+  }
+
+  // "Request changes" leaves a system note, the verdict. Nothing links it to the review's summary, which is
+  // the reviewer's ordinary note nearest to it in time.
+  Status mark_summaries(std::int64_t number, const std::vector<Comment>& verdicts,
+                        std::vector<Comment>& comments) {
+    EZ_ASSIGN(const Value::List reviewers, list(request_path(number) + "/reviewers"));
+    for (const Comment& verdict : verdicts) {
+      const bool is_withdrawn = std::ranges::any_of(reviewers, [&](const Value& each) {
+        return text_at(each, "user.username") == verdict.author.login && text_at(each, "state") == "approved";
+      });
+      Comment* summary = nullptr;
+      std::int64_t nearest_ms = 60'000;
+      for (Comment& comment : comments) {
+        const std::int64_t distance_ms = std::abs(comment.created_ms - verdict.created_ms);
+        if (comment.author.login != verdict.author.login || !comment.path.empty() || comment.is_open_reply ||
+            distance_ms > nearest_ms)
+          continue;
+        summary = &comment;
+        nearest_ms = distance_ms;
+      }
+      if (summary != nullptr) summary->asks_for_change = !is_withdrawn && !summary->resolved;
+    }
+    return {};
   }
 
   // Assignments are told by notes of the system only: "assigned to @a, @b, and @c and unassigned @d".

@@ -4,6 +4,42 @@
 
 namespace ez::forge {
 
+bool Checks::is_red() const { return std::ranges::any_of(all, &CommitStatus::failed); }
+
+bool Checks::is_pending() const { return std::ranges::any_of(all, &CommitStatus::pending); }
+
+void Checks::add_problem(const std::string& text) {
+  constexpr std::size_t kEnoughBytes = 1'000;
+  if (problem.size() < kEnoughBytes && problem.find(text) == problem.npos)
+    problem += (problem.empty() ? "" : "; ") + text;
+}
+
+Status Checks::cannot_read(const std::string& what, const Error& error) {
+  if (error.retry()) return error;
+  add_problem("ez cannot read " + what + " (" + error.message() + ")");
+  return {};
+}
+
+RepositoryFacts Project::facts_of(const Value& repository, const std::string& name_key,
+                                  const std::string& parent_key) const {
+  RepositoryFacts out;
+  out.id = text_at(repository, "id");
+  out.name = repository.string_or(name_key, name_);
+  out.url = settings().url + "/" + out.name;
+  out.default_branch = text_at(repository, "default_branch");
+  if (const std::string parent = text_at(repository, parent_key + "." + name_key); !parent.empty())
+    out.parent_url = settings().url + "/" + parent;
+  out.archived = repository.bool_or("archived", false);
+  return out;
+}
+
+Result<std::string> Project::branch_head(const std::string& wanted) {
+  EZ_ASSIGN(const Branch found, branch(wanted));
+  if (found.name == wanted) return found.head;
+  return Error(Code::ForgeNotFound,
+               "the branch " + wanted + " of " + name_ + " was renamed to " + found.name);
+}
+
 Result<std::string> Project::default_branch() {
   EZ_ASSIGN(const Value repository, call("GET", ""));
   return text_at(repository, "default_branch");
@@ -20,6 +56,30 @@ Status Project::change(const std::string& method, const std::string& path, Value
 
 Result<Value::List> Project::list(const std::string& path, std::string_view member) {
   return connection_.list(name_, root_ + path, member);
+}
+
+Result<Value::List> Project::optional_list(const std::string& feature, const std::string& path,
+                                           std::string_view member) {
+  constexpr std::chrono::milliseconds kLongestPause = std::chrono::minutes(10);
+  Cache& cache = connection_.cache();
+  const std::string key = "refused " + feature + " " + name_;
+  if (const Value known = cache.get(key); !known.is_null())
+    return Error(known.bool_or("absent", false) ? Code::ForgeNotFound : Code::ForgeRefused,
+                 text_at(known, "message"));
+  auto items = list(path, member);
+  if (items.ok()) cache.erase(key + " since");
+  if (items.ok() || items.error().retry()) return items;
+  // The pause is as long as the refusals have lasted, so a single one hides nothing.
+  cache.put(key,
+            Value::Map{{"absent", items.error().code() == Code::ForgeNotFound},
+                       {"message", items.error().message()}},
+            std::min(cache.age(key + " since", std::chrono::hours(1)), kLongestPause));
+  return items;
+}
+
+bool Project::has_settled(const std::string& subject) {
+  return connection_.cache().age("seen " + name_ + " " + subject, std::chrono::days(1)) >=
+         std::chrono::seconds(2);
 }
 
 Result<std::string> Project::tail(const std::string& path) { return connection_.tail(name_, root_ + path); }

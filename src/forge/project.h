@@ -1,8 +1,10 @@
 // Project: one repository on a forge. The port behind which GitHub, GitLab and Gitea look alike.
 //
-// Cheap to make; its Connection outlives it. Calls block, with the errors of connection.h.
+// Cheap to make; it keeps a shared Connection alive, and any other must outlive it. Calls block, with the
+// errors of connection.h. They follow a renamed repository, while name() and url() stay as they were given.
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "forge/connection.h"
@@ -12,6 +14,23 @@ namespace ez::forge {
 struct Person {
   std::string login;
   std::string id;
+  bool is_bot = false;
+};
+
+struct RepositoryFacts {
+  std::string id;
+  std::string name;  // the present one
+  std::string url;
+  std::string default_branch;
+  std::string parent_url;        // empty unless it is a fork
+  std::optional<bool> may_push;  // of ez's account, where the forge tells it
+  std::optional<bool> is_admin;
+  bool archived = false;
+};
+
+struct Branch {
+  std::string name;  // the new one, where the forge redirects from an old name
+  std::string head;
 };
 
 struct PullRequest {
@@ -25,6 +44,8 @@ struct PullRequest {
   std::string base;
   bool may_conflict = false;
   bool draft = false;
+  std::string title{};
+  std::int64_t updated_ms = 0;  // CI and a moved base do not change it
 };
 
 struct NewPullRequest {
@@ -33,6 +54,7 @@ struct NewPullRequest {
   std::string title;
   std::string body;
   bool draft = false;
+  std::string fork{};  // the name of the fork that has the branch; empty: this repository has it
 };
 
 struct Comment {
@@ -43,7 +65,13 @@ struct Comment {
   bool is_open_reply = false;    // submitted, in a thread that is not known to be resolved
   std::string thread;            // where an answer goes; empty: below the request
   std::string path;
-  std::string line;
+  std::string line;          // the last one of a range
+  std::string start_line{};  // empty for a single line
+  std::string hunk{};        // the diff that ends at `line`; GitLab gives none
+  bool on_old_side = false;  // the lines are those before the change
+  bool outdated = false;     // the lines are those of an earlier commit
+  bool resolved = false;
+  std::int64_t created_ms = 0;
 };
 
 struct CommitStatus {
@@ -52,6 +80,19 @@ struct CommitStatus {
   std::string description;
   std::string url;
   std::string job;  // of the forge's own CI; may be empty
+  bool pending = false;
+};
+
+// All CI of one commit. Jobs of different workflows can have the same name.
+struct Checks {
+  std::vector<CommitStatus> all;
+  std::string problem;  // for people: what could not be read, or waits for one of them
+
+  [[nodiscard]] bool is_red() const;
+  [[nodiscard]] bool is_pending() const;
+  void add_problem(const std::string& text);
+  // Adds a refusal to `problem`. An error for which a retry helps is returned instead.
+  [[nodiscard]] Status cannot_read(const std::string& what, const Error& error);
 };
 
 struct Issue {
@@ -62,6 +103,9 @@ struct Issue {
   std::string body;
   Value::List labels;
   std::int64_t updated_ms = 0;
+  bool open = true;
+  std::vector<std::string> assignees{};
+  std::int64_t comments = 0;
 };
 
 // A file that somebody has put on the forge.
@@ -90,13 +134,24 @@ class Project {
   [[nodiscard]] const ForgeSettings& settings() const { return connection_.settings(); }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] std::string url() const { return settings().url + "/" + name_; }
+  [[nodiscard]] const std::string& root() const { return root_; }  // its path in the API
 
+  [[nodiscard]] virtual Result<RepositoryFacts> facts() = 0;
   [[nodiscard]] Result<std::string> default_branch();
-  [[nodiscard]] virtual Result<std::string> branch_head(const std::string& branch) = 0;
+  [[nodiscard]] virtual Result<Branch> branch(const std::string& wanted) = 0;
+  // FORGE_NOT_FOUND for the old name of a renamed branch too.
+  [[nodiscard]] Result<std::string> branch_head(const std::string& wanted);
   [[nodiscard]] virtual Result<bool> may_write(const Person& person) = 0;
 
-  // From that branch of this repository, not of a fork: the open ones, and at least those that ended lately.
-  [[nodiscard]] virtual Result<std::vector<PullRequest>> requests_from(const std::string& branch) = 0;
+  // From that branch of this repository, or of the named fork: the open ones, and those that ended lately.
+  [[nodiscard]] Result<std::vector<PullRequest>> requests_from(const std::string& source,
+                                                               const std::string& fork = "") {
+    return find_requests(source, fork);
+  }
+  // One call for each page. Only request() tells `may_conflict`.
+  [[nodiscard]] virtual Result<std::vector<PullRequest>> open_requests() = 0;
+  // The commit that the merge queue or train tests, by the number of the pull request. One call.
+  [[nodiscard]] virtual Result<std::map<std::int64_t, std::string>> merge_queue() = 0;
   [[nodiscard]] virtual Result<PullRequest> request(std::int64_t number) = 0;
   [[nodiscard]] virtual Result<PullRequest> open_request(const NewPullRequest& wanted) = 0;
   // With an empty `title` the request keeps its own. A draft stays one.
@@ -105,35 +160,55 @@ class Project {
   [[nodiscard]] virtual Status add_labels(std::int64_t number, const std::vector<std::string>& labels) = 0;
   [[nodiscard]] virtual Status add_reviewer(std::int64_t number, const std::string& login) = 0;
   [[nodiscard]] virtual Result<std::vector<Comment>> request_comments(std::int64_t number) = 0;
+  // Goes below the pull request while the account has a review of its own pending.
   [[nodiscard]] virtual Status reply(std::int64_t number, const std::string& thread,
                                      const std::string& text) = 0;
   // Gives for each file the address under which the request's description shows it to those who may read it.
   [[nodiscard]] virtual Result<std::vector<std::string>> store_pictures(
       std::int64_t number, const std::vector<PictureFile>& files) = 0;
 
-  // The newest of each name.
+  // Commit statuses, checks, jobs and pipelines, without those that newer ones have superseded.
+  [[nodiscard]] virtual Result<Checks> checks(const PullRequest& known, const std::string& commit) = 0;
+  // Commit statuses only: the newest of each name.
   [[nodiscard]] virtual Result<std::vector<CommitStatus>> statuses(const std::string& commit) = 0;
   [[nodiscard]] virtual Status set_status(const std::string& commit, const CommitStatus& status) = 0;
   [[nodiscard]] virtual Result<std::string> job_log(const std::string& job) = 0;
 
   [[nodiscard]] virtual Result<std::vector<Issue>> issues(const IssueFilter& filter) = 0;
+  [[nodiscard]] virtual Result<Issue> issue(std::int64_t number) = 0;
   // The last time that the issue got that label or assignee.
   [[nodiscard]] virtual Result<IssueEvent> issue_event(std::int64_t number, const IssueFilter& filter) = 0;
   // Those of its description, each once.
   [[nodiscard]] virtual Result<std::vector<Upload>> issue_uploads(const Issue& issue) = 0;
+  // The oldest first.
   [[nodiscard]] virtual Result<std::vector<Comment>> issue_comments(std::int64_t number) = 0;
   [[nodiscard]] virtual Status comment_on_issue(std::int64_t number, const std::string& text) = 0;
 
- protected:
-  Project(Connection& connection, std::string name, std::string root)
-      : connection_(connection), name_(std::move(name)), root_(std::move(root)) {}
-
-  // Paths are below the repository's.
+  // For code that knows the forge's API. Paths are below the repository's.
   [[nodiscard]] Result<Value> call(const std::string& method, const std::string& path,
                                    const Value& body = {});
   [[nodiscard]] Status change(const std::string& method, const std::string& path, Value::Map body);
   [[nodiscard]] Result<Value::List> list(const std::string& path, std::string_view member = {});
   [[nodiscard]] Result<std::string> tail(const std::string& path);
+  // A list that some tokens or plans lack. Refusals count against the rate limit, so repeated ones are
+  // remembered for the whole `feature`, for up to ten minutes.
+  [[nodiscard]] Result<Value::List> optional_list(const std::string& feature, const std::string& path,
+                                                  std::string_view member = {});
+  // False for two seconds from the first call about `subject`: two lists of a forge are no snapshot.
+  [[nodiscard]] bool has_settled(const std::string& subject);
+
+ protected:
+  Project(Connection& connection, std::string name, std::string root)
+      : connection_(connection),
+        shared_(connection.weak_from_this().lock()),
+        name_(std::move(name)),
+        root_(std::move(root)) {}
+
+  [[nodiscard]] virtual Result<std::vector<PullRequest>> find_requests(const std::string& source,
+                                                                       const std::string& fork) = 0;
+  // What all forges tell alike, apart from the names of these two members.
+  [[nodiscard]] RepositoryFacts facts_of(const Value& repository, const std::string& name_key,
+                                         const std::string& parent_key) const;
   [[nodiscard]] Result<Value> upload(const std::string& path, const std::string& field,
                                      const PictureFile& file);
   [[nodiscard]] std::string api_url(const std::string& path) const { return settings().api + root_ + path; }
@@ -143,6 +218,7 @@ class Project {
 
  private:
   Connection& connection_;
+  const std::shared_ptr<Connection> shared_;  // its forge can be replaced while this is in use
   const std::string name_;
   const std::string root_;
 };
