@@ -43,6 +43,14 @@ bool blames_other_tests(const std::string& printed, const std::vector<std::strin
   return std::ranges::none_of(own, is_named) && std::ranges::any_of(lines_of(printed), names_failed_test);
 }
 
+// A failure without the work is good news, and must not read like one of the work.
+std::string trial_text(std::string_view tree, bool passed, bool repeated) {
+  const std::string verify = repeated ? "verify again" : "verify";
+  if (tree == "new_tests" && !passed) return verify + " without the work: the new tests fail, as they should";
+  if (tree == "before") return verify + " before the work: " + (passed ? "passed" : "failed");
+  return verify + " on the tree `" + std::string(tree) + "`: " + (passed ? "passes" : "fails");
+}
+
 class Examiner {
  public:
   Examiner(const Workplace& place, const orchestration::CheckRules& rules, const std::string& base,
@@ -78,9 +86,7 @@ class Examiner {
       return passed;
     }
     EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
-    if (!options.of_work)
-      place_.log().note("verify on the tree `" + std::string(tree) +
-                        "`: " + (ran.passed() ? "passes" : "fails"));
+    if (!options.of_work) place_.log().note(trial_text(tree, ran.passed(), options.repetition > 0));
     runs_.emplace_back(
         Value::Map{{"tree", tree},
                    {"passed", ran.passed()},

@@ -62,6 +62,8 @@ ToolAnswer run_command(Workplace& place, AttemptLog& log, milliseconds longest, 
     log.note(status);
     // The disk stays full and a cancel stays a cancel; the rest the model can avoid.
     if (why.code() == Code::DiskLimit || why.code() == Code::TaskCancelled) answer.fatal = why;
+  } else {
+    log.note("  " + status);  // tells its output from the model's next words
   }
   answer.is_error = process.stopped || process.exit_code != 0;
   if (!left.empty()) {
