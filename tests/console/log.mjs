@@ -10,7 +10,7 @@ const numbered = (number) => `line ${String(number).padStart(7, "0")}`;
 test("a log is followed at its end, stays where it is read, and is saved", async () => {
   const { run, print, finish } = await leased("printer");
   const first = `first\n${"größer\n".repeat(300)}second\n`;
-  await go(`/runs/${run}/tasks/work`);
+  await go(`/runs/${run}/tasks/work?tab=log`);
   await see("Nothing was printed yet");
   await print(first);
   await see("second", log);

@@ -9,7 +9,7 @@ const PAGES = {
   home: "/", waiting: "/waiting", runs: "/runs", run: `/runs/${runs.ship}`, task: `/runs/${runs.done}/tasks/api`, review: `/runs/${runs.done}/tasks/api?tab=changes`,
   split: `/runs/${runs.done}/changes?view=split`, failed: `/runs/${runs.broken}/tasks/check`, costs: `/runs/${runs.done}/costs`, files: `/runs/${runs.done}/files`, about: `/runs/${runs.done}/about`,
   start: "/start", form: "/start/ship", agents: "/agents", queues: "/queues", schedules: "/schedules", money: "/costs",
-  plan: "/plan", health: "/health", conflict: `/runs/${runs.clash}/tasks/capitals`, accounts: "/security", keys: "/security/keys", secrets: "/security/secrets",
+  pulls: "/pulls", triggers: "/triggers", plan: "/plan", health: "/health", conflict: `/runs/${runs.clash}/tasks/capitals`, accounts: "/security", keys: "/security/keys", secrets: "/security/secrets",
   audit: "/security/audit", account: "/account", conversation: `/runs/${runs.talk}/tasks/look?tab=conversation`, filters: "/runs?label=team%3Dstorage",
   "new-goal": "/goal", goal: `/runs/${runs.goal}`, requirement: `/runs/${runs.goal}/goal/R1`, "goal-plan": `/runs/${runs.goal}/plan/import`, "goal-edit": `/runs/${runs.goal}/plan/index`,
   palette: `/runs/${runs.ship}`, "take-over": `/runs/${runs.clash}/tasks/capitals`, "new-key": "/security/keys",

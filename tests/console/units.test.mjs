@@ -12,6 +12,8 @@ const { parseConflict } = await load("review/conflict-text.ts");
 const { colourer } = await load("review/colours.ts");
 const { pieces } = await load("run/ansi.ts");
 const { LogWindow } = await load("run/log-window.ts");
+const { turnsOf, failedTests } = await load("run/log-turns.ts");
+const { inputsFor, takesSentence } = await load("lib/sentence.ts");
 const { verdictOfTask } = await load("review/verdict.ts");
 const { layOut, layOutInRows, criticalPath, HEIGHT } = await load("run/layout.ts");
 
@@ -103,4 +105,21 @@ test("tasks without edges stand in rows below the others", () => {
   assert.deepEqual(edges.map(({ from, to }) => [from, to]), [["a", "b"]]);
   assert.ok(nodes.every(({ id, y }) => y + HEIGHT <= height && (id.startsWith("t") ? y > HEIGHT : y === 0)));
   assert.ok(height < 15 * HEIGHT);
+});
+
+test("a log is read as words, calls with their output, and notes", () => {
+  const log = 'I look.\n\n- first\n[ez] > run_command {"command":"make \\"a\\"\\nls\n# no heading\n[ez]   exit status 2\n[ez]   run_command failed: 2\nAgain.\n[ez] user:ada says: stop\n';
+  assert.deepEqual(turnsOf(log).map(({ kind, hint, text, bad }) => [kind, hint || text, bad]),
+    [["words", "I look.\n\n- first", false], ["call", 'make "a" ls', true], ["words", "Again.", false], ["note", "user:ada says: stop", false]]);
+});
+
+test("failed tests are those of the last check", () => {
+  const named = ["FAILED a.py::test_b - assert 1", "FAIL: test_c (t.T.test_c)", "--- FAIL: TestD (0.00s)", "not ok 2 - e", "test f::g ... FAILED"];
+  assert.deepEqual(failedTests(["[ez] verify: make", "FAILED old.py", "[ez] verify: make", ...named, "FAILED (failures=1)", "FAIL", "ok 3 - FAIL x"].join("\r\n")), named);
+});
+
+test("a sentence fits a workflow whose prompt reads it and that needs nothing else", () => {
+  const workflow = (prompt, ...names) => ({ definition: { tasks: [{ prompt }], inputs: [{ name: "repo", type: "git" }, ...names.map((name) => ({ name, type: "string" }))] } });
+  assert.deepEqual(inputsFor(workflow("${{ inputs.title }} ${{ inputs.body }}", "title", "body"), "One\nTwo", "/r"), { title: "One", body: "One\nTwo", repo: "/r" });
+  assert.deepEqual([workflow("${{ inputs.wish }}", "wish"), workflow(undefined, "version"), workflow("${{ inputs.a }} ${{ inputs.b }}", "a", "b")].map(takesSentence), [true, false, false]);
 });

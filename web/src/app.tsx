@@ -1,5 +1,5 @@
 // The frame of every page: where one can go, and what the address asks for.
-import { useEffect, useState } from "preact/hooks";
+import { useContext, useEffect, useState } from "preact/hooks";
 import type { Arrival } from "./account/arrival";
 import { CallerContext, useCaller } from "./account/rights";
 import { SecondFactor } from "./account/second-factor";
@@ -8,6 +8,7 @@ import { followRuns } from "./api/run-feed";
 import { currentToken, signOut } from "./api/session";
 import type { Status } from "./api/types";
 import { useLive } from "./lib/live";
+import { person } from "./lib/text";
 import { countWaiting } from "./lib/title";
 import { usePlace, type Place } from "./lib/router";
 import { AccountPage } from "./pages/account";
@@ -16,6 +17,7 @@ import { CostsPage } from "./pages/costs";
 import { HealthPage } from "./pages/health";
 import { Home } from "./pages/home";
 import { PlanPage } from "./pages/plan";
+import { PullRequests } from "./pages/pull-requests";
 import { RunPage } from "./pages/run";
 import { Queues } from "./pages/queues";
 import { Runs } from "./pages/runs";
@@ -24,6 +26,7 @@ import { SecurityPage } from "./pages/security";
 import { SignIn } from "./pages/sign-in";
 import { StartForm, Workflows } from "./pages/start";
 import { StartGoal } from "./pages/start-goal";
+import { Triggers } from "./pages/triggers";
 import { useWaiting, Waiting, type Waits } from "./pages/waiting";
 import { Empty } from "./ui/basics";
 import { Dialogs } from "./ui/dialog";
@@ -31,7 +34,7 @@ import { Icon } from "./ui/icons";
 import { Keys } from "./ui/keys";
 import { NamespaceChoice } from "./ui/namespace";
 import { useNotices } from "./ui/notify";
-import { openPalette, Palette, PLACES } from "./ui/palette";
+import { openPalette, Palette, usePlaces } from "./ui/palette";
 import { ThemeButton } from "./ui/theme";
 
 function View({ place, waiting }: { place: Place; waiting: Waits }) {
@@ -40,6 +43,8 @@ function View({ place, waiting }: { place: Place; waiting: Waits }) {
   if (first === "waiting") return <Waiting waiting={waiting} />;
   if (first === "runs") return second === "" ? <Runs /> : <RunPage key={second} id={second} view={third} task={fourth} waiting={waiting} />;
   if (first === "start") return second === "" ? <Workflows /> : <StartForm key={second} name={second} />;
+  if (first === "pulls") return <PullRequests />;
+  if (first === "triggers") return <Triggers />;
   if (first === "goal") return <StartGoal />;
   if (first === "plan") return <PlanPage />;
   if (first === "health") return <HealthPage />;
@@ -54,13 +59,15 @@ function View({ place, waiting }: { place: Place; waiting: Waits }) {
 
 function Rail({ first, waiting }: { first: string; waiting: Waits }) {
   const asked = waiting.data?.items.length ?? 0;
+  const places = usePlaces();
+  const caller = useContext(CallerContext);
   useNotices(waiting.data?.items);
   useEffect(() => countWaiting(asked), [asked]);
   return (
     <nav class="rail" aria-label="Pages">
       <a class="brand" href="/"><img src="/console/icon.svg" alt="" width="22" height="22" /><b>Ez Aigent</b></a>
       <button type="button" class="bare find" onClick={openPalette}><Icon name="search" /><span>Find</span><kbd>Ctrl K</kbd></button>
-      {PLACES.map((entry) => (
+      {places.map((entry) => (
         <a key={entry.href} class={entry.rare ? "rare" : undefined} href={entry.href} aria-current={entry.href === `/${first}` ? "page" : undefined}>
           <Icon name={entry.icon} /><span>{entry.name}</span>
           {entry.href === "/waiting" && asked > 0 && <span class="count ask">{asked}</span>}
@@ -68,6 +75,7 @@ function Rail({ first, waiting }: { first: string; waiting: Waits }) {
       ))}
       <span class="grow" />
       <NamespaceChoice />
+      {caller && <a class="me" href="/account" aria-label={`Signed in as ${person(caller.principal)}`}><Icon name="account" /><span>{person(caller.principal)}</span></a>}
       <ThemeButton />
     </nav>
   );

@@ -17,6 +17,7 @@ export interface Account {
   second_factors: string[];
   provider?: string;
   invitation?: string;
+  link?: string | null; // of the invitation, at the public address
 }
 
 // A key or the token file has only the principal.

@@ -1,13 +1,14 @@
 // What the person may do, as the server says it. What needs a second factor counts: the page asks for it when it is due.
 import { createContext, type ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import { get, path } from "../api/client";
+import { currentNamespace, get, path } from "../api/client";
 import { useLive } from "../lib/live";
 
 const RIGHTS_MS = 60_000;
 
 interface WhoAmI {
   principal: string;
+  roles: string[];
   permissions: string[];
   with_second_factor: string[];
 }
@@ -15,6 +16,7 @@ interface WhoAmI {
 export interface Caller {
   principal: string;
   permissions: string[]; // "run.read" in this namespace, "run.read@*" in all
+  namespaces: string[]; // in which the person has a role; "*" for all
 }
 
 export type RunRight =
@@ -27,7 +29,9 @@ export function useCaller(): Caller | undefined {
   return useLive("caller", async (signal) => {
     const [here, everywhere] = await Promise.all([get<WhoAmI>("/v1/auth/whoami", {}, signal), get<WhoAmI>("/v1/auth/whoami", { namespace: "*" }, signal)]);
     const all = (who: WhoAmI): string[] => [...who.permissions, ...who.with_second_factor];
-    return { principal: here.principal, permissions: [...all(here), ...all(everywhere).map((name) => `${name}@*`)] };
+    const own = new Set([currentNamespace(), ...here.roles.flatMap((role) => role.split("@").slice(1))]);
+    const namespaces = everywhere.permissions.includes("run.read") ? ["*"] : [...own];
+    return { principal: here.principal, namespaces, permissions: [...all(here), ...all(everywhere).map((name) => `${name}@*`)] };
   }, RIGHTS_MS).data;
 }
 

@@ -83,8 +83,8 @@ export async function get<T>(target: string, query: Query = {}, signal?: AbortSi
   return (await answer.json()) as T;
 }
 
-export async function post<T>(target: string, body: object = {}, headers: Record<string, string> = {}): Promise<T> {
-  const answer = await request(target, {}, {
+export async function post<T>(target: string, body: object = {}, headers: Record<string, string> = {}, query: Query = {}): Promise<T> {
+  const answer = await request(target, query, {
     method: "POST",
     headers: { "Content-Type": "application/json", ...headers },
     body: JSON.stringify(body),

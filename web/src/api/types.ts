@@ -32,6 +32,13 @@ export interface Pause {
   since: string | null;
 }
 
+export interface PullRequest {
+  url: string;
+  number: number;
+  repository: string;
+  state: "open" | "merged" | "closed";
+}
+
 // In lists, entries of finished runs leave out what only the full record has.
 export interface Run {
   id: string;
@@ -39,6 +46,11 @@ export interface Run {
   workflow: string;
   version: number;
   state: RunState;
+  title: string | null;
+  issue: { url: string; number: number } | null;
+  pull_requests: PullRequest[];
+  waiting_for_review: boolean;
+  progress: { done: number; total: number };
   labels?: Record<string, string>;
   priority?: string;
   created_at?: string | null;
@@ -85,6 +97,7 @@ export interface Task {
   artifacts: Artifact[];
   error: Failure | null;
   seeded?: boolean;
+  unused?: boolean;
   branch: string | null;
   commit: string | null;
   merged_head: string | null;
@@ -236,7 +249,7 @@ export interface Workflow {
   registered_at?: string | null;
   tasks?: number;
   source?: string;
-  definition?: { inputs?: WorkflowInput[] };
+  definition?: { inputs?: WorkflowInput[]; tasks?: { prompt?: string }[] };
 }
 export interface Topic {
   topic: string;
@@ -316,6 +329,24 @@ export interface AgentQuestion {
   choices: string[];
   default: string | null;
   due_at: string | null;
+}
+export type Awaited = (Approval | (AgentQuestion & { kind: "question" })) & { run_summary: Run; actions: string[] };
+export interface Trigger {
+  name: string;
+  topic: string;
+  workflow: string;
+  paused: boolean;
+  started: number;
+  failed: number;
+  last_error?: string;
+  forge?: { repository: string; label?: string; assignee?: string; cron?: string };
+  watch?: { looked_at?: string; problem?: string | null; last_refused?: string } | null;
+}
+export interface Forge {
+  name: string;
+  type: string;
+  url: string;
+  webhook: boolean;
 }
 export interface Finding {
   kind: string;

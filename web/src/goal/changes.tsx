@@ -1,5 +1,6 @@
 // What people ask of a goal, and what it asks of them: questions, proposed plans and changes.
 import { useEffect, useState } from "preact/hooks";
+import { useRunRights } from "../account/rights";
 import type { Edit, Goal, GoalChange } from "../api/goal";
 import type { FullRun } from "../api/types";
 import { refresh } from "../lib/refresh";
@@ -9,6 +10,7 @@ import { changeCommand, changeGoal, isOver, planDecisions } from "../run/actions
 import { Section } from "../ui/basics";
 import { say } from "../ui/dialog";
 import { Form } from "../ui/form";
+import { Markdown } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
 import { Mark, Marked, type Tone } from "../ui/state";
 import { Table } from "../ui/table";
@@ -25,7 +27,8 @@ function wholeText({ edit, id, ...members }: Edit): string {
 }
 
 function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; task: string }) {
-  const actions = planDecisions(run.id, task);
+  const may = useRunRights(run.id, task);
+  const actions = planDecisions(run.id, task).filter(({ needs }) => may(needs));
   const [whole, setWhole] = useState(false);
   useOffer(`${run.id} ${task}`, actions);
   const kind = change.text === null ? "Proposed plan" : "Proposed change";
@@ -35,7 +38,7 @@ function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; tas
       <Mark tone="ask" />
       <div class="grow">
         <p class="of"><b>{kind}</b>{change.text !== null && <span class="kind">for “{line(change.text, 200)}”</span>}</p>
-        <p class="message">{plain(change.summary ?? "")}</p>
+        <Markdown text={change.summary ?? ""} />
         <Lines lines={change.lines} />
         {change.estimate && change.estimate.tasks > 0 && <p class="soft under">Estimate for {estimateText(change.estimate)}{left}</p>}
         <details onToggle={(event) => setWhole(event.currentTarget.open)}>
@@ -67,6 +70,7 @@ export function Decisions({ run, goal, waiting }: { run: FullRun; goal: Goal; wa
 
 export function AskForChange({ run, goal }: { run: FullRun; goal: Goal }) {
   const [sent, setSent] = useState(0);
+  const allowed = useRunRights(run.id)("change_goal");
   const over = isOver(run.state);
   const asked = goal.changes.filter((change) => change.text !== null).reverse();
   const send = async (text: string): Promise<void> => {
@@ -74,14 +78,17 @@ export function AskForChange({ run, goal }: { run: FullRun; goal: Goal }) {
     setSent(sent + 1);
     refresh();
   };
+  if (!allowed && asked.length === 0) return null;
   return (
     <Section title="Change the goal">
-      <Form key={sent} confirm="Ask for the change" quiet act={(value) => send(value("text"))} command={(value) => changeCommand(run.id, value("text"))}>
-        <label><span class="unseen">What should change</span><textarea name="text" rows={2} required placeholder="Also export as CSV" /></label>
-        <p class="soft">
-          {over ? "This run is over, so a new one starts from its branch." : "The work goes on meanwhile."} You see what the change adds and removes, and what it may cost, before you approve it.
-        </p>
-      </Form>
+      {allowed && (
+        <Form key={sent} confirm="Ask for the change" quiet act={(value) => send(value("text"))} command={(value) => changeCommand(run.id, value("text"))}>
+          <label><span class="unseen">What should change</span><textarea name="text" rows={2} required placeholder="Also export as CSV" /></label>
+          <p class="soft">
+            {over ? "This run is over, so a new one starts from its branch." : "The work goes on meanwhile."} You see what the change adds and removes, and what it may cost, before you approve it.
+          </p>
+        </Form>
+      )}
       {asked.length > 0 && (
         <Table label="Changes that were asked for" columns={["Asked for", "State", "By"]} wide={["By"]}>
           {asked.map((change) => {

@@ -1,6 +1,7 @@
 // The dialog in which a plan is edited: the server first says what the edit would do, and the second press applies it.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useRunRights } from "../account/rights";
 import { path, post } from "../api/client";
 import type { Edit } from "../api/goal";
 import type { Run } from "../api/types";
@@ -23,6 +24,7 @@ export interface EditForm {
 
 export interface Editor {
   live: boolean; // otherwise an edit starts a new run, which has the requirements of this one but not its tasks
+  allowed: boolean;
   open: (form: EditForm) => void;
   action: (name: string, icon: IconName, form: () => EditForm, kind?: Action["kind"]) => Action;
   dialog: ComponentChildren;
@@ -66,9 +68,10 @@ function Editing({ run, over, form, close }: { run: string; over: boolean; form:
 export function useEditor(run: Run): Editor {
   const [shown, open] = useState<EditForm>();
   const live = !isOver(run.state);
+  const allowed = useRunRights(run.id)("edit_goal");
   const close = (): void => { open(undefined); refresh(); };
   return {
-    live, open, action: (name, icon, form, kind = "plain") => ({ name, icon, kind, open: () => open(form()) }),
+    live, allowed, open, action: (name, icon, form, kind = "plain") => ({ name, needs: "edit_goal", icon, kind, open: () => open(form()) }),
     dialog: shown && <Modal title={shown.title} close={close}><Editing run={run.id} over={!live} form={shown} close={close} /></Modal>,
   };
 }

@@ -63,7 +63,7 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
 export function Milestones({ goal, editor }: { goal: Goal; editor: Editor }) {
   if (goal.milestones.length === 0) return null;
   return (
-    <Section title="Milestones" aside={<Button kind="bare" icon="plus" onClick={() => editor.open(addMilestone(goal))}>Add a milestone</Button>}>
+    <Section title="Milestones" aside={editor.allowed && <Button kind="bare" icon="plus" onClick={() => editor.open(addMilestone(goal))}>Add a milestone</Button>}>
       <Table label="Milestones" columns={["Milestone", "State", "Requirements"]} wide={["Requirements"]}>
         {goal.milestones.map((one) => (
           <tr key={one.id}>

@@ -25,7 +25,7 @@ function Standing({ task }: { task: GoalTask }) {
 function Selected({ goal, task, editor }: { goal: Goal; task: GoalTask; editor: Editor }) {
   const run = goal.run.id;
   const changeable = task.outcome === "open" || task.outcome === "failed";
-  const actions = !editor.live ? [] : [
+  const actions = !editor.live || !editor.allowed ? [] : [
     ...(task.outcome === "failed" ? [editor.action("Retry", "again", () => retryTask(goal, task), "main")] : []),
     ...(changeable ? [editor.action("Change", "edit", () => changeTask(goal, task))] : []),
     ...(task.outcome === "dropped" ? [] : [editor.action("Add a task after it", "plus", () => addTask(goal, { dependencies: [task.id], milestone: task.milestone }))]),
@@ -65,7 +65,7 @@ export function Plan({ run, goal, selected, editor }: { run: FullRun; goal: Goal
   const link = (id: string): string => within(run.id, "plan", id);
   const outcomes = OUTCOMES.map((name): [string, string] => [name, `${name} (${work.filter((task) => task.outcome === name).length})`]);
   return (
-    <Section title="Work" count={found.length} aside={editor.live && <Button kind="bare" icon="plus" onClick={() => editor.open(addTask(goal, { milestone }))}>Add a task</Button>}>
+    <Section title="Work" count={found.length} aside={editor.live && editor.allowed && <Button kind="bare" icon="plus" onClick={() => editor.open(addTask(goal, { milestone }))}>Add a task</Button>}>
       {work.length > 0 && (
         <div class="filters">
           <Choice name="outcome" label="Outcome" value={outcome} options={[["", "all but dropped"], ...outcomes]} />

@@ -48,7 +48,7 @@ function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one
   ];
   const scenarios = lastScenarios(tasks).filter(({ script }) => script !== "" && one.check?.includes(script));
   return (
-    <Panel name={`Requirement ${one.id}`} head={<h3>Requirement {plain(one.id)}</h3>} actions={actions} close={within(run, "goal")}>
+    <Panel name={`Requirement ${one.id}`} head={<h3>Requirement {plain(one.id)}</h3>} actions={editor.allowed ? actions : []} close={within(run, "goal")}>
       <Text name="Text" text={one.text} />
       <Text name="Why" text={one.note} />
       <Text name="How to tell" text={one.how} />
@@ -69,7 +69,7 @@ export function Requirements({ goal, tasks, selected, editor }: { goal: Goal; ta
   const [shown, more] = useFirst(found, FIRST, at);
   const states = Object.keys(TONES).map((name): [string, string] => [name, `${words(name)} (${goal.requirements.filter((one) => one.state === name).length})`]);
   return (
-    <Section title="Requirements" aside={<Button kind="bare" icon="plus" onClick={() => editor.open(addRequirement(goal))}>Add a requirement</Button>}>
+    <Section title="Requirements" aside={editor.allowed && <Button kind="bare" icon="plus" onClick={() => editor.open(addRequirement(goal))}>Add a requirement</Button>}>
       <div id="requirements" tabIndex={-1}>
         {(goal.requirements.length > FEW || state !== "" || text !== "") && (
           <div class="filters">

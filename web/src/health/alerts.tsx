@@ -1,4 +1,5 @@
 // What the server warns of, and what it was told to keep quiet about.
+import { Permitted } from "../account/rights";
 import { get, path, post, remove } from "../api/client";
 import type { Alert, Alerts } from "../api/types";
 import { option } from "../lib/command";
@@ -52,7 +53,7 @@ export function AlertsView() {
                 <p class="of"><b>{plain(alert.name)}</b><span class="kind">{alert.state}, began <Time at={alert.since} /></span><Labels labels={alert.labels} /></p>
                 <p class="message">{plain(alert.summary)}</p>
               </div>
-              {alert.state !== "silenced" && <div class="buttons"><Button icon="bell" onClick={() => silence(alert)}>Silence</Button></div>}
+              {alert.state !== "silenced" && <div class="buttons"><Permitted to="admin.write@*"><Button icon="bell" onClick={() => silence(alert)}>Silence</Button></Permitted></div>}
             </article>
           ))}
         </div>
@@ -65,7 +66,7 @@ export function AlertsView() {
                 <td><b>{plain(one.labels["alertname"] ?? "any alert")}</b> <Labels labels={one.labels} /></td>
                 <td><Time at={one.until} /></td>
                 <td class="soft">{plain(one.by)}{one.comment && `: ${line(one.comment, 120)}`}</td>
-                <td class="right"><Button kind="bare" onClick={() => unsilence(one.id)}>End</Button></td>
+                <td class="right"><Permitted to="admin.write@*"><Button kind="bare" onClick={() => unsilence(one.id)}>End</Button></Permitted></td>
               </tr>
             ))}
           </Table>

@@ -5,9 +5,9 @@ import { shell } from "./text";
 const OF_THE_SERVER = /^ez (account|audit|key|logout)\b/;
 
 // A command of ez, for the namespace that is shown. Those of other programs stay as they are.
-export function inNamespace(command: string): string {
-  if (currentNamespace() === "default" || !command.startsWith("ez ") || OF_THE_SERVER.test(command)) return command;
-  return `${command} --namespace ${shell(currentNamespace())}`;
+export function inNamespace(command: string, namespace = currentNamespace()): string {
+  if (namespace === "default" || !command.startsWith("ez ") || OF_THE_SERVER.test(command)) return command;
+  return `${command} --namespace ${shell(namespace)}`;
 }
 
 // The option once for each value that is not empty, with a blank before it.

@@ -26,6 +26,11 @@ export function place(): Place {
 
 export function go(to: string, options: { replace?: boolean } = {}): void {
   const url = new URL(to, location.href);
+  if ((url.searchParams.get("namespace") ?? currentNamespace()) !== currentNamespace()) {
+    history.replaceState(null, "", withQuery({ namespace: currentNamespace() })); // for the way back
+    location.assign(url);
+    return;
+  }
   if (currentNamespace() !== "default") url.searchParams.set("namespace", currentNamespace());
   const address = url.pathname + url.search;
   if (address === location.pathname + location.search) return;

@@ -1,4 +1,5 @@
 // Who works, on what, and for whom.
+import { Permitted } from "../account/rights";
 import { get, path, post } from "../api/client";
 import { getPages } from "../api/pages";
 import type { Agent, Namespace, Page, Pause, Run, Task } from "../api/types";
@@ -94,7 +95,7 @@ export function Agents() {
                   <td class="right number wide">{agent.completed}</td>
                   <td class="right number wide">{agent.failed}</td>
                   <td class="right soft wide"><Time at={agent.registered_at} /></td>
-                  <td class="right"><Button kind="bare" icon={agent.held_by ? "start" : "pause"} onClick={() => pauseType(agent)}>{agent.held_by ? "Resume type" : "Pause type"}</Button></td>
+                  <td class="right"><Permitted to="run.control@*"><Button kind="bare" icon={agent.held_by ? "start" : "pause"} onClick={() => pauseType(agent)}>{agent.held_by ? "Resume type" : "Pause type"}</Button></Permitted></td>
                 </tr>
               ))}
             </tbody>

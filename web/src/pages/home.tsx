@@ -1,5 +1,6 @@
 // What a person wants to know first: what waits for me, what runs, what went wrong, what does it cost.
 import { useEffect } from "preact/hooks";
+import { Permitted } from "../account/rights";
 import { get } from "../api/client";
 import { getPages } from "../api/pages";
 import type { Agent, Page, Run } from "../api/types";
@@ -8,7 +9,9 @@ import { count, money } from "../lib/text";
 import { startOfToday } from "../lib/time";
 import { useTitle } from "../lib/title";
 import { Empty, Figure, Section, Trouble } from "../ui/basics";
+import { InReview } from "./pull-requests";
 import { anyLive, RunRows } from "./rows";
+import { StartBox } from "./start-box";
 import { Decision, useFresh, type Waits } from "./waiting";
 
 const SHOWN = 8;
@@ -35,7 +38,7 @@ export function Home({ waiting }: { waiting: Waits }) {
   const agents = useFollowed("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), () => busy);
   useEffect(() => { if (busy) agents.again(); }, [busy]);
   const asked = waiting.data?.items ?? [];
-  const runs = live.data?.items ?? [];
+  const runs = live.data?.items.filter((run) => !run.waiting_for_review) ?? [];
   const broken = failed.data?.items ?? [];
   const seats = agents.data?.items.reduce((sum, agent) => sum + agent.capacity, 0) ?? 0;
   const working = agents.data?.items.reduce((sum, agent) => sum + agent.running, 0) ?? 0;
@@ -43,10 +46,11 @@ export function Home({ waiting }: { waiting: Waits }) {
   return (
     <>
       <h1 class="unseen">Home</h1>
+      <Permitted to="run.start"><StartBox /></Permitted>
       <div class="figures">
         <Figure name="Waits for you" value={number(waiting.data)} href="/waiting" tone={asked.length > 0 ? "ask" : undefined}
                 note={asked.length > 0 ? "decide below" : "nothing to decide"} />
-        <Figure name="Under way" value={number(live.data)} href="/runs?state=live" note={`${working} of ${count(seats, "place")} busy`} />
+        <Figure name="Under way" value={number(live.data && { ...live.data, items: runs })} href="/runs?state=live" note={`${working} of ${count(seats, "place")} busy`} />
         <Figure name="Failed today" value={number(failed.data)} href="/runs?state=failed" tone={broken.length > 0 ? "bad" : undefined}
                 note={money_today.data ? `of ${money_today.data.more ? "over " : ""}${count(money_today.data.runs, "run")} started today` : ""} />
         <Figure name="Spent today" value={money_today.data ? `${money_today.data.more ? "≥ " : ""}${money(money_today.data.cost)}` : "–"} href="/costs"
@@ -59,9 +63,10 @@ export function Home({ waiting }: { waiting: Waits }) {
           <div class="decisions">{asked.slice(0, SHOWN).map((item) => <Decision key={`${item.run}/${item.task}`} item={item} />)}</div>
         </Section>
       )}
+      <InReview most={SHOWN} />
       <Section title="Under way" aside={runs.length > SHOWN ? <a href="/runs?state=live">All of them</a> : undefined}>
         {runs.length > 0 && <RunRows runs={runs.slice(0, SHOWN)} label="Runs under way" />}
-        {live.data && runs.length === 0 && <Empty>Nothing runs. <a href="/start">Start a workflow</a> or <a href="/goal">a goal</a>, or look at <a href="/runs">what has run</a>.</Empty>}
+        {live.data && runs.length === 0 && <Empty>Nothing runs. Look at <a href="/runs">what has run</a>.</Empty>}
       </Section>
       {broken.length > 0 && (
         <Section title="Went wrong today" aside={broken.length > SHOWN ? <a href="/runs?state=failed">All of them</a> : undefined}>

@@ -1,4 +1,5 @@
 // Topics of the queue and what died in them.
+import { Permitted } from "../account/rights";
 import { path, post } from "../api/client";
 import { getPages } from "../api/pages";
 import type { DeadLetter, Topic } from "../api/types";
@@ -92,7 +93,7 @@ export function Queues() {
                   <td class="right number soft wide">{bytes(topic.bytes)}</td>
                   <td class={topic.dead > 0 ? "right number bad-text" : "right number soft"}>{topic.dead}</td>
                   <td class="soft wide">{plain(topic.backend)}</td>
-                  <td class="right"><Button kind="bare" icon={topic.paused ? "start" : "pause"} onClick={() => switchTopic(topic)}>{topic.paused ? "Resume" : "Pause"}</Button></td>
+                  <td class="right"><Permitted to="run.control"><Button kind="bare" icon={topic.paused ? "start" : "pause"} onClick={() => switchTopic(topic)}>{topic.paused ? "Resume" : "Pause"}</Button></Permitted></td>
                 </tr>
               ))}
             </tbody>
@@ -102,8 +103,10 @@ export function Queues() {
       {topics.length > SHOWN_TOPICS && <p class="soft further">These are the first {SHOWN_TOPICS} of {count(topics.length, "topic")}.</p>}
       <Section title="Dead letters" count={total} aside={total > 1 ? (
         <span class="buttons">
-          <Button icon="again" onClick={() => settleAll("redrive", total)}>Give all back</Button>
-          <Button kind="danger" onClick={() => settleAll("discard", total)}>Discard all</Button>
+          <Permitted to="run.control">
+            <Button icon="again" onClick={() => settleAll("redrive", total)}>Give all back</Button>
+            <Button kind="danger" onClick={() => settleAll("discard", total)}>Discard all</Button>
+          </Permitted>
         </span>
       ) : <Command text="ez dlq list" />}>
         {data && letters.length === 0 && <Empty>No message has died.</Empty>}
@@ -116,8 +119,10 @@ export function Queues() {
               <details><summary>The message {shell(letter.message.id)}</summary><pre>{plain(letter.message.payload ?? letter.message.payload_base64 ?? "")}</pre></details>
             </div>
             <div class="buttons">
-              <Button icon="again" onClick={() => settleOne("redrive", letter)}>Give back</Button>
-              <Button kind="danger" onClick={() => settleOne("discard", letter)}>Discard</Button>
+              <Permitted to="run.control">
+                <Button icon="again" onClick={() => settleOne("redrive", letter)}>Give back</Button>
+                <Button kind="danger" onClick={() => settleOne("discard", letter)}>Discard</Button>
+              </Permitted>
             </div>
           </article>
         ))}</div>

@@ -1,10 +1,11 @@
 // One run: how it stands, what can be done, its graph and tasks, and what it left.
+import { useRunRights } from "../account/rights";
 import { get, path } from "../api/client";
 import type { Costs, FullRun, Page, RunArtifact } from "../api/types";
 import { GoalPage } from "../goal/page";
 import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
-import { line, plain } from "../lib/text";
+import { line, person, plain } from "../lib/text";
 import { exact } from "../lib/time";
 import { useTitle } from "../lib/title";
 import { isOver, perform, runActions } from "../run/actions";
@@ -14,6 +15,7 @@ import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
 import { MergeQueue } from "../run/merge-queue";
 import { PreviewButton, PreviewEntrance } from "../run/preview";
+import { ForgeLinks, Standing, titleOf, withoutUnused } from "../run/standing";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
 import { useRun } from "../run/use-run";
@@ -21,7 +23,6 @@ import { Button, Command, Copy, Empty, Fact, Lasted, Spent, Tabs, Time, Trouble 
 import { CostTable } from "../ui/costs";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
-import { State } from "../ui/state";
 import { Labels, Progress } from "./rows";
 import type { Waits } from "./waiting";
 
@@ -65,15 +66,17 @@ function About({ run }: { run: FullRun }) {
   );
 }
 
-function Head({ run }: { run: FullRun }) {
-  const actions = runActions(run);
+// `brief`: a task is open, for which a phone needs the room.
+function Head({ run, brief }: { run: FullRun; brief: boolean }) {
+  const may = useRunRights(run.id);
+  const actions = runActions(run).filter(({ needs }) => may(needs));
   useOffer(run.id, actions);
-  useTitle(`${line(run.workflow, 40)} ${run.id}`);
+  useTitle(`${line(titleOf(run), 60)} ${run.id}`);
   return (
-    <header class="of-run">
+    <header class={brief ? "of-run brief" : "of-run"}>
       <div class="title">
-        <State state={run.state} />
-        <h1>{line(run.workflow, 80)} <span class="id">{run.id}</span></h1>
+        <Standing run={run} />
+        <h1>{titleOf(run)} <span class="id">{run.id}</span></h1>
         <span class="grow" />
         <div class="buttons">
           {run.head && <PreviewButton run={run.id} />}
@@ -81,8 +84,10 @@ function Head({ run }: { run: FullRun }) {
         </div>
       </div>
       <p class="facts">
-        <Progress counts={run.counts} />
-        <span>started <Time at={run.created_at} /></span>
+        <ForgeLinks run={run} />
+        <Progress run={run} />
+        {run.title !== null && <span>{line(run.workflow, 60)}</span>}
+        <span>started <Time at={run.created_at} />{run.started_by && ` by ${person(run.started_by)}`}</span>
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
         <Spent cost={run.cost_microusd} budget={run.budget_microusd} />
         {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
@@ -98,6 +103,7 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
   const { run, problem } = useRun(id);
   if (!run) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
   const chosen = run.tasks.find((one) => one.id === task);
+  const used = withoutUnused(run);
   const first = run.goal ? "goal" : "tasks";
   const view = wanted === "" ? first : wanted;
   const tabs = [
@@ -107,7 +113,7 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
   const ofGoal = view === "goal" || view === "plan";
   return (
     <>
-      <Head run={run} />
+      <Head run={run} brief={view === "tasks" && chosen !== undefined} />
       <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez ${ofGoal ? "goal " : ""}show ${run.id}`} /></div>
       <Trouble problem={problem} />
       {ofGoal && <GoalPage run={run} view={view} selected={task} waiting={waiting} />}
@@ -118,11 +124,11 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
       {view === "about" && <About run={run} />}
       {view === "tasks" && (
         <>
-          <Graph run={run} selected={task} />
           {task !== "" && !chosen && <Empty>{run.id} has no task {plain(task)}.</Empty>}
           {chosen && <TaskView key={chosen.id} run={run} task={chosen} />}
+          <Graph run={used} selected={task} />
           <MergeQueue run={run} />
-          <TaskList run={run} selected={task} />
+          <TaskList run={used} selected={task} />
         </>
       )}
     </>

@@ -10,7 +10,7 @@ import { Button, Command, Empty, Trouble } from "../ui/basics";
 import { Filter } from "../ui/filter";
 import { anyLive, RunRows } from "./rows";
 
-const STATES = ["", "live", "running", "queued", "paused", "finished", "succeeded", "failed", "cancelled"];
+const STATES = ["", "live", "running", "review", "queued", "paused", "finished", "succeeded", "failed", "cancelled"];
 const FIELDS: { name: string; option: string; label: string; hint: string }[] = [
   { name: "workflow", option: "--workflow", label: "Workflow", hint: "nightly" },
   { name: "started_by", option: "--started-by", label: "Started by", hint: "user:ada" },

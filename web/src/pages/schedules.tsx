@@ -1,4 +1,5 @@
 // Runs that start by the calendar.
+import { Permitted } from "../account/rights";
 import { get, path, post } from "../api/client";
 import type { Page, Schedule } from "../api/types";
 import { newKey } from "../lib/browser";
@@ -59,8 +60,8 @@ export function Schedules() {
                   <td class="right number wide">{schedule.started}</td>
                   <td class="right number wide">{schedule.missed}</td>
                   <td class="right">
-                    <Button kind="bare" icon="start" onClick={() => trigger(schedule)}>Run now</Button>
-                    <Button kind="bare" icon="pause" onClick={() => switchSchedule(schedule)}>{schedule.state === "paused" ? "Resume" : "Pause"}</Button>
+                    <Permitted to="run.start"><Button kind="bare" icon="start" onClick={() => trigger(schedule)}>Run now</Button></Permitted>
+                    <Permitted to="run.control"><Button kind="bare" icon="pause" onClick={() => switchSchedule(schedule)}>{schedule.state === "paused" ? "Resume" : "Pause"}</Button></Permitted>
                   </td>
                 </tr>
               ))}

@@ -12,6 +12,7 @@ import { agentTypes } from "../run/actions";
 import { Button, Trouble } from "../ui/basics";
 import { say } from "../ui/dialog";
 import { Area, Check, Field, Form, Select, type FieldValues } from "../ui/form";
+import { Repositories, REPOSITORIES } from "../ui/repositories";
 
 const MOST_BYTES = 4 * 1024 * 1024; // the server's limit for all files
 
@@ -95,7 +96,8 @@ export function StartGoal() {
               <Button kind="bare" icon="cross" onClick={() => setSpecs(specs.filter((other) => other !== spec))}>Remove</Button>
             </div>
           ))}
-          <Field label="Repository, a path on the server or an address" name="repository" hint="/srv/repository or https://github.com/org/name" />
+          <Field label="Repository, a path on the server or an address" name="repository" list={REPOSITORIES} hint="/srv/repository or https://github.com/org/name" />
+          <Repositories />
           <div class="fields">
             <Field label="Budget in dollars" name="budget" hint="20" optional />
             <Field label="Deadline" name="deadline" hint="none, or 2h" optional />

@@ -1,5 +1,6 @@
 // Starting a run: the form is made of the workflow's declared inputs.
 import { useState } from "preact/hooks";
+import { Permitted } from "../account/rights";
 import { get, path, post, Problem } from "../api/client";
 import type { FullRun, Json, Page, Workflow, WorkflowInput } from "../api/types";
 import { newKey } from "../lib/browser";
@@ -10,6 +11,7 @@ import { count, line, plain } from "../lib/text";
 import { useTitle } from "../lib/title";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { say } from "../ui/dialog";
+import { Repositories, REPOSITORIES } from "../ui/repositories";
 
 const HINTS: Record<string, string> = { list: '["a", "b"]', map: '{"name": "value"}', git: "/srv/repository or https://github.com/org/name" };
 
@@ -18,7 +20,7 @@ export function Workflows() {
   const found = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 500 }, signal), POLL_MS);
   return (
     <>
-      <header class="of-page"><h1>Start a run</h1><span class="grow" /><a class="button plain" href="/goal">Start a goal</a><a class="button plain" href="/plan">Plan from a description</a><Command text="ez workflow list" /></header>
+      <header class="of-page"><h1>Start a run</h1><span class="grow" /><Permitted to="workflow.write"><a class="button plain" href="/goal">Start a goal</a><a class="button plain" href="/plan">Plan from a description</a></Permitted><Command text="ez workflow list" /></header>
       <Trouble problem={found.problem} />
       {found.data?.items.length === 0 && <Empty>No workflow is registered. <code>ez run FILE</code> registers one and runs it; <code>ez new</code> writes one from a description.</Empty>}
       {found.data && found.data.items.length > 0 && (
@@ -61,7 +63,7 @@ function Field({ input, value, change, problem }: { input: WorkflowInput; value:
         <textarea {...common} rows={value.includes("\n") || value.length > 70 ? 5 : 1} value={value} placeholder={textOf(input.default) || HINTS[input.type]} required={required}
                   spellcheck={input.type === "string"} onInput={(event) => change(event.currentTarget.value)} />
       ) : (
-        <input {...common} type="text" inputMode={input.type === "int" ? "numeric" : input.type === "number" ? "decimal" : "text"} value={value}
+        <input {...common} type="text" inputMode={input.type === "int" ? "numeric" : input.type === "number" ? "decimal" : "text"} value={value} list={input.type === "git" ? REPOSITORIES : undefined}
                placeholder={textOf(input.default) || HINTS[input.type] || ""} required={required} spellcheck={false} onInput={(event) => change(event.currentTarget.value)} />
       )}
       <p class="soft" id={`${id}-about`}>{plain(input.description ?? "")}</p>
@@ -104,6 +106,7 @@ function Form({ workflow, first }: { workflow: Workflow; first: Record<string, s
         <Field key={input.name} input={input} value={values[input.name] ?? ""} problem={problem?.message.includes(input.name) ?? false}
                change={(text) => setValues({ ...values, [input.name]: text })} />
       ))}
+      {inputs.some((input) => input.type === "git") && <Repositories />}
       {inputs.length === 0 && <p class="soft">This workflow asks for nothing.</p>}
       <div class="input">
         <label for="priority">Priority</label>
@@ -113,7 +116,7 @@ function Form({ workflow, first }: { workflow: Workflow; first: Record<string, s
         </select>
       </div>
       <Trouble problem={problem} />
-      <footer><button type="submit" class="main" disabled={busy}>Start the run</button></footer>
+      <footer><Permitted to="run.start"><button type="submit" class="main" disabled={busy}>Start the run</button></Permitted></footer>
       <div class="same">
         <Command text={`ez run FILE${option("--input", ...pairs)}${option("--priority", priority)}`} />
         <p class="soft">does the same, with your file of this workflow as <code>FILE</code>.</p>

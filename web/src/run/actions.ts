@@ -1,5 +1,6 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
-import { get, path, post } from "../api/client";
+import type { RunRight } from "../account/rights";
+import { currentNamespace, get, path, post } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
 import { literal, option } from "../lib/command";
 import { dollars } from "../lib/dollars";
@@ -12,6 +13,7 @@ import { takeOver } from "./take-over";
 
 export interface Action {
   name: string;
+  needs: RunRight;
   icon: IconName;
   kind: "main" | "plain" | "danger";
   question?: Question; // what is asked before it is done
@@ -35,14 +37,14 @@ function runAction(run: string, verb: string, said: string) {
 
 export function runActions(run: Run): Action[] {
   const cancel: Action = {
-    name: "Cancel", icon: "stop", kind: "danger",
+    name: "Cancel", needs: "cancel", icon: "stop", kind: "danger",
     question: {
       title: `Cancel ${run.id}?`, text: "What runs is stopped. What was merged stays in the run's branch.", confirm: "Cancel the run",
       danger: true, comment: "Why", command: withComment(`ez cancel ${run.id}`), act: runAction(run.id, "cancel", `${run.id} is cancelled`),
     },
   };
   const money: Action = {
-    name: "Add money", icon: "costs", kind: "plain",
+    name: "Add money", needs: "budget", icon: "costs", kind: "plain",
     question: {
       title: `Raise the budget of ${run.id}`, text: "A run that was paused for want of money goes on when it suffices.", confirm: "Raise it",
       comment: "Dollars to add", required: true, command: (typed) => `ez budget ${run.id} --add ${shell(typed || "5")}`,
@@ -55,7 +57,7 @@ export function runActions(run: Run): Action[] {
   const more = run.budget_microusd ? [money] : [];
   if (run.state === "paused") {
     return [...more, {
-      name: "Resume", icon: "start", kind: "main",
+      name: "Resume", needs: "resume", icon: "start", kind: "main",
       question: {
         title: `Resume ${run.id}?`, confirm: "Resume", command: () => `ez resume ${run.id}`,
         act: runAction(run.id, "resume", `${run.id} goes on`),
@@ -64,7 +66,7 @@ export function runActions(run: Run): Action[] {
   }
   if (!isOver(run.state)) {
     return [...more, {
-      name: "Pause", icon: "pause", kind: "plain",
+      name: "Pause", needs: "pause", icon: "pause", kind: "plain",
       question: {
         title: `Pause ${run.id}?`, text: "What runs is left to finish; nothing new starts.", confirm: "Pause", comment: "Why",
         command: withComment(`ez pause ${run.id}`), act: runAction(run.id, "pause", `${run.id} is paused`),
@@ -72,12 +74,12 @@ export function runActions(run: Run): Action[] {
     }, cancel];
   }
   const again: Action = {
-    name: "Start again", icon: "start", kind: "plain",
+    name: "Start again", needs: "start", icon: "start", kind: "plain",
     go: path`/start/${run.workflow}` + `?from=${run.id}`,
   };
   if (run.state === "succeeded") return [again];
   return [again, {
-    name: "Retry", icon: "again", kind: "main",
+    name: "Retry", needs: "retry", icon: "again", kind: "main",
     question: {
       title: `Take ${run.id} up again?`, confirm: "Start it",
       text: run.goal ? "A new run starts from this one's branch and works on the requirements that do not hold." : "A new run keeps every task that was completed and does the others.",
@@ -91,9 +93,9 @@ export function runActions(run: Run): Action[] {
   }];
 }
 
-function taskAction(run: string, task: string, verb: string, said: string, body: object = {}) {
+function taskAction(run: string, task: string, verb: string, said: string, body: object = {}, namespace?: string) {
   return async (comment: string): Promise<string> => {
-    await post(path`/v1/runs/${run}/tasks/${task}/${verb}`, { ...body, ...bodyOf(comment) });
+    await post(path`/v1/runs/${run}/tasks/${task}/${verb}`, { ...body, ...bodyOf(comment) }, {}, { namespace });
     return said;
   };
 }
@@ -146,7 +148,7 @@ const APPROVED = {
 
 const AS_BEFORE = "as before";
 const isOther = (agent: string): boolean => agent !== "" && agent !== AS_BEFORE;
-const takesPrompts = (type: string | null): boolean => type !== null && type !== "exec";
+export const takesPrompts = (type: string | null): boolean => type !== null && type !== "exec";
 
 // The types of the registered agents that take prompts.
 export async function agentTypes(signal: AbortSignal): Promise<string[]> {
@@ -154,77 +156,77 @@ export async function agentTypes(signal: AbortSignal): Promise<string[]> {
   return [...new Set(types.filter(takesPrompts).sort())];
 }
 
-async function agentsFor(run: string, id: string, signal: AbortSignal): Promise<string[]> {
-  const task = await get<Task>(path`/v1/runs/${run}/tasks/${id}`, {}, signal);
+async function agentsFor(run: string, id: string, namespace: string, signal: AbortSignal): Promise<string[]> {
+  const task = await get<Task>(path`/v1/runs/${run}/tasks/${id}`, { namespace }, signal);
   if (!takesPrompts(task.agent_type)) return [];
   return [AS_BEFORE, ...(await agentTypes(signal)).filter((type) => type !== task.agent_type)];
 }
 
 // Words for an agent. `number`: of the question that is answered, so that a later one does not get this answer.
-export function speak(run: string, task: string, verb: "answer" | "tell", about: string, number?: number): Question {
+export function speak(run: string, task: string, verb: "answer" | "tell", about: string, number?: number, namespace = currentNamespace()): Question {
   const name = verb === "answer" ? "Answer" : "Tell";
   return {
-    title: `${name} the agent of ${task}`, text: about, confirm: name, comment: "Your words", required: true,
+    title: `${name} the agent of ${task}`, [verb === "answer" ? "message" : "text"]: about, namespace, confirm: name, comment: "Your words", required: true,
     command: (text) => `ez ${verb} ${run} ${task} ${shell(text)}`,
-    act: (text) => taskAction(run, task, verb, `The agent of ${task} is told`, { text, question: number })(""),
+    act: (text) => taskAction(run, task, verb, `The agent of ${task} is told`, { text, question: number }, namespace)(""),
   };
 }
 
-const byHand = (run: string, task: string): Action => ({ name: "Take over", icon: "branch", kind: "plain", open: () => takeOver(run, task) });
+const byHand = (run: string, task: string, needs: RunRight): Action => ({ name: "Take over", needs, icon: "branch", kind: "plain", open: () => takeOver(run, task) });
 
 function talkActions(run: string, task: Task): Action[] {
-  if (task.state === "question") return [{ name: "Answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "") }];
+  if (task.state === "question") return [{ name: "Answer", needs: "answer", icon: "comment", kind: "main", question: speak(run, task.id, "answer", task.message ?? "") }];
   if (task.state !== "running" || !takesPrompts(task.agent_type)) return [];
-  return [{ name: "Tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.") }, byHand(run, task.id)];
+  return [{ name: "Tell", needs: "tell", icon: "comment", kind: "plain", question: speak(run, task.id, "tell", "It reads this at its next turn.") }, byHand(run, task.id, "take_over")];
 }
 
-export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure"): Action[] {
+export function decisions(run: string, task: string, kind: keyof typeof APPROVED | "failure", message = "", namespace = currentNamespace()): Action[] {
   const reject: Action = {
-    name: "Reject", icon: "cross", kind: "danger",
+    name: "Reject", needs: "reject", icon: "cross", kind: "danger",
     question: {
-      title: `Reject ${task}?`, text: "The task fails, and the run does what the workflow says of a failure.", confirm: "Reject", danger: true,
-      comment: "Why", command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", `${task} is rejected`),
+      title: `Reject ${task}?`, message, namespace, text: "The task fails, and the run does what the workflow says of a failure.", confirm: "Reject", danger: true,
+      comment: "Why", command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", `${task} is rejected`, {}, namespace),
     },
   };
   const retry: Action = {
-    name: "Retry", icon: "again", kind: kind === "failure" ? "main" : "plain",
+    name: "Retry", needs: "retry", icon: "again", kind: kind === "failure" ? "main" : "plain",
     question: {
-      title: `Try ${task} again?`, confirm: "Try again", comment: "What should be different",
+      title: `Try ${task} again?`, namespace, confirm: "Try again", comment: "What should be different",
       text: `${kind === "test" ? "Another test is written" : "It gets new attempts"}. The agent reads your comment.`,
-      choice: { label: "Agent", options: (signal) => agentsFor(run, task, signal) },
+      choice: { label: "Agent", options: (signal) => agentsFor(run, task, namespace, signal) },
       command: (comment, agent) => withComment(`ez retry ${run} ${task}${isOther(agent) ? ` --agent ${shell(agent)}` : ""}`)(comment),
-      act: (comment, agent) => taskAction(run, task, "retry", `${task} is tried again`, isOther(agent) ? { agent } : {})(comment),
+      act: (comment, agent) => taskAction(run, task, "retry", `${task} is tried again`, isOther(agent) ? { agent } : {}, namespace)(comment),
     },
   };
   if (kind === "failure") return [retry, reject];
   const approve: Action = {
-    name: "Approve", icon: "check", kind: "main",
+    name: "Approve", needs: "approve", icon: "check", kind: "main",
     question: {
-      title: `Approve ${task}?`,
+      title: `Approve ${task}?`, message, namespace,
       text: APPROVED[kind],
       confirm: "Approve", comment: "Comment", command: withComment(`ez approve ${run} ${task}`),
-      act: taskAction(run, task, "approve", `${task} is approved`),
+      act: taskAction(run, task, "approve", `${task} is approved`, {}, namespace),
     },
   };
-  return kind === "approval" ? [approve, reject] : [approve, retry, reject, byHand(run, task)];
+  return kind === "approval" ? [approve, reject] : [approve, retry, reject, ...(namespace === currentNamespace() ? [byHand(run, task, "approve")] : [])];
 }
 
 // Of a goal's proposed plan or change. A rejection with a comment has it planned again.
 export function planDecisions(run: string, task: string): Action[] {
   return [{
-    name: "Approve", icon: "check", kind: "main",
+    name: "Approve", needs: "approve", icon: "check", kind: "main",
     question: {
       title: "Approve the plan?", text: "Its requirements and tasks are taken over, and the work begins.", confirm: "Approve",
       command: () => `ez approve ${run} ${task}`, act: taskAction(run, task, "approve", "The plan is approved"),
     },
   }, {
-    name: "Say what to change", icon: "comment", kind: "plain",
+    name: "Say what to change", needs: "reject", icon: "comment", kind: "plain",
     question: {
       title: "What should be different?", text: "The planner reads your comment and proposes another plan.", confirm: "Plan again", comment: "Comment", required: true,
       command: withComment(`ez reject ${run} ${task}`), act: taskAction(run, task, "reject", "The planner works on it again"),
     },
   }, {
-    name: "Reject", icon: "cross", kind: "danger",
+    name: "Reject", needs: "reject", icon: "cross", kind: "danger",
     question: {
       title: "Reject the plan?", text: "Nothing of it is done. If the run was started for it, the run ends.", confirm: "Reject", danger: true,
       command: () => `ez reject ${run} ${task}`, act: taskAction(run, task, "reject", "The plan is rejected"),
@@ -235,14 +237,14 @@ export function planDecisions(run: string, task: string): Action[] {
 const ACTIVE = new Set(["ready", "running", "throttled", "backoff", "merge_queued", "merge_ready", "merging", "timer", "signal", "child", "expanded", "question"]);
 
 export function taskActions(run: Run, task: Task): Action[] {
-  const left = run.repository && task.attempt > 0 && ["paused", "failed", "cancelled"].includes(task.state) ? [byHand(run.id, task.id)] : [];
+  const left = run.repository && task.attempt > 0 && ["paused", "failed", "cancelled"].includes(task.state) ? [byHand(run.id, task.id, "retry")] : [];
   if (!isOver(run.state)) {
-    if (task.state === "approval") return run.goal && task.id.startsWith("approve-") ? planDecisions(run.id, task.id) : decisions(run.id, task.id, "approval");
+    if (task.state === "approval") return run.goal && task.id.startsWith("approve-") ? planDecisions(run.id, task.id) : decisions(run.id, task.id, "approval", task.message);
     if (task.state === "conflict") return decisions(run.id, task.id, conflictKind(task.error));
     if (task.state === "paused") return [...decisions(run.id, task.id, "failure"), ...left];
     if (ACTIVE.has(task.state)) {
       return [...talkActions(run.id, task), {
-        name: "Cancel task", icon: "stop", kind: "danger",
+        name: "Cancel task", needs: "cancel", icon: "stop", kind: "danger",
         question: {
           title: `Cancel ${task.id}?`, text: "The rest of the run goes on where it can.", confirm: "Cancel the task", danger: true, comment: "Why",
           command: withComment(`ez cancel ${run.id} ${task.id}`), act: taskAction(run.id, task.id, "cancel", `${task.id} is cancelled`),
@@ -253,7 +255,7 @@ export function taskActions(run: Run, task: Task): Action[] {
   const ended = ["succeeded", "failed", "skipped", "cancelled"].includes(task.state);
   if (!ended || task.instances !== null) return [];
   if (run.goal && task.merged_head === null) return left;
-  return [{ name: "Send back", icon: "comment", kind: "plain", question: sendBack(run, task.id) }, ...left];
+  return [{ name: "Send back", needs: run.goal ? "change_goal" : "retry", icon: "comment", kind: "plain", question: sendBack(run, task.id) }, ...left];
 }
 
 export function perform(action: Action): void {

@@ -63,7 +63,7 @@ export function Graph({ run, selected, link = (id) => path`/runs/${run.id}/tasks
 
   const tasks = run.tasks.filter((task) => task.group === null && !(task.compensates && task.state === "waiting"));
   // The tasks of a goal change within one version of its workflow.
-  const shape = run.goal ? tasks.map((task) => `${task.id}:${task.dependencies.join()}`).join(" ") : `${run.version} ${tasks.length}`;
+  const shape = run.goal || run.pull_requests.length > 0 ? tasks.map((task) => `${task.id}:${task.dependencies.join()}`).join(" ") : `${run.version} ${tasks.length}`;
   const layout = useMemo(() => (run.goal ? layOutInRows : layOut)(tasks), [shape]);
   const byId = new Map(tasks.map((task) => [task.id, task]));
   const instances = new Map<string, Task[]>();

@@ -19,6 +19,13 @@ export class LogSource {
     return limit === 0 ? new Uint8Array() : new Uint8Array(await (await request(this.target, { offset, limit }, { signal })).arrayBuffer());
   }
 
+  // The lines that begin in its last `most` bytes.
+  async tail(most: number, signal: AbortSignal): Promise<{ text: string; size: number }> {
+    const size = await this.size(signal);
+    const text = new TextDecoder().decode(await this.read(Math.max(0, size - most), Math.min(size, most), signal));
+    return { text: size > most ? text.slice(text.indexOf("\n") + 1) : text, size };
+  }
+
   // What `known` has of its beginning is not fetched again.
   async around(offset: number, known: LogWindow, signal: AbortSignal): Promise<LogWindow> {
     const size = await this.size(signal);

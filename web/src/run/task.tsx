@@ -1,9 +1,11 @@
 // One task: how it stands and why, what can be done, and what it left: log, changes, conversation, result.
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { useRunRights } from "../account/rights";
 import { get, path } from "../api/client";
-import type { Attempt, FullRun, Page, Task, Why } from "../api/types";
+import type { Attempt, FullRun, Page, Task } from "../api/types";
 import { useLive } from "../lib/live";
 import { usePlace, withQuery } from "../lib/router";
-import { line, plain } from "../lib/text";
+import { line, person, plain } from "../lib/text";
 import { duration } from "../lib/time";
 import { Conflict } from "../review/conflict";
 import { RunReview, TaskReview } from "../review/review";
@@ -11,15 +13,16 @@ import { Button, Command, Copy, Empty, Tabs, Time, type Tab } from "../ui/basics
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
 import { Mark, State, toneOf } from "../ui/state";
-import { isOver, perform, taskActions } from "./actions";
+import { perform, takesPrompts, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
 import { checkOut } from "./branches";
+import { Headline, splitOutput } from "./headline";
+import { LiveConversation } from "./live-conversation";
 import { Log } from "./log";
 import { BatchFact } from "./merge-queue";
 import { Transcript } from "./transcript";
 import { PreviewButton } from "./preview";
 
-const WHY_MS = 3000; // a reason also changes with other tasks and with agents
 const NO_LOG = new Set(["waiting", "approval", "ready", "throttled", "skipped", "timer", "signal"]);
 
 function Attempts({ items, shown, newest }: { items: Attempt[]; shown: number; newest: number }) {
@@ -42,27 +45,35 @@ function Attempts({ items, shown, newest }: { items: Attempt[]; shown: number; n
 
 function Result({ task }: { task: Task }) {
   const files = task.artifacts.filter((artifact) => !artifact.name.endsWith("transcript.jsonl"));
+  const [summary, output] = splitOutput(task.output);
   return (
     <div class="result">
-      {task.output !== null && <pre>{plain(typeof task.output === "string" ? task.output : JSON.stringify(task.output, null, 2))}</pre>}
+      {output !== null && <pre>{plain(typeof output === "string" ? output : JSON.stringify(output, null, 2))}</pre>}
       {files.length > 0 && <Artifacts items={files} />}
-      {task.output === null && files.length === 0 && <Empty>This task gave no output and left no files.</Empty>}
+      {output === null && files.length === 0 && <Empty>This task gave no output {summary !== "" && "besides its summary "}and left no files.</Empty>}
     </div>
   );
 }
 
 export function TaskView({ run, task }: { run: FullRun; task: Task }) {
   const { query } = usePlace();
-  const actions = taskActions(run, task);
+  const of_task = useRunRights(run.id, task.id);
+  const of_run = useRunRights(run.id);
+  const fitting = taskActions(run, task);
+  // What starts another run, or changes the goal, is a right on the run.
+  const actions = fitting.filter(({ needs }) => (needs === "change_goal" || run.finished_at ? of_run : of_task)(needs));
+  const refusal = fitting.filter(({ kind }) => kind === "main").map(({ needs }) => of_task.refused[needs])[0];
+  const section = useRef<HTMLElement>(null);
+  useLayoutEffect(() => { if ((section.current?.getBoundingClientRect().top ?? 0) < 0) scrollTo(0, 0); }, []);
   useOffer(`${run.id} ${task.id}`, actions);
   const stamp = `${run.id}/${task.id}/${task.state}/${task.attempt}`;
-  const why = useLive(`why ${stamp} ${run.state}`, (signal) => get<Why>(path`/v1/runs/${run.id}/tasks/${task.id}/why`, {}, signal), isOver(run.state) ? 0 : WHY_MS);
   const attempts = useLive(`attempts ${stamp}`, (signal) => get<Page<Attempt>>(path`/v1/runs/${run.id}/tasks/${task.id}/attempts`, {}, signal));
   const items = attempts.data?.items ?? [];
   const newest = Math.max(task.attempt, 1);
   const shown = Number(query.get("attempt") ?? newest) || newest;
   const earlier = shown === newest ? undefined : { number: shown, error: items.find((one) => one.number === shown)?.error ?? null };
-  const transcripts = task.artifacts.filter((artifact) => artifact.name.endsWith("transcript.jsonl"));
+  // While the agent works, a transcript is that of an earlier attempt or session.
+  const transcript = shown === newest && task.state !== "running" ? task.artifacts.find((artifact) => artifact.name.endsWith("transcript.jsonl")) : undefined;
   const has_log = task.attempt > 0 && !task.seeded && task.instances === null && task.child === undefined && !(task.attempt === 1 && NO_LOG.has(task.state));
 
   // A person who decides about a run wants to see what it has changed so far.
@@ -70,16 +81,15 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
 
   const wanted = query.get("tab");
   const kinds = [
+    { name: "Conversation", key: "conversation", there: transcript !== undefined || (has_log && takesPrompts(task.agent_type)) },
     { name: "Log", key: "log", there: has_log },
     { name: whole ? "Changes of the run" : "Changes", key: "changes", there: run.repository !== null && run.repository !== undefined && (has_log || whole) },
-    { name: "Conversation", key: "conversation", there: transcripts.length > 0 && shown === newest },
     { name: "Result", key: "result", there: task.output !== null || task.artifacts.length > 0 || !has_log },
   ].filter((kind) => kind.there);
   const current = kinds.find((kind) => kind.key === wanted)?.key ?? kinds[0]?.key ?? "result";
   const tabs: Tab[] = kinds.map((kind) => ({ name: kind.name, href: withQuery({ tab: kind.key }), current: kind.key === current }));
-  const transcript = transcripts[0];
   return (
-    <section class="task" aria-label={`Task ${task.id}`}>
+    <section ref={section} class="task" aria-label={`Task ${task.id}`}>
       <header class="of-task">
         <State state={task.state} ofTask bare />
         <h2>{line(task.name, 120)}</h2>
@@ -91,11 +101,12 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
         </div>
         <a class="button bare" href={path`/runs/${run.id}` + (run.goal ? "/tasks" : "")} aria-label="Close the task"><Icon name="cross" /></a>
       </header>
-      <p class="why">{plain(why.data?.summary ?? task.message ?? "")}</p>
+      <Headline run={run} task={task} />
+      {refusal && <p class="why soft">This is for someone else to decide: {plain(refusal)}</p>}
       <p class="facts">
-        {task.agent_type && <span>by <b>{plain(task.agent_type)}</b>{task.agent && ` on ${task.agent}`}</span>}
+        {task.agent_type && <span>by <b>{plain(task.agent_type)}</b>{task.agent && task.commit === null && ` on ${task.agent}`}</span>}
         {task.started_at && <span>started <Time at={task.started_at} /></span>}
-        {task.decided_by && <span>decided by {plain(task.decided_by)}{task.comment && `: “${line(task.comment, 200)}”`}</span>}
+        {task.decided_by && <span>decided by {person(task.decided_by)}{task.comment && `: “${line(task.comment, 200)}”`}</span>}
         {task.branch && !task.merged_head && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(task.branch)}</code><Copy text={checkOut(run, task.id, task.branch)} what="the command that checks it out" /></span>}
         <BatchFact run={run} task={task} />
         {task.child && <a href={path`/runs/${task.child}`}>{task.child}</a>}
@@ -106,7 +117,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
       {tabs.length > 1 && <Tabs tabs={tabs} label="Of this task" />}
       {current === "log" && <Log key={`${task.id} ${shown}`} run={run.id} task={task.id} attempt={shown} newest={shown === newest} state={task.state} />}
       {current === "changes" && (whole ? <RunReview run={run} /> : <TaskReview run={run} task={task} earlier={earlier} />)}
-      {current === "conversation" && transcript && <Transcript artifact={transcript} />}
+      {current === "conversation" && (transcript ? <Transcript artifact={transcript} /> : <LiveConversation key={shown} run={run.id} task={task.id} attempt={shown} state={task.state} />)}
       {current === "result" && <Result task={task} />}
     </section>
   );

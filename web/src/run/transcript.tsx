@@ -4,6 +4,7 @@ import { path, Problem, request } from "../api/client";
 import type { Artifact, Json } from "../api/types";
 import { bytes, line, plain, tokens } from "../lib/text";
 import { Button, Empty, Trouble } from "../ui/basics";
+import { Markdown } from "../ui/markdown";
 
 const PART = 2 << 20; // bytes; a transcript may have 64 MiB
 const LONG = 3000; // characters that are shown unfolded
@@ -16,19 +17,24 @@ const textOf = (value: Json | undefined): string => (typeof value === "string" ?
 const mapOf = (value: Json | undefined): Entry => (value !== null && typeof value === "object" && !Array.isArray(value) ? value : {});
 const listOf = (value: Json | undefined): Entry[] => (Array.isArray(value) ? value.map(mapOf) : []);
 
-function Words({ text, who }: { text: string; who: string }) {
+function hintOf(input: Json | undefined): string {
+  const given = mapOf(input);
+  return textOf(TELLING.map((name) => given[name]).find((value) => value !== undefined) ?? Object.values(given)[0]) || textOf(input);
+}
+
+export function Words({ text, who, whole = false }: { text: string; who: string; whole?: boolean }) {
   if (text.trim() === "") return null;
   return (
     <div class={`turn ${who}`}>
       <span class="who">{who}</span>
-      {text.length <= LONG ? <p>{plain(text)}</p> : (
-        <details><summary>{line(text, 240)}</summary><p>{plain(text)}</p></details>
+      {whole || text.length <= LONG ? <Markdown text={text} /> : (
+        <details><summary>{line(text, 240)}</summary><Markdown text={text} /></details>
       )}
     </div>
   );
 }
 
-function Folded({ name, hint, text, bad = false }: { name: string; hint: string; text: string; bad?: boolean }) {
+export function Folded({ name, hint, text, bad = false }: { name: string; hint: string; text: string; bad?: boolean }) {
   return (
     <details class={bad ? "call bad" : "call"}>
       <summary><b>{plain(name)}</b> <span class="soft">{line(hint, 140)}</span></summary>
@@ -61,9 +67,7 @@ function Line({ entry }: { entry: Entry }) {
     case "reply": return <Blocks blocks={listOf(entry["content"])} who="agent" />;
     case "tool": {
       const input = textOf(entry["input"]);
-      const given = mapOf(entry["input"]);
-      const asked = TELLING.map((name) => given[name]).find((value) => value !== undefined) ?? Object.values(given)[0];
-      return <Folded name={textOf(entry["name"])} hint={textOf(asked) || input} text={`${input}\n\n${textOf(entry["text"])}`} bad={entry["is_error"] === true} />;
+      return <Folded name={textOf(entry["name"])} hint={hintOf(entry["input"])} text={`${input}\n\n${textOf(entry["text"])}`} bad={entry["is_error"] === true} />;
     }
     case "refused": return <Words text={`${textOf(entry["code"])}: ${textOf(entry["message"])}`} who="gateway" />;
     case "check_failed": return <Folded name="check failed" hint={textOf(entry["message"])} text={textOf(entry["text"])} bad />;
@@ -81,7 +85,7 @@ function Line({ entry }: { entry: Entry }) {
         return (
           <>
             <Blocks blocks={listOf(content)} who="agent" />
-            {calls.map((call, index) => <Folded key={index} name={textOf(call["name"])} hint={textOf(call["input"])} text={textOf(call["input"])} />)}
+            {calls.map((call, index) => <Folded key={index} name={textOf(call["name"])} hint={hintOf(call["input"])} text={textOf(call["input"])} />)}
           </>
         );
       }
@@ -111,6 +115,17 @@ function parsed(text: string): Entry {
   }
 }
 
+// A program's plain output has an entry for each line, and Markdown spans lines.
+function joined(entries: Entry[]): Entry[] {
+  const all: Entry[] = [];
+  for (const entry of entries) {
+    const last = all.at(-1);
+    if (last && last["type"] === entry["type"] && (entry["type"] === "output" || entry["type"] === "stderr")) last["text"] = `${textOf(last["text"])}\n${textOf(entry["text"])}`;
+    else all.push(entry);
+  }
+  return all;
+}
+
 export function Transcript({ artifact }: { artifact: Artifact }) {
   const [entries, setEntries] = useState<Entry[]>();
   const [most, setMost] = useState(PART);
@@ -129,7 +144,7 @@ export function Transcript({ artifact }: { artifact: Artifact }) {
       void reader?.cancel();
       const lines = text.split("\n");
       if (text.length >= most) lines.pop();
-      setEntries(lines.filter((one) => one !== "").map(parsed));
+      setEntries(joined(lines.filter((one) => one !== "").map(parsed)));
     };
     load().catch((error: unknown) => { if (error instanceof Problem) setProblem(error); });
     return () => stop.abort();

@@ -1,4 +1,5 @@
 // API keys, for administrators.
+import { Permitted } from "../account/rights";
 import { get, path, post, Problem, remove } from "../api/client";
 import type { Page } from "../api/types";
 import { option } from "../lib/command";
@@ -42,7 +43,7 @@ export function ApiKeys() {
       <Field label="Days until it expires" name="days" given="90" />
     </Form>);
   return (
-    <Section title="API keys" aside={data && <span class="offers"><Command text="ez key list" /><Button kind="main" onClick={askForKey}>Make a key</Button></span>}>
+    <Section title="API keys" aside={data && <span class="offers"><Command text="ez key list" /><Permitted to="identity.write@*"><Button kind="main" onClick={askForKey}>Make a key</Button></Permitted></span>}>
       <Trouble problem={problem} />
       {data?.items.length === 0 && <Empty>No API keys yet. A key acts as its account.</Empty>}
       {data && data.items.length > 0 && (
@@ -52,8 +53,10 @@ export function ApiKeys() {
               <td><code>{key.id}</code> <span class="soft">{plain(key.label)}</span></td>
               <td>{key.account}</td><td class="wide">{key.scopes.join(", ") || "all"}</td><td>{key.state}</td><td class="wide"><Time at={key.expires_at} /></td>
               <td class="right">
-                {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." command={`ez key rotate ${key.id}`} act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
-                <AskFirst verb="Revoke" what={key.id} command={`ez key revoke ${key.id}`} act={() => remove(path`/v1/keys/${key.id}`)} />
+                <Permitted to="identity.write@*">
+                  {!key.replaced_by && <AskFirst verb="Rotate" what={key.id} text="The old key works for 24 hours more." command={`ez key rotate ${key.id}`} act={() => issue(path`/v1/keys/${key.id}/rotate`)} />}
+                  <AskFirst verb="Revoke" what={key.id} command={`ez key revoke ${key.id}`} act={() => remove(path`/v1/keys/${key.id}`)} />
+                </Permitted>
               </td>
             </tr>
           ))}

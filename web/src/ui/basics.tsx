@@ -38,8 +38,8 @@ export function Copy({ text, what }: { text: string; what: string }) {
 }
 
 // What to type for the same.
-export function Command({ text }: { text: string }) {
-  const whole = inNamespace(text);
+export function Command({ text, namespace }: { text: string; namespace?: string | undefined }) {
+  const whole = inNamespace(text, namespace);
   return (
     <span class="command">
       <code>{plain(whole)}</code>

@@ -5,6 +5,7 @@ import { useLive } from "../lib/live";
 import { refresh } from "../lib/refresh";
 import { plain } from "../lib/text";
 import { Command, Trouble } from "./basics";
+import { Markdown } from "./markdown";
 
 export interface Step {
   text: string;
@@ -14,6 +15,8 @@ export interface Step {
 export interface Question {
   title: string;
   text?: string;
+  message?: string; // what is decided about, in Markdown
+  namespace?: string; // of the command, if not the one that is shown
   confirm: string;
   danger?: boolean;
   comment?: string; // the label of a text field; absent: none
@@ -62,6 +65,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
     <dialog ref={dialog} onClose={close} aria-labelledby="question">
       <form method="dialog" onSubmit={(event) => { event.preventDefault(); void act(); }}>
         <h2 id="question">{plain(question.title)}</h2>
+        {question.message && <div class="lead asked" tabIndex={0}><Markdown text={question.message} /></div>}
         {question.text && <p class="soft">{plain(question.text)}</p>}
         {question.comment && (
           <label>
@@ -83,7 +87,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
         )}
         <Trouble problem={unlisted} />
         {problem && <p class="wrong" role="alert">{plain(problem.message)} {plain(problem.hint)}</p>}
-        {question.command && <Command text={question.command(comment.trim(), chosen)} />}
+        {question.command && <Command text={question.command(comment.trim(), chosen)} namespace={question.namespace} />}
         {question.steps && <ol class="steps">{question.steps.map((step) => <li key={step.command}>{step.text}<Command text={step.command} /></li>)}</ol>}
         <footer>
           <button type="button" class="plain" onClick={close}>Leave it</button>

@@ -9,19 +9,20 @@ import { ask } from "./dialog";
 
 export type FieldValues = (name: string) => string;
 
-export function Field({ label, name, autocomplete = "off", given = "", hint, optional = false, focus = false }: {
+export function Field({ label, name, autocomplete = "off", given = "", hint, list, optional = false, focus = false }: {
   label: string;
   name: string;
   autocomplete?: "off" | "username" | "current-password" | "new-password" | "one-time-code";
   given?: string;
   hint?: string;
+  list?: string;
   optional?: boolean;
   focus?: boolean;
 }) {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => { if (focus) input.current?.focus(); }, []);
   const common = { ref: input, name, autocomplete, defaultValue: given, placeholder: hint, required: !optional, spellcheck: false };
-  return <label>{label}{autocomplete.endsWith("password") ? <input type="password" {...common} /> : <input autocapitalize="none" {...common} />}</label>;
+  return <label>{label}{autocomplete.endsWith("password") ? <input type="password" {...common} /> : <input autocapitalize="none" list={list} {...common} />}</label>;
 }
 
 export function Area({ label, name, given, hint, rows = 2, required = false, code = false }: {

@@ -1,10 +1,11 @@
 // A word on the desktop when something begins to wait for a person while nobody looks at the page.
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Approval } from "../api/types";
+import type { Awaited } from "../api/types";
 import { refresh } from "../lib/refresh";
 import { go } from "../lib/router";
 import { path } from "../api/client";
 import { line } from "../lib/text";
+import { addressOf, titleOf } from "../run/standing";
 import { Button } from "./basics";
 
 const KEY = "ez.notify";
@@ -13,7 +14,7 @@ export function notifies(): boolean {
   return "Notification" in window && Notification.permission === "granted" && localStorage.getItem(KEY) === "on";
 }
 
-export function useNotices(items: Pick<Approval, "run" | "task" | "workflow" | "message">[] | undefined): void {
+export function useNotices(items: Awaited[] | undefined): void {
   const known = useRef<Set<string> | null>(null);
   useEffect(() => {
     if (!items) return;
@@ -23,10 +24,10 @@ export function useNotices(items: Pick<Approval, "run" | "task" | "workflow" | "
     for (const item of items) {
       const id = `${item.run}/${item.task}`;
       if (before.has(id)) continue;
-      const notice = new Notification(`${line(item.workflow, 60)} waits for a decision`, { body: line(item.message, 200), tag: id, icon: "/console/icon.svg" });
+      const notice = new Notification(`${titleOf(item.run_summary)} waits for a decision`, { body: line(item.kind === "question" ? item.text : item.message, 200), tag: id, icon: "/console/icon.svg" });
       notice.onclick = () => {
         focus();
-        go(path`/runs/${item.run}/tasks/${item.task}`);
+        go(addressOf(item.run_summary, path`/tasks/${item.task}`));
         notice.close();
       };
     }

@@ -1,11 +1,13 @@
 // Everything by name: places, what can be done here, runs and workflows. Ctrl K or ⌘K opens it.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useMay } from "../account/rights";
 import { get, path } from "../api/client";
 import type { Page, Run, Workflow } from "../api/types";
 import { useLive } from "../lib/live";
 import { go } from "../lib/router";
 import { line, plain } from "../lib/text";
 import { perform } from "../run/actions";
+import { lookAtForge, titleOf } from "../run/standing";
 import { Icon, type IconName } from "./icons";
 import { offered } from "./offers";
 import { singleKeysOn, switchSingleKeys } from "./single-keys";
@@ -17,20 +19,28 @@ export interface Place {
   icon: IconName;
   key: string;
   rare?: boolean; // has no place in the rail of a phone
+  needs?: string[]; // one of these permissions
 }
 export const PLACES: Place[] = [
   { name: "Home", href: "/", icon: "home", key: "h" },
   { name: "Waiting", href: "/waiting", icon: "waiting", key: "w" },
   { name: "Runs", href: "/runs", icon: "runs", key: "r" },
-  { name: "Start", href: "/start", icon: "start", key: "s" },
+  { name: "Pull requests", href: "/pulls", icon: "branch", key: "p", rare: true },
+  { name: "Start", href: "/start", icon: "start", key: "s", needs: ["run.start"] },
   { name: "Agents", href: "/agents", icon: "agents", key: "a", rare: true },
   { name: "Queues", href: "/queues", icon: "queues", key: "q", rare: true },
   { name: "Schedules", href: "/schedules", icon: "schedules", key: "c", rare: true },
+  { name: "Triggers", href: "/triggers", icon: "trigger", key: "t", rare: true },
   { name: "Costs", href: "/costs", icon: "costs", key: "m", rare: true },
-  { name: "Health", href: "/health", icon: "health", key: "l", rare: true },
-  { name: "Security", href: "/security", icon: "security", key: "e", rare: true },
+  { name: "Health", href: "/health", icon: "health", key: "l", rare: true, needs: ["metrics.read@*", "admin.read@*"] },
+  { name: "Security", href: "/security", icon: "security", key: "e", rare: true, needs: ["identity.read@*", "audit.read@*", "secret.list"] },
   { name: "Account", href: "/account", icon: "account", key: "u", rare: true },
 ];
+
+export function usePlaces(): Place[] {
+  const may = useMay();
+  return PLACES.filter((place) => !place.needs || may(...place.needs));
+}
 
 interface Entry {
   name: string;
@@ -38,6 +48,11 @@ interface Entry {
   icon: IconName;
   act: () => void;
 }
+
+const PLANNING: Entry[] = [
+  { name: "Start a goal", note: "goal", icon: "start", act: () => go("/goal") },
+  { name: "Plan from a description", note: "workflow", icon: "start", act: () => go("/plan") },
+];
 
 const MOST = 12;
 let toggle: (() => void) | undefined;
@@ -55,19 +70,20 @@ function Opened({ close }: { close: () => void }) {
   const [text, setText] = useState("");
   const [at, setAt] = useState(0);
   useLayoutEffect(() => dialog.current?.showModal(), []);
+  const may = useMay();
+  const places = usePlaces();
   const wanted = text.trim();
   const runs = useLive(`find ${wanted}`, (signal) => get<Page<Run>>("/v1/runs", { text: wanted, limit: 6 }, signal));
-  const workflows = useLive("workflows", (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 200 }, signal));
+  const workflows = useLive(may("run.start") ? "workflows" : null, (signal) => get<Page<Workflow>>("/v1/workflows", { limit: 200 }, signal));
   const fixed: Entry[] = [
     ...offered().map(({ owner, action }) => ({ name: action.name, note: owner, icon: action.icon, act: () => perform(action) })),
-    ...PLACES.map((place) => ({ name: place.name, note: `g ${place.key}`, icon: place.icon, act: () => go(place.href) })),
+    ...places.map((place) => ({ name: place.name, note: `g ${place.key}`, icon: place.icon, act: () => go(place.href) })),
     ...(workflows.data?.items ?? []).map((workflow): Entry => ({ name: `Start ${workflow.name}`, note: "workflow", icon: "start", act: () => go(path`/start/${workflow.name}`) })),
-    { name: "Start a goal", note: "goal", icon: "start", act: () => go("/goal") },
-    { name: "Plan from a description", note: "workflow", icon: "start", act: () => go("/plan") },
+    ...(may("workflow.write") ? PLANNING : []),
     { name: "Dark or light", note: "theme", icon: "moon", act: switchTheme },
     { name: `Switch single keys ${singleKeysOn() ? "off" : "on"}`, note: "keyboard shortcuts", icon: "keys", act: switchSingleKeys },
   ];
-  const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${run.workflow} ${run.id}`, note: run.state, icon: "runs", act: () => go(path`/runs/${run.id}`) }));
+  const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${titleOf(run)} ${run.id}`, note: lookAtForge(run)?.word ?? run.state, icon: "runs", act: () => go(path`/runs/${run.id}`) }));
   const entries = [...fixed.filter((entry) => matches(entry, wanted)), ...found].slice(0, MOST);
   const chosen = Math.min(at, entries.length - 1);
   const choose = (entry: Entry | undefined): void => {

@@ -46,23 +46,34 @@ const MARKS: Record<Tone, string> = {
   idle: "",
 };
 
-export function Mark({ tone, size = 16 }: { tone: Tone; size?: number }) {
+// For states that share a colour with others.
+const SHAPES = {
+  skipped: "m7 5.8 2.2 2.2L7 10.2",
+  stopped: "m5.4 10.6 5.2-5.2",
+  review: "M1.8 8C3.2 5.3 5.4 4 8 4s4.8 1.3 6.2 4c-1.4 2.7-3.6 4-6.2 4s-4.8-1.3-6.2-4M8 6.8a1.2 1.2 0 1 0 0 2.4 1.2 1.2 0 0 0 0-2.4",
+  merged: "M4.5 14V5.2a1.5 1.5 0 1 1 .01 0C5 8 7.5 9.5 10.5 9.5a1.5 1.5 0 1 1 0 .01",
+};
+export type Shape = keyof typeof SHAPES;
+const SHAPE_OF: Record<string, Shape> = { skipped: "skipped", cancelled: "stopped" };
+
+export function Mark({ tone, shape, size = 16 }: { tone: Tone; shape?: Shape | undefined; size?: number }) {
+  const drawing = shape ? SHAPES[shape] : MARKS[tone];
   return (
-    <svg class={`mark ${tone}`} width={size} height={size} viewBox="0 0 16 16" aria-hidden="true">
+    <svg class={`mark ${tone}`} data-shape={shape} width={size} height={size} viewBox="0 0 16 16" aria-hidden="true">
       <circle cx="8" cy="8" r={tone === "run" ? 5.4 : 6} />
-      {MARKS[tone] !== "" && <path d={MARKS[tone]} />}
+      {drawing !== "" && <path d={drawing} />}
     </svg>
   );
 }
 
 export function State({ state, ofTask = false, bare = false }: { state: string; ofTask?: boolean; bare?: boolean }) {
-  return <Marked tone={toneOf(state, ofTask)} word={wordOf(state, ofTask)} bare={bare} />;
+  return <Marked tone={toneOf(state, ofTask)} shape={SHAPE_OF[state]} word={wordOf(state, ofTask)} bare={bare} />;
 }
 
-export function Marked({ tone, word, bare = false }: { tone: Tone; word: string; bare?: boolean }) {
+export function Marked({ tone, shape, word, bare = false }: { tone: Tone; shape?: Shape | undefined; word: string; bare?: boolean }) {
   return (
-    <span class={`state ${tone}`}>
-      <Mark tone={tone} />
+    <span class={`state ${tone}`} title={bare ? word : undefined}>
+      <Mark tone={tone} shape={shape} />
       <span class={bare ? "unseen" : undefined}>{word}</span>
     </span>
   );
