@@ -72,8 +72,10 @@ Result<Value> add_account(IdentityCall& call) {
   if (!kind.empty() && kind != "person" && kind != "service")
     call.fields.fail("kind", "must be person or service");
   const std::vector<std::string> roles = read_names(call.fields, "roles");
+  const std::vector<std::string> logins = read_names(call.fields, "forge_logins");
   EZ_TRY(call.fields.done());
-  EZ_ASSIGN(const auto invited, call.identity.accounts.add(call.caller, name, kind == "service", roles));
+  EZ_ASSIGN(const auto invited,
+            call.identity.accounts.add(call.caller, name, kind == "service", roles, logins));
   call.status = 201;
   return invited_view(call, invited);
 }
@@ -81,6 +83,8 @@ Result<Value> add_account(IdentityCall& call) {
 Result<Value> set_account(IdentityCall& call) {
   identity::AccountUpdate wanted;
   if (!call.fields.any("roles").is_null()) wanted.roles = read_names(call.fields, "roles");
+  if (!call.fields.any("forge_logins").is_null())
+    wanted.forge_logins = read_names(call.fields, "forge_logins");
   if (!call.fields.any("disabled").is_null()) wanted.disabled = call.fields.flag("disabled", false);
   EZ_TRY(call.fields.done());
   Value view;
@@ -158,6 +162,7 @@ Value account_view(const identity::Account& account, const identity::Settings& s
                         {"roles", identity::text_list(account.roles)},
                         {"effective_roles", identity::text_list(settings.roles_of(account))},
                         {"second_factors", factors},
+                        {"forge_logins", identity::text_list(account.forge_logins)},
                         {"created_at", format_time(account.created_ms)}});
   if (!account.is_local()) {
     view.set("provider", account.profile.provider);

@@ -1,5 +1,6 @@
 #include "api/api.h"
 
+#include "api/actions.h"
 #include "api/context.h"
 #include "api/knowledge.h"
 #include "api/monitoring.h"
@@ -96,6 +97,8 @@ void Api::add_routes(Router& router) {
   add_forge_routes(router, context);
   add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
+  add_action_routes(router, context);
+  add_waiting_routes(router, context);
   add_openapi_routes(router, context, first_route);
   context.http_metrics = std::make_unique<HttpMetrics>(context.services.metrics, router);
 }

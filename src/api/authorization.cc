@@ -13,6 +13,22 @@ using security::Permission;
 
 constexpr std::size_t kMaxPolicyBytes = 1024 * 1024;
 
+// Where clients work when no namespace is named: the only one in which the caller has roles. It stays
+// `default` for those whom a rule lets work there.
+std::string home_namespace(const Context& context, const Deferred& answer) {
+  std::set<std::string> spaces;
+  for (const security::Grant& grant : answer.caller().roles) spaces.insert(grant.name_space);
+  if (spaces.size() != 1 || spaces.contains("*")) return "default";
+  for (std::size_t i = 0; i < security::kPermissionCount; ++i) {
+    security::Question question = answer.question(static_cast<Permission>(i), "default");
+    if (question.permission == Permission::kSelf || security::is_server_wide(question.permission)) continue;
+    question.provisional = true;
+    const security::Decision decision = context.services.authorizer->decide(question);
+    if (decision.allowed || decision.needs_second_factor) return "default";
+  }
+  return *spaces.begin();
+}
+
 Status show_caller(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   const security::Principal& who = answer->caller();
@@ -36,6 +52,7 @@ Status show_caller(Context& context, Request& request, const DeferredPtr& answer
                             {"second_factor_at",
                              who.second_factor_ms == 0 ? Value() : Value(format_time(who.second_factor_ms))},
                             {"namespace", request.name_space()},
+                            {"home_namespace", home_namespace(context, *answer)},
                             {"permissions", std::move(permissions)},
                             {"with_second_factor", std::move(guarded)}}));
   return {};

@@ -1,4 +1,5 @@
 // Talking to agents: their questions, answers, messages, and the call with which workers fetch these.
+#include "api/actions.h"
 #include "api/context.h"
 #include "api/kept_answers.h"
 #include "api/live_agents.h"
@@ -96,8 +97,7 @@ Status propose_said(Context& context, const DeferredPtr& answer, const core::Run
   const Fence fence = run.tasks[index].fence;
   const auto live = context.live_agents->find(fence);
   if (said.kind() == Said::TAKE || said.kind() == Said::COMMAND) {
-    // Commands see the task's secrets, as those of a workflow do.
-    EZ_TRY(answer->permit(Permission::kWorkflowWrite, run.workflow->namespace_name, object_of(run)));
+    EZ_TRY(permit_demand(*answer, run, demand_to_take_over(run)));
     if (!live)
       return Error(Code::WrongState, "task " + said.task() + " has no agent at work that can be stopped");
   }
@@ -117,6 +117,17 @@ Status propose_said(Context& context, const DeferredPtr& answer, const core::Run
     answer->json(200, numbered);
   });
   return {};
+}
+
+void admit_said(Context& context, const DeferredPtr& answer, const Result<Cow<core::Run>>& found,
+                const core::pb::TellTask& said) {
+  Permission permission = Permission::kRunControl;
+  if (found.ok() && said.kind() == Said::ANSWER)
+    permission =
+        permission_to_answer(*context.services.authorizer, answer->question(permission, ""), **found);
+  if (!answer->admit_run(RunId{said.run()}, found, permission)) return;
+  if (const Status sent = propose_said(context, answer, **found, said); !sent.ok())
+    answer->problem(sent.error());
 }
 
 Said::Kind read_said_kind(Fields& fields) {
@@ -144,11 +155,9 @@ Status say_to_task(Context& context, Request& request, const DeferredPtr& answer
       said.kind() != Said::BACK)
     fields.fail("text", "is empty");
   EZ_TRY(fields.done());
-  with_run(context, answer, run, answers ? Permission::kApprovalDecide : Permission::kRunControl,
-           [&context, answer, said](const Cow<core::Run>& found) {
-             if (const Status sent = propose_said(context, answer, *found, said); !sent.ok())
-               answer->problem(sent.error());
-           });
+  context.services.engine.find_run(run, [&context, answer, said](const Result<Cow<core::Run>>& found) {
+    render(context, answer, [&context, answer, said, found] { admit_said(context, answer, found, said); });
+  });
   return {};
 }
 
@@ -201,8 +210,9 @@ void add_conversation_routes(Router& router, Context& context) {
                           : std::make_shared<AnswerFiles>(services.data_dir / "answers", services.data_keys));
   const EndpointSpec endpoints[] = {
       {Method::kGet, "/v1/questions", Permission::kRunRead, "List what agents ask", list_questions},
-      {Method::kPost, "/v1/runs/{run}/tasks/{task}/answer", Permission::kApprovalDecide,
-       "Answer an agent's question", say_to_task<true>},
+      // Its permission depends on whose run it is.
+      {Method::kPost, "/v1/runs/{run}/tasks/{task}/answer", Permission::kSelf, "Answer an agent's question",
+       say_to_task<true>},
       {Method::kPost, "/v1/runs/{run}/tasks/{task}/tell", Permission::kRunControl,
        "Tell an agent something, or take over from it", say_to_task<false>},
       {Method::kGet, "/v1/runs/{run}/tasks/{task}/conversation", Permission::kRunRead,

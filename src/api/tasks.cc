@@ -1,4 +1,5 @@
 // Tasks of a run: list, show, attempts, control.
+#include "api/actions.h"
 #include "api/context.h"
 #include "api/task_control.h"
 #include "base/fields.h"
@@ -68,12 +69,11 @@ void record_decision(Context& context, const Deferred& answer, const core::Run& 
 }
 
 Status check_control(const Deferred& answer, const core::Run& run, std::uint32_t index,
-                     ControlTask::Action action, Permission permission) {
+                     ControlTask::Action action) {
   if (core::is_terminal(run.state)) return Error(Code::WrongState, over_text(run.id, run.state));
-  const auto& approval = run.definition_of(run.tasks[index]).approval;
-  const bool decides = action == ControlTask::APPROVE || action == ControlTask::REJECT;
-  if (!decides || !approval || approval->role.empty()) return {};
-  return answer.permit(permission, run.workflow->namespace_name, object_of(run), approval->role);
+  if (action != ControlTask::APPROVE && action != ControlTask::REJECT) return {};
+  const Demand demand = demand_to_decide(run, index);
+  return demand.role.empty() ? Status() : permit_demand(answer, run, demand);
 }
 
 template <ControlTask::Action action>
@@ -128,13 +128,12 @@ Status control_task(Context& context, Request& request, const DeferredPtr& answe
       answer->json(200, core::task_view(*now, *at));
     });
   };
-  with_task(
-      context, answer, run, task, permission,
-      [&context, answer, command, action, permission, done](const core::Run& found, std::uint32_t index) {
-        const Status allowed = check_control(*answer, found, index, action, permission);
-        if (!allowed.ok()) return answer->problem(allowed.error());
-        propose(context, answer, command, done);
-      });
+  with_task(context, answer, run, task, permission,
+            [&context, answer, command, action, done](const core::Run& found, std::uint32_t index) {
+              const Status allowed = check_control(*answer, found, index, action);
+              if (!allowed.ok()) return answer->problem(allowed.error());
+              propose(context, answer, command, done);
+            });
   return {};
 }
 

@@ -58,8 +58,7 @@ bool is_plain_path(const std::string& path) {
   return true;
 }
 
-Status read_files(const storage::BlobStore& blobs, const Value::List& files,
-                  core::pb::RegisterWorkflow& command) {
+Status read_files(const Value::List& files, core::pb::RegisterWorkflow& command) {
   std::vector<std::string> paths;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const std::string where = "files[" + std::to_string(i) + "]";
@@ -72,16 +71,24 @@ Status read_files(const storage::BlobStore& blobs, const Value::List& files,
     if (!is_plain_path(file.path()))
       fields.fail("path", "must be relative, without empty parts, '.', '..' and backslashes");
     EZ_TRY(fields.done());
-    if (const auto blob = blobs.stat(file.sha256()); !blob.ok()) {
-      if (blob.error().code() != Code::BlobNotFound) return blob.error();
-      return Error(Code::BlobNotFound, where + ": no bytes with the SHA-256 " + file.sha256() + " are stored",
-                   "PUT them to /v1/artifacts/{sha256} first.");
-    }
     paths.push_back(file.path());
   }
   std::sort(paths.begin(), paths.end());
   if (const auto twice = std::adjacent_find(paths.begin(), paths.end()); twice != paths.end()) {
     return Error(Code::RequestInvalid, "files: the path " + *twice + " comes twice");
+  }
+  return {};
+}
+
+Status check_files_stored(const storage::BlobStore& blobs, const core::pb::RegisterWorkflow& command) {
+  for (int i = 0; i < command.files_size(); ++i) {
+    const std::string& sha256 = command.files(i).sha256();
+    const auto blob = blobs.stat(sha256);
+    if (blob.ok()) continue;
+    if (blob.error().code() != Code::BlobNotFound) return blob.error();
+    return Error(Code::BlobNotFound,
+                 "files[" + std::to_string(i) + "]: no bytes with the SHA-256 " + sha256 + " are stored",
+                 "PUT them to /v1/artifacts/{sha256} first.");
   }
   return {};
 }
@@ -119,7 +126,8 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
       registered.set_namespace_(name_space);
       registered.set_canonical(orchestration::to_canonical(*parsed.workflow));
       registered.set_source(source);
-      EZ_TRY(read_files(context.services.blobs, files, registered));
+      EZ_TRY(read_files(files, registered));
+      EZ_TRY(check_files_stored(context.services.blobs, registered));
       propose(context, answer, std::move(command), [answer, parsed](const core::Reply& reply) {
         const std::string& name = parsed.workflow->name;
         answer->responder().header("Location", "/v1/workflows/" + name);
@@ -208,6 +216,90 @@ Status show_workflow(Context& context, Request& request, const DeferredPtr& answ
   return {};
 }
 
+// A workflow by its name, or by what registering it would store.
+struct WantedVersion {
+  std::string name;
+  core::pb::RegisterWorkflow content;  // without a canonical form, any version will do
+
+  [[nodiscard]] bool is(const core::WorkflowVersion& version) const {
+    const auto same = [](const core::ShippedFile& kept, const core::pb::ShippedFile& file) {
+      return kept.path == file.path() && kept.sha256 == file.sha256() && kept.mode == file.mode();
+    };
+    if (content.canonical().empty()) return true;
+    return version.canonical == content.canonical() &&
+           std::equal(version.files.begin(), version.files.end(), content.files().begin(),
+                      content.files().end(), same);
+  }
+};
+
+Result<WantedVersion> read_wanted_version(const Value& body, const std::string& name_space) {
+  Fields fields(body);
+  WantedVersion wanted;
+  wanted.name = fields.line("name", 63);
+  const std::string source = fields.text("source", orchestration::kMaxSourceBytes);
+  const Value::List& files = fields.list("files", orchestration::kMaxFiles);
+  if (wanted.name.empty() == source.empty()) fields.fail("name", "or source must be given, but not both");
+  if (source.empty() && !files.empty()) fields.fail("files", "go together with source");
+  EZ_TRY(fields.done());
+  if (source.empty()) return wanted;
+  EZ_TRY(read_files(files, wanted.content));
+  const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(source);
+  if (!parsed.ok()) return Error(Code::WorkflowInvalid, parsed.diagnostics.front().to_string());
+  orchestration::Workflow placed = *parsed.workflow;
+  placed.namespace_name = name_space;
+  wanted.name = placed.name;
+  wanted.content.set_canonical(orchestration::to_canonical(placed));
+  return wanted;
+}
+
+// No more than it takes to start it: the caller may lack workflow.read.
+Result<Value> resolved_view(const Versions& versions, const WantedVersion& wanted) {
+  const auto found =
+      std::find_if(versions.rbegin(), versions.rend(), [&](const auto& one) { return wanted.is(*one); });
+  if (found == versions.rend())
+    return Error(Code::WorkflowNotFound,
+                 "no version of " + wanted.name + " has this definition and these files");
+  Value::List inputs;
+  for (const orchestration::Input& input : (*found)->definition->inputs) {
+    inputs.emplace_back(Value::Map{
+        {"name", input.name}, {"type", orchestration::to_text(input.type)}, {"required", !input.fallback}});
+  }
+  return Value(Value::Map{{"name", wanted.name},
+                          {"namespace", (*found)->namespace_name},
+                          {"version", std::int64_t{(*found)->version}},
+                          {"newest_version", std::int64_t{versions.back()->version}},
+                          {"inputs", std::move(inputs)}});
+}
+
+Status find_wanted_version(Context& context, const DeferredPtr& answer, const Value& body,
+                           const std::string& name_space) {
+  EZ_ASSIGN(const WantedVersion wanted, read_wanted_version(body, name_space));
+  // Nothing starts here, so only a refusal is recorded.
+  const security::Object object{wanted.name, answer->principal()};
+  if (!answer->may(Permission::kRunStart, name_space, object))
+    EZ_TRY(answer->permit(Permission::kRunStart, name_space, object));
+  context.services.engine.read([&context, answer, wanted, name_space](const core::State& state) {
+    const auto found = state.workflows.find(std::pair(name_space, wanted.name));
+    if (found == state.workflows.end())
+      return answer->problem(
+          Error(Code::WorkflowNotFound, "no workflow " + wanted.name + " in namespace " + name_space));
+    render(context, answer, [answer, wanted, versions = found->second] {
+      answer->result(200, resolved_view(versions, wanted));
+    });
+  });
+  return {};
+}
+
+Status resolve_workflow(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const Value body, request.json_object());
+  transfer(context, answer, [&context, answer, body, name_space = std::string(request.name_space())] {
+    if (const Status status = find_wanted_version(context, answer, body, name_space); !status.ok())
+      answer->problem(status.error());
+  });
+  return {};
+}
+
 }  // namespace
 
 void add_workflow_routes(Router& router, Context& context) {
@@ -218,6 +310,8 @@ void add_workflow_routes(Router& router, Context& context) {
        kSourceBody, BodyMode::kMemory, /*asks_again=*/true},
       {Method::kPost, "/v1/workflows/validate", Permission::kWorkflowRead,
        "Check a workflow without registering it", validate_workflow, kSourceBody},
+      {Method::kPost, "/v1/workflows/resolve", Permission::kRunStart, "Find the version to start",
+       resolve_workflow, kSourceBody, BodyMode::kMemory, /*asks_again=*/true},
       {Method::kGet, "/v1/workflows", Permission::kWorkflowRead, "List workflows", list_workflows},
       {Method::kGet, "/v1/workflows/{name}", Permission::kWorkflowRead, "Show a workflow", show_workflow}};
   add_endpoints(router, context, endpoints);

@@ -40,6 +40,8 @@ class Api {
   // the server says that there is nothing more.
   [[nodiscard]] virtual Status stream(const std::string& target, const std::string& last_id,
                                       const std::function<bool(const ApiEvent&)>& on_event) = 0;
+  // The namespace that is added to requests which name none; empty when none is.
+  [[nodiscard]] virtual Result<std::string> name_space() { return std::string(); }
   // Breaks off all calls, now and later, with CALL_CANCELLED.
   virtual void cancel() = 0;
 };

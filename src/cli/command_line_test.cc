@@ -176,6 +176,7 @@ TEST_F(CommandLine, TheTokenComesFromOptionEnvironmentOrDataDirectory) {
   ::setenv("EZ_TOKEN", "secret", 1);
   EXPECT_EQ(remote({"agents"}), 0);
   EXPECT_EQ(endpoint_.token, "secret");
+  desk_.answers["GET /v1/auth/whoami"] = R"({"home_namespace":"default"})";
   EXPECT_EQ(remote({"agents", "--token-file", "/t"}), 0);
   EXPECT_EQ(endpoint_.token_file, "/t");
   EXPECT_EQ(endpoint_.token, "");

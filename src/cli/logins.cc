@@ -59,6 +59,7 @@ Result<std::optional<Login>> read_login(const std::string& data) {
   login.url = saved->string_or("url", "");
   login.ca_file = saved->string_or("ca_file", "");
   login.local = saved->bool_or("local", false);
+  login.user = saved->string_or("user", "");
   login.token = saved->string_or("token", "");
   login.refresh_token = saved->string_or("refresh_token", "");
   login.refresh_at_ms = saved->int_or("refresh_at_ms", 0);
@@ -70,6 +71,7 @@ Status save_login(const std::string& data, const Login& login) {
   const Value::Map saved{{"url", login.url},
                          {"ca_file", login.ca_file},
                          {"local", login.local},
+                         {"user", login.user},
                          {"token", login.token},
                          {"refresh_token", login.refresh_token},
                          {"refresh_at_ms", login.refresh_at_ms},
@@ -81,6 +83,12 @@ Status forget_login(const std::string& data) {
   const std::string path = login_path(data);
   if (::unlink(path.c_str()) == 0 || errno == ENOENT) return {};
   return system_error(Code::IoFailed, Code::IoFailed, "remove " + path, errno);
+}
+
+bool may_be_account(const config::Endpoint& endpoint) {
+  if (!endpoint.token.empty())
+    return endpoint.token.starts_with("ezs_") || endpoint.token.starts_with("ezk_");
+  return !endpoint.token_file.empty() && endpoint.token_file != endpoint.data + "/token";
 }
 
 bool names_server(const Arguments& arguments) { return arguments.has("server") || has_variable("EZ_SERVER"); }

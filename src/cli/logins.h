@@ -15,6 +15,7 @@ struct Login {
   std::string url;
   std::string ca_file;
   bool local = false;  // at the server of this data directory, whichever address that has today
+  std::string user;    // of a local account
   std::string token;
   std::string refresh_token;
   std::int64_t refresh_at_ms = 0;
@@ -35,6 +36,8 @@ struct Login {
 [[nodiscard]] Result<config::Endpoint> personal_endpoint(const Arguments& arguments);
 // With a new token when the login's is past half its life.
 [[nodiscard]] Result<config::Endpoint> refreshed(config::Endpoint endpoint, const Ports& ports);
+// Whether its credential may be an account's, and so have fewer rights than the server's own token.
+[[nodiscard]] bool may_be_account(const config::Endpoint& endpoint);
 [[nodiscard]] bool names_server(const Arguments& arguments);
 
 }  // namespace ez::cli

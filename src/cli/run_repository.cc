@@ -27,7 +27,8 @@ void choose_repositories(const orchestration::Workflow& workflow, Value& inputs,
 
 void say_what_is_left_out(const orchestration::Workflow& workflow, const Value& inputs,
                           const std::string& file, std::ostream& say) {
-  if (!workflow.repository) return;
+  // Of a workflow that is started by name, only the inputs are known.
+  if (!workflow.repository && !file.empty()) return;
   std::error_code failed;
   const std::string own = fs::weakly_canonical(fs::absolute(file, failed), failed).string();
   for (const orchestration::Input& input : workflow.inputs) {

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <mutex>
 
 #include "base/json.h"
 #include "cli/logins.h"
@@ -16,36 +17,60 @@ std::string environment(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// Adds the namespace to every request.
+// Adds the namespace to every request. Without one, it first asks the server for the caller's own.
 class NamespacedApi final : public Api {
  public:
-  NamespacedApi(std::unique_ptr<Api> api, const std::string& name_space)
-      : api_(std::move(api)), suffix_("namespace=" + encode(name_space)) {}
+  NamespacedApi(std::unique_ptr<Api> api, std::optional<std::string> name)
+      : api_(std::move(api)), name_space_(std::move(name)) {}
 
-  Result<Value> get(const std::string& target) override { return api_->get(named(target)); }
-  Result<Value> post(const std::string& target, const Value& body) override {
-    return api_->post(named(target), body);
+  Result<Value> get(const std::string& target) override {
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->get(whole);
   }
-  Result<Value> remove(const std::string& target) override { return api_->remove(named(target)); }
+  Result<Value> post(const std::string& target, const Value& body) override {
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->post(whole, body);
+  }
+  Result<Value> remove(const std::string& target) override {
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->remove(whole);
+  }
   Status put_file(const std::string& target, const std::string& path) override {
-    return api_->put_file(named(target), path);
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->put_file(whole, path);
   }
   Status download(const std::string& target, const Sink& sink) override {
-    return api_->download(named(target), sink);
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->download(whole, sink);
   }
   Status stream(const std::string& target, const std::string& last_id,
                 const std::function<bool(const ApiEvent&)>& on_event) override {
-    return api_->stream(named(target), last_id, on_event);
+    EZ_ASSIGN(const std::string whole, named(target));
+    return api_->stream(whole, last_id, on_event);
   }
   void cancel() override { api_->cancel(); }
 
+  Result<std::string> name_space() override {
+    const std::lock_guard lock(mutex_);
+    if (name_space_) return *name_space_;
+    const auto caller = api_->get("/v1/auth/whoami");
+    // A task's key may not ask.
+    if (!caller.ok() && caller.error().code() != Code::PermissionDenied) return caller.error();
+    const std::string_view home = caller.ok() ? caller->string_or("home_namespace", "") : "";
+    return name_space_.emplace(home == "default" ? "" : home);
+  }
+
  private:
-  [[nodiscard]] std::string named(const std::string& target) const {
-    if (target.find("namespace=") != std::string::npos) return target;
-    return target + (target.find('?') == std::string::npos ? "?" : "&") + suffix_;
+  [[nodiscard]] Result<std::string> named(const std::string& target) {
+    const bool is_probe = target == "/healthz" || target == "/readyz";
+    if (is_probe || target.find("namespace=") != std::string::npos) return target;
+    EZ_ASSIGN(const std::string name, name_space());
+    if (name.empty()) return target;
+    return target + (target.find('?') == std::string::npos ? "?" : "&") + "namespace=" + encode(name);
   }
   const std::unique_ptr<Api> api_;
-  const std::string suffix_;
+  std::mutex mutex_;
+  std::optional<std::string> name_space_;  // guarded by mutex_
 };
 
 std::unique_ptr<Api> in_namespace(std::unique_ptr<Api> api, const std::string& name_space) {
@@ -147,6 +172,8 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
 Result<std::unique_ptr<Api>> Session::connect(const config::Endpoint& endpoint) const {
   EZ_ASSIGN(const config::Endpoint current, refreshed(endpoint, ports));
   auto api = ports.connect(current);
+  if (api.ok() && endpoint.name_space.empty() && may_be_account(current))
+    return std::unique_ptr<Api>(std::make_unique<NamespacedApi>(std::move(api).value(), std::nullopt));
   if (api.ok()) return in_namespace(std::move(api).value(), endpoint.name_space);
   std::error_code failed;
   if (api.error().code() != Code::IoFailed || endpoint.token_file.empty() ||

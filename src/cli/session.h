@@ -2,7 +2,7 @@
 //
 // Server: --server, EZ_SERVER, else <data>/server.json. Token: --token-file, EZ_TOKEN, else <data>/token.
 // After `ez login`, its server and session count too (cli/logins.h).
-// Namespace: --namespace, EZ_NAMESPACE, else default.
+// Namespace: --namespace, EZ_NAMESPACE, else the only one in which the account has roles, else default.
 // Data directory: --data, EZ_DATA, else $XDG_STATE_HOME/ez or ~/.local/state/ez.
 #pragma once
 

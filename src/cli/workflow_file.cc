@@ -8,8 +8,10 @@
 #include "base/input_file.h"
 #include "base/sha256.h"
 #include "cli/saved_text.h"
+#include "cli/session.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
+#include "cli/view_items.h"
 #include "config/repository_source.h"
 #include "orchestration/file/advice.h"
 
@@ -52,17 +54,15 @@ Result<std::vector<fs::path>> shipped_paths(const fs::path& folder) {
   return paths;
 }
 
-Result<Value> upload_folder(Api& api, const fs::path& folder) {
+Result<Value> describe_folder(const fs::path& folder) {
   EZ_ASSIGN(const std::vector<fs::path> paths, shipped_paths(folder));
   Value::List files;
-  std::set<std::string> sent;
   for (const fs::path& path : paths) {
     EZ_ASSIGN(const std::string bytes,
               read_input_file(path.string(), kMaxShippedBytes, Code::PayloadTooLarge));
     Sha256 hash;
     hash.update(bytes);
     const std::string sha256 = hash.finish_hex();
-    if (sent.insert(sha256).second) EZ_TRY(api.put_file("/v1/artifacts/" + sha256, path.string()));
     std::error_code failed;
     const bool runs = (fs::status(path, failed).permissions() & fs::perms::owner_exec) != fs::perms::none;
     files.push_back(Value(Value::Map{{"path", Value(path.lexically_relative(folder).generic_string())},
@@ -189,10 +189,9 @@ Status check_workflow(const WorkflowFile& file) {
                file.path + " has " + std::to_string(file.parsed.diagnostics.size()) + " mistakes");
 }
 
-Result<Value> register_workflow(Api& api, const WorkflowFile& file, const std::string& name_space) {
+Result<Value> workflow_content(const WorkflowFile& file) {
   EZ_TRY(check_workflow(file));
   Value body(Value::Map{{"source", Value(file.source)}});
-  if (!name_space.empty()) body.set("namespace", Value(name_space));
   const std::string& folder = file.parsed.workflow->files;
   if (!folder.empty()) {
     const fs::path relative = fs::path(folder).lexically_normal();
@@ -200,10 +199,25 @@ Result<Value> register_workflow(Api& api, const WorkflowFile& file, const std::s
       return Error(Code::InvalidArgument,
                    "files: " + folder + " is not below the folder of the workflow file");
     }
-    EZ_ASSIGN(Value files, upload_folder(api, fs::path(file.folder) / relative));
+    EZ_ASSIGN(Value files, describe_folder(fs::path(file.folder) / relative));
     body.set("files", std::move(files));
   }
-  return api.post("/v1/workflows", body);
+  return body;
+}
+
+Result<Value> register_workflow(Api& api, const WorkflowFile& file, const std::string& name_space) {
+  EZ_ASSIGN(Value body, workflow_content(file));
+  EZ_ASSIGN(const std::string place, name_space.empty() ? api.name_space() : name_space);
+  if (!place.empty()) body.set("namespace", place);
+  const std::string query = place.empty() ? "" : "?namespace=" + encode(place);
+  const fs::path folder = fs::path(file.folder) / fs::path(file.parsed.workflow->files).lexically_normal();
+  std::set<std::string> sent;
+  for (const Value& shipped : view_items(body, "files")) {
+    const std::string target = "/v1/artifacts/" + std::string(shipped.string_or("sha256", "")) + query;
+    if (sent.insert(target).second)
+      EZ_TRY(api.put_file(target, (folder / shipped.string_or("path", "")).string()));
+  }
+  return api.post("/v1/workflows" + query, body);
 }
 
 Result<Value> read_inputs(const orchestration::Workflow& workflow, const std::vector<std::string>& given,

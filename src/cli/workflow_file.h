@@ -37,9 +37,11 @@ void print_warnings(const WorkflowFile& file, std::ostream& to);
 // WORKFLOW_INVALID when there are mistakes.
 [[nodiscard]] Status check_workflow(const WorkflowFile& file);
 
-// Uploads the shipped folder (regular files only; a symbolic link or a path out of the folder is
-// INVALID_ARGUMENT, as are more than kMaxFiles or kMaxShippedBytes) and registers the workflow, in
-// `name_space` unless that is empty. {name, namespace, version, created}.
+// {source, files}, as the API takes them. The shipped folder has regular files only; a symbolic link or a
+// path out of the folder is INVALID_ARGUMENT, as are more than kMaxFiles or kMaxShippedBytes.
+[[nodiscard]] Result<Value> workflow_content(const WorkflowFile& file);
+// Uploads the shipped folder and registers the workflow, in `name_space` or, if that is empty, in that of
+// `api`. {name, namespace, version, created}.
 [[nodiscard]] Result<Value> register_workflow(Api& api, const WorkflowFile& file,
                                               const std::string& name_space);
 

@@ -154,8 +154,8 @@ Status Sessions::check_fresh(const Self& self) const {
   const ProviderSettings* provider = realm_.settings.provider(self.account.profile.provider);
   if (!self.account.sealed_totp.empty() || !self.account.passkeys.empty() ||
       (provider != nullptr && provider->tells_of_mfa()))
-    return Error(Code::MfaRequired,
-                 "changing second factors needs one that was shown in the last 10 minutes");
+    return Error(Code::MfaRequired, "changing second factors needs one that was shown in the last 10 minutes",
+                 "Show it with `ez login --mfa`, then repeat it.");
   if (self.session.created_ms > since) return {};
   return Error(Code::WrongState, "a first second factor is set up within 10 minutes of signing in",
                "Sign in again, then repeat this.");

@@ -1,5 +1,8 @@
 #include "security/authorizer.h"
 
+#include <set>
+
+#include "security/forge_login.h"
 #include "security/policy/policy.h"
 #include "security/policy/recorded.h"
 
@@ -15,6 +18,48 @@ constexpr PermissionSet kPlainReads = set_of(Permission::kWorkflowRead) | set_of
                                       set_of(Permission::kMetricsRead) | set_of(Permission::kAdminRead) |
                                       set_of(Permission::kSecretList) | set_of(Permission::kIdentityRead) |
                                       set_of(Permission::kAuditRead) | set_of(Permission::kSelf);
+
+bool is_within_reach(const Decision& decision) { return decision.allowed || decision.needs_second_factor; }
+
+std::string hint_for_own_run(const Authorizer& authorizer, Question question, Object run) {
+  const bool own = run.started_by == question.principal.id;
+  if (!own && !is_namesake(run.started_by, question.principal.id)) return "";
+  question.object = Object{run.workflow, "user:"};  // somebody else
+  if (!is_within_reach(authorizer.decide(question))) return "";
+  if (own) return "You started this run, so ask a colleague to do it.";
+  return "Ask a colleague. For later runs, `ez account set NAME --forge-login` says whose login that is.";
+}
+
+std::string hint_for_namespace(const Authorizer& authorizer, Question question) {
+  std::set<std::string_view> spaces;
+  for (const Grant& grant : question.principal.roles) spaces.insert(grant.name_space);
+  std::string others;
+  for (const std::string_view space : spaces) {
+    question.name_space = space;
+    if (is_within_reach(authorizer.decide(question))) others.append(others.empty() ? "" : ", ").append(space);
+  }
+  if (others.empty()) return "";
+  return "You have this permission in " + others +
+         ". Name the namespace with --namespace or EZ_NAMESPACE; in the API, with ?namespace=.";
+}
+
+Error refusal_of(const Authorizer& authorizer, const Question& question, const Decision& decision) {
+  if (decision.needs_second_factor) {
+    return Error(
+        Code::MfaRequired, decision.reason,
+        question.principal.kind == PrincipalKind::kPerson
+            ? "Run `ez login --mfa`, then repeat it. If you have no second factor yet, "
+              "`ez account totp` sets one up. API keys and the token file never have one."
+            : "A service has no second factor. An administrator can list it in `policy.mfa.except`.");
+  }
+  std::string hint;  // empty: the catalogue's
+  if (question.object) {
+    hint = hint_for_own_run(authorizer, question, *question.object);
+  } else if (question.name_space != "*") {
+    hint = hint_for_namespace(authorizer, question);
+  }
+  return Error(Code::PermissionDenied, decision.reason, hint);
+}
 
 }  // namespace
 
@@ -36,7 +81,7 @@ Status Authorizer::authorize(const Question& question) const {
   const Decision decision = decide(question);
   if (!decision.allowed) {
     (void)audit_.record(event_of(question, decision));  // it is refused either way
-    return Error(decision.needs_second_factor ? Code::MfaRequired : Code::PermissionDenied, decision.reason);
+    return refusal_of(*this, question, decision);
   }
   const PermissionSet unrecorded = kWorkOfAgents | (record_reads_ ? 0 : kPlainReads);
   if (question.provisional || (unrecorded & set_of(question.permission)) != 0 || &audit_ == &no_audit())

@@ -10,6 +10,8 @@ namespace {
 
 constexpr OptionSpec kAccountJson{"--json", "", "as JSON"};
 constexpr OptionSpec kAccountRoles{"--role", "ROLE", "ROLE in all namespaces, or ROLE@NAMESPACE", true};
+constexpr OptionSpec kForgeLogins{"--forge-login", "FORGE:LOGIN",
+                                  "runs that this login asks for at an issue are the account's", true};
 constexpr OperandSpec kAccountName{"NAME", "the account"};
 
 std::string account_target(const Arguments& arguments) {
@@ -35,19 +37,22 @@ Result<int> post_account(Session& session, const Arguments& arguments, const std
 }
 
 Result<int> run_account_add(Session& session, const Arguments& arguments) {
-  return post_account(session, arguments, "/v1/accounts",
-                      Value::Map{{"name", arguments.text("NAME")},
-                                 {"kind", arguments.has("service") ? "service" : "person"},
-                                 {"roles", option_list(arguments, "role")}});
+  Value body(Value::Map{{"name", arguments.text("NAME")},
+                        {"kind", arguments.has("service") ? "service" : "person"},
+                        {"roles", option_list(arguments, "role")}});
+  if (arguments.has("forge-login")) body.set("forge_logins", option_list(arguments, "forge-login"));
+  return post_account(session, arguments, "/v1/accounts", body);
 }
 
 Result<int> run_account_list(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value::List accounts, list_all(*api, "/v1/accounts", 10'000));
-  std::vector<std::vector<std::string>> rows{{"NAME", "KIND", "STATE", "ROLES", "SECOND FACTORS"}};
+  std::vector<std::vector<std::string>> rows{
+      {"NAME", "KIND", "STATE", "ROLES", "SECOND FACTORS", "FORGE LOGINS"}};
   for (const Value& view : accounts) {
     rows.push_back({shown_member(view, "name"), shown_member(view, "kind"), shown_member(view, "state"),
-                    shown_members(view, "effective_roles", "-"), shown_members(view, "second_factors", "-")});
+                    shown_members(view, "effective_roles", "-"), shown_members(view, "second_factors", "-"),
+                    shown_members(view, "forge_logins", "-")});
   }
   return session.print_answer(
       arguments, Value::Map{{"items", accounts}},
@@ -57,10 +62,15 @@ Result<int> run_account_list(Session& session, const Arguments& arguments) {
 Result<int> run_account_set(Session& session, const Arguments& arguments) {
   if (arguments.has("disable") && arguments.has("enable"))
     return Error(Code::InvalidArgument, "--disable and --enable exclude each other");
+  if (arguments.has("forge-login") && arguments.has("no-forge-login"))
+    return Error(Code::InvalidArgument, "--forge-login and --no-forge-login exclude each other");
   Value body;
+  if (arguments.has("forge-login") || arguments.has("no-forge-login"))
+    body.set("forge_logins", option_list(arguments, "forge-login"));
   if (arguments.has("role")) body.set("roles", option_list(arguments, "role"));
   if (arguments.has("disable") || arguments.has("enable")) body.set("disabled", arguments.has("disable"));
-  if (body.is_null()) return Error(Code::InvalidArgument, "none of --role, --disable and --enable is given");
+  if (body.is_null())
+    return Error(Code::InvalidArgument, "none of --role, --forge-login, --disable and --enable is given");
   return post_account(session, arguments, account_target(arguments), body);
 }
 
@@ -117,7 +127,10 @@ std::vector<Command> account_commands() {
       {"account add",
        "Invite a person, or add a service",
        "  ez account add ada --role admin\n  ez account add ci --service --role operator@team-a\n",
-       {kAccountRoles, {"--service", "", "a program, which has API keys and no password"}, kAccountJson},
+       {kAccountRoles,
+        kForgeLogins,
+        {"--service", "", "a program, which has API keys and no password"},
+        kAccountJson},
        {kAccountName},
        true,
        run_account_add},
@@ -129,9 +142,11 @@ std::vector<Command> account_commands() {
        true,
        run_account_list},
       {"account set",
-       "Replace an account's roles, disable or enable it",
+       "Replace an account's roles or forge logins, disable or enable it",
        "  ez account set ada --role viewer --role maintainer@web\n  ez account set ada --disable\n",
        {kAccountRoles,
+        kForgeLogins,
+        {"--no-forge-login", "", "remove its links to logins at forges"},
         {"--disable", "", "end its access and what came from it, pause its schedules"},
         {"--enable", "", "let it in again"},
         kAccountJson},

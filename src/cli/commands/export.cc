@@ -176,7 +176,8 @@ Result<int> run_export(Session& session, const Arguments& arguments) {
   Value::List settings;
   if (whole) {
     // A server that goes on would start the same runs as the one that imports them.
-    EZ_ASSIGN(settings, exported_settings(*api, Session::name_space(arguments), !session.reads_data()));
+    EZ_ASSIGN(const std::string name_space, api->name_space());
+    EZ_ASSIGN(settings, exported_settings(*api, name_space, !session.reads_data()));
   }
   EZ_ASSIGN(const auto writer, ExportWriter::create(path));
   EZ_TRY(writer->add(

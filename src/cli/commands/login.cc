@@ -47,7 +47,9 @@ Result<Value> login_at_provider(Session& session, Api& api, const std::string& p
   }
 }
 
-Result<Value> login_by_choice(Session& session, Api& api, const Arguments& arguments) {
+// `last_user`: the local account of the login that this one renews, if any.
+Result<Value> login_by_choice(Session& session, Api& api, const Arguments& arguments,
+                              const std::string& last_user) {
   EZ_ASSIGN(const Value ways, api.get("/v1/signin"));
   if (arguments.has("user")) return login_by_password(session, api, arguments.text("user"));
   std::vector<std::string> providers;
@@ -55,6 +57,13 @@ Result<Value> login_by_choice(Session& session, Api& api, const Arguments& argum
     providers.push_back(arguments.text("provider"));
   } else if (const Value* listed = ways.find("providers"); listed != nullptr && listed->is_list()) {
     for (const Value& provider : listed->as_list()) providers.push_back(shown_member(provider, "name"));
+  }
+  if (!providers.empty() && !arguments.has("provider") && ways.bool_or("local", false)) {
+    if (!last_user.empty()) {
+      session.err << "Signing in as " << last_user << " again; --user or --provider chooses another way.\n";
+      return login_by_password(session, api, last_user);
+    }
+    if (providers.size() == 1) session.err << "For a local account, use `ez login --user NAME` instead.\n";
   }
   if (providers.size() == 1) return login_at_provider(session, api, providers[0], arguments.has("mfa"));
   if (!providers.empty()) {
@@ -69,13 +78,19 @@ Result<Value> login_by_choice(Session& session, Api& api, const Arguments& argum
       "On its machine no sign-in is needed; `ez account add NAME --role ROLE` there invites a person.");
 }
 
-// Nothing is done, and false given, when the person has no session or no authenticator app.
+// Nothing is done, and false given, when the person has no session, or their provider has to ask.
 Result<bool> show_code_in_session(Session& session, const Arguments& arguments) {
   const auto api = session.connect(arguments);
   const auto me = api.ok() ? (*api)->get("/v1/me") : Result<Value>(api.error());
   const Value* account = me.ok() ? me->find("account") : nullptr;
-  if (account == nullptr || shown_members(*account, "second_factors", "").find("totp") == std::string::npos)
-    return false;
+  if (account == nullptr) return false;
+  const std::string factors = shown_members(*account, "second_factors", "");
+  if (factors.find("totp") == std::string::npos) {
+    if (account->find("provider") != nullptr) return false;
+    return Error(Code::MfaRequired, shown_member(*me, "principal") + " has no authenticator app",
+                 factors.empty() ? "Set one up with `ez account totp`, within ten minutes of `ez login`."
+                                 : "A passkey works only in the console. Act there, or add an app there.");
+  }
   EZ_ASSIGN(const std::string code, prompt_line(session.err, "Code of your app, or a recovery code"));
   EZ_TRY((*api)->post("/v1/me/mfa/code", Value::Map{{"code", code}}));
   session.print_answer(arguments, Value::Map{{"principal", me->string_or("principal", "")}},
@@ -103,8 +118,9 @@ Result<int> run_login(Session& session, const Arguments& given) {
   endpoint.token_file.clear();
   if (endpoint.ca_file.empty() && before && before->url == endpoint.url) endpoint.ca_file = before->ca_file;
   EZ_ASSIGN(const auto api, session.ports.connect(endpoint));
+  const bool renews = before && address.empty() && (!names_server(given) || before->url == endpoint.url);
   const auto answer = mark == std::string::npos
-                          ? login_by_choice(session, *api, arguments)
+                          ? login_by_choice(session, *api, arguments, renews ? before->user : "")
                           : login_by_invitation(session, *api, address.substr(mark + kInvitationMark.size()));
   if (!answer.ok()) return answer.error();
   Login login;
@@ -112,8 +128,9 @@ Result<int> run_login(Session& session, const Arguments& given) {
   login.local = !names_server(arguments);
   if (!endpoint.ca_file.empty()) login.ca_file = std::filesystem::absolute(endpoint.ca_file);
   login.take_tokens(*answer);
-  EZ_TRY(save_login(data, login));
   const std::string principal = shown_member(*answer, "principal");
+  if (principal.starts_with("user:")) login.user = principal.substr(principal.find(':') + 1);
+  EZ_TRY(save_login(data, login));
   return session.print_answer(
       arguments, Value::Map{{"principal", principal}, {"server", login.url}},
       "Signed in as " + principal + ". Commands go to " + login.url + " until `ez logout`.\n");

@@ -1,5 +1,6 @@
-// ez run: from a workflow file to a run. Without a server it starts one for the time of the run.
+// ez run: from a workflow's file or name to a run. Without a server it starts one for the time of the run.
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 
 #include "base/json.h"
@@ -8,11 +9,13 @@
 #include "cli/commands/run_file.h"
 #include "cli/embedded_server.h"
 #include "cli/follow.h"
+#include "cli/logins.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
 #include "cli/run_terms.h"
 #include "cli/seal_inputs.h"
 #include "cli/server_file.h"
+#include "cli/startable.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
@@ -50,17 +53,20 @@ bool chooses_agents(const orchestration::Workflow& workflow) {
                                            [](const auto& task) { return task.automatic; });
 }
 
-Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& file,
-                              const Arguments& arguments, Dangers& told) {
-  EZ_ASSIGN(Value inputs, read_inputs(*file.parsed.workflow, arguments.all("input"), session.err));
-  choose_repositories(*file.parsed.workflow, inputs, session.err);
+Result<Value> gather_inputs(Session& session, const orchestration::Workflow& workflow,
+                            const std::string& path, const Arguments& arguments) {
+  EZ_ASSIGN(Value inputs, read_inputs(workflow, arguments.all("input"), session.err));
+  choose_repositories(workflow, inputs, session.err);
   if (!arguments.has("json") && !arguments.has("with-changes"))
-    say_what_is_left_out(*file.parsed.workflow, inputs, file.path, session.err);
-  EZ_TRY(orchestration::bind_inputs(*file.parsed.workflow, inputs));
-  EZ_ASSIGN(
-      const Value registered,
-      register_workflow(api, file, Session::name_space(arguments, file.parsed.workflow->namespace_name)));
-  EZ_TRY(seal_inputs(arguments, *file.parsed.workflow, registered, inputs));
+    say_what_is_left_out(workflow, inputs, path, session.err);
+  EZ_TRY(orchestration::bind_inputs(workflow, inputs));
+  return inputs;
+}
+
+Result<std::string> start_run(Session& session, Api& api, const Startable& what, Value inputs,
+                              const Arguments& arguments, Dangers& told) {
+  const Value& registered = what.registered;
+  EZ_TRY(seal_inputs(arguments, *what.workflow, registered, inputs));
   Value body(Value::Map{{"workflow", Value(registered.string_or("name", ""))},
                         {"version", Value(registered.int_or("version", 0))},
                         {"namespace", Value(registered.string_or("namespace", "default"))},
@@ -78,7 +84,7 @@ Result<std::string> start_run(Session& session, Api& api, const WorkflowFile& fi
     session.out << "run " << run << "  (" << registered.string_or("name", "") << " version "
                 << registered.int_or("version", 0)
                 << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
-    if (arguments.has("optimizer") || chooses_agents(*file.parsed.workflow))
+    if (arguments.has("optimizer") || chooses_agents(*what.workflow))
       told = say_forecast(api, run, session.out);
     session.out.flush();
   } else if (!arguments.has("follow")) {
@@ -170,16 +176,40 @@ Result<Followed> follow_and_attend(Session& session, const config::Endpoint& end
   }
 }
 
-// Without `file`, the run of --from.
+Result<std::string> start_chosen(Session& session, Api& api, const config::Endpoint& endpoint,
+                                 const std::optional<WorkflowFile>& file, const Arguments& arguments,
+                                 Dangers& told) {
+  if (file) {
+    EZ_ASSIGN(Value inputs, gather_inputs(session, *file->parsed.workflow, file->path, arguments));
+    EZ_ASSIGN(const Value registered, may_be_account(endpoint) ? find_or_register(api, *file, session.err)
+                                                               : register_workflow(api, *file, ""));
+    return start_run(session, api, {registered, file->parsed.workflow}, std::move(inputs), arguments, told);
+  }
+  if (arguments.has("from")) return start_from(session, api, arguments);
+  EZ_ASSIGN(const Startable named, find_by_name(api, arguments.text("FILE")));
+  EZ_ASSIGN(Value inputs, gather_inputs(session, *named.workflow, "", arguments));
+  return start_run(session, api, named, std::move(inputs), arguments, told);
+}
+
+// No server is started to look for a name where none has ever run.
+bool starts_by_name(const Arguments& arguments) {
+  if (!names_registered_workflow(arguments.text("FILE"))) return false;
+  const auto data = Session::data_dir(arguments);
+  std::error_code failed;
+  return Session::endpoint(arguments).ok() || (data.ok() && std::filesystem::exists(*data + "/log", failed));
+}
+
+// Without `file`, the run of --from or of a registered workflow.
 Result<int> start_and_follow(Session& session, const Arguments& arguments,
                              const std::optional<WorkflowFile>& file, const MadeRun* made) {
   EZ_ASSIGN(const std::vector<std::string> types, agent_types_of(arguments, file));
-  EZ_ASSIGN(const Connection connection,
+  EZ_ASSIGN(Connection connection,
             find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
+  if (file)
+    connection.endpoint.name_space = Session::name_space(arguments, file->parsed.workflow->namespace_name);
   EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
   FollowChoice choice = follow_choice(arguments);
-  const auto started = file ? start_run(session, *api, *file, arguments, choice.told_dangers)
-                            : start_from(session, *api, arguments);
+  const auto started = start_chosen(session, *api, connection.endpoint, file, arguments, choice.told_dangers);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();
@@ -210,7 +240,7 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
 Result<int> run_file(Session& session, const Arguments& arguments) {
   EZ_TRY(check_from(arguments));
   std::optional<WorkflowFile> file;
-  if (!arguments.has("from")) {
+  if (!arguments.has("from") && !starts_by_name(arguments)) {
     EZ_ASSIGN(file, read_workflow_file(arguments.text("FILE")));
     if (!file->parsed.ok() && !arguments.has("json")) print_mistakes(*file, session.err);
     EZ_TRY(check_workflow(*file));
@@ -238,7 +268,7 @@ Command run_command() {
       "run",
       "Start a run of a workflow file, and follow it",
       "  ez run checkup.yaml --input repo=. --follow\n"
-      "  ez run nightly.yaml --priority high --idempotency-key nightly-2026-11-22\n"
+      "  ez run nightly --priority high --idempotency-key nightly-2026-11-22\n"
       "  ez run deploy.yaml --input 'targets=[\"eu\",\"us\"]' --follow --json\n"
       "  ez run --from r12 --task build --redo --follow\n",
       {{"-i,--input", "NAME=VALUE", "an input; lists and maps as JSON; @FILE reads the value from a file",
@@ -264,7 +294,7 @@ Command run_command() {
        {"--redo", "", "with --from: everything after those tasks too (this is the default)"},
        {"--keep", "", "with --from: what follows those tasks keeps its results"},
        {"--json", "", "as JSON; with --follow the run at its end"}},
-      {{"FILE", "workflow file, YAML or JSON", false}},
+      {{"FILE", "workflow file, YAML or JSON; or the name of a registered workflow", false}},
       true,
       run_file};
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "config/text.h"
+#include "security/forge_login.h"
 #include "security/policy/attributes.h"
 
 namespace ez::security {
@@ -124,7 +125,24 @@ bool Policy::lacks_second_factor(const Question& question, std::int64_t now_ms) 
   return shown_ms == 0 || shown_ms < now_ms - mfa_within_ms_ || shown_ms > now_ms + kSecondFactorSkewMs;
 }
 
-Decision Policy::decide(const Question& asked, std::int64_t now_ms) const {
+Decision Policy::decide(const Question& question, std::int64_t now_ms) const {
+  Decision decision = decide_as_asked(question, now_ms);
+  const auto refuses = [](const Decision& one) { return !one.allowed && !one.needs_second_factor; };
+  if (refuses(decision) || !question.object ||
+      !is_namesake(question.object->started_by, question.principal.id))
+    return decision;
+  // The run may be the caller's or a stranger's, so the caller gets only what holds in both cases.
+  Question as_own = question;
+  as_own.object = Object{question.object->workflow, question.principal.id};
+  Decision own = decide_as_asked(as_own, now_ms);
+  if (!refuses(own)) return decision;
+  own.reason.append("; ")
+      .append(question.object->started_by)
+      .append(" asked for the run, and may be the same person");
+  return own;
+}
+
+Decision Policy::decide_as_asked(const Question& asked, std::int64_t now_ms) const {
   Question question = asked;
   // What is no name may mean anything to a handler, so it takes the right to everything.
   if (is_server_wide(question.permission) || !config::is_name(question.name_space)) question.name_space = "*";

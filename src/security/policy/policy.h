@@ -76,6 +76,7 @@ class Policy {
     const Grant* giver = nullptr;  // of the permission
   };
 
+  [[nodiscard]] Decision decide_as_asked(const Question& asked, std::int64_t now_ms) const;
   [[nodiscard]] Holding holding(const Question& question) const;
   [[nodiscard]] Value role_names(const RoleSet& roles) const;
   [[nodiscard]] RuleSet rules_for(const Principal& principal, const RoleSet& roles) const;
