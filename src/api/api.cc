@@ -6,6 +6,7 @@
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/repositories.h"
+#include "api/review_comments.h"
 #include "api/revocations.h"
 #include "api/secrets.h"
 #include "api/selection.h"
@@ -53,6 +54,7 @@ void Api::add_routes(Router& router) {
   add_check_routes(router, context);
   add_proof_routes(router, context);
   add_change_routes(router, context);
+  add_review_comment_routes(router, context);
   add_preview_routes(router, context);
   add_batch_routes(router, context);
   add_export_routes(router, context);

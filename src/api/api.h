@@ -62,6 +62,9 @@ class LeaseKeys;
 class Authority;
 class Keyring;
 }  // namespace ez::security
+namespace ez::storage {
+class ReviewComments;
+}
 namespace ez::teamwork {
 class Teamwork;
 }
@@ -119,9 +122,10 @@ struct Services {
   security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;
-  messaging::Triggers* triggers = nullptr;  // likewise
-  teamwork::Teamwork* teamwork = nullptr;   // likewise
-  previews::Previews* previews = nullptr;   // likewise
+  messaging::Triggers* triggers = nullptr;      // likewise
+  teamwork::Teamwork* teamwork = nullptr;       // likewise
+  previews::Previews* previews = nullptr;       // likewise
+  storage::ReviewComments* comments = nullptr;  // likewise
 };
 
 struct Context;

@@ -1,5 +1,6 @@
 // What runs cost, line by line, and the totals of the server.
 #include "api/context.h"
+#include "api/cost_report.h"
 #include "base/json.h"
 #include "core/view.h"
 
@@ -35,6 +36,9 @@ void add_cost_routes(Router& router, Context& context) {
   add_route(router, context,
             {Method::kGet, "/v1/costs", Permission::kRunRead,
              "What all runs of a namespace cost, by model and key", total_costs});
+  add_route(router, context,
+            {Method::kGet, "/v1/costs/report", Permission::kRunRead,
+             "What the runs of a period cost, by day, person and repository", report_costs});
 }
 
 }  // namespace ez::api

@@ -1,7 +1,8 @@
 // GET /v1/events: the states of all runs that the caller may read, as one stream of server-sent events.
 //
 //   reset  {}: changes up to here are not told; look up the runs that matter
-//   runs   {runs: [{run, namespace, workflow, state, at}]}, in the order of the log
+//   runs   {runs: [{run, namespace, workflow, state, at}]}, in the order of the log; each also has
+//          started_by and the present digest of its run (core/run_digest.h)
 #include <charconv>
 #include <deque>
 
@@ -9,6 +10,7 @@
 #include "api/follower.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "core/run_digest.h"
 #include "orchestration/preview.h"
 
 namespace ez::api {
@@ -116,14 +118,15 @@ class RunFeed final : public Follower {
     std::string runs;
     for (const auto& [change, run] : page) {
       if (!run || !visible(*run)) continue;
-      runs += runs.empty() ? "{\"run\":\"" : ",{\"run\":\"";
-      runs += to_text(run->id) + "\",\"namespace\":";
-      append_json_string(runs, run->workflow->namespace_name);
-      runs += ",\"workflow\":";
-      append_json_string(runs, run->definition().name);
-      runs += ",\"state\":\"";
-      runs += core::to_text(static_cast<core::RunState>(change.event.state));
-      runs += "\",\"at\":\"" + format_time(change.event.at_ms) + "\"}";
+      Value entry(Value::Map{{"run", to_text(run->id)},
+                             {"namespace", run->workflow->namespace_name},
+                             {"workflow", run->definition().name},
+                             {"state", core::to_text(static_cast<core::RunState>(change.event.state))},
+                             {"at", format_time(change.event.at_ms)},
+                             {"started_by", run->principal}});
+      core::show_digest(core::run_digest(*run), entry);
+      if (!runs.empty()) runs += ',';
+      append_json(runs, entry);
     }
     if (runs.empty()) return std::nullopt;
     return Event{std::to_string(page.back().change.id), "runs", "{\"runs\":[" + runs + "]}", false};

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include "base/ascii.h"
+#include "core/run_digest.h"
 #include "orchestration/preview.h"
 
 namespace ez::api {
@@ -92,7 +93,7 @@ class Reader {
   Status check() const {
     if (filter.wants_live() || filter.wants_finished()) return {};
     return Error(Code::RequestInvalid, "state: there is no state '" + filter.state.substr(0, 64) + "'",
-                 "Give live, finished, running, paused, queued, succeeded, failed or cancelled.");
+                 "Give live, finished, running, review, paused, queued, succeeded, failed or cancelled.");
   }
 
   RunFilter filter;
@@ -103,11 +104,18 @@ bool is_one_of(const Names& names, std::string_view name) {
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
 }
 
+bool is_in_state(const core::Run& run, std::string_view state) {
+  if (state == "live") return !core::is_terminal(run.state);
+  if (state == "finished") return core::is_terminal(run.state);
+  if (state == "review") return core::waits_for_review(run);
+  return state.empty() || core::to_text(run.state) == state;
+}
+
 }  // namespace
 
 bool RunFilter::wants_live() const {
   const auto one = core::parse_run_state(state);
-  return state.empty() || state == "live" || (one && !core::is_terminal(*one));
+  return state.empty() || state == "live" || state == "review" || (one && !core::is_terminal(*one));
 }
 
 bool RunFilter::wants_finished() const {
@@ -129,10 +137,7 @@ bool RunFilter::matches(const core::Run& run) const {
   if (name_space != "*" && run.workflow->namespace_name != name_space) return false;
   if (!workflow.empty() && run.definition().name != workflow) return false;
   const bool over = core::is_terminal(run.state);
-  if (state == "live"       ? over
-      : state == "finished" ? !over
-                            : !state.empty() && core::to_text(run.state) != state)
-    return false;
+  if (!is_in_state(run, state)) return false;
   if (!started_by.empty() && run.principal != started_by) return false;
   if (!error_code.empty() && run.error.code != error_code) return false;
   if (created_from_ms && run.created_ms < *created_from_ms) return false;

@@ -15,7 +15,7 @@ namespace ez::api {
 struct RunFilter {
   std::string name_space;        // "*": all
   std::string workflow;          // empty: any; likewise the others
-  std::string state;             // also "live" and "finished"
+  std::string state;             // also "live", "review" and "finished"
   orchestration::Labels labels;  // all of these
   std::string started_by;
   std::string error_code;

@@ -6,6 +6,9 @@
 #include "api/live_agents.h"
 #include "api/pauses.h"
 #include "base/clock.h"
+#include "base/json.h"
+#include "base/value_members.h"
+#include "core/run_digest.h"
 #include "core/view.h"
 
 namespace ez::api {
@@ -18,25 +21,42 @@ Value row_view(const storage::HistoryRow& row) {
   for (const auto& [name, value] : row.labels) labels.emplace_back(name, Value(value));
   const auto number = [](std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); };
   const auto time = [](std::int64_t ms) { return ms == 0 ? Value() : Value(format_time(ms)); };
-  return Value(Value::Map{{"id", Value(to_text(row.id))},
-                          {"namespace", Value(row.namespace_name)},
-                          {"workflow", Value(row.workflow)},
-                          {"version", number(row.version)},
-                          {"state", Value(row.state)},
-                          {"priority", Value(row.priority)},
-                          {"created_at", time(row.created_ms)},
-                          {"finished_at", time(row.finished_ms)},
-                          {"duration_ms", Value(row.finished_ms - row.created_ms)},
-                          {"cost_microusd", Value(row.cost_microusd)},
-                          {"started_by", Value(row.started_by)},
-                          {"labels", Value(std::move(labels))},
-                          {"counts", Value(Value::Map{{"total", number(row.tasks.total)},
-                                                      {"open", Value(0)},
-                                                      {"succeeded", number(row.tasks.succeeded)},
-                                                      {"failed", number(row.tasks.failed)},
-                                                      {"skipped", number(row.tasks.skipped)},
-                                                      {"cancelled", number(row.tasks.cancelled)}})},
-                          {"waiting_for_person", Value(0)}});
+  Value view(Value::Map{{"id", Value(to_text(row.id))},
+                        {"namespace", Value(row.namespace_name)},
+                        {"workflow", Value(row.workflow)},
+                        {"version", number(row.version)},
+                        {"state", Value(row.state)},
+                        {"priority", Value(row.priority)},
+                        {"created_at", time(row.created_ms)},
+                        {"finished_at", time(row.finished_ms)},
+                        {"duration_ms", Value(row.finished_ms - row.created_ms)},
+                        {"cost_microusd", Value(row.cost_microusd)},
+                        {"started_by", Value(row.started_by)},
+                        {"labels", Value(std::move(labels))},
+                        {"counts", Value(Value::Map{{"total", number(row.tasks.total)},
+                                                    {"open", Value(0)},
+                                                    {"succeeded", number(row.tasks.succeeded)},
+                                                    {"failed", number(row.tasks.failed)},
+                                                    {"skipped", number(row.tasks.skipped)},
+                                                    {"cancelled", number(row.tasks.cancelled)}})},
+                        {"waiting_for_person", Value(0)}});
+  const auto digest = parse_json(row.digest);
+  core::show_digest(digest.ok() ? *digest : Value(), view);
+  if (!digest.ok()) {
+    view.set("progress", Value::Map{{"done", number(row.tasks.succeeded + row.tasks.skipped)},
+                                    {"total", number(row.tasks.total)}});
+  }
+  return view;
+}
+
+// A rule may deny one run to a caller who may list its namespace. Its title comes from its inputs.
+void withhold_subject(const Deferred& answer, Value& view) {
+  const security::Object run{view.string_or("workflow", ""), view.string_or("started_by", "")};
+  if (answer.may(security::Permission::kRunRead, view.string_or("namespace", ""), run)) return;
+  core::show_digest(Value::Map{{"progress", member_at(view, "progress")}}, view);
+  Value::Map labels = member_at(view, "labels").as_map();
+  std::erase_if(labels, [](const auto& label) { return label.first == "ez/title"; });
+  view.set("labels", std::move(labels));
 }
 
 // Newest first; a run that was seen twice is there once.
@@ -86,6 +106,7 @@ void finish(Context& context, const DeferredPtr& answer, const RunListRequest& r
   Value::List items;
   std::string next;
   for (auto at = page.begin(); at != page.end() && items.size() < request.limit; ++at) {
+    withhold_subject(*answer, at->second);
     items.push_back(std::move(at->second));
     if (items.size() == request.limit && page.size() > request.limit) {
       next = make_cursor('r', {at->first.second.value, static_cast<std::uint64_t>(at->first.first)});

@@ -21,6 +21,7 @@
 #include "cli/server_file.h"
 #include "datadir/format/data_formats.h"
 #include "datadir/retention_rules.h"
+#include "datadir/run_upkeep.h"
 #include "datadir/stores.h"
 #include "engine/engine.h"
 #include "healing/child_agent.h"
@@ -218,6 +219,8 @@ class Running final : public serving::Role {
     services.authority = tls_ ? tls_->authority().get() : nullptr;
     services.member = leadership_ ? &leadership_->member() : nullptr;
     services.data_keys = stores_.keys.get();
+    services.comments = &comments_.emplace(options.data, stores_.keys.get());
+    upkeep_ = std::make_unique<datadir::RunUpkeep>(*engine_, *stores_.history, *services.comments);
     services.repository_roots = limits.repository_roots;
     services.repositories = repositories_.get();
     services.queue = queue_manager_.get();
@@ -325,7 +328,8 @@ class Running final : public serving::Role {
   bool keep_house() override {
     learn_rules();
     repositories_->keep_house(*engine_);
-    return housekeeping_->step();
+    const bool more = housekeeping_->step();
+    return upkeep_->step() || more;
   }
 
  private:
@@ -381,6 +385,7 @@ class Running final : public serving::Role {
   std::string data_, url_;
   std::unique_ptr<serving::ServerTls> tls_;
   datadir::Stores stores_;
+  std::optional<storage::ReviewComments> comments_;
   serving::AccessControl access_;
   std::shared_ptr<security::Authorizer> authorizer_;
   std::unique_ptr<identity::Identity> identity_;
@@ -407,6 +412,7 @@ class Running final : public serving::Role {
   std::unique_ptr<http::Server> server_;
   std::unique_ptr<healing::ChildAgent> agent_;
   std::unique_ptr<datadir::Housekeeping> housekeeping_;
+  std::unique_ptr<datadir::RunUpkeep> upkeep_;
 };
 
 void say_ready(const config::ServeOptions& options, const std::string& url) {

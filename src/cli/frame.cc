@@ -75,7 +75,7 @@ struct Counts {
 Counts counts_of(const RunPicture& run) {
   Counts counts;
   for (const TaskPicture& task : run.tasks) {
-    if (!task.is_group) counts.add(task);
+    if (!task.is_group && !task.is_unused) counts.add(task);
   }
   return counts;
 }
@@ -130,7 +130,7 @@ class Drawing {
         out.push_back(below("ez budget " + run_.id + " --add USD   or   ez cancel " + run_.id, "1"));
     }
     for (const TaskPicture& task : run_.tasks) {
-      if (!task.group.empty()) continue;
+      if (!task.group.empty() || task.is_unused) continue;
       add(task, 0);
     }
     fold(out);
@@ -266,6 +266,7 @@ std::string state_mark(std::string_view state, const FrameLimits& limits) { retu
 
 std::string change_line(const RunPicture& run, const TaskPicture& task) {
   const std::string& state = task.state;
+  if (task.is_unused) return "";
   const std::string attempt = task.attempt > 1 ? " (attempt " + std::to_string(task.attempt) + ")" : "";
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
   if (state == "running") return task.id + " running" + attempt;

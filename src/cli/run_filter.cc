@@ -26,7 +26,8 @@ constexpr Word kWords[] = {{"workflow", "workflow"},
 std::vector<OptionSpec> run_filter_options(std::vector<OptionSpec> further) {
   const OptionSpec options[] = {
       {"--state", "STATE",
-       "only runs in that state: live, finished, running, paused, queued, succeeded, failed, cancelled"},
+       "only runs in that state: live, finished, running, review, paused, queued, succeeded, failed, "
+       "cancelled"},
       {"--workflow", "NAME", "only runs of that workflow"},
       {"--label", "NAME=VALUE", "only runs with that label; several: with all of them", true},
       {"--text", "TEXT", "only the run with that id, or with TEXT in workflow, starter or error code"},

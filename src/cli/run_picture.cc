@@ -115,6 +115,7 @@ void RunPicture::take_task(const Value& view) {
   task->message = view.string_or("message", "");
   task->group = view.string_or("group", "");
   task->is_group = view.int_or("instances", 0) > 0;
+  task->is_unused = view.bool_or("unused", false);
   task->remarks.clear();
   const Value* output = task->id == orchestration::kOpenTask ? view.find("output") : nullptr;
   if (const Value* requests = output ? output->find("requests") : nullptr; requests && requests->is_list()) {
@@ -157,6 +158,8 @@ TaskPicture* RunPicture::take_event(const ApiEvent& event) {
     task->agent.clear();
   }
   task->attempt = attempt;
+  if (task->state != "waiting" && task->state != "skipped" && task->state != "cancelled")
+    task->is_unused = false;
   task->finished_ms = is_done(task->state) ? at_ms : 0;
   return task;
 }

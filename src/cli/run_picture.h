@@ -30,6 +30,7 @@ struct TaskPicture {
   std::vector<std::string> artifacts;
   std::string queue_text = {};   // its place in the merge queue; empty: not known
   bool is_being_merged = false;  // a worker has its change, whichever task holds the lease
+  bool is_unused = false;        // of a follow-up round that has not begun: not drawn or counted
 };
 
 [[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled

@@ -8,6 +8,7 @@
 #include "core/final_check.h"
 #include "core/goal_view.h"
 #include "core/held_work.h"
+#include "core/run_digest.h"
 #include "core/selection.h"
 #include "core/variables.h"
 #include "core/view_number.h"
@@ -206,6 +207,7 @@ Value run_summary(const Run& run) {
                  {"resumed_from", run.resumed_from.valid() ? Value(to_text(run.resumed_from)) : Value()},
                  {"parent", parent_view(run)}});
   if (run.goal) summary.set("goal", goal_summary(run));
+  show_digest(run_digest(run), summary);
   return summary;
 }
 
@@ -274,6 +276,7 @@ Value task_view(const Run& run, std::uint32_t index) {
     map.emplace_back("merge_check", std::move(check));
   if (Value verdict = final_verdict(task); !verdict.is_null())
     map.emplace_back("final_check", std::move(verdict));
+  if (is_unused_task(run, task)) map.emplace_back("unused", true);
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)
     map.emplace_back("compensates", Value(run.definition().tasks[*definition.compensates].id));

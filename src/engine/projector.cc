@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/json.h"
+#include "core/run_digest.h"
 #include "core/snapshot.h"
 
 namespace ez::engine {
@@ -40,6 +42,7 @@ storage::HistoryRow history_row(const core::Run& run) {
   row.tasks.skipped = count(core::TaskState::kSkipped);
   row.tasks.cancelled = count(core::TaskState::kCancelled);
   row.record = core::encode_run(run);
+  row.digest = to_json(core::run_digest(run));
   return row;
 }
 

@@ -43,6 +43,12 @@ constexpr char kSearchSchema[] = R"sql(
     namespace TEXT NOT NULL, workflow TEXT NOT NULL,
     PRIMARY KEY(term, state, created_ms, id)) STRICT, WITHOUT ROWID;
 )sql";
+// Derived from the records and optional, so versions that do not know it can still use the file.
+constexpr char kDigestSchema[] = R"sql(
+  CREATE TABLE IF NOT EXISTS digests(id INTEGER PRIMARY KEY, digest BLOB NOT NULL) STRICT;
+  CREATE TRIGGER IF NOT EXISTS digests_follow_runs AFTER DELETE ON runs
+    BEGIN DELETE FROM digests WHERE id=old.id; END;
+)sql";
 
 constexpr std::size_t kPackAbove = 512;
 constexpr std::int64_t kRaw = 0;
@@ -102,6 +108,7 @@ Result<std::string> unpack_record(std::int64_t encoding, std::string_view bytes,
 
 bool is_sealed_record(std::int64_t encoding) { return (encoding & ~kZstd) == kSealedRecord; }
 std::string record_context(RunId id) { return "history/" + to_text(id); }
+std::string digest_context(RunId id) { return record_context(id) + "/digest"; }
 
 Result<std::string> open_record(const security::Keyring* keys, std::int64_t encoding, std::string_view bytes,
                                 RunId id) {
@@ -162,6 +169,7 @@ struct History::State {
   std::mutex write_mutex;
   std::unique_ptr<Database> writer;
   Statement insert, insert_facets, insert_term, find, move_position, erase, erase_facets, erase_term;
+  Statement insert_digest;
   std::atomic<std::uint64_t> position{0};
 
   std::mutex readers_mutex;
@@ -202,6 +210,27 @@ struct History::State {
                  .bind(5, std::string_view(row.namespace_name))
                  .bind(6, std::string_view(row.workflow))
                  .run());
+    }
+    return {};
+  }
+
+  [[nodiscard]] Status write_digest(RunId id, const std::string& digest) {
+    const std::string bytes = keys != nullptr ? keys->seal(digest, digest_context(id)) : digest;
+    return insert_digest.bind(1, to_sql(id.value)).bind_blob(2, bytes).run();
+  }
+  // One that does not open must not hide a whole list.
+  [[nodiscard]] std::string open_digest(RunId id, std::string_view bytes) const {
+    if (!security::Keyring::version_of(bytes)) return std::string(bytes);
+    if (keys == nullptr) return "";
+    auto plain = keys->unseal(bytes, digest_context(id));
+    return plain.ok() ? std::move(*plain) : "";
+  }
+  [[nodiscard]] Status read_digests(Database& database, std::span<HistoryRow> rows) const {
+    EZ_ASSIGN(Statement select, database.prepare("SELECT digest FROM digests WHERE id=?"));
+    for (HistoryRow& row : rows) {
+      EZ_ASSIGN(const bool found, select.bind(1, to_sql(row.id.value)).step());
+      if (found) row.digest = open_digest(row.id, select.blob(0));
+      select.reset();
     }
     return {};
   }
@@ -247,6 +276,7 @@ Result<std::unique_ptr<History>> History::open(const std::string& folder) {
     const std::string whole = std::string(kSchema) + kSearchSchema;
     const char* const steps[] = {kSearchSchema};
     EZ_TRY(state->writer->ensure_schema(kSchemaVersion, whole.c_str(), steps));
+    EZ_TRY(state->writer->execute(kDigestSchema));
     // Pages that many appends change go back into the file once for all of them: 16 MiB of log.
     // What undoes a single statement stays in memory (some pages): SQLite's temporary file for it, begun by
     // the first statement that splits pages, is written by every later one, which came to 14 times the pages
@@ -255,6 +285,7 @@ Result<std::unique_ptr<History>> History::open(const std::string& folder) {
     EZ_ASSIGN(state->insert, state->writer->prepare(
                                  "INSERT OR REPLACE INTO runs VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)"));
     EZ_ASSIGN(state->insert_facets, state->writer->prepare("INSERT OR REPLACE INTO facets VALUES(?,?,?,?)"));
+    EZ_ASSIGN(state->insert_digest, state->writer->prepare("INSERT OR REPLACE INTO digests VALUES(?,?)"));
     EZ_ASSIGN(state->insert_term, state->writer->prepare("INSERT OR REPLACE INTO terms VALUES(?,?,?,?,?,?)"));
     EZ_ASSIGN(state->find,
               state->writer->prepare("SELECT " + std::string(kRowColumns) +
@@ -318,6 +349,7 @@ Status History::append(std::span<const HistoryRow> rows, LogIndex applied) {
       if (s.keys != nullptr) packed = s.keys->seal(smaller ? packed : row.record, record_context(row.id));
       s.insert.bind_blob(++column, smaller || s.keys != nullptr ? packed : row.record);
       EZ_TRY(s.insert.run());
+      if (!row.digest.empty()) EZ_TRY(s.write_digest(row.id, row.digest));
     }
     EZ_TRY(s.move_position.bind(1, to_sql(applied.value)).run());
     return transaction.commit();
@@ -341,6 +373,7 @@ Result<HistoryRow> History::get(RunId id) const {
     HistoryRow row = read_row(select);
     EZ_ASSIGN(row.record, open_record(state_->keys, select.integer(kRowColumnCount),
                                       select.blob(kRowColumnCount + 1), id));
+    EZ_TRY(state_->read_digests(*reader, std::span(&row, 1)));
     return row;
   }();
   if (!got.ok()) return advise(got.error());
@@ -362,6 +395,7 @@ Result<HistoryPage> History::list(const HistoryFilter& filter, std::size_t limit
       page.rows.resize(limit);
       page.next_cursor = encode_cursor({page.rows.back().created_ms, to_sql(page.rows.back().id.value)});
     }
+    EZ_TRY(state_->read_digests(*reader, page.rows));
     return page;
   }();
   if (!listed.ok()) return advise(listed.error());
@@ -376,6 +410,41 @@ Result<std::uint64_t> History::count(const HistoryFilter& filter) const {
   const auto row = select->step();
   if (!row.ok()) return advise(row.error());
   return from_sql(select->integer(0));
+}
+
+Status History::each_with_cost(const HistoryFilter& filter,
+                               const std::function<void(const HistoryRow&)>& visit) const {
+  const State::Reader reader(*state_);
+  EZ_ASSIGN(Statement select,
+            reader->prepare("SELECT id, created_ms, cost_microusd, started_by, digest FROM runs "
+                            "LEFT JOIN facets USING(id) LEFT JOIN digests USING(id)" +
+                            where(filter) + " AND cost_microusd>0"));
+  bind(select, filter);
+  for (HistoryRow row;;) {
+    const auto found = select.step();
+    if (!found.ok()) return advise(found.error());
+    if (!*found) return {};
+    row.id = RunId{from_sql(select.integer(0))};
+    row.created_ms = select.integer(1);
+    row.cost_microusd = select.integer(2);
+    row.started_by = select.text(3);
+    row.digest = state_->open_digest(row.id, select.blob(4));
+    visit(row);
+  }
+}
+
+Result<std::vector<RunId>> History::without_digest(RunId before, std::size_t limit) const {
+  const State::Reader reader(*state_);
+  EZ_ASSIGN(Statement select, reader->prepare("SELECT id FROM runs LEFT JOIN digests USING(id) "
+                                              "WHERE id<? AND digest IS NULL ORDER BY id DESC LIMIT ?"));
+  return read_run_ids(select.bind(1, to_sql(before.value)).bind(2, to_sql(limit)));
+}
+
+Status History::add_digests(std::span<const std::pair<RunId, std::string>> digests) {
+  const std::lock_guard lock(state_->write_mutex);
+  EZ_ASSIGN(Transaction transaction, Transaction::begin(*state_->writer));
+  for (const auto& [id, digest] : digests) EZ_TRY(state_->write_digest(id, digest));
+  return transaction.commit();
 }
 
 Result<std::vector<RunId>> History::oldest(std::int64_t created_before_ms, std::size_t limit) const {
@@ -413,7 +482,9 @@ void bind(Statement& statement, const RetentionScope& scope, const std::string& 
   if (!scope.except.empty()) statement.bind(3, std::string_view(except));
 }
 
-Result<std::vector<RunId>> ids_of(Statement& select) {
+}  // namespace
+
+Result<std::vector<RunId>> read_run_ids(Statement& select) {
   std::vector<RunId> ids;
   for (;;) {
     const auto row = select.step();
@@ -422,8 +493,6 @@ Result<std::vector<RunId>> ids_of(Statement& select) {
     ids.push_back(RunId{from_sql(select.integer(0))});
   }
 }
-
-}  // namespace
 
 Result<std::vector<RunId>> History::finished_before(const RetentionScope& scope, std::int64_t time_ms,
                                                     std::size_t limit) const {
@@ -435,7 +504,7 @@ Result<std::vector<RunId>> History::finished_before(const RetentionScope& scope,
   if (!select.ok()) return advise(select.error());
   bind(*select, scope, except);
   select->bind(4, time_ms).bind(5, static_cast<std::int64_t>(limit));
-  return ids_of(*select);
+  return read_run_ids(*select);
 }
 
 Result<std::vector<RunId>> History::beyond_newest(const RetentionScope& scope, std::uint64_t keep,
@@ -452,7 +521,7 @@ Result<std::vector<RunId>> History::beyond_newest(const RetentionScope& scope, s
   if (!select.ok()) return advise(select.error());
   bind(*select, scope, except);
   select->bind(5, static_cast<std::int64_t>(std::min<std::uint64_t>(limit, there - keep)));
-  return ids_of(*select);
+  return read_run_ids(*select);
 }
 
 Result<std::uint64_t> History::remove(std::span<const RunId> ids) {

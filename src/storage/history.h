@@ -65,6 +65,7 @@ struct HistoryRow {
   std::string error_code;  // empty: none
   Labels labels;           // sorted by name
   std::string record;      // the full run record: opaque bytes, at most kMaxRecordBytes; packed on disk
+  std::string digest{};    // for lists: opaque, encrypted like the record; empty: none yet, or unreadable
   bool operator==(const HistoryRow&) const = default;
 };
 
@@ -120,6 +121,12 @@ class History {
                                          std::string_view cursor) const;
   // By the first five members of the filter.
   [[nodiscard]] Result<std::uint64_t> count(const HistoryFilter& filter) const;
+  // Likewise, those that cost something. Rows have only id, created_ms, cost, started_by and digest.
+  [[nodiscard]] Status each_with_cost(const HistoryFilter& filter,
+                                      const std::function<void(const HistoryRow&)>& visit) const;
+  // Up to `limit` runs with a smaller id that have no digest, the largest id first.
+  [[nodiscard]] Result<std::vector<RunId>> without_digest(RunId before, std::size_t limit) const;
+  [[nodiscard]] Status add_digests(std::span<const std::pair<RunId, std::string>> digests);
   // For retention: the ids of up to `limit` runs that were created before that time, oldest first.
   [[nodiscard]] Result<std::vector<RunId>> oldest(std::int64_t created_before_ms, std::size_t limit) const;
 

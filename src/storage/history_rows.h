@@ -23,6 +23,8 @@ inline constexpr int kRowColumnCount = 18;
 [[nodiscard]] inline std::uint64_t from_sql(std::int64_t value) { return static_cast<std::uint64_t>(value); }
 
 [[nodiscard]] HistoryRow read_row(const Statement& from);
+// The first column of every row.
+[[nodiscard]] Result<std::vector<RunId>> read_run_ids(Statement& select);
 
 // The words under which a run stands in the table `terms`: who started it, its error, its labels.
 [[nodiscard]] std::string started_by_term(std::string_view principal);

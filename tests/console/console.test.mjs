@@ -5,6 +5,7 @@ import "./actions.mjs";
 import "./commands.mjs";
 import "./by-hand.mjs";
 import "./review.mjs";
+import "./records.mjs";
 import "./acceptance.mjs";
 import "./goal.mjs";
 import "./log.mjs";

@@ -1,12 +1,12 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "base/value_members.h"
 #include "cli/agent_advice.h"
 #include "cli/commands/commands.h"
 #include "cli/run_filter.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
-#include "orchestration/publishing.h"
 
 namespace ez::cli {
 namespace {
@@ -18,16 +18,57 @@ bool is_held(const Value& view) {
   return held != nullptr && held->is_map();
 }
 
-// A list has no messages of errors, so the first cancelled runs are asked for; `asked` counts them.
-std::string state_of_listed(Api& api, const Value& view, std::size_t& asked) {
-  constexpr std::size_t kMaxAskedCancelled = 100;
-  std::string state = std::string(view.string_or("state", "")) + (is_held(view) ? " (held)" : "");
-  if (state != "cancelled" || ++asked > kMaxAskedCancelled) return state;
-  const auto run = api.get(run_target(view.string_or("id", ""), "?tasks=false"));
-  const Value* error = run.ok() ? run->find("error") : nullptr;
-  const bool closed =
-      error != nullptr && orchestration::tells_closed_unmerged(error->string_or("message", ""));
-  return closed ? state + " (closed unmerged)" : state;
+std::string state_of_listed(const Value& view) {
+  std::string state(view.string_or("state", ""));
+  const Value::List& requests = list_at(view, "pull_requests");
+  const auto count = [&](std::string_view wanted) {
+    return std::ranges::count(requests, wanted, [](const Value& one) { return one.string_or("state", ""); });
+  };
+  if (is_held(view)) return state + " (held)";
+  if (view.bool_or("waiting_for_review", false)) return state + " (in review)";
+  if (state == "cancelled" && count("closed") > 0) return state + " (closed unmerged)";
+  if (!requests.empty() && count("merged") == std::ssize(requests)) return state + " (merged)";
+  return state;
+}
+
+// Older servers send only the counts.
+std::string progress_of_listed(const Value& view) {
+  const Value& progress = member_at(view, "progress");
+  const Value& counts = member_at(view, "counts");
+  const std::int64_t total = counts.int_or("total", 0);
+  return std::to_string(progress.int_or("done", total - counts.int_or("open", 0))) + "/" +
+         std::to_string(progress.int_or("total", total));
+}
+
+// The owner of a server without accounts need not read their own name on each line.
+std::string starter_of_listed(const Value& view) {
+  const std::string_view starter = view.string_or("started_by", "");
+  return starter == "token:local" ? "" : printable(starter);
+}
+
+std::string issue_of_listed(const Value& view) {
+  const Value& issue = member_at(view, "issue");
+  return issue.is_map() ? "#" + std::to_string(issue.int_or("number", 0)) : "";
+}
+
+std::string pull_requests_of_listed(const Value& view) {
+  std::string out;
+  for (const Value& request : list_at(view, "pull_requests"))
+    out += (out.empty() ? "#" : ",#") + std::to_string(request.int_or("number", 0));
+  return out;
+}
+
+std::string title_of_listed(const Value& view) { return clipped(printable(view.string_or("title", "")), 60); }
+
+// Unless it would be empty.
+void add_run_column(std::vector<std::vector<std::string>>& rows, const Value::List& runs,
+                    std::string_view head, std::string (*cell)(const Value&)) {
+  if (std::ranges::all_of(runs, &std::string::empty, cell)) return;
+  rows.front().emplace_back(head);
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const std::string text = cell(runs[i]);
+    rows[i + 1].push_back(text.empty() ? "-" : text);
+  }
 }
 
 std::string labels_text(const Value& view) {
@@ -76,18 +117,12 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   });
   std::vector<std::vector<std::string>> rows{
       {"RUN", "WORKFLOW", "STATE", "DONE", "FAILED", "WAITS", "TIME", "COST"}};
-  std::size_t asked = 0;
   for (const Value& view : runs) {
-    const Value* counts = view.find("counts");
-    const Value none;
-    const Value& of = counts == nullptr ? none : *counts;
-    const std::int64_t total = of.int_or("total", 0);
     const std::int64_t created = parse_time(view.string_or("created_at", ""));
     const std::int64_t duration = view.int_or("duration_ms", system_clock().now_ms() - created);
     rows.push_back({std::string(view.string_or("id", "")), printable(view.string_or("workflow", "")),
-                    state_of_listed(*api, view, asked),
-                    std::to_string(total - of.int_or("open", 0)) + "/" + std::to_string(total),
-                    std::to_string(of.int_or("failed", 0)),
+                    state_of_listed(view), progress_of_listed(view),
+                    std::to_string(member_at(view, "counts").int_or("failed", 0)),
                     std::to_string(view.int_or("waiting_for_person", 0)), duration_text(duration),
                     money_text(view.int_or("cost_microusd", 0))});
     if (arguments.has("labels")) rows.back().push_back(labels_text(view));
@@ -95,6 +130,10 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   }
   if (arguments.has("labels")) rows.front().emplace_back("LABELS");
   if (mixed) rows.front().insert(rows.front().begin() + 1, "NAMESPACE");
+  add_run_column(rows, runs, "BY", starter_of_listed);
+  add_run_column(rows, runs, "ISSUE", issue_of_listed);
+  add_run_column(rows, runs, "PR", pull_requests_of_listed);
+  add_run_column(rows, runs, "TITLE", title_of_listed);
   session.out << table_text(rows);
   const bool live = std::any_of(runs.begin(), runs.end(),
                                 [](const Value& view) { return !is_over(view.string_or("state", "")); });

@@ -15,6 +15,22 @@ namespace {
 
 constexpr std::size_t kMaxChildren = 20;  // that are named
 
+// What the run is about, who asked for it, and where it is on the forge.
+void print_subject(Session& session, const Value& view) {
+  const auto print = [&](std::string_view name, std::string_view text) {
+    if (!text.empty()) session.out << padded(name, 7) << printable(text) << "\n";
+  };
+  print("title", view.string_or("title", ""));
+  print("by", view.string_or("started_by", ""));
+  if (const Value* issue = view.find("issue")) print("issue", issue->string_or("url", ""));
+  for (const Value& request : view_items(view, "pull_requests")) {
+    std::string state(request.string_or("state", ""));
+    if (state == "open" && view.bool_or("waiting_for_review", false)) state += ", waiting for review";
+    if (state == "open" && is_over(view.string_or("state", ""))) state += " when last seen";
+    print("pr", std::string(request.string_or("url", "")) + "  " + state);
+  }
+}
+
 // What does not merge, and what resolvers did about it.
 void print_conflicts(Session& session, const Value& view) {
   for (const Value& task : view_items(view, "tasks")) {
@@ -80,6 +96,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   limits.height = SIZE_MAX;
   for (const std::string& line : draw_frame(picture, system_clock().now_ms(), limits))
     session.out << line << "\n";
+  print_subject(session, view);
   if (const Value* inputs = view.find("inputs"); inputs != nullptr && inputs->is_map()) {
     for (const auto& [name, value] : inputs->as_map()) {
       session.out << "input  " << printable(name) << " = " << clipped(printable(to_json(value)), 200) << "\n";

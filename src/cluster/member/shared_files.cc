@@ -21,7 +21,8 @@ constexpr std::string_view kSharedFileNames[] = {
     "notices.key",        "identity.db",      "secrets.db",
     "notices.db",         "tls/ca.pem",       "tls/authority.pem",
     "tls/workers.json",   "price-table.json", "price-entries.json",
-    "knowledge-edits.db", "mirrors.id",       "token"};
+    "knowledge-edits.db", "mirrors.id",       "token",
+    "comments.db"};
 constexpr std::string_view kManifestKeys = "file/";
 constexpr std::size_t kFileChunkBytes = 64 * 1024;
 constexpr std::size_t kMaxSharedFileBytes = 64 * 1024 * 1024;

@@ -40,7 +40,7 @@ std::string encode_archived(const core::Run& run) {
       row, [&out](auto field) { out.number(field); }, [&out](const std::string& field) { out.text(field); });
   for (const auto& [name, value] : row.labels) labels.text(name).text(value);
   for (const std::string& sha256 : engine::blobs_of(run)) blobs.text(sha256);
-  return out.text(labels.bytes).text(blobs.bytes).bytes;
+  return out.text(labels.bytes).text(blobs.bytes).text(row.digest).bytes;
 }
 
 Result<storage::HistoryRow> restore_archived(cluster::FieldReader in, storage::BlobStore& store) {
@@ -51,6 +51,7 @@ Result<storage::HistoryRow> restore_archived(cluster::FieldReader in, storage::B
     row.labels.push_back({std::string(labels.text()), std::string(labels.text())});
   std::vector<std::string> hashes;
   for (cluster::FieldReader blobs(in.text()); blobs.more();) hashes.emplace_back(blobs.text());
+  if (in.more()) row.digest = in.text();
   if (in.failed()) return Error(Code::SnapshotDamaged, "a run of the cluster's history is damaged");
   if (!hashes.empty()) EZ_TRY(store.add_refs("run/" + to_text(row.id), hashes));
   return row;

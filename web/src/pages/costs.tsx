@@ -1,11 +1,12 @@
-// What all runs cost, by model and key, and the budgets that are in force.
+// What runs cost in a period and by model, and the budgets that are in force.
 import { get } from "../api/client";
 import type { Costs, Page, Run } from "../api/types";
 import { useFollowed } from "../lib/followed";
 import { useLive } from "../lib/live";
 import { useTitle } from "../lib/title";
-import { Command, Section, Trouble } from "../ui/basics";
+import { Section, Trouble } from "../ui/basics";
 import { CostTable } from "../ui/costs";
+import { CostReport } from "./cost-report";
 import { anyLive, RunRows } from "./rows";
 
 export function CostsPage() {
@@ -16,9 +17,9 @@ export function CostsPage() {
     .sort((a, b) => (b.cost_microusd ?? 0) / (b.budget_microusd ?? 1) - (a.cost_microusd ?? 0) / (a.budget_microusd ?? 1));
   return (
     <>
-      <header class="of-page"><h1>Costs</h1><Command text="ez cost" /></header>
+      <CostReport />
       <Trouble problem={costs.problem} />
-      {costs.data && <CostTable costs={costs.data} by="namespace" />}
+      {costs.data && <Section title="By model, all time"><CostTable costs={costs.data} by="namespace" /></Section>}
       {with_budget.length > 0 && <Section title="Budgets of live runs"><RunRows runs={with_budget.slice(0, 50)} label="Live runs with a budget" /></Section>}
     </>
   );

@@ -1,5 +1,6 @@
 // What was changed, file by file, with what the check said beside it. A line can be commented; comments send the task back
 // to its agent.
+import { Fragment, type VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { get, path, Problem } from "../api/client";
 import type { Changes, FileChange } from "../api/types";
@@ -16,40 +17,47 @@ const FOLD_FILES = 40;
 const STATUS: Record<string, string> = { A: "new", D: "deleted", R: "renamed", C: "copied", T: "another type", M: "" };
 const SIGNS = { added: "+", removed: "−", same: " ", hunk: "", note: "" } as const;
 
-export interface Remark {
+export interface DiffLine {
   path: string;
   line: number;
   text: string;
 }
-type Comment = (remark: Remark) => void;
+export interface Commenting {
+  add: ((at: DiffLine) => void) | undefined;
+  below: (at: DiffLine) => VNode | null;
+}
 
 function Code({ row, colour }: { row: Row; colour: ReturnType<typeof colourer> }) {
   return <>{colour(row.text).map((token, index) => (token.kind === "" ? plain(token.text) : <span key={index} class={`t-${token.kind}`}>{plain(token.text)}</span>))}</>;
 }
 
-function Number({ row, side, file, comment }: { row: Row | null; side: "old" | "new"; file: string; comment: Comment | undefined }) {
+function Number({ row, side, file, comment }: { row: Row | null; side: "old" | "new"; file: string; comment: Commenting | undefined }) {
   const number = row ? row[side] : 0;
   if (!row || number === 0) return <td class="ln" />;
-  if (!comment || side === "old") return <td class="ln">{number}</td>;
+  if (!comment?.add || side === "old") return <td class="ln">{number}</td>;
   return (
     <td class="ln">
-      <button type="button" onClick={() => comment({ path: file, line: number, text: row.text })} aria-label={`Comment on line ${number}`}>{number}</button>
+      <button type="button" onClick={() => comment.add?.({ path: file, line: number, text: row.text })} aria-label={`Comment on line ${number}`}>{number}</button>
     </td>
   );
 }
 
-function Patch({ file, patch, split, comment }: { file: FileChange; patch: string; split: boolean; comment: Comment | undefined }) {
+function Patch({ file, patch, split, comment }: { file: FileChange; patch: string; split: boolean; comment: Commenting | undefined }) {
   const rows = useMemo(() => rowsOf(patch), [patch]);
   const colour = useMemo(() => colourer(file.path), [file.path]);
   const hunk = (row: Row, index: number, columns: number) => <tr key={index} class={row.kind}><td colSpan={columns}>{row.kind === "hunk" ? `⋯ ${plain(row.text)}` : plain(row.text)}</td></tr>;
+  const withComments = (row: Row | null, index: number, cells: VNode) => {
+    const comments = row && comment?.below({ path: file.path, line: row.new, text: row.text });
+    return <Fragment key={index}>{cells}{comments && <tr class="comments"><td colSpan={4}>{comments}</td></tr>}</Fragment>;
+  };
   if (split) {
     return (
       <table class="diff split">
         <tbody>
           {pairsOf(rows).map(({ left, right }, index) => {
             if (left && (left.kind === "hunk" || left.kind === "note")) return hunk(left, index, 4);
-            return (
-              <tr key={index}>
+            return withComments(right, index,
+              <tr>
                 <Number row={left} side="old" file={file.path} comment={undefined} />
                 <td class={`code ${left?.kind ?? "none"}`}>{left && <Code row={left} colour={colour} />}</td>
                 <Number row={right} side="new" file={file.path} comment={comment} />
@@ -64,8 +72,8 @@ function Patch({ file, patch, split, comment }: { file: FileChange; patch: strin
   return (
     <table class="diff">
       <tbody>
-        {rows.map((row, index) => (row.kind === "hunk" || row.kind === "note" ? hunk(row, index, 4) : (
-          <tr key={index} class={row.kind}>
+        {rows.map((row, index) => (row.kind === "hunk" || row.kind === "note" ? hunk(row, index, 4) : withComments(row, index,
+          <tr class={row.kind}>
             <Number row={row} side="old" file={file.path} comment={undefined} />
             <Number row={row} side="new" file={file.path} comment={comment} />
             <td class="sign">{SIGNS[row.kind]}</td>
@@ -83,7 +91,7 @@ function File({ file, number, load, split, many, comment }: {
   load: (number: number) => Promise<FileChange | undefined>;
   split: boolean;
   many: boolean;
-  comment: Comment | undefined;
+  comment: Commenting | undefined;
 }) {
   const size = file.added + file.removed;
   const [open, setOpen] = useState(!many && size <= FOLD_ROWS && file.patch !== null);
@@ -127,7 +135,7 @@ export function ChangesView({ run, task, attempt, stamp, comment }: {
   task?: string | undefined;
   attempt?: number | undefined;
   stamp: string; // changes when there may be other changes
-  comment?: Comment | undefined;
+  comment?: Commenting | undefined;
 }) {
   const { query } = usePlace();
   const split = query.get("view") === "split";

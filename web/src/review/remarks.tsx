@@ -1,49 +1,102 @@
-// Comments on lines. The tab keeps them until their task is sent back.
-import { useState } from "preact/hooks";
+// Comments on lines. The server stores them; sending a task back gives its agent those that are not sent yet.
+import { asProblem, get, path, post, remove } from "../api/client";
 import type { Run } from "../api/types";
-import { plain } from "../lib/text";
+import { POLL_MS, useLive } from "../lib/live";
+import { count, line, plain } from "../lib/text";
 import { sendBack } from "../run/actions";
-import { Button } from "../ui/basics";
-import { ask } from "../ui/dialog";
-import type { Remark } from "./changes";
+import { Button, Time, Trouble } from "../ui/basics";
+import { ask, type Question } from "../ui/dialog";
+import { Markdown } from "../ui/markdown";
+import type { Commenting, DiffLine } from "./changes";
 
-type Kept = Remark & { task: string };
+const MESSAGE_BYTES = 3920; // of the 4,096 that a task is sent back with; the longest comment fits
 
-const keyOf = (run: string): string => `ez.remarks.${run}`;
+interface Remark {
+  id: number;
+  task: string;
+  path: string;
+  line: number;
+  quote: string;
+  text: string;
+  author: string;
+  created_at: string;
+  sent: { run: string; by: string; at: string } | null;
+  may_delete: boolean;
+}
+
+const quoteOf = (at: DiffLine): string => Array.from(plain(at.text.trim().slice(0, 400))).slice(0, 200).join("");
+const messageOf = (remarks: Remark[]): string => remarks.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
+
+function sendRemarks(run: Run, task: string, unsent: Remark[]): Question {
+  const fitting = unsent.filter((_, index) => new TextEncoder().encode(messageOf(unsent.slice(0, index + 1))).length <= MESSAGE_BYTES);
+  let to = run.id;
+  const question = sendBack(run, task, messageOf(fitting), (next) => { to = next; });
+  const rest = fitting.length < unsent.length ? ` One message holds ${fitting.length} of the ${unsent.length} comments; the others stay for the next round.` : "";
+  return {
+    ...question,
+    text: `${question.text ?? ""}${rest}`,
+    act: async (comment, chosen) => {
+      const said = await question.act(comment, chosen);
+      // A failure from here on must not offer to send the task back a second time.
+      return post(path`/v1/runs/${run.id}/sent-comments`, { ids: fitting.map((remark) => remark.id), to })
+        .then(() => said, (error: unknown) => `${said}, but its comments are not marked as sent: ${asProblem(error).message}`);
+    },
+  };
+}
+
+function RemarkView({ run, remark, placed = false }: { run: string; remark: Remark; placed?: boolean }) {
+  const erase = (): void => ask({
+    title: "Delete the comment?", text: line(remark.text), confirm: "Delete it", danger: true,
+    act: () => remove(path`/v1/runs/${run}/comments/${remark.id}`).then(() => "The comment is deleted"),
+  });
+  return (
+    <li class="line-comment">
+      <div class="byline">
+        <b>{line(remark.author.replace(/^user:/, ""), 60)}</b>
+        {!placed && <code title={plain(remark.quote)}>{plain(remark.path)}:{remark.line}</code>}
+        <span class="soft"><Time at={remark.created_at} /></span>
+        {remark.sent && <span class="badge" title={`by ${plain(remark.sent.by)}`}>sent{remark.sent.run !== run && ` to ${remark.sent.run}`}</span>}
+        {remark.may_delete && <Button kind="bare" icon="cross" title="Delete the comment" onClick={erase}><span class="unseen">Delete the comment</span></Button>}
+      </div>
+      <Markdown text={remark.text} />
+    </li>
+  );
+}
 
 export function useRemarks(run: Run, authors: (file: string, signal: AbortSignal) => Promise<string[]>) {
-  const [remarks, setRemarks] = useState(() => JSON.parse(sessionStorage.getItem(keyOf(run.id)) ?? "[]") as Kept[]);
-  // They move on to the run that takes a finished one up.
-  const keep = (next: Kept[], at = run.id): void => {
-    sessionStorage.removeItem(keyOf(run.id));
-    if (next.length > 0) sessionStorage.setItem(keyOf(at), JSON.stringify(next));
-    setRemarks(next);
-  };
-  const add = (remark: Remark): void => ask({
-    title: `${remark.path}, line ${remark.line}`, text: remark.text.trim().slice(0, 200), comment: "What should be different", required: true, confirm: "Add the comment",
-    choice: { label: "For the task", required: true, options: (signal) => authors(remark.path, signal) },
-    act: (text, task) => {
-      keep([...remarks, { ...remark, text, task }]);
-      return Promise.resolve(`Kept until ${task} is sent back`);
+  const target = path`/v1/runs/${run.id}/comments`;
+  const { data, problem } = useLive(target, (signal) => get<{ items: Remark[]; may_comment: boolean }>(target, {}, signal), POLL_MS);
+  const remarks = data?.items ?? [];
+  const list = (some: Remark[], placed = false) => <ul>{some.map((remark) => <RemarkView key={remark.id} run={run.id} remark={remark} placed={placed} />)}</ul>;
+  const add = (at: DiffLine): void => ask({
+    title: `${at.path}, line ${at.line}`, text: quoteOf(at), comment: "What should be different", required: true, confirm: "Add the comment",
+    choice: { label: "For the task", required: true, options: (signal) => authors(at.path, signal) },
+    act: (text, task) => post(target, { task, path: at.path, line: at.line, quote: quoteOf(at), text }).then(() => `Saved. The agent gets it when ${task} is sent back`),
+  });
+  const commenting: Commenting = {
+    add: data?.may_comment ? add : undefined,
+    // A comment on a line that has changed since is only listed above the diff.
+    below: (at) => {
+      const here = remarks.filter((remark) => remark.line === at.line && remark.path === at.path && (remark.quote === "" || remark.quote === quoteOf(at)));
+      return here.length > 0 ? list(here, true) : null;
     },
-  });
-  const element = [...new Set(remarks.map((remark) => remark.task))].map((task) => {
-    const own = remarks.filter((remark) => remark.task === task);
-    const text = own.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
-    const sent = (at: string): void => keep(remarks.filter((remark) => remark.task !== task), at);
-    return (
-      <div key={task} class="remarks">
-        <ul>
-          {own.map((remark, index) => (
-            <li key={index}>
-              <code>{plain(remark.path)}:{remark.line}</code> {plain(remark.text)}
-              <Button kind="bare" icon="cross" title="Take the comment away" onClick={() => keep(remarks.filter((one) => one !== remark))}><span class="unseen">Take it away</span></Button>
-            </li>
-          ))}
-        </ul>
-        <Button kind="main" icon="comment" onClick={() => ask(sendBack(run, task, text, sent))}>Send {task} back</Button>
-      </div>
-    );
-  });
-  return { add, element };
+  };
+  const sent = remarks.filter((remark) => remark.sent);
+  const unsent = remarks.filter((remark) => !remark.sent);
+  const element = (
+    <>
+      <Trouble problem={problem} />
+      {[...new Set(unsent.map((remark) => remark.task))].map((task) => {
+        const own = unsent.filter((remark) => remark.task === task);
+        return (
+          <div key={task} class="remarks" role="group" aria-label={`Comments for ${task}`}>
+            {list(own)}
+            {data?.may_comment && <Button kind="main" icon="comment" onClick={() => ask(sendRemarks(run, task, own))}>Send {task} back</Button>}
+          </div>
+        );
+      })}
+      {sent.length > 0 && <details class="sent-remarks"><summary>{count(sent.length, "sent comment")}</summary>{list(sent)}</details>}
+    </>
+  );
+  return { commenting, element };
 }

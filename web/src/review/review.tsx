@@ -22,7 +22,7 @@ export function RunReview({ run }: { run: FullRun }) {
     <>
       {remarks.element}
       <div class="review">
-        <ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.add} />
+        <ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.commenting} />
         <div class="beside"><Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} /></div>
       </div>
     </>
@@ -35,7 +35,7 @@ export function TaskReview({ run, task, earlier }: { run: FullRun; task: Task; e
     <>
       {remarks.element}
       <div class="review">
-        <ChangesView run={run.id} task={task.id} attempt={earlier?.number} stamp={`${task.state} ${task.attempt}`} comment={remarks.add} />
+        <ChangesView run={run.id} task={task.id} attempt={earlier?.number} stamp={`${task.state} ${task.attempt}`} comment={remarks.commenting} />
         <div class="beside"><Acceptance scenarios={earlier ? [] : scenariosOf(task)} /><TaskCheck run={run.id} task={task} earlier={earlier} /></div>
       </div>
     </>
