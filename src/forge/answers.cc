@@ -23,6 +23,9 @@ std::int64_t asked_pause_s(const http::WebAnswer& answer, std::int64_t now_ms) {
   const auto bounded = [](std::int64_t seconds) { return std::clamp<std::int64_t>(seconds, 1, 3'600); };
   if (const auto after = header_number(answer, "retry-after"); after >= 0 && answer.status >= 400)
     return bounded(after);
+  // GitHub's GraphQL API has an hourly limit of its own, which does not stop REST calls.
+  if (answer.status == 200 && http::find_header(answer.headers, "x-ratelimit-resource") == "graphql")
+    return 0;
   for (const std::string prefix : {"x-ratelimit-", "ratelimit-"}) {
     if (header_number(answer, prefix + "remaining") == 0)
       return bounded(header_number(answer, prefix + "reset") - now_ms / 1000);

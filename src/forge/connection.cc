@@ -230,9 +230,8 @@ Result<Value> Connection::query(const std::string& repository, const std::string
   EZ_ASSIGN(const Value result, json_of(asked, "/graphql", answer));
   const Value::List& errors = list_at(result, "errors");
   if (errors.empty()) return member_at(result, "data");
-  return Error(
-      text_at(errors.front(), "type") == "RATE_LIMITED" ? Code::ForgeUnreachable : Code::ForgeRefused,
-      settings_.name + ": a GraphQL query fails: " + text_at(errors.front(), "message").substr(0, 300));
+  return Error(Code::ForgeRefused, settings_.name + ": a GraphQL query fails: " +
+                                       text_at(errors.front(), "message").substr(0, 300));
 }
 
 Result<Value> Connection::call(const std::string& repository, const std::string& method,

@@ -64,7 +64,7 @@ class GitHubProject final : public GitHubStyleProject {
     }
     add_reviews(reviews, "CHANGES_REQUESTED", out);
     EZ_ASSIGN(const Value::List lines, list(pull_path(number) + "/comments"));
-    const Value resolved = resolved_threads(number, lines);
+    EZ_ASSIGN(const Value resolved, resolved_threads(number, lines));
     for (const Value& item : lines) {
       const std::string review = text_at(item, "pull_request_review_id");
       const std::string first = text_at(item, "in_reply_to_id");
@@ -168,14 +168,15 @@ class GitHubProject final : public GitHubStyleProject {
   }
 
   // Whether each thread is resolved, by the id of its first comment. Only GraphQL tells it, and has no ETags,
-  // so the answer is kept until there is a new comment or a webhook. Without an answer threads count as open.
-  Value resolved_threads(std::int64_t number, const Value::List& lines) {
-    if (lines.empty()) return {};
+  // so the answer is kept until there is a new comment or a webhook. After a refusal threads count as open.
+  Result<Value> resolved_threads(std::int64_t number, const Value::List& lines) {
+    if (lines.empty()) return Value();
     const std::string key = threads_cache_key(url(), number);
     const std::string version = std::to_string(lines.size()) + " " + text_at(lines.back(), "id");
     if (const Value known = connection().cache().get(key); text_at(known, "version") == version)
       return member_at(known, "threads");
     const auto read = read_threads(number);
+    if (!read.ok() && read.error().retry()) return read.error();
     Value threads = read.ok() ? *read : Value();
     connection().cache().put(key, Value::Map{{"threads", threads}, {"version", version}},
                              std::chrono::minutes(30), lines.size() * 64);

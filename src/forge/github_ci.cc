@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/field_rules.h"
 
 namespace ez::forge {
 namespace {
@@ -32,7 +33,7 @@ Result<Value> first_annotations(Project& project, const std::string& check) {
   return project.call("GET", "/check-runs/" + check + "/annotations?per_page=100");
 }
 
-std::string annotation_lines(Value::List annotations) {
+std::string annotation_lines(Value::List annotations, std::size_t max_bytes) {
   constexpr std::size_t kMaxAnnotations = 10;
   const auto is_failure = [](const Value& each) { return text_at(each, "annotation_level") == "failure"; };
   if (std::ranges::any_of(annotations, is_failure)) std::erase_if(annotations, std::not_fn(is_failure));
@@ -42,7 +43,7 @@ std::string annotation_lines(Value::List annotations) {
     const std::string path = text_at(each, "path");
     // Actions puts what concerns no file at .github.
     out += path.empty() || path == ".github" ? "\n" : "\n" + path + ":" + text_at(each, "start_line") + ": ";
-    out += text_at(each, "message");
+    out += utf8_prefix(each.string_or("message", ""), max_bytes / annotations.size());
   }
   return out;
 }
@@ -75,7 +76,7 @@ class GitHubCiReader {
       (suite == suites.end() ? others : suite->second).push_back(check);
     }
     for (const Value& run : newest_of_each(runs, "workflow_id", "event"))
-      EZ_TRY(add_run(run, suites[text_at(run, "check_suite_id")]));
+      EZ_TRY(add_run(run, newest_of_each(suites[text_at(run, "check_suite_id")], "app.slug", "name")));
     return add_jobs(newest_of_each(others, "app.slug", "name"));
   }
 
@@ -167,14 +168,15 @@ Result<Checks> github_checks(Project& project, const std::string& commit) {
 
 Result<std::string> github_job_log(Project& project, const std::string& job) {
   const std::string id = job.substr(0, job.find(' '));
-  std::string annotations;
+  const bool has_log = job.find(kHasLog) != job.npos;
+  std::string annotations;  // they leave room for the log in what an agent is told
   if (job.ends_with(kHasAnnotations)) {
     const auto listed = first_annotations(project, id);
     if (!listed.ok() && listed.error().retry()) return listed.error();
-    annotations = listed.ok() ? annotation_lines(list_at(*listed, ""))
+    annotations = listed.ok() ? annotation_lines(list_at(*listed, ""), has_log ? 1'000 : 3'000)
                               : "\nIts annotations cannot be read: " + listed.error().message();
   }
-  if (job.find(kHasLog) == job.npos) return annotations;
+  if (!has_log) return annotations;
   const auto log = project.tail("/actions/jobs/" + id + "/logs");
   if (!log.ok() && (log.error().retry() || annotations.empty())) return log.error();
   if (!log.ok()) return "Its log cannot be read: " + log.error().message() + annotations;
