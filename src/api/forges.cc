@@ -40,6 +40,9 @@ Result<Value::Map> read_publish_rules(const Value& body) {
   for (const std::string_view key : {"draft", "stacked"}) {
     if (fields.flag(key, false)) rules.emplace_back(key, true);
   }
+  for (const std::string_view key : {"upstream", "follow_up"}) {
+    if (!fields.flag(key, true)) rules.emplace_back(key, false);
+  }
   EZ_TRY(fields.done());
   return rules;
 }
@@ -50,7 +53,10 @@ Status publish_ended_run(Context& context, const DeferredPtr& answer, const Cow<
   Value rules = run->definition().publish;
   for (const auto& [key, value] : given) rules.set(key, value);
   if (run->state != core::RunState::kSucceeded) rules.set("draft", true);
-  return team->publisher().publish_ended(run, rules,
+  const security::Object started{run->definition().name, answer->principal()};
+  if (!answer->permit(Permission::kRunStart, run->workflow->namespace_name, started).ok())
+    rules.set("follow_up", false);
+  return team->publisher().publish_ended(run, rules, answer->principal(),
                                          [answer](const Result<Value>& view) { answer->result(200, view); });
 }
 
@@ -68,10 +74,8 @@ Status open_pull_requests(Context& context, Request& request, const DeferredPtr&
 
 Status take_forge_webhook(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(teamwork::Teamwork* const team, teamwork_of(context));
-  const auto token = request.headers.find("X-Gitlab-Token");
-  const auto signature = request.headers.find("X-Hub-Signature-256");
-  EZ_TRY(
-      team->take_webhook(request.parameter("forge"), signature.value_or(token.value_or("")), request.body));
+  const auto header = [&](std::string_view name) { return request.headers.find(name).value_or(""); };
+  EZ_TRY(team->take_webhook(request.parameter("forge"), header, request.body));
   answer->responder().empty(204);
   return {};
 }

@@ -33,7 +33,8 @@ struct RepositoryLease {
   Fence fence;
   agents::RunRepository run;
   agents::LeasedWork work;
-  bool began = false;  // its first commit is known
+  bool began = false;          // its first commit is known
+  bool renews_branch = false;  // its branch has a name, and no work of this run yet
 };
 using LeaseStep = std::function<Status(const RepositoryLease&)>;
 using RepositoryPool = Background RepositoryServices::*;
@@ -58,6 +59,8 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
     return Error(Code::PermissionDenied, "the task of this lease has no workspace");
   RepositoryLease out{fence, repository_of_run(*run), {}, !run->start_commit.empty()};
   out.work.origin = out.run.origin;
+  out.renews_branch =
+      run->definition().branch && run->head.empty() && !lease.merge && !run->resumed_from.valid();
   out.work.branch = "ez/" + to_text(run->id) + "/" + lease.task_key + "." + std::to_string(lease.attempt);
   out.work.writes = mode == orchestration::WorkspaceMode::kWrite;
   out.work.task = lease.task_key;
@@ -103,7 +106,7 @@ Status with_repository_lease(Context& context, const Request& request, const Def
   context.services.engine.read([&context, answer, pool, step, fence = key->fence](const core::State& state) {
     const auto lease = find_repository_lease(state, fence);
     if (!lease.ok()) return answer->problem(lease.error());
-    const bool may_fetch = !lease->began && config::is_mirrored(lease->run.repository);
+    const bool may_fetch = config::is_mirrored(lease->run.repository) ? !lease->began : lease->renews_branch;
     post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
                          [step, lease] { return step(*lease); });
   });
@@ -118,12 +121,19 @@ Result<protocol::RepositoryState> locate_leased(Context& context, const Reposito
     EZ_ASSIGN(state.base, context.services.repositories->mirrors.start_of(run));
   } else {
     EZ_TRY(agents::refuse_own_folders(context.services.data_dir, state.path));
+    if (lease.renews_branch &&
+        security::confine_repository(state.path, context.services.repository_roots).ok()) {
+      // A schedule may name a path that only the workers have.
+      if (const auto git = agents::Git::open(state.path); git.ok())
+        EZ_TRY(context.services.repositories->mirrors.renew_branch(run, *git));
+    }
   }
   state.place = agents::place_of_path(state.path);
   return state;
 }
 
 Result<agents::ServedRepository> open_leased(Context& context, RepositoryLease lease) {
+  lease.renews_branch = false;  // not in the middle of an attempt
   EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
   const bool mirrored = config::is_mirrored(lease.run.repository);
   if (mirrored) lease.work.origin.base = there.base;

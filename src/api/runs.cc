@@ -15,6 +15,7 @@
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/preview.h"
+#include "orchestration/publishing.h"
 
 namespace ez::api {
 namespace {
@@ -98,7 +99,8 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
-  if (start.workflow() == orchestration::kPreviewWorkflow)
+  if (start.workflow() == orchestration::kPreviewWorkflow ||
+      orchestration::is_derived_workflow(start.workflow()))
     fields.fail("workflow", "is started by the server alone");
   start.set_version(static_cast<std::uint32_t>(fields.number("version", 0, 0, UINT32_MAX)));
   const std::string name_space = fields.line("namespace", 63);

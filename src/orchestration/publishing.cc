@@ -131,16 +131,10 @@ class PublishingTasks {
     std::vector<Task> out;
     if (all_checked_ && checks_.size() == 1) return out;
     for (const Task& checked : checks_) {
-      Task& task = out.emplace_back(task_like(checked));
+      Task& task = out.emplace_back(check_task_like(checked));
       task.id = std::string(kCheckTaskPrefix) + std::to_string(out.size());
       task.name = "Check " + checked.id + " on the final tree";
       task.when = *Expression::parse("tasks['" + checked.id + "'].state == 'succeeded'");
-      task.workspace = WorkspaceMode::kRead;
-      task.run = checked.verify;
-      task.timeout = checked.timeout;
-      task.retry.max_attempts = 1;
-      task.retry.lost = WhenLost::kRetry;
-      task.on_failure = OnFailure::kContinue;
     }
     return out;
   }
@@ -255,6 +249,17 @@ bool covers_check(const Task& task, const Task& other) {
   const std::string text = script->source();
   return (text == other.verify->source() || text.find(check_as_step(other)) != text.npos) &&
          same_surroundings(task, other);
+}
+
+Task check_task_like(const Task& checked) {
+  Task task = task_like(checked);
+  task.workspace = WorkspaceMode::kRead;
+  task.run = checked.verify;
+  task.timeout = checked.timeout;
+  task.retry.max_attempts = 1;
+  task.retry.lost = WhenLost::kRetry;
+  task.on_failure = OnFailure::kContinue;
+  return task;
 }
 
 void add_publishing_tasks(Workflow& workflow, const FollowUp& follow_up) {

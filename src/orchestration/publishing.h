@@ -19,6 +19,14 @@ inline constexpr std::string_view kCheckTaskPrefix = "pr-check-";
 inline constexpr std::string_view kPublisher = "ez";         // the principal that ends those waits
 inline constexpr std::string_view kIssueLabel = "ez/issue";  // of a run that an issue started: "URL#NUMBER"
 inline constexpr std::uint32_t kMaxFollowUps = 20;
+inline constexpr std::int64_t kUsualFollowingMs = 14LL * 24 * 3'600'000;
+// Workflows that the server derives from that of a run: to check a commit of its pull request, and to follow
+// one that `ez pr` opened.
+inline constexpr std::string_view kCheckWorkflow = "ez-pr-check";
+inline constexpr std::string_view kFollowWorkflow = "ez-pr-follow";
+[[nodiscard]] inline bool is_derived_workflow(std::string_view name) {
+  return name == kCheckWorkflow || name == kFollowWorkflow;
+}
 
 [[nodiscard]] std::string review_task(std::uint32_t round);
 [[nodiscard]] std::string update_task(std::uint32_t round);
@@ -28,6 +36,8 @@ inline constexpr std::uint32_t kMaxFollowUps = 20;
 [[nodiscard]] bool is_same_agent(const AgentNeed& one, const AgentNeed& other);
 // Whether a pass of `task`'s check is one of the check of `other`, too.
 [[nodiscard]] bool covers_check(const Task& task, const Task& other);
+// A task without an id that only runs the `verify` of another one.
+[[nodiscard]] Task check_task_like(const Task& checked);
 
 struct FollowUp {
   std::uint32_t tries = 3;

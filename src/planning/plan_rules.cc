@@ -97,6 +97,7 @@ class PlanRules {
     forbid(cancels_others(workflow_.concurrency), "`cancel_oldest`");
     forbid(workflow_.optimizer && request_.only_these_types, "an `optimizer`");
     forbid(workflow_.publish.find("allow") != nullptr, "`follow_up.allow`");
+    forbid(workflow_.publish.find("bots") != nullptr, "`follow_up.bots`");
     forbid(workflow_.publish.string_or("remote", "origin") != "origin", "a `remote`");
     check_script(workflow_.gate, "gate");
     check_environment(workflow_.environment.get());

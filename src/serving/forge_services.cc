@@ -24,6 +24,16 @@ void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {
     EZ_ASSIGN(const std::string token, (*project)->connection().token((*project)->name()));
     return agents::GitLogin{"", token};
   };
+  mirrors.has_ended = [this](const std::string& name_space, const std::string& address,
+                             std::int64_t number) -> Result<bool> {
+    const auto project = forges_->project(name_space, address);
+    if (!project.ok()) return false;
+    const auto request = (*project)->request(number);
+    if (request.ok()) return request->state != "open";
+    if (request.error().code() == Code::ForgeNotFound) return false;
+    return Error(request.error().retry() ? Code::RemoteUnreachable : Code::RemoteRefused,
+                 "the last pull request of the run's branch cannot be read: " + request.error().message());
+  };
 }
 
 Status ForgeServices::open(engine::Engine& engine, storage::AttemptLogs& logs, storage::BlobStore& blobs,

@@ -1,6 +1,7 @@
 #include "teamwork/teamwork.h"
 
 #include "engine/engine.h"
+#include "orchestration/publishing.h"
 
 namespace ez::teamwork {
 
@@ -22,11 +23,11 @@ void Teamwork::start(const std::string& own_url,
   ports_.url = notices_.url.empty() ? own_url : notices_.url;
   ports_.has_previews = has_previews(ports_.url);
   ports_.engine.read([this](const core::State& state) {
-    live_ = true;
     state.each_run([this](const Cow<core::Run>& run) {
       look_at(*run);
       return true;
     });
+    live_ = true;
   });
   notifier_.start();
   publisher_.start();
@@ -39,11 +40,17 @@ void Teamwork::stop() {
   notifier_.stop();
 }
 
-Status Teamwork::take_webhook(std::string_view forge, std::string_view signature, std::string_view body) {
-  EZ_ASSIGN(const std::string repository, ports_.forges.read_webhook(forge, signature, body));
-  publisher_.repository_changed(repository);
-  intake_.repository_changed(repository);
+Status Teamwork::take_webhook(std::string_view name, const forge::HeaderLookup& header,
+                              std::string_view body) {
+  EZ_ASSIGN(const forge::WebhookSubject subject, ports_.forges.read_webhook(name, header, body));
+  publisher_.take_webhook(subject);
+  if (!subject.issues.empty() || subject.is_push || subject.is_about_repository)
+    intake_.repository_changed(subject.repository);
   return {};
+}
+
+void Teamwork::finished(const Cow<core::Run>& run) {
+  if (run->definition().name != orchestration::kCheckWorkflow) notifier_.look_at(*run);
 }
 
 void Teamwork::changed(const core::State& state, std::span<const core::RunEvent> events, std::uint64_t) {
@@ -59,7 +66,8 @@ void Teamwork::look_at(const core::Run& run) {
   using enum core::TaskState;
   const auto has = [&](core::TaskState state) { return run.counts[static_cast<std::size_t>(state)] != 0; };
   const bool publishes = (has(kSignal) || has(kPaused)) && !run.definition().publish.is_null();
-  if (publishes) publisher_.look_at(run.id);
+  if (publishes || (has(kConflict) && !run.definition().publish.is_null()))
+    publisher_.look_at(run.id, !live_);
   if (publishes || run.budget_paused || has(kApproval) || has(kConflict) || has(kPaused) || has(kQuestion))
     notifier_.look_at(run);
 }

@@ -23,11 +23,11 @@ class Teamwork final : private engine::ChangeListener {
   [[nodiscard]] Intake& intake() { return intake_; }
   [[nodiscard]] AnswerLinks& links() { return links_; }
   // As Forges::read_webhook().
-  [[nodiscard]] Status take_webhook(std::string_view forge, std::string_view signature,
+  [[nodiscard]] Status take_webhook(std::string_view name, const forge::HeaderLookup& header,
                                     std::string_view body);
 
  private:
-  void finished(const Cow<core::Run>& run) override { notifier_.look_at(*run); }
+  void finished(const Cow<core::Run>& run) override;
   void changed(const core::State& state, std::span<const core::RunEvent> events, std::uint64_t) override;
   [[nodiscard]] bool full() const override { return false; }
   [[nodiscard]] Status flush() override { return {}; }

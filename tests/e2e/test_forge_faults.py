@@ -110,33 +110,31 @@ class ForgeFaultTest(ForgeCase):
             self.assertGreaterEqual(times[number + 1] - times[number], pause)
 
     def stuck(self, task: str, code: str, words: str) -> None:
-        error = self.reaches(task, "paused")["error"]
-        self.assertEqual(error["code"], code, error)
-        self.assertIn(words, error["message"])
+        self.assertEqual(self.reaches(task, "paused")["error"]["code"], code)
+        self.shows(words)
+
+    def shows(self, words: str) -> None:
+        self.until(lambda: words in (self.server.call("GET", f"/v1/runs/{self.run_id}/pull-requests")["problem"] or ""))
 
     def test_refusals_wait_for_a_person_and_overwrite_nothing(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         forge.hidden = True
         self.start([work("one")])
         self.stuck("pr-open", "FORGE_NOT_FOUND", "no right")
-        forge.hidden, forge.token = False, "the-next-token"
-        self.ez("retry", "r1")
-        self.stuck("pr-open", "FORGE_REFUSED", "401")
-        self.settings(forge)
+        forge.token, forge.hidden = "the-next-token", False
+        self.shows("401")
         git(forge.bare, "config", "receive.hideRefs", "refs/heads/ez")
-        self.ez("retry", "r1")
-        self.stuck("pr-open", "REMOTE_REFUSED", "rejected")
-        git(forge.bare, "config", "--unset", "receive.hideRefs")
         git(forge.bare, "branch", "-m", "main", "trunk")
-        self.ez("retry", "r1")
+        self.settings(forge)
+        self.shows("rejected")
+        git(forge.bare, "config", "--unset", "receive.hideRefs")
         self.reaches("pr-review-1", "signal")
         [request] = forge.requests
         self.assertEqual(request.base, "trunk")
         git(forge.bare, "branch", "-m", request.branch, "renamed")
-        self.stuck("pr-review-1", "PULL_REQUEST_STUCK", "renamed")
-        theirs = self.commit_by_hand(request.branch, "theirs.txt", on="trunk")
-        self.ez("retry", "r1")
-        self.stuck("pr-review-1", "PULL_REQUEST_STUCK", "force-pushed")
+        self.stuck("pr-review-1", "FORGE_NOT_FOUND", "renamed")
+        theirs = self.commit_by_hand(request.branch, "one.txt", on="trunk")
+        self.reaches("pr-review-1", "signal")
         git(forge.bare, "branch", "release", "trunk")
         before = git(forge.bare, "for-each-ref")
         for branch, words in (("release", "not made by ez"), ("trunk", "does not push")):

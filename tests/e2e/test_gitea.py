@@ -61,7 +61,8 @@ class GiteaTest(ForgeCase):
         forge.call("POST", "~/issues/2/comments", {"body": "/ez fix DO[echo no >> one.txt]"}, "mallory")
         forge.call("POST", "~/pulls/2/reviews", {"event": "COMMENT", "comments": [{"path": "one.txt", "new_position": 1, "body": "DO[echo reviewed >> one.txt]"}]})
         self.reaches("pr-review-3", "signal")
-        self.until(lambda: said(2, "changed in"))
+        self.until(lambda: any("changed in" in one["body"] for review in forge.call("GET", "~/pulls/2/reviews")
+                               for one in forge.call("GET", f"~/pulls/2/reviews/{review['id']}/comments")))
         forge.call("POST", "~/contents/one.txt", {"content": base64.b64encode(b"by hand\n").decode()})
         self.reaches("pr-review-4", "signal")
         self.until(lambda: (now := forge.call("GET", "~/pulls/2"))["mergeable"] and "pr-update-3" in now["body"])
@@ -75,7 +76,7 @@ class GiteaTest(ForgeCase):
                       "--format=%G? %ce %(trailers:key=Co-authored-by,valueonly,separator=)")
         self.assertEqual(set(commits.splitlines()), {"G bot@example.test Ada <ada@example.test>"})
         self.until(lambda: forge.call("GET", "~/issues/1")["state"] == "closed")
-        self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (1, 1))
+        self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (0, 1))
 
     def test_a_draft_on_a_named_branch_gets_the_title_of_the_next_run(self) -> None:
         forge = Gitea(self.box.root / "gitea")

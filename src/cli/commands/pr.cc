@@ -14,6 +14,8 @@ Value pull_request_wishes(const Arguments& arguments) {
   for (const std::string_view key : {"draft", "stacked"}) {
     if (arguments.has(key)) body.set(key, true);
   }
+  if (arguments.has("no-upstream")) body.set("upstream", false);
+  if (arguments.has("no-follow-up")) body.set("follow_up", false);
   for (const std::string key : {"label", "reviewer"}) {
     const std::vector<std::string> names = arguments.list(key);
     if (!names.empty()) body.set(key + "s", Value::List(names.begin(), names.end()));
@@ -37,6 +39,8 @@ Result<int> show_or_open_pull_requests(Session& session, const Arguments& argume
   } else {
     for (const Value& request : view.find("requests")->as_list())
       session.out << printable(request.string_or("url", "")) << "\n";
+    if (const std::string_view follower = view.string_or("followed_by", ""); !follower.empty())
+      session.err << printable(follower) << " answers reviews and CI while a server runs.\n";
     const std::string problem = printable(view.string_or("problem", ""));
     if (state != "published" || !problem.empty())
       session.out << state << (problem.empty() ? "" : ": ") << problem << "\n";
@@ -57,6 +61,8 @@ Command pr_command() {
            {"--stacked", "", "one request for each task, each on the one before"},
            {"--base", "BRANCH", "where it is to be merged (the run's base, or the default branch)"},
            {"--remote", "NAME", "of a local clone (origin)"},
+           {"--no-upstream", "", "from a fork: open it inside the fork"},
+           {"--no-follow-up", "", "do not answer reviews and CI"},
            {"--json", "", "as JSON"}},
           {{"RUN", "the run"}},
           true,

@@ -5,6 +5,7 @@
 #include "git/mirror/joint.h"
 #include "git/mirror/linked_transfer.h"
 #include "git/mirror/mirror_check.h"
+#include "git/mirror/published_branch.h"
 #include "git/workspace/git_start.h"
 
 namespace ez::agents {
@@ -175,7 +176,8 @@ Result<std::string> Mirrors::prepare(const RunRepository& run) const {
     return join_parts(config::repository_folder(options_.data, run.name_space, sources), prepared);
   if (is_named) {  // the run goes on from what stands there
     EZ_ASSIGN(const RemoteHead there, fetch(run.name_space, first.git, first.source, branch));
-    if (!there.branch.empty()) {
+    EZ_ASSIGN(const bool begins_anew, renew_branch(run, first.git));
+    if (!there.branch.empty() && !begins_anew) {
       EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, first.git)
                  .fetch(first.source, first.start, there.commit));
       EZ_TRY(follow_remote_branch(first, there));
@@ -289,6 +291,49 @@ Result<std::string> Mirrors::offer(const RunRepository& run, const RepositoryPar
   EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
   EZ_TRY(git.move_branch(branch, commit, before, "ez: to be merged", lock));
   return commit;
+}
+
+Status Mirrors::withdraw(const RunRepository& run, const std::string& branch) const {
+  EZ_ASSIGN(const std::string folder,
+            config::repository_folder(options_.data, run.name_space, run.repository));
+  EZ_ASSIGN(const Git git, Git::open(folder));
+  EZ_ASSIGN(const FileLock lock, lock_branches(git));
+  EZ_ASSIGN(const std::string where, git.checked_out_at(branch, lock));
+  if (!where.empty()) return Error(Code::BranchCheckedOut, branch + " is checked out at " + where);
+  EZ_ASSIGN(const std::string before, git.commit_of("refs/heads/" + branch));
+  EZ_TRY(git.move_branch(branch, run.origin.head.empty() ? run.origin.base : run.origin.head, before,
+                         "ez: settled at the forge", lock));
+  return {};
+}
+
+Result<std::string> Mirrors::stage(const RunRepository& run, std::size_t index,
+                                   const std::string& foreign) const {
+  EZ_ASSIGN(auto all, parts(run, run.origin.head.empty() ? run.origin.base : run.origin.head));
+  RepositoryPart& part = all.at(index);
+  if (part.source.is_address())
+    EZ_TRY(LinkedTransfer(options_, stopping_, run.name_space, part.git)
+               .fetch(part.source, part.start, foreign));
+  EZ_ASSIGN(const auto sources, config::parse_repository_sources(run.repository));
+  if (!config::is_joint(sources)) return foreign;
+  part.head = foreign;
+  for (RepositoryPart& each : all) each.start = each.head;
+  return join_parts(config::repository_folder(options_.data, run.name_space, sources), all);
+}
+
+Result<bool> Mirrors::renew_branch(const RunRepository& run, const Git& git) const {
+  const std::string& branch = run.origin.branch;
+  const PublishedBranch note = published_branch(git, branch);
+  if (note.number == 0 || !options_.has_ended) return false;
+  EZ_ASSIGN(const bool ended, options_.has_ended(run.name_space, note.project, note.number));
+  if (ended) {
+    EZ_TRY(retire_branch(git, branch));
+    return true;
+  }
+  EZ_ASSIGN(const RepositorySource remote, config::parse_repository_source(note.remote));
+  const auto there = fetch(run.name_space, git, remote, branch);
+  // The repository may have another name by now.
+  if (there.ok() && !there->branch.empty()) EZ_TRY(adopt_remote_tip(git, branch, there->commit));
+  return false;
 }
 
 Result<RemoteHead> Mirrors::fetch(const std::string& name_space, const Git& git,

@@ -45,6 +45,9 @@ struct MirrorOptions {
   std::function<Result<RemoteAccess>(const std::string& name_space, const config::RepositorySource&)> access;
   // Asked for an address of HTTP to which `access` gives no token; may be empty.
   std::function<Result<GitLogin>(const std::string& name_space, const config::RepositorySource&)> login;
+  // Whether that pull request of the repository at that address is merged or closed; may be empty.
+  std::function<Result<bool>(const std::string& name_space, const std::string& project, std::int64_t number)>
+      has_ended;
 };
 
 // What a run says of its repository.
@@ -92,6 +95,14 @@ class Mirrors {
   // run can merge; gives that. part.head: as it is published. Also PULL_REQUEST_STUCK.
   [[nodiscard]] Result<std::string> offer(const RunRepository& run, const RepositoryPart& part,
                                           const std::string& foreign, const std::string& branch) const;
+  // Takes an offer back: `branch` gets the run's own head.
+  [[nodiscard]] Status withdraw(const RunRepository& run, const std::string& branch) const;
+  // A commit for another run to begin with: the run's work, but the fetched commit `foreign` as that part.
+  [[nodiscard]] Result<std::string> stage(const RunRepository& run, std::size_t index,
+                                          const std::string& foreign) const;
+  // Before a run begins on a named branch that was published (published_branch.h): the branch follows its
+  // pull request, or is given up if that has ended (true).
+  [[nodiscard]] Result<bool> renew_branch(const RunRepository& run, const Git& git) const;
 
   // Brings a branch, tag or commit (empty: the default branch) of `remote` into `git`.
   [[nodiscard]] Result<RemoteHead> fetch(const std::string& name_space, const Git& git,

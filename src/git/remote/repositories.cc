@@ -136,7 +136,9 @@ Result<protocol::TaskResult> Repositories::run_anywhere(protocol::WorkItem item,
   EZ_ASSIGN(const std::string name, config::repository_folder("", item.namespace_name, workspace.repository));
   const std::string key = item.namespace_name + " " + name;
   std::optional<bool> shared = is_shared(key);
-  if (!shared || (*shared && mirrored)) {
+  // The server first brings a named branch in line with its pull request.
+  const bool begins_named = workspace.run_head.empty() && run_of_branch(workspace.run_branch).empty();
+  if (!shared || (mirrored ? *shared : begins_named)) {
     EZ_ASSIGN(const protocol::RepositoryState there, server.locate());
     // A schedule may name a path that only the workers have.
     if (!mirrored && there.place.empty()) return work(item);

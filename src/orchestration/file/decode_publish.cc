@@ -79,9 +79,11 @@ class PublishReader {
       fields.read_bool(key, on);
       if (on) rules_.set(key, true);
     }
-    bool screenshots = true;
-    fields.read_bool("screenshots", screenshots);
-    if (!screenshots) rules_.set("screenshots", false);
+    for (const std::string_view key : {"screenshots", "upstream"}) {
+      bool on = true;
+      fields.read_bool(key, on);
+      if (!on) rules_.set(key, false);
+    }
     read_texts(fields, "labels", "labels: [bug]");
     read_texts(fields, "reviewers", "reviewers: [ada]");
   }
@@ -91,6 +93,7 @@ class PublishReader {
     fields.read_duration("for", for_ms_, 1'000, false);
     fields.read_script("verify", follow_up_.verify, Scope{Scope::kNoTask, false, "`follow_up.verify`"});
     read_texts(fields, "allow", "allow: [ada]");
+    read_texts(fields, "bots", "bots: ['review-tool[bot]']");
     read_texts(fields, "ignore_checks", "ignore_checks: [coverage/*]");
     if (!fields.get("agent")) return;
     read_agent(decoder_, fields, follow_up_.agent.emplace());
@@ -102,7 +105,7 @@ class PublishReader {
   Decoder& decoder_;
   Value rules_;
   FollowUp follow_up_;
-  std::int64_t for_ms_ = 14LL * 24 * 3'600'000;
+  std::int64_t for_ms_ = kUsualFollowingMs;
 };
 
 }  // namespace

@@ -3,22 +3,67 @@
 #include <sstream>
 
 #include "base/ascii.h"
+#include "base/split.h"
+#include "git/mirror/bare.h"
 #include "git/mirror/mirrors.h"
 
 namespace ez::teamwork {
+namespace {
+
+constexpr std::string_view kBridgeAuthor = "ez-bridge@localhost";
+
+}  // namespace
+
+bool PublishedCommits::is_plain() const {
+  return settings_.name.empty() && settings_.signing_key.empty() && settings_.co_authors.empty();
+}
 
 Result<std::string> PublishedCommits::twin_of(const std::string& commit) {
-  const bool plain = settings_.name.empty() && settings_.signing_key.empty() && settings_.co_authors.empty();
-  if (plain || twins_.contains(commit)) return known_twin(commit);
+  if (twins_.contains(commit)) return known_twin(commit);
   const std::string by_ez = "--committer=<" + std::string(agents::kGitEmail) + ">";
-  EZ_ASSIGN(const std::string list,
-            git_.text({"rev-list", "--topo-order", "--reverse", by_ez, commit, "^" + base_, "--"}));
-  std::istringstream lines(list);
-  for (std::string each; std::getline(lines, each);) {
+  EZ_ASSIGN(const std::string list, git_.text({"log", "--topo-order", "--reverse", "--format=%H %P%x09%ae",
+                                               by_ez, commit, "^" + base_, "--"}));
+  for (const std::string& line : agents::split_lines(list)) {
+    const std::size_t tab = line.find('\t');
+    std::vector<std::string> parents = split_ended(line.substr(0, tab), ' ');
+    const std::string each = parents.front();
+    parents.erase(parents.begin());
     if (twins_.contains(each)) continue;
-    EZ_ASSIGN(twins_[each], make_twin(each));
+    const bool is_bridge = parents.size() == 2 && line.substr(tab + 1) == kBridgeAuthor;
+    if (is_bridge) bridges_[each] = parents[0];
+    EZ_ASSIGN(const std::string twin, is_bridge ? Result<std::string>(parents[1]) : twin_with(each, parents));
+    twins_[each] = twin;
+    if (twin != each) originals_[twin] = each;
   }
   return known_twin(commit);
+}
+
+Result<std::string> PublishedCommits::twin_with(const std::string& commit,
+                                                const std::vector<std::string>& parents) const {
+  std::vector<std::string> published = parents;
+  for (std::string& parent : published) parent = known_twin(parent);
+  if (parents.size() == 2 && bridges_.contains(parents[1])) {
+    const std::string tip = published[1];
+    const std::string before = known_twin(bridges_.at(parents[1]));
+    EZ_ASSIGN(const bool grew, git_.is_ancestor(before, tip));
+    if (!grew || published[0] == before) {
+      EZ_ASSIGN(const std::string changes, git_.text({"diff-tree", "--name-only", tip, commit}));
+      return changes.empty() ? Result<std::string>(tip) : make_twin(commit, {tip});
+    }
+  }
+  return is_plain() && published == parents ? Result<std::string>(commit) : make_twin(commit, published);
+}
+
+Result<std::string> PublishedCommits::bridge(const std::string& pushed, const std::string& tip) const {
+  const auto known = originals_.find(pushed);
+  const std::string own = known == originals_.end() ? pushed : known->second;
+  EZ_ASSIGN(const bool grew, git_.is_ancestor(own, tip));
+  if (grew) return tip;
+  agents::GitCall call;
+  call.arguments = {
+      "commit-tree", tip + "^{tree}", "-p", own, "-p", tip, "-m", "The branch as people left it"};
+  call.environment = {"GIT_AUTHOR_EMAIL=" + std::string(kBridgeAuthor)};
+  return git_.text(call);
 }
 
 std::string PublishedCommits::known_twin(const std::string& commit) const {
@@ -26,7 +71,8 @@ std::string PublishedCommits::known_twin(const std::string& commit) const {
   return known == twins_.end() ? commit : known->second;
 }
 
-Result<std::string> PublishedCommits::make_twin(const std::string& commit) const {
+Result<std::string> PublishedCommits::make_twin(const std::string& commit,
+                                                const std::vector<std::string>& parents) const {
   EZ_ASSIGN(const std::string original, git_.text({"cat-file", "commit", commit}));
   const std::string trailer = std::string(agents::kTwinTrailer) + ": ";
   const auto end = original.find("\n\n");
@@ -35,7 +81,10 @@ Result<std::string> PublishedCommits::make_twin(const std::string& commit) const
   std::istringstream lines(original.substr(0, end));
   for (std::string line; std::getline(lines, line);) {
     const std::string key = line.substr(0, line.find(' ') + 1);
-    if (key == "parent ") line = key + known_twin(line.substr(key.size()));
+    if (key == "parent ") continue;
+    if (key == "tree ") {
+      for (const std::string& parent : parents) line += "\nparent " + parent;
+    }
     if ((key == "author " || key == "committer ") && !settings_.name.empty())
       line = key + settings_.name + " <" + settings_.email + ">" + line.substr(line.rfind('>') + 1);
     head += line + "\n";

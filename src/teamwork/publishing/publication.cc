@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "git/mirror/published_branch.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/requirements.h"
@@ -12,15 +13,6 @@ namespace ez::teamwork {
 namespace {
 
 constexpr std::size_t kMaxProposals = 16;
-
-Result<std::string> forge_address(const agents::RepositoryPart& part, const Value& rules) {
-  if (!part.source.host.empty()) return part.source.location;
-  const std::string remote(rules.string_or("remote", "origin"));
-  auto address = part.git.text({"config", "--get", "remote." + remote + ".url"});
-  if (address.ok()) return address;
-  return Error(Code::ForgeUnknown, part.source.location + " has no remote " + remote,
-               "Add it with `git remote add`, or name another one.");
-}
 
 Error branch_stuck(const Proposal& proposal, const std::string& why) {
   return Error(Code::PullRequestStuck, "the branch " + proposal.branch + " of " +
@@ -32,6 +24,54 @@ std::string closing_line(const core::Run& run, const forge::Project& project) {
   const std::string* issue = orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
   if (issue == nullptr || !lower(*issue).starts_with(lower(project.url()) + "#")) return "";
   return "Closes " + issue->substr(project.url().size()) + "\n\n";
+}
+
+// Gitea shows refs/pull/N/head for a branch that was deleted.
+std::string present_branch(const Proposal& proposal) {
+  const std::string& shown = proposal.request.branch;
+  return !proposal.is_open() || shown.empty() || shown.starts_with("refs/") ? proposal.branch : shown;
+}
+
+Status read_queue(Proposal& proposal) {
+  proposal.queue_commit.clear();
+  if (!proposal.is_open()) return {};
+  EZ_ASSIGN(auto queue, proposal.target->project->merge_queue());
+  proposal.queue_commit = queue[proposal.request.number];
+  return {};
+}
+
+// Only forward, and not over a reset by which a person has taken commits back.
+Result<bool> may_advance(const Proposal& proposal) {
+  if (proposal.tip.empty()) return true;
+  if (proposal.pushed == proposal.head || !proposal.queue_commit.empty()) return false;
+  const agents::Git& git = proposal.target->part.git;
+  EZ_ASSIGN(const bool is_merged, git.is_ancestor(proposal.tip, proposal.head));
+  if (!is_merged || proposal.pushed.empty()) return is_merged;
+  return git.is_ancestor(proposal.pushed, proposal.tip);
+}
+
+// The branch of a pull request that has ended, with nothing of people's that the base lacks.
+Result<bool> is_leftover(const Proposal& proposal, const agents::PublishedBranch& note) {
+  if (!note.retired || proposal.request.number != 0) return false;
+  if (proposal.tip == note.pushed) return true;
+  const Target& target = *proposal.target;
+  const auto merged = target.part.git.text({"merge-tree", "--write-tree", target.base.commit, proposal.tip});
+  EZ_ASSIGN(const std::string tree, target.part.git.text({"rev-parse", target.base.commit + "^{tree}"}));
+  return merged.ok() && *merged == tree;
+}
+
+Status take_recorded(Proposal& proposal, const Value& known) {
+  Target& target = *proposal.target;
+  proposal.is_recorded = true;
+  proposal.pushed = text_at(known, "commit");
+  proposal.branch = text_at(known, "branch");
+  if (const std::string offered = text_at(known, "offered"); !offered.empty()) {
+    const auto merged = target.part.git.is_ancestor(offered, target.part.head);
+    if (merged.ok() && *merged) proposal.pushed = text_at(known, "tip");
+  }
+  EZ_ASSIGN(proposal.request, target.project->request(known.int_or("number", 0)));
+  proposal.branch = present_branch(proposal);
+  return {};
 }
 
 }  // namespace
@@ -82,15 +122,64 @@ Status Publication::publish() {
   return {};
 }
 
-Status Publication::refresh() {
+Result<bool> Publication::refresh() {
   for (Proposal& proposal : proposals_) {
-    if (!proposal.is_open()) continue;
+    if (proposal.request.state == "merged") continue;
+    const std::string url = proposal.request.url;
     EZ_ASSIGN(proposal.request, proposal.target->project->request(proposal.request.number));
-    if (proposal.is_open() &&
-        (proposal.request.head != proposal.tip || proposal.request.branch != proposal.branch))
-      EZ_TRY(push(proposal, true));
+    if (proposal.request.url != url || present_branch(proposal) != proposal.branch) return false;
+    EZ_TRY(read_queue(proposal));
+    if (!proposal.is_open()) continue;
+    if (proposal.tip.empty()) return false;  // it was closed when it was first read
+    if (proposal.request.head != proposal.tip || proposal.request.branch != proposal.branch)
+      EZ_TRY(read_tip(proposal));
+    EZ_ASSIGN(const bool advances, may_advance(proposal));
+    if (advances) return false;
+  }
+  return true;
+}
+
+Status Publication::read_checks() {
+  for (Proposal& proposal : proposals_) {
+    proposal.checks = {};
+    if (!proposal.is_open()) continue;
+    EZ_ASSIGN(proposal.checks, proposal.target->project->checks(proposal.request, proposal.tip));
   }
   return {};
+}
+
+Result<bool> Publication::has_moved() const {
+  for (const Proposal& proposal : proposals_) {
+    if (!proposal.is_open()) continue;
+    const Target& target = *proposal.target;
+    EZ_ASSIGN(const forge::PullRequest now, target.project->request(proposal.request.number));
+    if (now.state != "open" || now.head != proposal.request.head) return true;
+  }
+  return false;
+}
+
+void Publication::forget_pushes() const {
+  if (run_->definition().branch) return;  // the next run on it needs them
+  for (const Proposal& proposal : proposals_)
+    agents::forget_published(proposal.target->part.git, proposal.branch);
+}
+
+bool Publication::is_queued() const {
+  return std::ranges::any_of(proposals_, [](const Proposal& each) { return !each.queue_commit.empty(); });
+}
+
+bool Publication::has_try_left() const {
+  for (std::uint32_t round = 1;; ++round) {
+    const std::uint32_t index = run_->find(orchestration::update_task(round));
+    if (index == UINT32_MAX) return false;
+    if (!core::is_terminal(run_->tasks[index].state)) return true;
+  }
+}
+
+std::string Publication::problem() const {
+  const auto found =
+      std::ranges::find_if(proposals_, [](const Proposal& each) { return !each.checks.problem.empty(); });
+  return found == proposals_.end() ? "" : found->checks.problem;
 }
 
 bool Publication::is_pushed() const {
@@ -109,7 +198,8 @@ Result<std::vector<std::string>> Publication::turned_down() const {
              above.request.base == target.base.branch;
     };
     if (std::any_of(at + 1, proposals_.end(), took_it_along)) continue;
-    EZ_ASSIGN(const agents::RemoteHead base, fetch(target, target.base.branch));
+    EZ_ASSIGN(const agents::RemoteHead base,
+              fetch_base(target, at->layer.name.empty() ? at->request.base : target.base.branch));
     bool merged_by_hand = false;
     if (!base.commit.empty() && !at->pushed.empty()) {
       EZ_ASSIGN(merged_by_hand, target.part.git.is_ancestor(at->pushed, base.commit));
@@ -128,42 +218,31 @@ Value Publication::record() const {
                              {"commit", proposal.pushed},
                              {"number", proposal.request.number},
                              {"url", proposal.request.url},
-                             {"state", proposal.request.state}});
+                             {"state", proposal.request.state},
+                             {"title", single_line(proposal.request.title, 120)},
+                             {"part", std::to_string(proposal.target->index)},
+                             {"layer", proposal.layer.name},
+                             {"from_fork", proposal.target->fork != nullptr}});
   }
   return Value::Map{{"branch", branch_}, {"requests", requests}};
 }
 
-Result<agents::RemoteHead> Publication::fetch(const Target& target, const std::string& branch) const {
+Result<agents::RemoteHead> Publication::fetch_base(const Target& target, const std::string& branch) const {
   EZ_ASSIGN(const agents::RemoteHead head,
-            ports_.mirrors.fetch(repository_.name_space, target.part.git, target.remote, branch));
+            ports_.mirrors.fetch(repository_.name_space, target.part.git, target.upstream, branch));
   return head.branch.empty() ? agents::RemoteHead() : head;
 }
 
+Result<std::string> Publication::stage(const Target& target, const std::string& commit) const {
+  EZ_ASSIGN(const std::string here, target.part.git.commit_of(commit));
+  if (here.empty())
+    EZ_TRY(ports_.mirrors.fetch(repository_.name_space, target.part.git, target.upstream, commit));
+  return ports_.mirrors.stage(repository_, target.index, commit);
+}
+
 Status Publication::add_target(std::size_t index, const agents::RepositoryPart& part) {
-  EZ_ASSIGN(const std::string address, forge_address(part, rules_));
-  EZ_ASSIGN(auto project, ports_.forges.project(repository_.name_space, address));
-  EZ_ASSIGN(const std::string usual, project->default_branch());
-  EZ_ASSIGN(const auto remote, config::parse_repository_source(project->url() + ".git"));
-  const std::string named = text_at(rules_, "base");
-  const std::string begun = run_->base.starts_with("origin/") ? run_->base.substr(7) : run_->base;
-  agents::RemoteHead base;
-  for (const std::string& name : {named, run_->definition().base ? begun : "", part.source.ref, usual}) {
-    if (name.empty() || !base.branch.empty()) continue;
-    const auto known = project->branch_head(name);
-    // A request that exists has followed its base, where that was renamed.
-    const bool may_lack = name != named || !before_.is_null();
-    if (!known.ok() && known.error().code() == Code::ForgeNotFound && may_lack) continue;
-    EZ_TRY(known);
-    EZ_ASSIGN(base, ports_.mirrors.fetch(repository_.name_space, part.git, remote, name));
-    if (base.commit.empty()) base.branch.clear();
-  }
-  if (base.branch.empty()) return Error(Code::ForgeNotFound, project->name() + " has no branch " + usual);
-  if (branch_ == usual || branch_ == base.branch)
-    return Error(Code::PullRequestStuck,
-                 "ez does not push to " + branch_ + "; give the run another `branch`");
-  forge::CommitSettings commits = project->settings().commits;
-  for (const std::string& person : texts_at(rules_, "co_authors")) commits.co_authors.push_back(person);
-  targets_.push_back({index, part, std::move(project), remote, base, {part.git, commits, base.commit}});
+  EZ_ASSIGN(Target target, find_target(ports_, *run_, rules_, before_, index, part));
+  targets_.push_back(std::move(target));
   return {};
 }
 
@@ -191,30 +270,45 @@ Status Publication::publish_layers(Target& target, const std::vector<Layer>& lay
 }
 
 Status Publication::publish_layer(Proposal& proposal, const std::string& base, bool is_top) {
-  forge::Project& project = *proposal.target->project;
   EZ_ASSIGN(const bool is_ours, find_request(proposal));
-  const bool is_recorded = !proposal.pushed.empty();
+  if (proposal.branch == proposal.target->default_branch || proposal.branch == proposal.target->base.branch)
+    return Error(Code::PullRequestStuck,
+                 "ez does not push to " + proposal.branch + "; give the run another `branch`");
   if (proposal.request.number != 0 && !proposal.is_open()) return {};
   if (proposal.request.number == 0) {
     EZ_ASSIGN(const bool in_base,
               proposal.target->part.git.is_ancestor(proposal.head, proposal.target->base.commit));
     if (in_base) return {};
   }
+  EZ_TRY(read_queue(proposal));
+  EZ_TRY(push(proposal, is_ours));
+  if (proposal.pushed != proposal.head) {
+    if (proposal.is_recorded || (proposal.is_open() && !proposal.pushed.empty() && has_try_left())) return {};
+    return branch_stuck(proposal, proposal.queue_commit.empty() ? "has commits that the run does not have"
+                                                                : "is in a merge queue");
+  }
+  // The run that was taken over has said all there is.
+  if (proposal.is_recorded && run_->head.empty() && !run_->goal) return {};
+  EZ_TRY(describe(proposal, base, is_top));
+  return set_statuses(proposal);
+}
+
+Status Publication::describe(Proposal& proposal, const std::string& base, bool is_top) const {
+  forge::Project& project = *proposal.target->project;
+  const bool is_recorded = proposal.is_recorded;
   EZ_ASSIGN(const std::string title, request_title(*run_, rules_, proposal.layer));
   EZ_ASSIGN(std::string text, request_text(ports_, *run_, rules_, proposal.layer));
   if (is_top && (!run_->goal || is_goal_met(*run_))) text += closing_line(*run_, project);
   Screenshots screenshots(ports_, *run_, rules_, proposal.layer);
-  EZ_TRY(push(proposal, is_ours));
-  if (proposal.pushed != proposal.head)
-    return is_recorded ? Status() : branch_stuck(proposal, "has commits that the run does not have");
   if (proposal.request.number == 0) {
     auto opened =
         project.open_request({proposal.branch, base, title, framed_text(text + screenshots.section(), mark_),
-                              rules_.bool_or("draft", false)});
+                              rules_.bool_or("draft", false), proposal.target->fork_name()});
     if (opened.ok()) proposal.request = std::move(*opened);
     // An earlier call, whose answer was lost, may have arrived meanwhile.
     if (!opened.ok() && !opened.error().retry()) EZ_TRY(find_request(proposal));
     if (!opened.ok() && proposal.request.number == 0) return opened.error();
+    EZ_TRY(note_push(proposal));
   }
   if (!is_recorded) EZ_TRY(invite(proposal));
   EZ_TRY(screenshots.store(project, proposal.request));
@@ -225,51 +319,73 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
     const bool takes_over = !is_recorded && !has_frame(now.body, mark_);
     EZ_TRY(project.describe_request(now, takes_over ? title : "", replace_frame(now.body, framed)));
   }
-  return set_statuses(proposal);
+  return {};
 }
 
 Result<bool> Publication::find_request(Proposal& proposal) const {
   forge::Project& project = *proposal.target->project;
-  for (const Value& known : list_at(before_, "requests")) {
-    if (text_at(known, "repository") != project.url() || text_at(known, "branch") != proposal.branch)
+  for (const Value& known : proposal.target->recorded) {
+    if (known.find("layer") != nullptr ? text_at(known, "layer") != proposal.layer.name
+                                       : text_at(known, "branch") != proposal.branch)
       continue;
-    proposal.pushed = text_at(known, "commit");
-    EZ_ASSIGN(proposal.request, project.request(known.int_or("number", 0)));
+    EZ_TRY(take_recorded(proposal, known));
     return true;
   }
-  EZ_ASSIGN(const auto requests, project.requests_from(proposal.branch));
+  EZ_ASSIGN(const auto requests, project.requests_from(proposal.branch, proposal.target->fork_name()));
   EZ_ASSIGN(const std::string account, project.connection().account());
   bool is_ours = !run_->definition().branch;
   for (const forge::PullRequest& request : requests) {
     if (run_->definition().branch && (request.author != account || !has_frame(request.body))) continue;
     is_ours = true;
-    if (request.state == "open" || (!proposal.is_open() && has_frame(request.body, mark_)))
+    if (request.state == "open" ||
+        (!proposal.is_open() && (!run_->definition().branch || has_frame(request.body, mark_))))
       proposal.request = request;
   }
   return is_ours;
 }
 
+Status Publication::read_tip(Proposal& proposal) const {
+  const agents::Git& git = proposal.target->part.git;
+  EZ_ASSIGN(const agents::RemoteHead remote,
+            ports_.mirrors.fetch(repository_.name_space, git, proposal.target->remote, proposal.branch));
+  proposal.tip = remote.branch.empty() ? "" : remote.commit;
+  if (proposal.tip.empty()) {
+    if (proposal.request.number == 0) return {};
+    // Not final: a merge or a rename may have come since the pull request was read.
+    return Error(Code::ForgeNotFound,
+                 "the branch " + proposal.branch + " was renamed or deleted; ez does not create it again");
+  }
+  if (proposal.pushed == proposal.head) return {};
+  EZ_ASSIGN(const bool has_all, git.is_ancestor(proposal.head, proposal.tip));
+  if (has_all) proposal.pushed = proposal.head;
+  return {};
+}
+
+Status Publication::note_push(const Proposal& proposal) const {
+  const Target& target = *proposal.target;
+  if (proposal.tip != proposal.head) return {};
+  return agents::note_published(target.part.git, proposal.branch,
+                                {target.remote.location, proposal.head, target.part.head,
+                                 target.project->url(), proposal.request.number});
+}
+
 Status Publication::push(Proposal& proposal, bool is_ours) const {
   const Target& target = *proposal.target;
   const agents::Git& git = target.part.git;
-  EZ_ASSIGN(const agents::RemoteHead remote, fetch(target, proposal.branch));
-  const std::string& tip = remote.commit;
-  if (tip.empty() && proposal.request.number != 0) return branch_stuck(proposal, "was renamed or deleted");
-  if (!tip.empty() && tip != proposal.head && tip != proposal.pushed) {
-    if (!is_ours) return branch_stuck(proposal, "was not made by ez");
-    if (!proposal.pushed.empty()) {
-      EZ_ASSIGN(const bool grew, git.is_ancestor(proposal.pushed, tip));
-      if (!grew) return branch_stuck(proposal, "was force-pushed");
-    }
-    EZ_ASSIGN(const bool is_merged, git.is_ancestor(tip, proposal.head));
-    if (!is_merged) {
-      EZ_ASSIGN(const bool has_all, git.is_ancestor(proposal.head, tip));
-      if (has_all) proposal.pushed = proposal.head;
-      proposal.tip = tip;
-      return {};
-    }
+  agents::PublishedBranch note = agents::published_branch(git, proposal.branch);
+  if (!proposal.is_recorded && note.remote != target.remote.location) note = {};
+  if (!note.pushed.empty() && !note.retired && (note.pushed == proposal.head || !proposal.is_recorded)) {
+    const auto included = git.is_ancestor(note.pushed, proposal.head);
+    if (included.ok() && *included) proposal.pushed = note.pushed;
   }
+  EZ_TRY(read_tip(proposal));
+  const std::string tip = proposal.tip;
+  if (!is_ours && !tip.empty() && tip != proposal.head && tip != note.pushed)
+    return branch_stuck(proposal, "was not made by ez");
   if (tip != proposal.head) {
+    EZ_ASSIGN(const bool advances, may_advance(proposal));
+    EZ_ASSIGN(const bool pushes, advances ? Result<bool>(true) : is_leftover(proposal, note));
+    if (!pushes) return {};
     const Value details(Value::Map{
         {"repository", target.project->url()}, {"branch", proposal.branch}, {"commit", proposal.head}});
     EZ_TRY(ports_.authorizer.audit().record({.principal = "ez",
@@ -283,7 +399,7 @@ Status Publication::push(Proposal& proposal, bool is_ours) const {
     if (!moved) return Error(Code::RepositoryBusy, "the branch " + proposal.branch + " has just moved");
   }
   proposal.pushed = proposal.tip = proposal.head;
-  return {};
+  return note_push(proposal);
 }
 
 // A label or a reviewer that the forge does not take is no reason to hold the request back: it is named
@@ -305,17 +421,19 @@ Status Publication::invite(const Proposal& proposal) const {
 }
 
 // Each on the commit that was checked, and on no later one.
-Status Publication::set_statuses(const Proposal& proposal) const {
+Status Publication::set_statuses(Proposal& proposal) const {
   Target& target = *proposal.target;
   std::map<std::string, std::vector<forge::CommitStatus>> known;
   const auto set_once = [&](const std::string& commit, const forge::CommitStatus& status) -> Status {
+    if (commit == proposal.head) proposal.reported.insert(status.name);
     if (!known.contains(commit)) {
-      EZ_ASSIGN(known[commit], target.project->statuses(commit));
+      EZ_ASSIGN(known[commit], target.status_project().statuses(commit));
     }
     const auto same = [&](const auto& other) {
-      return other.name == status.name && other.failed == status.failed;
+      return other.name == status.name && other.failed == status.failed && !other.pending;
     };
-    return std::ranges::any_of(known[commit], same) ? Status() : target.project->set_status(commit, status);
+    return std::ranges::any_of(known[commit], same) ? Status()
+                                                    : target.status_project().set_status(commit, status);
   };
   if (shows_requirements(*run_, proposal.layer)) {
     return set_once(proposal.head, {std::string(kGoalStatus), !is_goal_met(*run_), goal_verdict(*run_),
@@ -324,7 +442,10 @@ Status Publication::set_statuses(const Proposal& proposal) const {
   for (const CheckResult& check : check_results(*run_, proposal.layer)) {
     if (check.is_later) continue;
     EZ_ASSIGN(const std::string commit, published_commit(target, check.commit));
-    if (commit == target.part.start && commit != proposal.head) continue;
+    if (commit != proposal.head) {
+      EZ_ASSIGN(const bool is_published, target.part.git.is_ancestor(commit, proposal.head));
+      if (!is_published || commit == target.part.start) continue;
+    }
     const forge::CommitStatus status{status_name(*run_, check), !check.passed,
                                      std::string(check.passed ? "passed" : "failed") + " on the merged tree",
                                      ports_.link_to(*run_), ""};

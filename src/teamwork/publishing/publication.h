@@ -5,31 +5,26 @@
 #pragma once
 
 #include <deque>
+#include <set>
 
 #include "teamwork/ports.h"
-#include "teamwork/publishing/commits.h"
 #include "teamwork/publishing/description.h"
+#include "teamwork/publishing/target.h"
 
 namespace ez::teamwork {
-
-// One repository of the run.
-struct Target {
-  std::size_t index = 0;  // among Mirrors::parts()
-  agents::RepositoryPart part;
-  std::unique_ptr<forge::Project> project;
-  config::RepositorySource remote;
-  agents::RemoteHead base;
-  PublishedCommits commits;
-};
 
 struct Proposal {
   Target* target = nullptr;
   Layer layer;
   std::string branch;
   std::string head;            // where the branch should be
-  std::string pushed;          // what ez last put there
+  std::string pushed;          // the last state of the branch that `head` includes
   std::string tip;             // where it was last seen
   forge::PullRequest request;  // number 0: none yet
+  bool is_recorded = false;
+  std::string queue_commit;        // empty: it is in no merge queue
+  std::set<std::string> reported;  // statuses that the run's own checks have on `head`
+  forge::Checks checks;            // of `tip`
 
   [[nodiscard]] bool is_open() const { return request.state == "open"; }
 };
@@ -48,17 +43,28 @@ class Publication {
 
   // Once. Errors: PULL_REQUEST_STUCK, and those of forges, mirrors and expressions.
   [[nodiscard]] Status publish();
-  // Afterwards: reads the requests again.
-  [[nodiscard]] Status refresh();
+  // Afterwards: reads the requests again. False: there is something to publish, by a new Publication.
+  [[nodiscard]] Result<bool> refresh();
+  [[nodiscard]] Status read_checks();
+  // Whether a request has ended or got a push since it was read.
+  [[nodiscard]] Result<bool> has_moved() const;
+  // Once the log has record().
+  void forget_pushes() const;
 
   [[nodiscard]] const core::Run& run() const { return *run_; }
   [[nodiscard]] const std::vector<Proposal>& proposals() const { return proposals_; }
   // False: others have added commits, which have to be merged before the run's work can be pushed.
   [[nodiscard]] bool is_pushed() const;
+  [[nodiscard]] bool is_queued() const;
+  [[nodiscard]] bool has_try_left() const;
+  // What cannot be read of CI; empty: nothing.
+  [[nodiscard]] std::string problem() const;
   // The addresses of the requests that were closed while their work has not reached the base in another way.
   [[nodiscard]] Result<std::vector<std::string>> turned_down() const;
   [[nodiscard]] Value record() const;
-  [[nodiscard]] Result<agents::RemoteHead> fetch(const Target& target, const std::string& branch) const;
+  [[nodiscard]] Result<agents::RemoteHead> fetch_base(const Target& target, const std::string& branch) const;
+  // A commit of the forge as one that a run on the same repositories can begin with.
+  [[nodiscard]] Result<std::string> stage(const Target& target, const std::string& commit) const;
 
  private:
   [[nodiscard]] Status add_target(std::size_t index, const agents::RepositoryPart& part);
@@ -67,9 +73,12 @@ class Publication {
   [[nodiscard]] Status publish_layer(Proposal& proposal, const std::string& base, bool is_top);
   // Whether the branch is one that ez made, should it exist.
   [[nodiscard]] Result<bool> find_request(Proposal& proposal) const;
+  [[nodiscard]] Status read_tip(Proposal& proposal) const;
+  [[nodiscard]] Status note_push(const Proposal& proposal) const;
+  [[nodiscard]] Status describe(Proposal& proposal, const std::string& base, bool is_top) const;
   [[nodiscard]] Status push(Proposal& proposal, bool is_ours) const;
   [[nodiscard]] Status invite(const Proposal& proposal) const;
-  [[nodiscard]] Status set_statuses(const Proposal& proposal) const;
+  [[nodiscard]] Status set_statuses(Proposal& proposal) const;
 
   const Ports& ports_;
   const Cow<core::Run> run_;

@@ -8,35 +8,20 @@
 #include "base/untrusted.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/feedback.h"
+#include "teamwork/publishing/head_checks.h"
 #include "teamwork/publishing/origins.h"
 #include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
 namespace {
 
-constexpr std::size_t kFeedbackBytes = 4'000;  // of one comment or log
 constexpr std::size_t kRoundBytes = core::kMaxInlineBytes - 512;
 constexpr std::size_t kOriginBytes = 9'000;  // for one agent, where the round has room
 constexpr std::size_t kLeastOriginBytes = 200;
 constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
 constexpr std::size_t kMaxRedChecks = 50;  // of one commit
 constexpr std::size_t kMaxCheckLogs = 3;
-constexpr std::size_t kMaxThreadComments = 4;  // before a reply
-constexpr std::size_t kThreadCommentBytes = 600;
-
-bool has_line_with(const std::string& text, std::string_view start) {
-  return ("\n" + text).find("\n" + std::string(start)) != text.npos;
-}
-
-bool is_answer(const forge::Comment& comment, const std::string& account) {
-  return comment.author.login == account && has_line_with(comment.text, std::string(kMarkStart) + "answer ");
-}
-
-bool is_fix_command(const std::string& text) {
-  return std::ranges::any_of(std::string_view(" :\t\r\n"), [&](char after) {
-    return has_line_with(text + "\n", std::string("/ez fix") + after);
-  });
-}
 
 // `taken` is added to the list of that name. False: it does not fit into this round, and the next finds it
 // again.
@@ -128,6 +113,8 @@ Result<Value> Review::gather() {
   Value output = publication_.record();
   output.set("answered", answered_);
   merges_.clear();
+  trusted_.clear();
+  problem_.clear();
   for (const Proposal& proposal : publication_.proposals()) {
     if (!proposal.is_open() || !top_of(proposal).is_open()) continue;
     EZ_TRY(gather_comments(proposal, output));
@@ -144,10 +131,8 @@ Result<Value> Review::gather() {
                  left + " is left, and the tries (" + std::to_string(round_ - 1) + ") are used up");
   }
   if (!has_work) output.set("work", Value::Map{});
+  if (!foreign.commit.empty()) EZ_TRY(offer_for_merge(foreign, output));
   add_origins(output);
-  if (foreign.commit.empty()) return output;
-  EZ_ASSIGN(const Value merge, offer_for_merge(foreign));
-  output.set("merge", merge);
   return output;
 }
 
@@ -161,18 +146,18 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     if (is_answer(comment, account)) threads.insert(comment.thread);
   }
   for (const forge::Comment& comment : comments) {
-    // Not by its author: ez may write with the token of the person who reviews.
-    const bool is_ours = has_line_with(comment.text, kMarkStart);
-    const bool is_for_ez =
-        comment.asks_for_change || (comment.is_open_reply && threads.contains(comment.thread));
+    // Bots reply to every answer, which would never end.
+    const bool goes_on =
+        comment.is_open_reply && threads.contains(comment.thread) && !is_review_bot(comment.author);
+    const bool is_for_ez = !comment.resolved && (comment.asks_for_change || goes_on);
     const bool asks = is_fix_command(comment.text) || (is_for_ez && !strip(comment.text).empty());
     const std::string key = repository + "/" + comment.id;
-    if (is_ours || !asks || passed_.contains(key) || has_mark(comments, account, "answer " + comment.id))
+    if (is_written_by_ez(comment) || !asks || passed_.contains(key) ||
+        has_mark(comments, account, "answer " + comment.id))
       continue;
-    EZ_ASSIGN(const bool trusted,
-              forge::is_trusted(project, comment.author, texts_at(run_.definition().publish, "allow")));
+    EZ_ASSIGN(const bool trusted, trusts(*proposal.target, comment.author));
     if (!trusted) {
-      passed_.insert(key);
+      if (problem_.empty()) passed_.insert(key);
       continue;
     }
     const std::string path =
@@ -180,53 +165,46 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
     const std::string merges = merges_at(proposal, path);
     const std::string task = reviser_of(proposal, merges.substr(0, merges.find('\n')));
     merges_[task] += merges + "\n";
-    std::string place = path.empty() ? "" : " at " + single_line(path, 300);
-    if (!comment.line.empty()) place += ", line " + comment.line;
-    EZ_ASSIGN(const std::string before, thread_before(comment, comments, project));
-    add_feedback(
-        output, task,
-        before + comment.author.login + " writes" + place + ":\n" + text_start(comment.text, kFeedbackBytes),
-        "comments",
-        Value::Map{{"id", comment.id},
-                   {"repository", repository},
-                   {"request", proposal.request.number},
-                   {"thread", comment.thread},
-                   {"by", comment.author.login},
-                   {"excerpt", single_line(comment.text, 60)},
-                   {"task", task}});
+    const auto has_say = [&](const forge::Person& person) { return trusts(*proposal.target, person); };
+    EZ_ASSIGN(const std::string text, feedback_text(comment, comments, path, account, has_say));
+    add_feedback(output, task, text, "comments",
+                 Value::Map{{"id", comment.id},
+                            {"repository", repository},
+                            {"request", proposal.request.number},
+                            {"thread", comment.thread},
+                            {"by", comment.author.login},
+                            {"excerpt", single_line(comment.text, 60)},
+                            {"task", task}});
   }
   return {};
 }
 
-Result<std::string> Review::thread_before(const forge::Comment& reply,
-                                          const std::vector<forge::Comment>& comments,
-                                          forge::Project& project) const {
-  if (!reply.is_open_reply) return std::string();
-  std::vector<const forge::Comment*> earlier;
-  for (const forge::Comment& comment : comments) {
-    if (&comment == &reply) break;
-    if (comment.thread != reply.thread || (!earlier.empty() && !comment.is_open_reply)) continue;
-    if (earlier.size() == kMaxThreadComments) earlier.erase(earlier.begin() + 1);  // the first one stays
-    earlier.push_back(&comment);
+bool Review::is_review_bot(const forge::Person& person) const {
+  return std::ranges::any_of(texts_at(run_.definition().publish, "bots"),
+                             [&](const std::string& login) { return lower(login) == lower(person.login); });
+}
+
+Result<bool> Review::trusts(const Target& target, const forge::Person& person) {
+  if (is_review_bot(person)) return true;
+  const std::string key = std::to_string(target.index) + "/" + person.login;
+  if (const auto known = trusted_.find(key); known != trusted_.end()) return known->second;
+  const std::vector<std::string> allowed = texts_at(run_.definition().publish, "allow");
+  if (target.fork) {
+    EZ_ASSIGN(const bool writes_to_fork, forge::is_trusted(*target.fork, person, allowed));
+    if (writes_to_fork) return trusted_[key] = true;
   }
-  EZ_ASSIGN(const std::string account, project.connection().account());
-  std::string out;
-  for (const forge::Comment* comment : earlier) {
-    const std::string text = single_line(comment->text, kThreadCommentBytes);
-    if (is_answer(*comment, account)) {
-      out += "ez answered:\n" + mark_untrusted(text, "an agent") + "\n";
-      continue;
-    }
-    EZ_ASSIGN(const bool trusted,
-              forge::is_trusted(project, comment->author, texts_at(run_.definition().publish, "allow")));
-    if (trusted) out += comment->author.login + " wrote \"" + text + "\"\n";
-  }
-  return out.empty() ? out : "Earlier in a thread:\n" + out + "In reply, ";
+  const auto trusted = forge::is_trusted(*target.project, person, allowed);
+  if (trusted.ok()) return trusted_[key] = *trusted;
+  // Forges tell a project's writers only to its members.
+  if (!target.fork || trusted.error().retry()) return trusted.error();
+  problem_ = "the forge does not tell whether " + person.login + " may write to " + target.project->name() +
+             ": answer the comment with `/ez fix this`, or name reviewers in `follow_up.allow`";
+  return trusted_[key] = false;
 }
 
 // A check that is red on one commit begins one round: the next would find what that one found.
 Status Review::gather_checks(const Proposal& proposal, Value& output) {
-  EZ_ASSIGN(std::vector<forge::CommitStatus> red, proposal.target->project->statuses(proposal.tip));
+  std::vector<forge::CommitStatus> red = proposal.checks.all;
   std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
   if (run_.goal) ignored.emplace_back(kGoalStatus);  // the goal has stopped, and no round changes that
   std::erase_if(red,
@@ -259,9 +237,10 @@ Status Review::gather_checks(const Proposal& proposal, Value& output) {
 }
 
 Result<std::string> Review::check_text(const Proposal& proposal, const forge::CommitStatus& status) const {
-  std::string log;
+  std::string log = head_check_output(ports_, run_, status);
   for (const CheckResult& check : check_results(run_, proposal.layer)) {
-    if (status_name(run_, check) == status.name) log = check_output(ports_, run_, check);
+    if (!check.passed && log.empty() && status_name(run_, check) == status.name)
+      log = check_output(ports_, run_, check);
   }
   if (log.empty() && !status.job.empty()) {
     const auto read = proposal.target->project->job_log(status.job);
@@ -305,9 +284,13 @@ Result<Review::Foreign> Review::commit_to_merge(bool has_work) {
   // Commits of people on the branch cost a try only when ez has something to put on top of them.
   if (!has_work && base.commit.empty() && publication_.is_pushed()) return base;
   for (const Proposal& proposal : publication_.proposals()) {
-    if (!proposal.is_open() || proposal.tip == proposal.head) continue;
-    EZ_ASSIGN(const bool merged, proposal.target->part.git.is_ancestor(proposal.tip, top_of(proposal).head));
-    if (!merged) return Foreign{&top_of(proposal), proposal.tip};
+    if (!proposal.is_open() || proposal.tip == proposal.pushed) continue;
+    const Proposal& top = top_of(proposal);
+    if (&top == &proposal) return Foreign{&top, proposal.tip};
+    // Whoever rewrites a lower branch of a stack moves the upper ones along.
+    EZ_ASSIGN(const bool grew, proposal.target->part.git.is_ancestor(proposal.pushed, proposal.tip));
+    EZ_ASSIGN(const bool merged, proposal.target->part.git.is_ancestor(proposal.tip, top.target->part.head));
+    if (grew && !merged) return Foreign{&top, proposal.tip};
   }
   return base;
 }
@@ -315,11 +298,8 @@ Result<Review::Foreign> Review::commit_to_merge(bool has_work) {
 // Git is asked too: a forge's word may be old, and Gitea calls no draft mergeable.
 Result<std::string> Review::conflicting_base(const Proposal& top) {
   if (!top.request.may_conflict) return std::string();
-  const auto seen = top.target->project->branch_head(top.request.base);
-  if (!seen.ok() && seen.error().retry()) return seen.error();
-  if (!seen.ok() || clean_bases_[top.target] == *seen + top.tip) return std::string();
-  EZ_ASSIGN(const agents::RemoteHead base, publication_.fetch(*top.target, top.request.base));
-  if (base.commit.empty()) return std::string();
+  EZ_ASSIGN(const agents::RemoteHead base, publication_.fetch_base(*top.target, top.request.base));
+  if (base.commit.empty() || clean_bases_[top.target] == base.commit + top.tip) return std::string();
   agents::GitCall merge;
   merge.arguments = {"merge-tree", "--write-tree", "--name-only", top.tip, base.commit};
   EZ_ASSIGN(const agents::ProcessOutcome merged, top.target->part.git.run(merge, &ports_.stop));
@@ -328,13 +308,22 @@ Result<std::string> Review::conflicting_base(const Proposal& top) {
   return std::string();
 }
 
-Result<Value> Review::offer_for_merge(const Foreign& foreign) const {
-  agents::RepositoryPart part = foreign.top->target->part;
-  part.head = foreign.top->head;
+Status Review::offer_for_merge(const Foreign& foreign, Value& output) const {
+  const Proposal& top = *foreign.top;
+  const bool is_tip = foreign.commit == top.tip;
+  EZ_ASSIGN(const std::string offered,
+            is_tip ? top.target->commits.bridge(top.pushed, top.tip) : Result<std::string>(foreign.commit));
+  agents::RepositoryPart part = top.target->part;
+  if (!is_tip) part.head = top.head;
   const std::string branch = run_.branch + ".tasks/" + orchestration::update_task(round_) + ".0";
-  EZ_ASSIGN(const std::string commit,
-            ports_.mirrors.offer(repository_of(run_), part, foreign.commit, branch));
-  return Value(Value::Map{{"branch", branch}, {"commit", commit}});
+  EZ_ASSIGN(const std::string commit, ports_.mirrors.offer(repository_of(run_), part, offered, branch));
+  output.set("merge", Value::Map{{"branch", branch}, {"commit", commit}});
+  Value::List requests = list_at(output, "requests");
+  Value& request = requests[static_cast<std::size_t>(&top - publication_.proposals().data())];
+  request.set("tip", top.tip);
+  if (is_tip) request.set("offered", offered);
+  output.set("requests", requests);
+  return {};
 }
 
 // In the room that the feedback has left, so that none of it waits for another round.

@@ -20,6 +20,8 @@ class Review {
   // The output that begins this round; null when there is nothing to do. PULL_REQUEST_STUCK: there is, but no
   // try is left.
   [[nodiscard]] Result<Value> gather();
+  // Why the last gather() left a comment out; empty: it did not.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
   struct Foreign {
@@ -29,10 +31,8 @@ class Review {
 
   [[nodiscard]] std::string answer_text(const Value& taken, const Proposal& proposal) const;
   [[nodiscard]] Status gather_comments(const Proposal& proposal, Value& output);
-  // What was said before a reply, by ez and by those who have a say.
-  [[nodiscard]] Result<std::string> thread_before(const forge::Comment& reply,
-                                                  const std::vector<forge::Comment>& comments,
-                                                  forge::Project& project) const;
+  [[nodiscard]] bool is_review_bot(const forge::Person& person) const;
+  [[nodiscard]] Result<bool> trusts(const Target& target, const forge::Person& person);
   [[nodiscard]] Status gather_checks(const Proposal& proposal, Value& output);
   [[nodiscard]] Result<std::string> check_text(const Proposal& proposal,
                                                const forge::CommitStatus& status) const;
@@ -40,7 +40,7 @@ class Review {
   // What has to be merged into the run's branch first; empty: nothing.
   [[nodiscard]] Result<Foreign> commit_to_merge(bool has_work);
   [[nodiscard]] Result<std::string> conflicting_base(const Proposal& top);
-  [[nodiscard]] Result<Value> offer_for_merge(const Foreign& foreign) const;
+  [[nodiscard]] Status offer_for_merge(const Foreign& foreign, Value& output) const;
   void add_origins(Value& output) const;
   // The newest commits of the run's branch that changed that file, one a line.
   [[nodiscard]] std::string merges_at(const Proposal& proposal, const std::string& path) const;
@@ -55,6 +55,8 @@ class Review {
   std::set<std::string> passed_;                // comments that were taken, or whose authors have no say
   std::map<std::string, std::uint32_t> tried_;  // red checks of a commit, and the round that had them first
   std::set<std::string> said_;                  // keys of comments about those
+  std::map<std::string, bool> trusted_;         // by repository and login, during one gather()
+  std::string problem_;
   std::map<const Target*, std::string> clean_bases_;
   std::map<std::string, std::string> merges_;  // by task: merges_at() the files of its comments
 };
