@@ -13,7 +13,7 @@ x-ez: &ez
 services:
   server:
     <<: *ez
-    command: [up, --listen, ":7878", --host, server, --agents, "0"]
+    command: [up, --listen, ":7878", --host, server, --public-url, "http://127.0.0.1:7878", --agents, "0"]
     ports: ["127.0.0.1:7878:7878"]
     environment: [ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY]
     volumes: ["data:/var/lib/ez", "repositories:/srv/ez"]

@@ -22,7 +22,9 @@ std::string_view account_state(const identity::Account& account, const identity:
 
 Value invited_view(const IdentityCall& call, const identity::Invited& invited) {
   Value view = account_view(invited.account, call.identity.realm.settings);
-  if (!invited.invitation.empty()) view.set("invitation", invited.invitation);
+  if (invited.invitation.empty()) return view;
+  view.set("invitation", invited.invitation);
+  if (!call.public_url.empty()) view.set("link", call.public_url + "/#invitation=" + invited.invitation);
   return view;
 }
 

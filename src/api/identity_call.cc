@@ -5,6 +5,7 @@
 #include "http/limiter.h"
 #include "http/session_cookie.h"
 #include "security/crypto/primitives.h"
+#include "teamwork/teamwork.h"
 
 namespace ez::api {
 namespace {
@@ -57,11 +58,14 @@ Status post_identity_call(Context& context, const IdentityEndpoint& endpoint,
   const std::string parameter = request.parameters.empty() ? "" : request.parameters.front().second;
   if (!places->connect(caller.address))
     return Error(Code::Overloaded, "too many sign-ins from " + caller.address + " are waiting");
+  const teamwork::Teamwork* const team = context.services.teamwork;
+  const std::string public_url =
+      team == nullptr ? "" : team->address().for_caller(request.headers.find("host").value_or(""));
   const auto task = [=, &context] {
     places->disconnect(caller.address);
     answer_identity_call(context, endpoint,
                          {*served, caller, Fields(body), parameter, *answer, 200, std::string(endpoint.path),
-                          *context.revocations});
+                          *context.revocations, public_url});
   };
   if (threads_of(context, endpoint).post(task)) return {};
   places->disconnect(caller.address);

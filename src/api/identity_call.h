@@ -17,6 +17,7 @@ struct IdentityCall {
   int status = 200;
   std::string resource;  // that the audit names when the call is refused
   Revocations& revocations;
+  std::string public_url;    // for links; empty: the address that the caller used
   bool ends_access = false;  // open requests are looked at again after the answer
 };
 

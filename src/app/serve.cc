@@ -28,6 +28,7 @@
 #include "http/problem.h"
 #include "http/server.h"
 #include "identity/authenticator.h"
+#include "identity/forge_logins.h"
 #include "identity/identity.h"
 #include "messaging/dispatch.h"
 #include "messaging/stored_triggers.h"
@@ -187,12 +188,15 @@ class Running final : public serving::Role {
     engine_->tell(events_.get());
     EZ_TRY(forges_.open(*engine_, *stores_.logs, *stores_.blobs, repositories_->mirrors, *authorizer_,
                         *queue_manager_));
+    forges_.team().set_address(
+        {options.public_url, options.hosts.empty() ? "" : options.hosts.front(), options.tls});
     EZ_TRY(make_observer(options));
     EZ_TRY(engine_->start());
     if (events_) events_->live();
     secrets_->start(*engine_);
     if (knowledge_) knowledge_->start();
-    triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_);
+    triggers_ = std::make_unique<messaging::Triggers>(*engine_, *queue_manager_,
+                                                      std::bind_front(&Running::asker_of, this));
     EZ_TRY(triggers_->start());
     EZ_ASSIGN(const auto triggers, messaging::stored_triggers(*queue_manager_));
     forges_.watch(triggers);
@@ -337,6 +341,12 @@ class Running final : public serving::Role {
     EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
     return {};
+  }
+
+  std::string asker_of(const messaging::TriggerSpec& spec, const queue::Message& event) {
+    const auto asker = forges_.team().intake().asker_of(spec.name_space, spec.name, event);
+    return asker ? identity::principal_at_forge(identity_->realm, asker->forge, asker->login)
+                 : spec.principal;
   }
 
   Status start_previews(const security::SecurityFile& file) {

@@ -44,6 +44,7 @@ struct ServeOptions {
   std::string cassette_file;   // absolute; empty: as the models file says
   std::string cassette_mode;   // record, replay or strict; empty: replay
   std::string gateway_url;     // what agents are told; empty: where they reached this server
+  std::string public_url;      // with which links begin; may be empty
   std::string log_file;        // empty: standard error
   std::string log_level = "info";
   int report_fd = -1;   // see report() in app/serve.h

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "base/untrusted.h"
+#include "core/conversation.h"
 #include "core/variables.h"
 
 namespace ez::engine {
@@ -38,6 +39,16 @@ bool collect_framed(const Value& value, std::vector<Value>& out) {
     if (holds_untrusted(text.as_string())) out.push_back(text);
   });
   return out.size() > before;
+}
+
+// In the messages to the agent of that task, or to those of its instances.
+bool collect_framed_messages(const core::Run& run, const core::Task& task, std::vector<Value>& out) {
+  bool any = task.get().conversation && collect_framed(core::said_view(task, 0), out);
+  for (std::uint32_t i = 0; i < task.child_count; ++i) {
+    const core::Task& instance = run.tasks[task.first_child + i];
+    if (instance.get().conversation && collect_framed(core::said_view(instance, 0), out)) any = true;
+  }
+  return any;
 }
 
 // No shell finds a second word, an option or a command in it.
@@ -147,7 +158,8 @@ void UntrustedFlow::trace_inputs() {
   texts_.insert(texts_.end(), above.texts_.begin(), above.texts_.end());
 }
 
-// Besides its inputs, a run gets text from outside as the payload of a signal, its own or a child's.
+// Besides its inputs, a run gets text from outside as the payload of a signal, its own or a child's, and as
+// a message to an agent.
 void UntrustedFlow::trace_upstream() {
   const std::vector<orchestration::Task>& tasks = run_.definition().tasks;
   std::unordered_set<std::uint32_t> upstream;
@@ -161,6 +173,7 @@ void UntrustedFlow::trace_upstream() {
     open.insert(open.end(), task.dependencies.begin(), task.dependencies.end());
     if ((task.wait || task.workflow) && collect_framed(core::task_value(run_, index), texts_))
       below.push_back(index);
+    if (task.prompt && collect_framed_messages(run_, run_.tasks[index], texts_)) below.push_back(index);
   }
   while (!below.empty()) {
     const std::uint32_t index = below.back();

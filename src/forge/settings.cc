@@ -51,6 +51,8 @@ CommitSettings read_commit_settings(Section section) {
   out.signing_key = section.path("signing_key").value_or("");
   if (!out.signing_key.empty() && !small_file_text(out.signing_key).ok())
     section.fail("signing_key", "the file cannot be read");
+  out.sign_off = section.flag("sign_off").value_or(false);
+  if (out.sign_off && out.name.empty()) section.fail("sign_off", "needs an author, who signs off");
   out.co_authors = section.texts("co_authors");
   if (!std::ranges::all_of(out.co_authors, config::is_git_person))
     section.fail("co_authors", "must be like Ada <ada@example.org>");

@@ -34,6 +34,7 @@ struct CommitSettings {
   std::string email;
   std::string signing_key;  // the file of an SSH key
   std::vector<std::string> co_authors;
+  bool sign_off = false;  // by `name`
 };
 
 struct ForgeSettings {

@@ -6,8 +6,8 @@
 #include "base/json.h"
 #include "base/thread_name.h"
 #include "base/trace_context.h"
+#include "messaging/issue_start.h"
 #include "messaging/stored_triggers.h"
-#include "orchestration/publishing.h"
 #include "queue/topic.h"
 #include "queue/wait_for.h"
 
@@ -108,17 +108,6 @@ Result<Compiled> compile(const TriggerSpec& spec) {
   return out;
 }
 
-void label_with_issue(core::pb::StartRun& start, const TriggerSpec& spec, const Value& event) {
-  const Value* issue = event.find("issue");
-  if (spec.forge.is_null() || issue == nullptr) return;
-  const std::string place =
-      std::string(spec.forge.string_or("repository", "")) + "#" + std::to_string(issue->int_or("number", 0));
-  if (!orchestration::is_label_value(place)) return;
-  core::pb::Label* label = start.add_labels();
-  label->set_name(std::string(orchestration::kIssueLabel));
-  label->set_value(place);
-}
-
 Error unknown(const std::string& name) { return Error(Code::TriggerNotFound, "there is no trigger " + name); }
 
 }  // namespace
@@ -174,7 +163,8 @@ Result<std::vector<TriggerSpec>> stored_triggers(queue::EmbeddedBus& bus) {
   return specs;
 }
 
-Triggers::Triggers(engine::Engine& engine, queue::EmbeddedBus& bus) : engine_(engine), bus_(bus) {}
+Triggers::Triggers(engine::Engine& engine, queue::EmbeddedBus& bus, Asker asker)
+    : engine_(engine), bus_(bus), asker_(std::move(asker)) {}
 
 Triggers::~Triggers() { stop(); }
 
@@ -394,10 +384,15 @@ void Triggers::handle(Job job) {
   start.set_namespace_(trigger.spec.name_space);
   start.set_workflow(trigger.spec.workflow);
   start.set_version(trigger.spec.version);
-  start.set_inputs(to_json(inputs));
   start.set_idempotency_key("trigger/" + trigger.spec.name + "/" + job.delivery.message.id);
   start.set_principal(trigger.spec.principal);
-  label_with_issue(start, trigger.spec, *message.find("payload"));
+  if (const Value* issue = message.find("payload")->find("issue");
+      issue != nullptr && !trigger.spec.forge.is_null()) {
+    if (const Status added = add_issue(engine_, trigger.spec, *issue, inputs, start); !added.ok())
+      return give_back(job, kBusy, added.error().to_string());
+    if (asker_) start.set_principal(asker_(trigger.spec, job.delivery.message));
+  }
+  start.set_inputs(to_json(inputs));
   for (const auto& [name, value] : job.delivery.message.headers) {
     const auto sender = name == "traceparent" ? parse_traceparent(value) : std::nullopt;
     if (sender) start.set_traceparent(traceparent_text(*sender));

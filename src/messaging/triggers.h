@@ -66,8 +66,11 @@ struct TriggerState {
 
 class Triggers {
  public:
+  // The principal whose run the event of an issue starts.
+  using Asker = std::function<std::string(const TriggerSpec&, const queue::Message&)>;
+
   // All outlive the triggers.
-  Triggers(engine::Engine& engine, queue::EmbeddedBus& bus);
+  Triggers(engine::Engine& engine, queue::EmbeddedBus& bus, Asker asker = {});
   ~Triggers();  // stop()
   Triggers(const Triggers&) = delete;
   Triggers& operator=(const Triggers&) = delete;
@@ -116,6 +119,7 @@ class Triggers {
 
   engine::Engine& engine_;
   queue::EmbeddedBus& bus_;
+  const Asker asker_;
   std::mutex change_mutex_;  // one change at a time; taken before mutex_
   std::mutex mutex_;
   std::condition_variable changed_;

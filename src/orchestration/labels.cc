@@ -3,11 +3,17 @@
 #include <algorithm>
 
 #include "base/utf8.h"
+#include "orchestration/issue_labels.h"
 
 namespace ez::orchestration {
 namespace {
 
 bool is_start(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
+
+bool counts_as_label(std::string_view name) {
+  return name != kOriginLabel && name != kIssueTitleLabel && name != kIssueAddressLabel &&
+         name != kTriggerLabel && name != kLastCommentLabel;
+}
 
 Labels::const_iterator place_of(const Labels& labels, std::string_view name) {
   return std::lower_bound(labels.begin(), labels.end(), name,
@@ -51,8 +57,8 @@ Status set_label(Labels& labels, std::string_view name, std::string_view value) 
     at->second = value;
     return {};
   }
-  const std::size_t own = labels.size() - (find_label(labels, kOriginLabel) != nullptr ? 1 : 0);
-  if (own >= kMaxLabels && name != kOriginLabel) {
+  const auto own = std::ranges::count_if(labels, counts_as_label, &Labels::value_type::first);
+  if (static_cast<std::size_t>(own) >= kMaxLabels && counts_as_label(name)) {
     return Error(Code::InputInvalid, "labels: a run has at most " + std::to_string(kMaxLabels));
   }
   labels.emplace(at, std::string(name), std::string(value));

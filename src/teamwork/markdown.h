@@ -1,5 +1,5 @@
-// What ez writes at a forge. Texts of agents and programs go there as code, so that they mention nobody,
-// close no issue and are no command of GitLab's. Pure.
+// What ez writes at a forge. Texts of agents and programs go there as code or as inert Markdown, so that they
+// mention nobody, close no issue and are no command of GitLab's. Pure.
 #pragma once
 
 #include "forge/project.h"
@@ -14,6 +14,11 @@ namespace ez::teamwork {
 // It has to follow an empty line, and no list.
 [[nodiscard]] std::string code_block(std::string_view text);
 [[nodiscard]] std::string code_span(std::string_view text);
+
+// About `bytes` of Markdown that renders as written, but without HTML, images, mentions and references. It
+// has to follow an empty line, and ends with one.
+[[nodiscard]] std::string inert_markdown(std::string_view text, std::size_t bytes);
+[[nodiscard]] std::string without_mentions(std::string text);
 
 // The hidden last line of each comment of ez, by which it knows what it has said.
 inline constexpr std::string_view kMarkStart = "<!-- ez:";

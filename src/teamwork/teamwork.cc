@@ -18,9 +18,14 @@ Status Teamwork::open() {
   return links_.open();
 }
 
+void Teamwork::set_address(PublicAddress address) {
+  address_ = std::move(address);
+  if (address_.url.empty()) address_.url = notices_.url;
+}
+
 void Teamwork::start(const std::string& own_url,
                      const std::function<bool(std::string_view url)>& has_previews) {
-  ports_.url = notices_.url.empty() ? own_url : notices_.url;
+  ports_.url = address_.of_server(own_url);
   ports_.has_previews = has_previews(ports_.url);
   ports_.engine.read([this](const core::State& state) {
     state.each_run([this](const Cow<core::Run>& run) {
@@ -63,6 +68,7 @@ void Teamwork::changed(const core::State& state, std::span<const core::RunEvent>
 }
 
 void Teamwork::look_at(const core::Run& run) {
+  intake_.look_at(run);
   using enum core::TaskState;
   const auto has = [&](core::TaskState state) { return run.counts[static_cast<std::size_t>(state)] != 0; };
   const bool publishes = (has(kSignal) || has(kPaused)) && !run.definition().publish.is_null();

@@ -7,6 +7,7 @@
 #include "engine/change_listener.h"
 #include "teamwork/intake/intake.h"
 #include "teamwork/notices/notifier.h"
+#include "teamwork/public_address.h"
 #include "teamwork/publishing/publisher.h"
 
 namespace ez::teamwork {
@@ -16,9 +17,12 @@ class Teamwork final : private engine::ChangeListener {
   Teamwork(Ports ports, queue::EmbeddedBus& bus, NoticeSettings notices);
 
   [[nodiscard]] Status open();
+  // Before the server listens.
+  void set_address(PublicAddress address);
   void start(const std::string& own_url, const std::function<bool(std::string_view url)>& has_previews);
   void stop();
 
+  [[nodiscard]] const PublicAddress& address() const { return address_; }
   [[nodiscard]] Publisher& publisher() { return publisher_; }
   [[nodiscard]] Intake& intake() { return intake_; }
   [[nodiscard]] AnswerLinks& links() { return links_; }
@@ -35,6 +39,7 @@ class Teamwork final : private engine::ChangeListener {
 
   Ports ports_;
   const NoticeSettings notices_;
+  PublicAddress address_;
   bool live_ = false;  // on the engine's loop only
   AnswerLinks links_;
   Notifier notifier_;

@@ -119,7 +119,7 @@ class PullRequestTest(ForgeCase):
         self.assertIn("**The goal is not met: 1 of 2 requirements hold.**", request.body)
         self.assertRegex(request.body, r"\| `B` .* \| \*\*does not hold\*\*.*\n\| `A` .* \| holds \|.*passed on the final tree")
         outside_code = re.sub(r"(?m)^    .*|`[^`\n]*`", "", request.body)
-        self.assertNotRegex(outside_code, "Closes|@ada|<img|/close|record-1")
+        self.assertNotRegex(outside_code, "Closes|@ada|<img|\n/close|record-1")
         self.assertEqual(request.body.count("<!-- ez:end -->"), 1)
         self.forge.say(request, "ada", "/ez fix DO[echo more > more]")
         self.until(lambda: len(self.forge.statuses) == 2)

@@ -27,7 +27,8 @@ Result<int> post_account(Session& session, const Arguments& arguments, const std
                      shown_members(view, "effective_roles", "none") + "\n" + ended_text(view, false);
   if (view.find("invitation") != nullptr) {
     while (endpoint.url.ends_with('/')) endpoint.url.pop_back();
-    const std::string link = endpoint.url + "/#invitation=" + shown_member(view, "invitation");
+    const std::string link(
+        view.string_or("link", endpoint.url + "/#invitation=" + shown_member(view, "invitation")));
     view.set("link", link);
     text +=
         "This link sets the password, once and within 3 days, in a browser or with `ez login LINK`:\n\n  " +

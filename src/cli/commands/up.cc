@@ -1,11 +1,13 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/ascii.h"
 #include "base/own_program.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/embedded_server.h"
 #include "cli/server_file.h"
+#include "http/url.h"
 #include "orchestration/file/definition.h"
 
 namespace ez::cli {
@@ -50,6 +52,18 @@ Status read_tls(const Arguments& arguments, config::ServeOptions& options) {
   return {};
 }
 
+Status read_public_url(const Arguments& arguments, config::ServeOptions& options) {
+  if (!arguments.has("public-url")) return {};
+  options.public_url = strip(arguments.text("public-url"), "/");
+  const auto address = http::parse_server_address(options.public_url);
+  if (!address.ok())
+    return Error(Code::InvalidArgument,
+                 "--public-url takes https://HOST[:PORT], without a path or a password");
+  options.origins.push_back(options.public_url);
+  options.hosts.push_back(address->host);
+  return {};
+}
+
 Status read_cluster(const Arguments& arguments, config::ServeOptions& options) {
   // A server that a command starts for itself joins nothing.
   const auto variable = [&arguments](const char* name) {
@@ -90,6 +104,7 @@ Result<int> run_up(Session& session, const Arguments& arguments) {
   options.gateway_url = arguments.text("gateway-url");
   options.hosts = arguments.list("host");
   options.origins = arguments.list("origin");
+  EZ_TRY(read_public_url(arguments, options));
   EZ_TRY(read_tls(arguments, options));
   EZ_TRY(read_cluster(arguments, options));
   options.capabilities = arguments.list("capabilities");
@@ -134,6 +149,7 @@ Command up_command() {
        {"--tls-cert", "FILE", "TLS with your certificate and its chain, in PEM; read again when it changes"},
        {"--tls-key", "FILE", "the private key of that certificate"},
        {"--host", "NAME", "a further name that clients use for this server", true},
+       {"--public-url", "URL", "with which links and invitations begin (the first --host, with the port)"},
        {"--origin", "URL", "a further site whose pages may call", true},
        {"--cluster", "URL", "be a member of the cluster on etcd://A,B,C or postgres://… (EZ_CLUSTER)"},
        {"--blobs", "URL", "the cluster's bucket: s3://BUCKET (EZ_BLOBS; else PostgreSQL's tables)"},

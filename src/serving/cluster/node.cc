@@ -118,7 +118,9 @@ class MemberNode {
     if (options_.advertise.empty() && (parts_.address == "0.0.0.0" || parts_.address == "::")) {
       char machine[256] = {};
       (void)!::gethostname(machine, sizeof machine - 1);
-      options_.advertise = options_.hosts.empty() ? machine : options_.hosts.front();
+      // The host of --public-url comes last, and is that of the whole cluster.
+      const bool has_own_host = options_.hosts.size() > (options_.public_url.empty() ? 0U : 1U);
+      options_.advertise = has_own_host ? options_.hosts.front() : machine;
     }
     const bool has_port =
         options_.advertise.find(':') != std::string::npos && !options_.advertise.ends_with(']');

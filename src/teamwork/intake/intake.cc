@@ -3,13 +3,18 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/base64.h"
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "orchestration/time/cadence.h"
 #include "queue/embedded/embedded_bus.h"
 #include "queue/wait_for.h"
+#include "security/crypto/primitives.h"
+#include "security/forge_login.h"
+#include "security/token_file.h"
 #include "storage/blob_store.h"
+#include "teamwork/intake/issue_comments.h"
 #include "teamwork/intake/issue_pictures.h"
 #include "teamwork/markdown.h"
 
@@ -21,9 +26,14 @@ constexpr std::int64_t kIssuesWithKeptPictures = 100;  // of a trigger
 constexpr std::int64_t kPicturePatienceMs = 120'000;
 constexpr std::int64_t kSettleMs = 5'000;  // forges tell times to the second, and their lists lag
 constexpr std::int64_t kCatchUpMs = 24 * 3'600'000;
+constexpr std::string_view kEventSignature = "forge-signature";  // a header
 
 std::string cursor_key(const std::string& name_space, const std::string& name) {
   return "forge/" + name_space + "/" + name + "/cursor";
+}
+
+std::string event_signature(const Value& cursor, const queue::Message& event) {
+  return to_base64url(security::hmac_sha256(text_at(cursor, "key"), event.id + "\n" + event.payload));
 }
 
 }  // namespace
@@ -103,6 +113,11 @@ class Intake::Watch {
     message.id = setting("since") + "/" + id;
     message.topic = (trigger_.name_space == "default" ? "" : trigger_.name_space + "/") + trigger_.topic;
     message.payload = to_json(event);
+    if (text_at(cursor_, "key").empty()) {
+      cursor_.set("key", to_base64url(security::random_bytes(32)));
+      EZ_TRY(keep(cursor_));
+    }
+    message.headers.emplace_back(kEventSignature, event_signature(cursor_, message));
     EZ_TRY(queue::publish_and_wait(owner_.bus_, std::move(message)));
     return {};
   }
@@ -147,6 +162,11 @@ class Intake::Watch {
   Status look_at_issues() {
     const forge::IssueFilter filter{setting("label"), setting("assignee")};
     EZ_ASSIGN(const auto issues, project_->issues(filter));
+    IssueListing listing{setting("repository"), filter, texts_at(trigger_.source, "allow")};
+    for (const forge::Issue& issue : issues)
+      listing.issues[issue.number] = {issue.updated_ms, issue.comments};
+    owner_.runs_.listed(trigger_.name_space, trigger_.name,
+                        std::make_shared<IssueListing>(std::move(listing)));
     const std::int64_t since = forge::time_at(cursor_, "since") / 1000 * 1000;
     const std::int64_t now = system_clock().now_ms();
     std::erase_if(seen_, [&](const auto& entry) {
@@ -171,7 +191,7 @@ class Intake::Watch {
     const std::vector<std::string> allowed = texts_at(trigger_.source, "allow");
     EZ_ASSIGN(const bool may, forge::is_trusted(*project_, event.actor, allowed));
     EZ_TRY(owner_.ports_.authorizer.audit().record(
-        {.principal = project_->settings().name + ":" + event.actor.login,
+        {.principal = security::forge_principal(project_->settings().name, event.actor.login),
          .action = "trigger.fire",
          .resource = "trigger/" + trigger_.name,
          .name_space = trigger_.name_space,
@@ -182,9 +202,14 @@ class Intake::Watch {
       const bool may_wait = system_clock().now_ms() - seen_[issue.number].first_ms < kPicturePatienceMs;
       EZ_ASSIGN(const IssuePictures pictures,
                 fetch_issue_pictures(owner_.ports_, *project_, issue, may_wait));
+      Value shown = issue_value(issue, trusted, pictures);
+      // Comments that cannot be read hold no run back: they follow as messages.
+      if (const Status added = add_comments(shown, allowed); !added.ok() && added.error().retry() && may_wait)
+        return added;
       EZ_TRY(keep_pictures(pictures.hashes));
-      EZ_TRY(emit(std::to_string(event.id), Value::Map{{"actor", event.actor.login},
-                                                       {"issue", issue_value(issue, trusted, pictures)}}));
+      EZ_TRY(emit(
+          std::to_string(event.id),
+          Value::Map{{"forge", project_->settings().name}, {"actor", event.actor.login}, {"issue", shown}}));
     } else {
       view_.set("refused", view_.int_or("refused", 0) + 1);
       view_.set("last_refused", event.actor.login + " at " + issue.url);
@@ -199,6 +224,17 @@ class Intake::Watch {
     return keep(cursor_);
   }
 
+  Status add_comments(Value& issue, const std::vector<std::string>& allowed) {
+    EZ_ASSIGN(const auto all, project_->issue_comments(issue.int_or("number", 0)));
+    EZ_ASSIGN(const auto comments, people_comments(*project_, all, "", allowed));
+    Value::List shown;
+    for (const IssueComment& each : comments)
+      shown.emplace_back(Value::Map{{"author", each.author}, {"trusted", each.trusted}, {"text", each.text}});
+    issue.set("comments", std::move(shown));
+    issue.set("last_comment", comments_end(all));
+    return {};
+  }
+
   static Value issue_value(const forge::Issue& issue, bool trusted, const IssuePictures& pictures) {
     const auto framed = [&](const std::string& given, const std::string& end = {}) {
       const std::string text = without_picture_paths(text_start(given, 64 * 1024)) + end;
@@ -211,6 +247,7 @@ class Intake::Watch {
                       {"labels", issue.labels},
                       {"title", framed(issue.title)},
                       {"body", framed(issue.body, pictures.text)},
+                      {"comments", Value::List()},
                       {"pictures", pictures.paths}};
   }
 
@@ -263,6 +300,7 @@ Result<Value> Intake::read_source(const std::string& name_space, const Value& gi
 void Intake::watch(const ForgeTrigger& trigger) {
   const std::string key = cursor_key(trigger.name_space, trigger.name);
   const std::lock_guard lock(mutex_);
+  runs_.listed(trigger.name_space, trigger.name, nullptr);
   if (trigger.source.is_null() && entries_.erase(key) == 0) return;
   if (!trigger.source.is_null()) entries_[key].trigger = trigger;
   if (!jobs_.wake(key)) jobs_.add(key, [one = std::make_shared<Watch>(*this, key)] { return one->turn(); });
@@ -276,10 +314,26 @@ void Intake::repository_changed(const std::string& url) {
   }
 }
 
+std::optional<Asker> Intake::asker_of(const std::string& name_space, const std::string& name,
+                                      const queue::Message& event) const {
+  const auto kept = bus_.settings(cursor_key(name_space, name));
+  const auto cursor = parse_json(kept.empty() ? "" : kept.front().second);
+  const auto payload = parse_json(event.payload);
+  if (!cursor.ok() || !payload.ok() || text_at(*cursor, "key").empty()) return std::nullopt;
+  for (const auto& [header, value] : event.headers) {
+    if (header == kEventSignature && security::same_secret(value, event_signature(*cursor, event)))
+      return Asker{text_at(*payload, "forge"), text_at(*payload, "actor")};
+  }
+  return std::nullopt;
+}
+
 Value Intake::view(const std::string& name_space, const std::string& name) const {
   const std::lock_guard lock(mutex_);
   const auto entry = entries_.find(cursor_key(name_space, name));
-  return entry == entries_.end() ? Value(Value::Map{}) : entry->second.view;
+  Value out = entry == entries_.end() ? Value(Value::Map{}) : entry->second.view;
+  const std::string of_run = runs_.problem(name_space, name);
+  if (!of_run.empty() && text_at(out, "problem").empty()) out.set("problem", of_run);
+  return out;
 }
 
 }  // namespace ez::teamwork

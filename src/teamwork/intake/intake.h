@@ -4,12 +4,12 @@
 // the queue's log, so it starts one run whatever crashes. Thread-safe.
 #pragma once
 
-#include "teamwork/jobs.h"
-#include "teamwork/ports.h"
+#include "teamwork/intake/issue_runs.h"
 
 namespace ez::queue {
 class EmbeddedBus;
-}
+struct Message;
+}  // namespace ez::queue
 
 namespace ez::teamwork {
 
@@ -20,11 +20,22 @@ struct ForgeTrigger {
   Value source;  // as Intake::read_source() gives it
 };
 
+struct Asker {
+  std::string forge;
+  std::string login;
+};
+
 class Intake {
  public:
-  Intake(const Ports& ports, queue::EmbeddedBus& bus) : ports_(ports), bus_(bus) {}
-  void start() { jobs_.start(); }
-  void stop() { jobs_.stop(); }
+  Intake(const Ports& ports, queue::EmbeddedBus& bus) : ports_(ports), bus_(bus), runs_(ports) {}
+  void start() {
+    runs_.start();
+    jobs_.start();
+  }
+  void stop() {
+    jobs_.stop();
+    runs_.stop();
+  }
 
   // `forge` of a trigger as it is kept; `before`: that of the trigger which it replaces.
   // Errors: REQUEST_INVALID, FORGE_UNKNOWN.
@@ -33,6 +44,11 @@ class Intake {
   // A trigger whose source is null is forgotten.
   void watch(const ForgeTrigger& trigger);
   void repository_changed(const std::string& url);
+  // The run is new or has changed. Does not wait.
+  void look_at(const core::Run& run) { runs_.look_at(run); }
+  // Who labelled or assigned the issue. None for a message that somebody else has put on the trigger's topic.
+  [[nodiscard]] std::optional<Asker> asker_of(const std::string& name_space, const std::string& name,
+                                              const queue::Message& event) const;
   // {looked_at, problem, refused, last_refused}, since this server leads.
   [[nodiscard]] Value view(const std::string& name_space, const std::string& name) const;
 
@@ -47,6 +63,7 @@ class Intake {
   queue::EmbeddedBus& bus_;
   mutable std::mutex mutex_;
   std::map<std::string, Entry> entries_;
+  IssueRuns runs_;
   Jobs jobs_{2};
 };
 

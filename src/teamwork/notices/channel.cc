@@ -1,9 +1,8 @@
 #include "teamwork/notices/channel.h"
 
-#include <charconv>
-
 #include "base/json.h"
 #include "http/markup.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 
@@ -76,18 +75,25 @@ class IssueChannel final : public Channel {
 
   Status send(const core::Run& run, const Notice& notice, const Template& form, Value facts) override {
     const std::string& issue = *orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
-    const auto hash = issue.rfind('#');
-    std::int64_t number = 0;
-    std::from_chars(issue.data() + (hash + 1), issue.data() + issue.size(), number);
-    EZ_ASSIGN(const auto project, ports_.forges.project(run.workflow->namespace_name, issue.substr(0, hash)));
+    const auto [repository, number] = orchestration::issue_place(issue);
+    EZ_ASSIGN(const auto project, ports_.forges.project(run.workflow->namespace_name, repository));
     EZ_ASSIGN(const std::string account, project->connection().account());
     EZ_ASSIGN(const auto comments, project->issue_comments(number));
     if (has_mark(comments, account, notice.key)) return {};
     // Whoever wrote the issue reads this: work that nobody has approved stays behind the link.
     facts.set("diff", "");
-    for (const std::string_view key : {"message", "changes"})
-      facts.set(key, "\n\n" + code_block(text_at(facts, key)));
-    EZ_ASSIGN(const std::string text, notice_text(form, facts));
+    facts.set("changes", "\n\n" + code_block(text_at(facts, "changes")));
+    if (notice.kind == "question") {
+      facts.set("message", "\n\n" + inert_markdown(notice.message, SIZE_MAX));
+    } else if (notice.kind != "stopped") {
+      facts.set("message", "\n\n" + code_block(notice.message));
+    }
+    EZ_ASSIGN(std::string text, notice_text(form, facts));
+    if (notice.kind == "question" &&
+        orchestration::find_label(run.get_labels(), orchestration::kTriggerLabel) != nullptr)
+      text += "\nYou can also answer with a comment here.";
+    if (notice.kind == "stopped" && !text_at(facts, "requests").empty())
+      text += "\nez no longer follows the pull request, and leaves it open.";
     return project->comment_on_issue(number, with_mark(text, notice.key));
   }
 

@@ -6,6 +6,8 @@
 #include "core/command.pb.h"
 #include "core/view.h"
 #include "git/workspace/changes.h"
+#include "orchestration/issue_labels.h"
+#include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/publication.h"
 #include "teamwork/publishing/requirements.h"
@@ -40,7 +42,26 @@ std::string question_message(const core::pb::Question& question) {
                                            : text + "\nWithout an answer: " + question.default_answer();
 }
 
+std::string notice_key(const core::Run& run, const std::string& kind, const core::Task* task,
+                       std::int64_t which) {
+  std::string identity =
+      kind + " " + to_text(run.id) + " " + std::to_string(run.created_ms) + " " + std::to_string(which);
+  if (task != nullptr) identity += " " + run.key_of(*task) + " " + std::to_string(task->attempt);
+  return sha256_hex(identity).substr(0, 32);
+}
+
 }  // namespace
+
+std::string question_key(const core::Run& run, const core::Task& task) {
+  return notice_key(run, "question", &task, task.get().conversation->question().number());
+}
+
+std::string stop_reason(const core::Run& run) {
+  const std::string by = "cancelled by " + std::string(orchestration::kPublisher) + ": ";
+  const bool stopped = run.state == core::RunState::kCancelled &&
+                       run.error.message.starts_with(by + std::string(orchestration::kStoppedByIssue));
+  return stopped ? run.error.message.substr(by.size()) : "";
+}
 
 std::vector<Notice> notices_of(const core::Run& run) {
   std::vector<Notice> out;
@@ -49,20 +70,18 @@ std::vector<Notice> notices_of(const core::Run& run) {
     Notice& notice = out.emplace_back();
     notice.kind = kind;
     notice.message = text_start(unmark_untrusted(message), 2'000);
-    std::string identity =
-        kind + " " + to_text(run.id) + " " + std::to_string(run.created_ms) + " " + std::to_string(which);
     if (task != nullptr) {
       notice.task = run.key_of(*task);
       notice.owner = run.definition_of(*task).texts.string_or("owner", "");
-      identity += " " + notice.task + " " + std::to_string(task->attempt);
     }
-    notice.key = sha256_hex(identity).substr(0, 32);
+    notice.key = notice_key(run, kind, task, which);
   };
   const auto verdict = [&] { return run.goal ? goal_verdict(run) + "." : ""; };
   if (last_record(run).find("requests") != nullptr) add("published", verdict(), nullptr, 0);
   if (run.budget_paused && !core::is_terminal(run.state))
     add("budget", run.error.message, nullptr, run.budget_microusd);
   if (run.state == core::RunState::kFailed) add("failed", run.error.message, nullptr, 0);
+  if (const std::string reason = stop_reason(run); !reason.empty()) add("stopped", reason, nullptr, 0);
   if (run.state == core::RunState::kSucceeded) add("succeeded", verdict(), nullptr, 0);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].state != core::TaskState::kQuestion) continue;

@@ -14,6 +14,10 @@ struct Notice {
 };
 
 [[nodiscard]] std::vector<Notice> notices_of(const core::Run& run);
+// Notice::key of the task's open question.
+[[nodiscard]] std::string question_key(const core::Run& run, const core::Task& task);
+// Why the run's issue has cancelled it, such as "its issue was closed"; empty: it has not.
+[[nodiscard]] std::string stop_reason(const core::Run& run);
 // The variables of templates, save the link. Reads the repository.
 [[nodiscard]] Value notice_facts(const Ports& ports, const core::Run& run, const Notice& notice);
 

@@ -36,7 +36,8 @@ bool Notifier::concerns(const ChannelSettings& channel, const core::Run& run) co
       orchestration::find_label(run.get_labels(), orchestration::kIssueLabel) == nullptr)
     return false;
   if (core::is_terminal(run.state)) {
-    const bool wanted = std::ranges::count(channel.on, core::to_text(run.state)) > 0;
+    const bool wanted =
+        std::ranges::count(channel.on, core::to_text(run.state)) > 0 || !stop_reason(run).empty();
     if (!wanted && run.definition().publish.is_null()) return false;
     if (run.finished_ms < std::max(settings_.written_ms, system_clock().now_ms() - kNoticeDayMs))
       return false;

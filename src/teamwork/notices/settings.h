@@ -14,7 +14,8 @@ struct ChannelSettings {
   std::string type;  // slack, webhook, email, issue
   std::string url;
   http::MailRoute mail;
-  std::vector<std::string> on{"approval", "conflict", "failure", "question", "budget", "published", "failed"};
+  std::vector<std::string> on{"approval", "conflict",  "failure", "question",
+                              "budget",   "published", "failed",  "stopped"};
   std::vector<std::string> namespaces{"*"};  // patterns, as are the next two
   std::vector<std::string> workflows{"*"};
   std::vector<std::string> owners{"*"};

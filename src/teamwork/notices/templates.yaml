@@ -53,6 +53,12 @@ failed: |
   ${{ message }}
 
   Cost: ${{ cost }}. ${{ link }}
+stopped: |
+  ${{ run }} of ${{ workflow }} has stopped: ${{ message }}
+
+  ${{ requests }}
+
+  Cost: ${{ cost }}. ${{ link }}
 succeeded: |
   ${{ run }} of ${{ workflow }} has succeeded
 

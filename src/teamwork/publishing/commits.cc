@@ -91,6 +91,7 @@ Result<std::string> PublishedCommits::make_twin(const std::string& commit,
   }
   std::string message = "\n" + std::string(strip(original.substr(end))) + "\n" + trailer + commit + "\n";
   for (const std::string& person : settings_.co_authors) message += "Co-authored-by: " + person + "\n";
+  if (settings_.sign_off) message += "Signed-off-by: " + settings_.name + " <" + settings_.email + ">\n";
   if (!settings_.signing_key.empty()) {
     EZ_ASSIGN(const std::string signed_text, signature(head + message));
     if (twins_.empty()) {

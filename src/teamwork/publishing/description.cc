@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/closing_keywords.h"
 #include "base/headline.h"
 #include "base/split.h"
 #include "base/untrusted.h"
@@ -14,6 +15,7 @@
 #include "core/selection.h"
 #include "core/variables.h"
 #include "core/view_queue.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 #include "storage/attempt_logs.h"
 #include "teamwork/markdown.h"
@@ -27,7 +29,12 @@ using core::TaskState;
 
 constexpr std::size_t kMaxLayers = 10;
 constexpr std::size_t kMaxCheckResults = 50;
-constexpr std::size_t kSectionBytes = 12'000;
+// With a goal's requirements, screenshots and a template, these stay within GitHub's 65,536 characters.
+constexpr std::size_t kChecksBytes = 12'000;
+constexpr std::size_t kSummariesBytes = 8'000;
+constexpr std::size_t kSectionBytes = 4'500;
+constexpr std::size_t kAskedBytes = 3'000;
+constexpr std::size_t kTitleBytes = 128;
 constexpr std::size_t kExcerptBytes = 1'500;
 constexpr std::string_view kFrameStart = "<!-- ez:begin ";
 constexpr std::string_view kFrameEnd = "<!-- ez:end -->";
@@ -149,7 +156,6 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
     add("Asked", shown_template(run, task, definition.prompt));
     add("Ran", definition.run ? definition.run->source() : "");
   }
-  add("The agent says", text_at(task_output(run, run.key_of(task)), "summary"));
   if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
   for (const core::Remark& remark : task.get().remarks) add("Worth a look", remark.text);
   return out.empty() ? ""
@@ -157,14 +163,67 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
 }
 
 template <typename Items, typename Write>
-std::string bounded_section(const Items& items, const Write& write) {
+std::string bounded_section(const Items& items, const Write& write, std::size_t bytes = kSectionBytes) {
   std::string out;
   for (const auto& item : items) {
     const std::string more = write(item);
-    if (out.size() + more.size() > kSectionBytes) return out + "\nThe run has more.\n\n";
+    if (out.size() + more.size() > bytes) return out + "\nThe run has more.\n\n";
     out += more;
   }
   return out;
+}
+
+// Shortens the source, since cut Markdown could leave a block open.
+std::string prose_within(const std::string& text, std::size_t bytes) {
+  std::string out = inert_markdown(text, bytes * 9 / 10);
+  for (std::size_t less = bytes / 2; out.size() > bytes && less > 0; less /= 2)
+    out = inert_markdown(text, less);
+  return out;
+}
+
+// What the agents say of the work that the layer holds, by task.
+std::vector<std::pair<std::string, std::string>> summaries_of(const core::Run& run, const Layer& layer) {
+  std::vector<std::pair<std::string, std::string>> out;
+  for (const std::uint32_t i : layer.tasks) {
+    const core::Task& task = run.tasks[i];
+    if (task.state != TaskState::kSucceeded || (is_added_task(run, i) && task.get().head.empty())) continue;
+    const std::string summary = unmark_untrusted(text_at(task_output(run, run.key_of(task)), "summary"));
+    if (!strip(summary).empty()) out.emplace_back(run.key_of(task), summary);
+  }
+  return out;
+}
+
+std::string summaries_section(const core::Run& run, const Layer& layer) {
+  const auto summaries = summaries_of(run, layer);
+  const auto write = [&](const auto& summary) {
+    const std::size_t share = std::max<std::size_t>(kSummariesBytes / summaries.size(), 1'000) - 100;
+    return (summaries.size() == 1 ? "" : "**" + code_span(summary.first) + "**\n\n") +
+           prose_within(summary.second, share);
+  };
+  return bounded_section(summaries, write, kSummariesBytes);
+}
+
+// The first line, cut at a word. "TITLE: BODY" of an issue ends after its title.
+std::string title_line(std::string_view text, const std::string* issue) {
+  text = strip(text);
+  text = text.substr(0, text.find('\n'));
+  if (text.starts_with("# ") || text.starts_with("##")) text = text.substr(text.find(' ') + 1);
+  if (issue != nullptr) {
+    if (const auto at = text.find(*issue + ":"); at != text.npos) text = text.substr(0, at + issue->size());
+  }
+  const auto blank = text.rfind(' ', kTitleBytes);
+  const bool at_word = text.size() > kTitleBytes && blank != text.npos && blank > kTitleBytes / 2;
+  return single_line(text, at_word ? blank : kTitleBytes);
+}
+
+// For a run with neither an issue nor a description: the first line of a summary, if it reads like a title.
+std::string title_of_work(const core::Run& run, const Layer& layer) {
+  const auto summaries = summaries_of(run, layer);
+  if (summaries.empty() || !layer.name.empty()) return run.definition().name;
+  const std::string line(strip(headline_of(summaries.front().second), "*. "));
+  const bool fits = std::ranges::count(line, ' ') >= 2 && line.size() <= kTitleBytes && !line.ends_with(':');
+  return fits ? without_mentions(without_closing_keywords(single_line(line, kTitleBytes)))
+              : run.definition().name;
 }
 
 }  // namespace
@@ -262,17 +321,22 @@ std::string status_name(const core::Run& run, const CheckResult& check) {
 
 Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer) {
   EZ_ASSIGN(std::string title, rendered_rule(run, rules, "title"));
-  const std::string& description = run.definition().description;
-  if (single_line(title, 1).empty() && run.goal) title = headline_of(description_of(run));
-  if (single_line(title, 1).empty()) title = description.substr(0, description.find('\n'));
-  if (single_line(title, 1).empty()) title = run.definition().name;
+  const std::string* issue = orchestration::find_label(run.get_labels(), orchestration::kIssueTitleLabel);
+  title = title_line(title, issue);
+  if (title.empty() && issue != nullptr) title = *issue;
+  if (title.empty()) title = title_line(headline_of(description_of(run)), nullptr);
+  if (title.empty()) title = title_of_work(run, layer);
+  // Anybody may have written an issue's title, and it becomes the subject of the merge commit.
+  if (issue != nullptr) title = without_mentions(without_closing_keywords(title));
   return single_line(title, 160) + (layer.name.empty() ? "" : ": " + layer.name);
 }
 
 Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
                                  const Layer& layer) {
   EZ_ASSIGN(const std::string asked, rendered_rule(run, rules, "body"));
-  std::string out = code_block(text_start(asked.empty() ? description_of(run) : asked, 4'000));
+  std::string out = summaries_section(run, layer);
+  const std::string wish = prose_within(asked.empty() ? description_of(run) : asked, kAskedBytes);
+  out += (out.empty() || wish.empty() ? "" : "### Request\n\n") + wish;
   const auto check_text = [&](const CheckResult& check) {
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
     const std::string script = (definition.verify ? definition.verify : definition.run)->source();
@@ -282,7 +346,7 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
                                            : " on an earlier tree") +
            ":\n\n" + code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
   };
-  const std::string checks = bounded_section(check_results(run, layer), check_text);
+  const std::string checks = bounded_section(check_results(run, layer), check_text, kChecksBytes);
   out += shows_requirements(run, layer)
              ? requirements_section(run)
              : "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);

@@ -6,6 +6,7 @@
 #include "git/mirror/published_branch.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
+#include "teamwork/publishing/request_template.h"
 #include "teamwork/publishing/requirements.h"
 #include "teamwork/publishing/screenshots.h"
 
@@ -301,9 +302,10 @@ Status Publication::describe(Proposal& proposal, const std::string& base, bool i
   if (is_top && (!run_->goal || is_goal_met(*run_))) text += closing_line(*run_, project);
   Screenshots screenshots(ports_, *run_, rules_, proposal.layer);
   if (proposal.request.number == 0) {
-    auto opened =
-        project.open_request({proposal.branch, base, title, framed_text(text + screenshots.section(), mark_),
-                              rules_.bool_or("draft", false), proposal.target->fork_name()});
+    const std::string body = in_request_template(proposal.target->part.git, proposal.target->base.commit,
+                                                 framed_text(text + screenshots.section(), mark_));
+    auto opened = project.open_request(
+        {proposal.branch, base, title, body, rules_.bool_or("draft", false), proposal.target->fork_name()});
     if (opened.ok()) proposal.request = std::move(*opened);
     // An earlier call, whose answer was lost, may have arrived meanwhile.
     if (!opened.ok() && !opened.error().retry()) EZ_TRY(find_request(proposal));

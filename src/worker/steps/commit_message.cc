@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/closing_keywords.h"
 #include "base/field_rules.h"
 #include "base/untrusted.h"
 
@@ -76,8 +77,9 @@ std::string as_plain_text(std::string text) {
 
 std::string commit_message(const WorkDescription& work) {
   const std::string asked = holds_untrusted(work.prompt) ? "" : plain_line(work.prompt);
-  std::string_view body = strip(work.summary);
-  std::string subject = plain_line(body);
+  const std::string summary = without_closing_keywords(as_plain_text(std::string(work.summary)));
+  std::string_view body = strip(summary);
+  std::string subject = without_closing_keywords(plain_line(body));
   if (can_be_subject(subject)) {
     body = strip(body.substr(std::min(body.find('\n'), body.size())));
   } else if (!asked.empty()) {

@@ -1,0 +1,33 @@
+// What a run that an issue started knows of it, besides kIssueLabel (publishing.h). Pure.
+#pragma once
+
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace ez::orchestration {
+
+// These come on top of kMaxLabels.
+inline constexpr std::string_view kIssueTitleLabel = "ez/title";
+inline constexpr std::string_view kIssueAddressLabel = "ez/issue-url";
+inline constexpr std::string_view kTriggerLabel = "ez/trigger";
+inline constexpr std::string_view kLastCommentLabel = "ez/last-comment";  // that the run's inputs have
+
+// Begins the comment with which ez cancels a run whose issue was withdrawn.
+inline constexpr std::string_view kStoppedByIssue = "its issue ";
+
+struct IssuePlace {
+  std::string repository;
+  std::int64_t number = 0;
+};
+
+// `label`: the value of kIssueLabel.
+[[nodiscard]] inline IssuePlace issue_place(const std::string& label) {
+  const std::size_t hash = label.rfind('#');
+  IssuePlace place{label.substr(0, hash)};
+  std::from_chars(label.data() + (hash + 1), label.data() + label.size(), place.number);
+  return place;
+}
+
+}  // namespace ez::orchestration
