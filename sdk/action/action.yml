@@ -7,17 +7,20 @@ inputs:
   inputs: {description: The inputs of the run as a JSON object, default: "{}"}
   namespace: {description: The namespace of the run, default: ""}
   ca-file: {description: The authority of a server with a certificate of its own, default: ""}
-  wait: {description: With false the step ends when the run has started, default: "true"}
+  wait: {description: Until the run ends or waits for review; merge waits on and false does not wait, default: "true"}
 outputs:
   run:
     description: The id of the run
     value: ${{ steps.ez.outputs.run }}
   state:
-    description: How it ended
+    description: How it ended, or running while it waits for review
     value: ${{ steps.ez.outputs.state }}
   branch:
     description: The branch with its work
     value: ${{ steps.ez.outputs.branch }}
+  pull-request:
+    description: The address of its first pull request
+    value: ${{ steps.ez.outputs.pull-request }}
   outputs:
     description: Its outputs as JSON
     value: ${{ steps.ez.outputs.outputs }}

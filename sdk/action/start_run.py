@@ -19,19 +19,33 @@ def fail(message: str) -> int:
     return 1
 
 
-def follow(ez: Client, run: str) -> int:
+def follow(ez: Client, run: str, until_merge: bool) -> int:
+    """A review can take longer than a job may. Once it has begun, the run no longer depends on the job."""
+    in_review = False
     try:
         print(f"following {run}")
         for event in ez.follow(run):
             if event.name == "task":
+                in_review |= event.data["task"].startswith("pr-review-") and event.data["state"] == "signal"
                 print(f"{event.data['task']}: {event.data['state']}")
+            elif event.name == "snapshot":
+                in_review |= ez.api.get_pull_requests(run)["state"] == "following"
+            if in_review and not until_merge:
+                break
     except KeyboardInterrupt:
+        if in_review:
+            return fail(f"this job was cancelled; {run} still follows its pull request")
         ez.api.cancel_run(run, {"comment": "its job was cancelled"}, repeatable=True)
         return fail(f"{run} was cancelled with this job")
     view = ez.api.get_run(run)
     set_output("state", view["state"])
     set_output("branch", view.get("branch") or "")
     set_output("outputs", json.dumps(view.get("outputs") or {}))
+    if addresses := [request["url"] for request in ez.api.get_pull_requests(run)["requests"] if request.get("url")]:
+        set_output("pull-request", "".join(addresses[0].split()))
+    if in_review and not view["finished_at"]:
+        print(f"{run} waits for review")
+        return 0
     error = view.get("error")
     return 0 if view["state"] == "succeeded" else fail(f"{run} {view['state']}" + (f": {error['message']}" if error else ""))
 
@@ -52,7 +66,7 @@ def main() -> int:
             workflow, version, ez = registered["name"], registered["version"], Client(namespace=registered["namespace"])
         run = ez.start(workflow, inputs, version=version)
         set_output("run", run)
-        return 0 if os.environ["INPUT_WAIT"] == "false" else follow(ez, run)
+        return 0 if os.environ["INPUT_WAIT"] == "false" else follow(ez, run, os.environ["INPUT_WAIT"] == "merge")
     except (EzError, OSError) as error:
         return fail(str(error))
 

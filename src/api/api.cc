@@ -2,6 +2,7 @@
 
 #include "api/actions.h"
 #include "api/context.h"
+#include "api/forge_setup.h"
 #include "api/knowledge.h"
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
@@ -97,6 +98,7 @@ void Api::add_routes(Router& router) {
   add_artifact_routes(router, context);
   add_queue_routes(router, context);
   add_forge_routes(router, context);
+  add_forge_setup_routes(router, context);
   add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
   add_action_routes(router, context);

@@ -1,5 +1,6 @@
 // Health of the fleet and its dependencies, and the size of pools.
 #include "api/context.h"
+#include "api/forge_chain.h"
 #include "api/own_worker.h"
 #include "base/fields.h"
 #include "healing/healer.h"
@@ -16,7 +17,11 @@ Result<healing::Healer*> healer_of(Context& context, const Request& request) {
 
 Status show_health(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(auto* const healer, healer_of(context, request));
-  render(context, answer, [answer, healer] { answer->json(200, healer->health()); });
+  transfer(context, answer, [&context, answer, healer] {
+    Value health = healer->health();
+    if (context.services.teamwork != nullptr) add_forge_health(context.services, context.started_ms, health);
+    answer->json(200, health);
+  });
   return {};
 }
 

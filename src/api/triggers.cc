@@ -5,6 +5,7 @@
 #include "api/revocations.h"
 #include "base/fields.h"
 #include "queue/message.h"
+#include "teamwork/setup/registry.h"
 #include "teamwork/teamwork.h"
 
 namespace ez::api {
@@ -117,6 +118,11 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
     return Error(Code::InvalidArgument, "topic: holds a slash; name the namespace with ?namespace=");
   }
   transfer(context, answer, [&context, answer, triggers, spec] {
+    if (!spec.forge.is_null() && !spec.paused) {
+      const Status allowed = context.services.teamwork->ports().registry->check_outbound(
+          forge::text_at(spec.forge, "repository"));
+      if (!allowed.ok()) return answer->problem(allowed.error());
+    }
     if (const Status status = triggers->set(spec); !status.ok()) return answer->problem(status.error());
     watch_forge(context, {spec.name_space, spec.name, spec.topic, spec.forge});
     const auto state = triggers->find(spec.name_space, spec.name);

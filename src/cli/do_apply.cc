@@ -34,11 +34,6 @@ Result<std::string> own_git(const std::string& repository, const std::vector<std
                "git " + arguments[0] + ": " + clipped(printable(strip(ended.err + ended.out)), 600));
 }
 
-Result<std::string> own_git_line(const std::string& repository, const std::vector<std::string>& arguments) {
-  EZ_ASSIGN(const std::string out, own_git(repository, arguments));
-  return std::string(strip(out));
-}
-
 bool is_ancestor_in(const std::string& repository, const std::string& older, const std::string& newer) {
   return own_git(repository, {"merge-base", "--is-ancestor", older, newer}).ok();
 }
@@ -89,6 +84,11 @@ Result<std::string> squashed_message(const std::string& repository, const std::s
 }
 
 }  // namespace
+
+Result<std::string> own_git_line(const std::string& repository, const std::vector<std::string>& arguments) {
+  EZ_ASSIGN(const std::string out, own_git(repository, arguments));
+  return std::string(strip(out));
+}
 
 Status prepare_applying(Applying& applying) {
   const std::string& repository = applying.repository;
@@ -155,7 +155,8 @@ Status prepare_pull_request(const std::string& repository, const std::string& da
   return Error(
       Code::ForgeUnknown,
       "--pr: no forge is set up for " + clipped(printable(origin->substr(origin->rfind('@') + 1)), 200),
-      "Export GH_TOKEN (`gh auth token` prints one), GITLAB_TOKEN or CODEBERG_TOKEN, or name the forge in " +
+      "Export GH_TOKEN (`gh auth token` prints one), GITLAB_TOKEN or CODEBERG_TOKEN, run `ez forge add URL`, "
+      "or name the forge in " +
           file + ".");
 }
 

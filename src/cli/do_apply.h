@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 
@@ -27,6 +28,10 @@ struct Applying {
 using CommitCheck = std::function<Status(const std::string& commit)>;
 [[nodiscard]] Status apply_branch(const Applying& applying, const std::string& branch,
                                   const CommitCheck& check);
+
+// What the person's own git prints, with their settings and credentials. GIT_FAILED.
+[[nodiscard]] Result<std::string> own_git_line(const std::string& repository,
+                                               const std::vector<std::string>& arguments);
 
 // Before anything is spent on --pr. `data`: of the server that will be started; empty when one runs, whose
 // forges are not known here. FORGE_UNKNOWN with the way out.

@@ -33,7 +33,7 @@ constexpr std::string_view kBaselineScript = R"sh(
       if line=$(said "No module named '?[A-Za-z0-9_]+|Cannot find (module|package) '[@a-z][^']*"); then
         name=${line##*[ \']}
         if [ -z "$(git ls-files -- ":(glob)**/$name.*" ":(glob)**/$name/**")" ] &&
-           ! grep -q -w -F -- "$name" <<< "$ASKED"; then
+           ! grep -q -w -F -- "$name" <<< "${ASKED:-$(cat "$EZ_INPUT")}"; then
           cannot_start "the package $name is not installed." \
             "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
         fi
@@ -45,10 +45,8 @@ constexpr std::string_view kBaselineScript = R"sh(
 constexpr std::string_view kAsksForSubject =
     "Begin your final summary with one short line that can be the subject of the commit.";
 
-// A YAML scalar for a key that takes templates: `text` as it is, then the template `more`.
-std::string literal_template(const std::string& text, const std::string& more = "") {
-  return to_json(Value(Template::escape(text) + more));
-}
+// A YAML scalar for a key that takes templates: `text` as it is.
+std::string literal_template(const std::string& text) { return to_json(Value(Template::escape(text))); }
 
 std::string do_task_id(std::size_t index) {
   return index == 0 ? "change" : "change" + std::to_string(index + 1);
@@ -71,7 +69,8 @@ std::string baseline_lines(const DoWorkflow& about) {
          std::string(kBaselineScript);
 }
 
-std::string task_lines(const DoWorkflow& about, std::size_t index) {
+// `prompt` is a template.
+std::string task_lines(const DoWorkflow& about, std::size_t index, const std::string& prompt) {
   const std::string id = do_task_id(index);
   const bool checked = !about.verify.empty();
   std::string out = "  - id: " + id + "\n";
@@ -81,29 +80,46 @@ std::string task_lines(const DoWorkflow& about, std::size_t index) {
   // One that fails must not stop the others.
   if (about.sentences.size() > 1) out += "    on_failure: pause\n";
   const std::string note = checked ? "${{ tasks." + std::string(kBaselineTask) + ".output.note }}" : "";
-  out += "    prompt: " +
-         literal_template(about.sentences[index], "\n\n" + note + std::string(kAsksForSubject)) + "\n";
+  out += "    prompt: " + to_json(Value(prompt + "\n\n" + note + std::string(kAsksForSubject))) + "\n";
   return out + "    verify: " + literal_template(checked ? about.verify : "true") + "\n";
+}
+
+std::string lines_before_changes(const DoWorkflow& about) {
+  std::string out = "repository: ${{ inputs.repo }}\n" + environment_lines(about.project);
+  if (about.budget_microusd > 0)
+    out += "budget: {cost_usd: " + config::exact_dollars(about.budget_microusd) + "}\n";
+  // The same script as the tasks' check, so that it runs once; --verify replaces the suite here too.
+  if (!about.verify.empty()) out += "gate: " + literal_template(about.verify) + "\n";
+  out += "defaults: {on_failure: fail, retry: {max_attempts: 2}}\ntasks:\n";
+  if (!about.verify.empty()) out += baseline_lines(about);
+  return out;
 }
 
 }  // namespace
 
 std::string do_workflow_text(const DoWorkflow& about) {
   std::string out = "name: do\ninputs:\n  repo: {type: git}\n";
-  out += "repository: ${{ inputs.repo }}\n" + environment_lines(about.project);
-  if (about.budget_microusd > 0)
-    out += "budget: {cost_usd: " + config::exact_dollars(about.budget_microusd) + "}\n";
   if (about.pull_request) {
     const std::string& first = about.sentences.front();
     out += "publish:\n  pull_request: {title: " + literal_template(first.substr(0, first.find('\n'))) +
            "}\n  follow_up: {tries: 0}\n";
   }
-  // The same script as the tasks' check, so that it runs once; --verify replaces the suite here too.
-  if (!about.verify.empty()) out += "gate: " + literal_template(about.verify) + "\n";
-  out += "defaults: {on_failure: fail, retry: {max_attempts: 2}}\ntasks:\n";
-  if (!about.verify.empty()) out += baseline_lines(about);
-  for (std::size_t i = 0; i < about.sentences.size(); ++i) out += task_lines(about, i);
+  out += lines_before_changes(about);
+  for (std::size_t i = 0; i < about.sentences.size(); ++i)
+    out += task_lines(about, i, Template::escape(about.sentences[i]));
   return out;
+}
+
+std::string issue_workflow_text(const std::string& name, const DoWorkflow& about) {
+  std::string out = "name: " + to_json(Value(name)) +
+                    "\ninputs:\n  repo: {type: git}\n  title: {type: string}\n  body: {type: string}\n"
+                    "publish:\n  pull_request: {}\n";
+  if (!about.allow.empty())
+    out += "  follow_up: {allow: " + to_json(Value::List(about.allow.begin(), about.allow.end())) + "}\n";
+  return out + lines_before_changes(about) +
+         task_lines(
+             about, 0,
+             "${{ inputs.title }}\n\n${{ inputs.body }}\n\nResolve the issue above in this repository.");
 }
 
 std::string do_check_workflow_text(const DoWorkflow& about) {

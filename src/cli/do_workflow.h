@@ -20,10 +20,13 @@ struct DoWorkflow {
   std::string agent_model;           // empty: the type's
   std::int64_t budget_microusd = 0;  // 0: no limit
   bool pull_request = false;
+  std::vector<std::string> allow;  // of an issue's workflow: whose reviews count; empty: all who may write
 };
 
 // As YAML; the repository is its only input. No text of a sentence is taken for a template.
 [[nodiscard]] std::string do_workflow_text(const DoWorkflow& about);
+// For `ez forge watch`: the inputs `title` and `body` of an issue take the place of the sentences.
+[[nodiscard]] std::string issue_workflow_text(const std::string& name, const DoWorkflow& about);
 // The check alone, on the input `commit` of the repository.
 [[nodiscard]] std::string do_check_workflow_text(const DoWorkflow& about);
 

@@ -32,7 +32,7 @@ const std::vector<Group>& groups() {
        {"approvals", "approve", "reject", "retry", "cancel", "pause", "resume", "budget", "signal", "batch"}},
       {"Check and undo finished runs", {"test", "validate", "proof", "report", "fetch", "rollback", "clean"}},
       {"Workflows", {"examples", "new", "workflow", "schedule", "trigger", "migrate", "export", "import"}},
-      {"Forges", {"pr", "import-actions"}},
+      {"Forges", {"forge", "pr", "import-actions"}},
       {"Models", {"models", "prices", "compare", "select", "knowledge"}},
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
@@ -77,6 +77,7 @@ std::string group_summary(std::string_view group) {
       {"schedule", "Runs that start by the calendar"},
       {"secrets", "Secrets of tasks, and keys of the model gateway"},
       {"select", "The choice of agents on tables of outcomes: replay, export"},
+      {"forge", "Connect GitHub, GitLab or Gitea, and work on issues"},
       {"trigger", "Runs that start when a message comes"},
       {"workflow", "Check, register and list workflows"}};
   const auto found = kSummaries.find(group);

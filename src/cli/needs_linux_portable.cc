@@ -1,5 +1,6 @@
 // What the client has in place of the parts that cmake/EzClient.cmake leaves out: each says NEEDS_LINUX.
 #include "cli/commands/commands.h"
+#include "cli/commands/forge.h"
 #include "cli/embedded_server.h"
 #include "cli/run_checks.h"
 
@@ -19,6 +20,7 @@ Command upgrade_command() { return on_linux("upgrade"); }
 Command recover_command() { return on_linux("recover"); }
 Command downgrade_command() { return on_linux("downgrade"); }
 Command do_command() { return on_linux("do"); }
+Command forge_watch_command() { return on_linux("forge watch"); }
 Command goal_start_command() { return on_linux("goal start"); }
 Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }

@@ -149,12 +149,12 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
   if (found.error().code() != Code::ServerUnreachable || when_idle == WhenIdle::kRefuse) return found.error();
   EZ_ASSIGN(const std::string data, data_dir(arguments));
   std::error_code failed;
-  if (!std::filesystem::exists(data + "/log", failed)) {
+  if (when_idle != WhenIdle::kCreate && !std::filesystem::exists(data + "/log", failed)) {
     return Error(Code::ServerUnreachable,
                  "no server runs on the data directory " + data + ", and none ever did",
                  "`ez run FILE --follow` runs a workflow; `ez up` starts a server that stays.");
   }
-  if (when_idle == WhenIdle::kStart) {
+  if (when_idle != WhenIdle::kRead) {
     EZ_ASSIGN(started_, start_server(data, {}));
     EZ_ASSIGN(found, endpoint(arguments));
     return connect(*found);

@@ -22,8 +22,9 @@ namespace ez::cli {
 // What connect() does when no server is named and none runs on the data directory.
 enum class WhenIdle {
   kRefuse,
-  kRead,   // reads the data directory itself; nothing changes
-  kStart,  // starts a server there; end_started() stops it unless runs need it
+  kRead,    // reads the data directory itself; nothing changes
+  kStart,   // starts a server there; end_started() stops it unless runs need it
+  kCreate,  // the same, also where none has ever run
 };
 
 class Session {

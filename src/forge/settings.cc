@@ -17,16 +17,9 @@ namespace {
 using security::Section;
 
 Result<std::string> small_file_text(const std::string& path) {
-  constexpr std::size_t kMaxBytes = 64 * 1024;
-  const auto text = read_input_file(path, kMaxBytes);
+  const auto text = read_input_file(path, kMaxSettingsBytes);
   if (!text.ok()) return Error(Code::InvalidArgument, text.error().message(), text.error().hint());
   return text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : *text;
-}
-
-std::string usual_api(const ForgeSettings& forge) {
-  if (forge.type == ForgeType::kGitLab) return forge.url + "/api/v4";
-  if (forge.type == ForgeType::kGitea) return forge.url + "/api/v1";
-  return forge.url == "https://github.com" ? "https://api.github.com" : forge.url + "/api/v3";
 }
 
 void read_github_app(Section app, ForgeSettings& forge) {
@@ -62,12 +55,9 @@ CommitSettings read_commit_settings(Section section) {
 ForgeSettings read_forge_settings(const std::string& name, Section& section) {
   ForgeSettings forge;
   forge.name = name;
-  const std::string type = section.need_text("type");
-  if (type == "gitlab") {
-    forge.type = ForgeType::kGitLab;
-  } else if (type == "gitea" || type == "forgejo") {
-    forge.type = ForgeType::kGitea;
-  } else if (type != "github") {
+  if (const auto type = parse_forge_type(section.need_text("type"))) {
+    forge.type = *type;
+  } else {
     section.fail("type", "must be github, gitlab, gitea or forgejo");
   }
   forge.url = read_web_address(section, "url");
@@ -112,12 +102,32 @@ bool is_repository_name(std::string_view path, ForgeType type) {
 
 }  // namespace
 
+std::optional<ForgeType> parse_forge_type(std::string_view name) {
+  if (name == "github") return ForgeType::kGitHub;
+  if (name == "gitlab") return ForgeType::kGitLab;
+  if (name == "gitea" || name == "forgejo") return ForgeType::kGitea;
+  return std::nullopt;
+}
+
+const char* type_name(ForgeType type) {
+  return type == ForgeType::kGitHub ? "github" : type == ForgeType::kGitLab ? "gitlab" : "gitea";
+}
+
+// They are named by their host, and a name in the file has no dot.
+bool is_from_variable(const ForgeSettings& forge) { return !config::is_name(forge.name); }
+
+std::string usual_api(const ForgeSettings& forge) {
+  if (forge.type == ForgeType::kGitLab) return forge.url + "/api/v4";
+  if (forge.type == ForgeType::kGitea) return forge.url + "/api/v1";
+  return forge.url == "https://github.com" ? "https://api.github.com" : forge.url + "/api/v3";
+}
+
 Result<std::string> SecretSource::read() const {
-  std::string text;
+  std::string text = value;
   if (!file.empty()) {
     EZ_ASSIGN(text, small_file_text(file));
-  } else if (const char* value = std::getenv(variable.c_str())) {
-    text = value;
+  } else if (const char* set = std::getenv(variable.c_str())) {
+    text = set;
   }
   std::string line(strip(text));
   if (line.empty() || std::ranges::any_of(line, [](unsigned char c) { return c < ' '; }))

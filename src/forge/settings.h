@@ -11,12 +11,15 @@
 
 namespace ez::forge {
 
+inline constexpr std::size_t kMaxSettingsBytes = 64 * 1024;
+
 // What `KEY_file` or `KEY_env` names. It is read at each use, so a file can be replaced.
 struct SecretSource {
   std::string file;
   std::string variable;
+  std::string value{};  // in their place: one that is tried before it is stored
 
-  [[nodiscard]] bool given() const { return !file.empty() || !variable.empty(); }
+  [[nodiscard]] bool given() const { return !file.empty() || !variable.empty() || !value.empty(); }
   // One line, which the server's log then hides. Errors: INVALID_ARGUMENT.
   [[nodiscard]] Result<std::string> read() const;
 };
@@ -28,6 +31,8 @@ struct SecretSource {
 [[nodiscard]] Result<security::Section> open_settings(const std::string& path);
 
 enum class ForgeType { kGitHub, kGitLab, kGitea };
+[[nodiscard]] std::optional<ForgeType> parse_forge_type(std::string_view name);
+[[nodiscard]] const char* type_name(ForgeType type);
 
 struct CommitSettings {
   std::string name;
@@ -56,6 +61,9 @@ struct ForgeSettings {
 
 // Those of the file, then the public ones whose usual variable is set.
 [[nodiscard]] Result<std::vector<ForgeSettings>> load_forges(const std::string& path, bool with_public);
+// Whether it is one of those public ones.
+[[nodiscard]] bool is_from_variable(const ForgeSettings& forge);
+[[nodiscard]] std::string usual_api(const ForgeSettings& forge);
 [[nodiscard]] bool matches_any(const std::vector<std::string>& patterns, const std::string& text);
 // "org/name" when the address (http, ssh or scp's form) is that of a repository of this forge; else empty.
 [[nodiscard]] std::string repository_on(const ForgeSettings& forge, std::string_view address);

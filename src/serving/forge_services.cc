@@ -13,6 +13,8 @@ Status ForgeServices::load(const config::ServeOptions& options, const http::Addr
   EZ_ASSIGN(auto settings, forge::load_forges(file(options.forges_file, "/forges.yaml"), !options.tls));
   EZ_ASSIGN(notices_, teamwork::load_notices(file(options.notices_file, "/notices.yaml")));
   forges_.emplace(std::move(settings), outbound, stop_);
+  registry_.emplace(*forges_, options.forges_file.empty() ? data_ + "/forges.yaml" : options.forges_file,
+                    data_, outbound, stop_);
   return {};
 }
 
@@ -39,7 +41,8 @@ void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {
 Status ForgeServices::open(engine::Engine& engine, storage::AttemptLogs& logs, storage::BlobStore& blobs,
                            const agents::Mirrors& mirrors, security::Authorizer& authorizer,
                            queue::EmbeddedBus& bus) {
-  const teamwork::Ports ports{engine, logs, blobs, mirrors, *forges_, authorizer, stop_, data_};
+  teamwork::Ports ports{engine, logs, blobs, mirrors, *forges_, authorizer, stop_, data_};
+  ports.registry = &*registry_;
   return teamwork_.emplace(ports, bus, std::move(notices_)).open();
 }
 

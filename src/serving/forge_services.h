@@ -4,6 +4,7 @@
 
 #include "config/options.h"
 #include "messaging/triggers.h"
+#include "teamwork/setup/registry.h"
 #include "teamwork/teamwork.h"
 
 namespace ez::serving {
@@ -29,6 +30,7 @@ class ForgeServices {
   Cancellation stop_;
   teamwork::NoticeSettings notices_;
   std::optional<forge::Forges> forges_;
+  std::optional<teamwork::ForgeRegistry> registry_;
   std::optional<teamwork::Teamwork> teamwork_;
 };
 

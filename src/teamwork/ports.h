@@ -23,6 +23,8 @@ using forge::list_at;
 using forge::member_at;
 using forge::text_at;
 
+class ForgeRegistry;
+
 struct Ports {
   engine::Engine& engine;
   storage::AttemptLogs& logs;
@@ -34,6 +36,7 @@ struct Ports {
   std::string data;
   std::string url{};          // at which people reach this server
   bool has_previews = false;  // for those people
+  ForgeRegistry* registry = nullptr;
 
   // These wait for the engine.
   [[nodiscard]] Result<Cow<core::Run>> find_run(RunId id) const;

@@ -23,6 +23,7 @@ class Teamwork final : private engine::ChangeListener {
   void stop();
 
   [[nodiscard]] const PublicAddress& address() const { return address_; }
+  [[nodiscard]] const Ports& ports() const { return ports_; }
   [[nodiscard]] Publisher& publisher() { return publisher_; }
   [[nodiscard]] Intake& intake() { return intake_; }
   [[nodiscard]] AnswerLinks& links() { return links_; }

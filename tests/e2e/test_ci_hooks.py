@@ -6,6 +6,8 @@ import subprocess
 import sys
 import unittest
 
+from forge_case import ForgeCase, work
+from github_stand_in import GitHub
 from harness import EZ, PATIENCE, ROOT, Server, git, make_repository
 from sdks import SdkCase, environment, git_address, output_of, python_tools
 
@@ -73,6 +75,24 @@ class Action(SdkCase):
         step.terminate()
         self.assertEqual(step.wait(PATIENCE), 1)
         self.assertEqual([server.run(run)["state"] for run in ("r1", "r2")], ["running", "cancelled"])
+
+
+class ActionWithPullRequest(ForgeCase):
+    step = Action.step
+
+    def test_the_review_outlives_the_job(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.register([work("one")])
+        self.assertEqual(self.step(self.server, workflow="change").wait(PATIENCE), 0)
+        self.assertRegex((self.box.root / "outputs").read_text(), rf"(?s)state=running\n.*pull-request=http\S+/{self.forge.requests[0].number}\n")
+        self.register([work("one", dependencies=["go"]), {"id": "go", "wait": {"signal": "go"}}])
+        step = self.step(self.server, workflow="change", wait="merge")
+        self.assertEqual(step.stdout.readline(), "following r2\n")
+        self.ez("signal", "r2", "go")
+        self.assertIn("pr-review-1: signal\n", step.stdout)
+        step.terminate()
+        self.assertEqual(step.wait(PATIENCE), 1)
+        self.assertEqual([self.server.run(run)["state"] for run in ("r1", "r2")], ["running", "running"])
 
 
 if __name__ == "__main__":

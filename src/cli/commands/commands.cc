@@ -1,5 +1,7 @@
 #include "cli/commands/commands.h"
 
+#include "cli/commands/forge.h"
+
 #include "cli/command_line.h"
 
 namespace ez::cli {
@@ -66,6 +68,7 @@ std::vector<Command> list_all_commands() {
        queue_migrate_command(),    queue_bench_command(),       pr_command(),
        import_actions_command()},
       trigger_commands(),
+      forge_commands(),
       dlq_commands(),
       tls_commands(),
       cluster_commands(),

@@ -7,9 +7,12 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/doctor_acceptance.h"
+#include "cli/commands/doctor_forges.h"
 #include "cli/commands/doctor_models.h"
+#include "cli/commands/forge.h"
 #include "cli/server_file.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "environments/cloning.h"
 #include "environments/egress.h"
 #include "sandbox/machine.h"
@@ -201,38 +204,37 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
     const char* word = finding.verdict == DataVerdict::kGood     ? "ok"
                        : finding.verdict == DataVerdict::kNotice ? "notice"
                                                                  : "bad";
-    if (arguments.has("json")) {
-      items.push_back(Value(Value::Map{{"verdict", Value(word)},
-                                       {"subject", Value(finding.subject)},
-                                       {"text", Value(finding.text)},
-                                       {"advice", Value(finding.advice)}}));
-      continue;
-    }
-    session.out << padded(word, 7) << padded(finding.subject, 15) << printable(finding.text) << "\n";
-    if (!finding.advice.empty()) session.out << "       " << printable(finding.advice) << "\n";
+    items.emplace_back(Value::Map{
+        {"verdict", word}, {"subject", finding.subject}, {"text", finding.text}, {"advice", finding.advice}});
   }
+  const Value chain = examine_forges(session, data);
+  const bool broken = !chain.bool_or("healthy", true);
+  for (const Value& finding : view_items(chain, "findings")) items.push_back(finding);
   if (arguments.has("json")) {
-    session.out << to_json(Value(Value::Map{
-                       {"data", Value(data)}, {"healthy", Value(!bad)}, {"findings", Value(items)}}))
+    session.out << to_json(Value(Value::Map{{"data", Value(data)},
+                                            {"healthy", Value(!bad && !broken)},
+                                            {"findings", Value(items)}}))
                 << "\n";
   } else {
+    for (const Value& finding : items) print_finding(session.out, finding);
     const auto server = find_server(data);
     session.out
-        << (bad ? "The data directory has to be looked after: see the lines that begin with bad.\n"
+        << (bad      ? "The data directory has to be looked after: see the lines that begin with bad.\n"
+            : broken ? "Issues cannot become pull requests: see the lines that begin with bad.\n"
             : lacking
                 ? "This machine lacks something that tasks need: see the lines that begin with notice.\n"
             : server.ok() && *server ? "All fine.\n"
                                      : "All fine, no server runs. `ez run FILE --follow` needs none; "
                                        "`ez up` starts one that stays.\n");
   }
-  return bad ? info(Code::DataDirUnusable).exit_status : kExitOk;
+  return bad ? info(Code::DataDirUnusable).exit_status : broken ? kExitNegative : kExitOk;
 }
 
 }  // namespace
 
 Command doctor_command() {
   return {"doctor",
-          "Check this machine, and verify a data directory or its backup; changes nothing",
+          "Check this machine and its forges, and verify a data directory or its backup; changes nothing",
           "  ez doctor\n  ez doctor --data /var/lib/ez --json\n",
           {{"--data", "DIR", "data directory (EZ_DATA; else ~/.local/state/ez)"},
            {"--security", "FILE", "the one that the server is given (DIR/security.yaml when it is there)"},

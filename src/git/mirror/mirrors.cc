@@ -155,6 +155,16 @@ std::vector<std::string> Mirrors::folders_of(const RunRepository& run) const {
   return folders;
 }
 
+Status Mirrors::reach(const std::string& name_space, const std::string& address) const {
+  EZ_ASSIGN(const RepositorySource source, config::parse_repository_source(address));
+  EZ_TRY(options_.confine(source));
+  EZ_ASSIGN(Upstream upstream, Upstream::open(options_, stopping_, name_space, source));
+  EZ_ASSIGN(const Git git, Git::open_dir(folder_of_part(options_.data, name_space, source)));
+  EZ_ASSIGN(const AdvertisedRef head, ask_for_ref(upstream, git, ""));
+  if (!head.id.empty()) return {};
+  return Error(Code::RepositoryInvalid, address + " has no commit on a default branch", "Push one there.");
+}
+
 Result<std::string> Mirrors::prepare(const RunRepository& run) const {
   EZ_TRY(keeper_.check_room());
   const auto held = keeper_.hold(folders_of(run));

@@ -79,6 +79,8 @@ class Mirrors {
   // The mirrors and the joint repository of a run.
   [[nodiscard]] std::vector<std::string> folders_of(const RunRepository& run) const;
 
+  // Whether a run could begin at the default branch of that address. Fetches nothing.
+  [[nodiscard]] Status reach(const std::string& name_space, const std::string& address) const;
   // Fetches what is new, and gives the commit with which such a run would begin now. For is_mirrored() only.
   [[nodiscard]] Result<std::string> prepare(const RunRepository& run) const;
   // The commit with which a run that exists begins: prepared once, and the same ever after.

@@ -17,6 +17,7 @@
 #include "teamwork/intake/issue_comments.h"
 #include "teamwork/intake/issue_pictures.h"
 #include "teamwork/markdown.h"
+#include "teamwork/setup/registry.h"
 
 namespace ez::teamwork {
 namespace {
@@ -70,6 +71,7 @@ class Intake::Watch {
 
   Result<std::int64_t> look() {
     EZ_ASSIGN(project_, owner_.ports_.forges.project(trigger_.name_space, setting("repository")));
+    EZ_TRY(owner_.ports_.registry->check_outbound(project_->settings().url));
     cursor_ = Value::Map{{"since", setting("since")}};
     for (const auto& [key, text] : owner_.bus_.settings(key_)) {
       if (const auto kept = parse_json(text); kept.ok() && text_at(*kept, "since") == setting("since"))

@@ -1,0 +1,146 @@
+// ez forge watch: the workflow of `ez do`, started by a label. It is an ordinary workflow and trigger.
+#include <algorithm>
+#include <cmath>
+
+#include "base/ascii.h"
+#include "base/output_file.h"
+#include "base/sha256.h"
+#include "cli/commands/forge.h"
+#include "cli/do_agent.h"
+#include "cli/do_apply.h"
+#include "cli/do_workflow.h"
+#include "cli/repository.h"
+#include "cli/run_terms.h"
+#include "cli/text.h"
+#include "config/repository_source.h"
+#include "sandbox/files.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr double kIssueBudgetUsd = 10;
+
+// Empty when there is none; without a password.
+std::string origin_of_clone(const std::string& top) {
+  if (top.empty()) return "";
+  const auto origin = own_git_line(top, {"config", "--get", "remote.origin.url"});
+  if (!origin.ok()) return "";
+  const std::size_t at = origin->rfind('@');
+  if (!origin->starts_with("http") || at == origin->npos) return *origin;
+  return origin->substr(0, origin->find("://") + 3) + origin->substr(at + 1);
+}
+
+// In the clone here, or else in one that is made with the person's own credentials.
+Result<Project> look_at_watched(const std::string& top, const std::string& address) {
+  EZ_ASSIGN(const config::RepositorySource watched, config::parse_repository_source(address));
+  const auto origin = config::parse_repository_source(origin_of_clone(top));
+  if (origin.ok() && origin->is_address() && lower("/" + watched.path).ends_with(lower("/" + origin->path)))
+    return look_at_project(top);
+  const agents::TemporaryFolder folder("watch");
+  if (!folder.path().empty() &&
+      own_git_line(folder.path(), {"-c", "core.askPass=true", "-c", "core.symlinks=false", "clone", "--quiet",
+                                   "--depth=1", "--", address + ".git", "."})
+          .ok())
+    return look_at_project(folder.path());
+  return Error(Code::InvalidArgument, "your git cannot clone " + address + " to find its tests",
+               "Run this command in a clone of it, or name the check with --verify COMMAND.");
+}
+
+// The same for the same repository and label, so that the command can be repeated.
+std::string watch_name(const std::string& address, const std::string& label) {
+  std::string name = lower(address.substr(address.rfind('/') + 1) + "-" + label).substr(0, 32);
+  std::ranges::replace_if(
+      name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '-');
+  return std::string(strip(name + "-" + sha256_hex(lower(address + "#" + label)).substr(0, 6), "-"));
+}
+
+Status choose_watch_check(const Arguments& arguments, const std::string& top, const std::string& address,
+                          DoWorkflow& about) {
+  const auto project = look_at_watched(top, address);
+  if (!project.ok() && !arguments.has("verify")) return project.error();
+  if (project.ok()) about.project = *project;
+  about.verify = strip(arguments.text("verify", about.project.test.empty() ? "" : about.project.verify));
+  if (!about.verify.empty()) return {};
+  return Error(Code::InvalidArgument, "no tests were found in " + address,
+               "Name a check with --verify; with `--verify true`, pull requests are opened unchecked.");
+}
+
+Status register_watch(Api& api, const Arguments& arguments, const std::string& name, const DoWorkflow& about,
+                      const Value& source) {
+  const std::string text = issue_workflow_text(name, about);
+  EZ_ASSIGN(const std::string name_space, api.name_space());
+  if (arguments.has("save")) {
+    EZ_ASSIGN(const auto file, OutputFile::create(arguments.text("save")));
+    EZ_TRY(file->write(text));
+    EZ_TRY(file->finish());
+  }
+  EZ_TRY(api.post("/v1/workflows", Value::Map{{"source", text}, {"namespace", name_space}}));
+  const Value inputs(Value::Map{{"repo", "${{ event.repository }}"},
+                                {"title", "${{ event.issue.title }}"},
+                                {"body", "${{ event.issue.body }}"}});
+  EZ_TRY(api.post("/v1/triggers/" + name,
+                  Value::Map{{"workflow", name}, {"inputs", inputs}, {"forge", source}}));
+  return {};
+}
+
+Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
+  const std::string top = repository_of(".");
+  const std::string given = arguments.text("REPOSITORY", origin_of_clone(top));
+  if (given.empty())
+    return Error(Code::InvalidArgument, "no repository is named",
+                 "Name its address, or run this in a clone of it.");
+  const std::string label(strip(arguments.text("label", "ez")));
+  if (label.empty() || label.find(',') != label.npos)
+    return Error(Code::InvalidArgument, "--label takes one label, without a comma");
+  DoWorkflow about;
+  EZ_ASSIGN(const double budget, dollars_option(arguments, "budget", kIssueBudgetUsd));
+  about.budget_microusd = std::llround(budget * 1e6);
+  about.allow = arguments.list("allow");
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(Value report, api->post("/v1/forges/check", Value::Map{{"repository", given},
+                                                                   {"needs_writers", about.allow.empty()}}));
+  if (!report.bool_or("healthy", false)) return print_findings(session, arguments, report);
+
+  const std::string address(report.string_or("repository", ""));
+  EZ_TRY(choose_watch_check(arguments, top, address, about));
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  EZ_ASSIGN(const FoundAgent agent, find_agent(arguments.text("agent"), data, api.get()));
+  about.agent_type = agent.type;
+  about.agent_model = agent.model;
+  const std::string name = watch_name(address, label);
+  EZ_TRY(api->post("/v1/forges/labels", Value::Map{{"repository", address}, {"name", label}}));
+  EZ_TRY(register_watch(*api, arguments, name, about,
+                        Value::Map{{"repository", address},
+                                   {"on", "label"},
+                                   {"label", label},
+                                   {"allow", Value::List(about.allow.begin(), about.allow.end())}}));
+  report.set("name", name);
+  print_findings(session, arguments, report);
+  if (arguments.has("json")) return kExitOk;
+  session.out << "\ncheck    " << printable(about.verify) << "\nagent    " << printable(agent.text)
+              << "\nbudget   " << money_text(about.budget_microusd) << " for each issue\n\nGive an issue of "
+              << printable(address) << " the label " << printable(label)
+              << ", and ez opens a pull request for it.\n`ez trigger remove " << name << "` stops that.\n";
+  return kExitOk;
+}
+
+}  // namespace
+
+Command forge_watch_command() {
+  return {
+      "forge watch",
+      "Turn the labelled issues of a repository into pull requests",
+      "  ez forge watch\n  ez forge watch https://github.com/acme/app --label agent --verify 'make test'\n",
+      {{"--label", "NAME", "the label that starts the work (ez); it is created if it is missing"},
+       {"--verify", "COMMAND", "the check, in place of the tests that are found"},
+       {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--budget", "USD", "the most that one issue may cost (10)"},
+       {"--allow", "LOGIN", "whose labels and reviews count (all who may write); several times", true},
+       {"--save", "FILE", "also write the workflow there, to edit and register it"},
+       {"--json", "", "as JSON"}},
+      {{"REPOSITORY", "its address (the origin of the clone here)", false}},
+      true,
+      run_forge_watch};
+}
+
+}  // namespace ez::cli

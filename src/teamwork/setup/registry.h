@@ -1,0 +1,65 @@
+// ForgeRegistry: connects and disconnects the forges of a running server, and records that in forges.yaml.
+//
+// Tokens go into <data>/forge-tokens/NAME. Thread-safe; calls block.
+#pragma once
+
+#include "forge/forges.h"
+#include "teamwork/setup/findings.h"
+
+namespace ez::teamwork {
+
+struct NewForge {
+  std::string url;
+  std::string token;
+  std::string name;        // empty: that of the forge at `url`, or its host
+  std::string type;        // empty: the forge is asked
+  std::string api;         // empty: the usual one
+  std::string repository;  // an address at which the rights are tried; may be empty
+  std::string name_space;  // of the caller; it gets the forge unless `namespaces` names others
+  std::vector<std::string> namespaces;
+  std::vector<std::string> repositories;
+};
+
+class ForgeRegistry {
+ public:
+  // `file` need not exist. `forges` and `stop` outlive it.
+  ForgeRegistry(forge::Forges& forges, std::string file, std::string data, http::AddressGuard outbound,
+                const Cancellation& stop);
+
+  // Gives its name. A forge that add() made before gets the new token, unless that lacks a right.
+  // After an error nothing is stored: INVALID_ARGUMENT, ADDRESS_REFUSED, FORGE_REFUSED, FORGE_UNREACHABLE.
+  [[nodiscard]] Result<std::string> add(const NewForge& wanted, Findings& findings);
+  // Errors: FORGE_UNKNOWN, INVALID_ARGUMENT, IO_FAILED.
+  [[nodiscard]] Status remove(const std::string& name);
+  // ADDRESS_REFUSED when `outbound` keeps git from that host. It only asks name servers, once a minute.
+  [[nodiscard]] Status check_outbound(const std::string& url);
+  // The login, on a new connection: one in use remembers it after its token has expired.
+  [[nodiscard]] Result<std::string> sign_in(const forge::ForgeSettings& settings);
+
+ private:
+  struct OutboundVerdict {
+    Status status;
+    std::int64_t until_ms = 0;
+  };
+
+  [[nodiscard]] std::string token_file(const std::string& name) const;
+  [[nodiscard]] Result<std::vector<forge::ForgeSettings>> stored() const;
+  [[nodiscard]] Status write_file(const std::string& text) const;
+  [[nodiscard]] Status find_type(forge::ForgeSettings& settings) const;
+  [[nodiscard]] Result<forge::ForgeSettings> new_settings(const NewForge& wanted,
+                                                          const std::string& name) const;
+  [[nodiscard]] Status try_token(const forge::ForgeSettings& settings, const std::string& address,
+                                 Findings& findings) const;
+  [[nodiscard]] Status store(const forge::ForgeSettings& settings) const;
+
+  forge::Forges& forges_;
+  const std::string file_;
+  const std::string data_;
+  const http::AddressGuard outbound_;
+  const Cancellation& stop_;
+  std::mutex change_mutex_;
+  std::mutex verdict_mutex_;
+  std::map<std::string, OutboundVerdict> verdicts_;  // by host
+};
+
+}  // namespace ez::teamwork
