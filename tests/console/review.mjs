@@ -29,6 +29,7 @@ test("a whole run is reviewed: each comment goes to the task that changed the fi
     await press(`Comment on line ${line}`, page.getByRole("region", { name: file, exact: true }));
     await dialog.getByRole("textbox").fill("Call it hidden.");
     await press("Add the comment");
+    await dialog.waitFor({ state: "detached" });
   }
   await page.reload(); // loses none
   await confirm("Send api back", "Send it back");

@@ -2,7 +2,7 @@
 import { asProblem, get } from "../api/client";
 import { useLive } from "../lib/live";
 import { go, usePlace, withQuery } from "../lib/router";
-import { count, line, money, shell } from "../lib/text";
+import { count, line, money, person, shell } from "../lib/text";
 import { Command, Empty, Section, Tabs, Trouble } from "../ui/basics";
 
 const DAY_MS = 86_400_000;
@@ -35,7 +35,7 @@ async function loadReport(period: { from: string; before: string }, signal: Abor
   }
 }
 
-function Groups({ head, groups, total }: { head: string; groups: Group[]; total: number }) {
+function Groups({ head, groups, total, shown = line }: { head: string; groups: Group[]; total: number; shown?: (name: string) => string }) {
   return (
     <div class="scroll">
       <table class="rows cost-groups" aria-label={`By ${head.toLowerCase()}`}>
@@ -43,7 +43,7 @@ function Groups({ head, groups, total }: { head: string; groups: Group[]; total:
         <tbody>
           {groups.map((group) => (
             <tr key={group.name}>
-              <td>{group.name === null ? <span class="soft">none</span> : line(group.name.replace(/^user:/, ""))}</td>
+              <td>{group.name === null ? <span class="soft">none</span> : shown(group.name)}</td>
               <td class="right number">{group.runs.toLocaleString("en")}</td>
               <td class="right number">
                 {money(group.cost_microusd)}
@@ -110,7 +110,7 @@ export function CostReport() {
           <p class="cost-total"><strong>{money(report.cost_microusd)}</strong> <span class="soft">for {count(report.runs, "run")}, by the day they started ({report.zone})</span></p>
           <Days report={report} from={from} to={to} />
           <div class="cost-columns">
-            <Section title="By person"><Groups head="Person" groups={report.by_person} total={report.cost_microusd} /></Section>
+            <Section title="By person"><Groups head="Person" shown={person} groups={report.by_person} total={report.cost_microusd} /></Section>
             <Section title="By repository"><Groups head="Repository" groups={report.by_repository} total={report.cost_microusd} /></Section>
           </div>
         </>

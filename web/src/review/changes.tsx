@@ -28,7 +28,7 @@ export interface Commenting {
 }
 
 function Code({ row, colour }: { row: Row; colour: ReturnType<typeof colourer> }) {
-  return <>{colour(row.text).map((token, index) => (token.kind === "" ? plain(token.text) : <span key={index} class={`t-${token.kind}`}>{plain(token.text)}</span>))}</>;
+  return useMemo(() => <>{colour(row.text).map((token, index) => (token.kind === "" ? plain(token.text) : <span key={index} class={`t-${token.kind}`}>{plain(token.text)}</span>))}</>, [row, colour]);
 }
 
 function Number({ row, side, file, comment }: { row: Row | null; side: "old" | "new"; file: string; comment: Commenting | undefined }) {

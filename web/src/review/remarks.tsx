@@ -1,8 +1,9 @@
 // Comments on lines. The server stores them; sending a task back gives its agent those that are not sent yet.
+import { useRunRights } from "../account/rights";
 import { asProblem, get, path, post, remove } from "../api/client";
 import type { Run } from "../api/types";
 import { POLL_MS, useLive } from "../lib/live";
-import { count, line, plain } from "../lib/text";
+import { count, line, person, plain } from "../lib/text";
 import { sendBack } from "../run/actions";
 import { Button, Time, Trouble } from "../ui/basics";
 import { ask, type Question } from "../ui/dialog";
@@ -52,10 +53,10 @@ function RemarkView({ run, remark, placed = false }: { run: string; remark: Rema
   return (
     <li class="line-comment">
       <div class="byline">
-        <b>{line(remark.author.replace(/^user:/, ""), 60)}</b>
+        <b>{person(remark.author)}</b>
         {!placed && <code title={plain(remark.quote)}>{plain(remark.path)}:{remark.line}</code>}
         <span class="soft"><Time at={remark.created_at} /></span>
-        {remark.sent && <span class="badge" title={`by ${plain(remark.sent.by)}`}>sent{remark.sent.run !== run && ` to ${remark.sent.run}`}</span>}
+        {remark.sent && <span class="badge" title={`by ${person(remark.sent.by)}`}>sent{remark.sent.run !== run && ` to ${remark.sent.run}`}</span>}
         {remark.may_delete && <Button kind="bare" icon="cross" title="Delete the comment" onClick={erase}><span class="unseen">Delete the comment</span></Button>}
       </div>
       <Markdown text={remark.text} />
@@ -66,6 +67,7 @@ function RemarkView({ run, remark, placed = false }: { run: string; remark: Rema
 export function useRemarks(run: Run, authors: (file: string, signal: AbortSignal) => Promise<string[]>) {
   const target = path`/v1/runs/${run.id}/comments`;
   const { data, problem } = useLive(target, (signal) => get<{ items: Remark[]; may_comment: boolean }>(target, {}, signal), POLL_MS);
+  const maySend = useRunRights(run.id)(run.goal ? "change_goal" : "retry");
   const remarks = data?.items ?? [];
   const list = (some: Remark[], placed = false) => <ul>{some.map((remark) => <RemarkView key={remark.id} run={run.id} remark={remark} placed={placed} />)}</ul>;
   const add = (at: DiffLine): void => ask({
@@ -91,7 +93,7 @@ export function useRemarks(run: Run, authors: (file: string, signal: AbortSignal
         return (
           <div key={task} class="remarks" role="group" aria-label={`Comments for ${task}`}>
             {list(own)}
-            {data?.may_comment && <Button kind="main" icon="comment" onClick={() => ask(sendRemarks(run, task, own))}>Send {task} back</Button>}
+            {maySend && <Button kind="main" icon="comment" onClick={() => ask(sendRemarks(run, task, own))}>Send {task} back</Button>}
           </div>
         );
       })}
