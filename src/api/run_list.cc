@@ -10,6 +10,7 @@
 #include "base/value_members.h"
 #include "core/run_digest.h"
 #include "core/view.h"
+#include "orchestration/issue_labels.h"
 
 namespace ez::api {
 namespace {
@@ -55,7 +56,7 @@ void withhold_subject(const Deferred& answer, Value& view) {
   if (answer.may(security::Permission::kRunRead, view.string_or("namespace", ""), run)) return;
   core::show_digest(Value::Map{{"progress", member_at(view, "progress")}}, view);
   Value::Map labels = member_at(view, "labels").as_map();
-  std::erase_if(labels, [](const auto& label) { return label.first == "ez/title"; });
+  std::erase_if(labels, [](const auto& label) { return label.first == orchestration::kIssueTitleLabel; });
   view.set("labels", std::move(labels));
 }
 

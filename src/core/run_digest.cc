@@ -1,12 +1,11 @@
 #include "core/run_digest.h"
 
-#include <charconv>
-
 #include "base/value_members.h"
 #include "config/repository_source.h"
 #include "core/run_title.h"
 #include "core/variables.h"
 #include "core/view_number.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 
 namespace ez::core {
@@ -40,12 +39,9 @@ Value::List recorded_pull_requests(const Run& run) {
 Value issue_link(const Run& run) {
   const std::string* label = orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
   if (label == nullptr) return {};
-  const std::size_t hash = label->rfind('#');
-  if (hash == label->npos) return {};
-  std::int64_t issue = 0;
-  std::from_chars(label->data() + hash + 1, label->data() + label->size(), issue);
-  const std::string* given = orchestration::find_label(run.get_labels(), "ez/issue-url");
-  const std::string url = given ? *given : label->substr(0, hash) + "/issues/" + std::to_string(issue);
+  const auto [repository, issue] = orchestration::issue_place(*label);
+  const std::string* given = orchestration::find_label(run.get_labels(), orchestration::kIssueAddressLabel);
+  const std::string url = given ? *given : repository + "/issues/" + std::to_string(issue);
   if (issue <= 0 || !is_web_link(url)) return {};
   return Value::Map{{"url", url}, {"number", issue}};
 }

@@ -1,11 +1,14 @@
 #include "core/run_title.h"
 
+#include <algorithm>
+
 #include "base/display_text.h"
 #include "base/headline.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
 #include "core/goal_view.h"
 #include "core/variables.h"
+#include "orchestration/issue_labels.h"
 
 namespace ez::core {
 namespace {
@@ -13,8 +16,8 @@ namespace {
 constexpr std::size_t kTitleCharacters = 120;
 constexpr std::size_t kTitleSearchBytes = 4'096;
 constexpr std::string_view kSealedMark = "ez-sealed:";  // security/sealed_input.h
-constexpr std::string_view kTitleInputs[] = {"title", "issue",   "task",       "prompt",
-                                             "goal",  "request", "description"};
+constexpr std::string_view kTitleInputs[] = {"title",  "issue", "task",    "wish",
+                                             "prompt", "goal",  "request", "description"};
 
 std::string title_line(std::string_view text) {
   std::string start(text.substr(0, kTitleSearchBytes));
@@ -25,7 +28,7 @@ std::string title_line(std::string_view text) {
 }
 
 std::string title_from_labels(const Run& run) {
-  for (const std::string_view name : {"title", "ez/title"}) {
+  for (const std::string_view name : {std::string_view("title"), orchestration::kIssueTitleLabel}) {
     if (const std::string* label = orchestration::find_label(run.get_labels(), name))
       return clipped(printable(*label), kTitleCharacters);
   }
@@ -62,11 +65,25 @@ std::string title_from_sentence(const Run& run) {
   return "";
 }
 
+// The one text that a workflow with an agent asks for, whatever its name.
+std::string title_from_only_text(const Run& run) {
+  std::string_view only;
+  for (const orchestration::Input& input : run.definition().inputs) {
+    if (input.type != orchestration::InputType::kString || input.fallback) continue;
+    const std::string_view text = run.inputs.string_or(input.name, "");
+    if (text.empty() || text == run.repository) continue;
+    if (!only.empty()) return "";
+    only = text;
+  }
+  const auto has_prompt = [](const orchestration::Task& task) { return task.prompt.has_value(); };
+  return !only.empty() && std::ranges::any_of(run.definition().tasks, has_prompt) ? title_line(only) : "";
+}
+
 }  // namespace
 
 std::string run_title(const Run& run) {
-  for (const auto source :
-       {title_from_labels, title_from_publish, title_from_goal, title_from_inputs, title_from_sentence}) {
+  for (const auto source : {title_from_labels, title_from_publish, title_from_goal, title_from_inputs,
+                            title_from_sentence, title_from_only_text}) {
     if (std::string title = source(run); !title.empty()) return title;
   }
   return "";

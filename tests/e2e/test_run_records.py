@@ -54,13 +54,13 @@ class Records(SecureCase):
 
     def test_titles_are_the_same_everywhere_and_show_nothing_private(self) -> None:
         self.register("open")
-        self.register("hidden")
+        self.register("hidden", inputs={"errand": {"type": "string"}})
         feed = self.enterContext(urllib.request.urlopen(urllib.request.Request(self.server.url + "/v1/events", headers=self.ci), timeout=PATIENCE))
         next_event(feed)
         titles = {"\ufeff\r\n# Hide \x1b[2Jarchived boards\r\n\r\n- [ ] more": "Hide ?[2Jarchived boards", "ä" * 5000: "ä" * 119 + "…",
                   "ez-sealed:eyJhbGc": None, " ": None}
         runs = {self.server.start_run("open", {"task": text}): title for text, title in titles.items()}
-        hidden = self.server.start_run("hidden", {"task": "Buy the competitor"})
+        hidden = self.server.start_run("hidden", {"errand": "Buy the competitor"})
         live = listed(self.server)
         self.assertEqual({run: shown["title"] for run, shown in live.items()}, {**runs, hidden: "Buy the competitor"})
         self.assertEqual(json.loads(next_event(feed)["data"])["runs"][0]["title"], runs["r1"])
