@@ -199,7 +199,8 @@ class Askers(ForgeCase):
 
         lovelace.ez("account", "set", "lovelace", "--forge-login", "main:ada", status=5)
         self.assertIn("FORGE:LOGIN", self.ez("account", "set", "lovelace", "--forge-login", "ada", status=2))
-        self.ez("account", "set", "lovelace", "--forge-login", "main:Ada")
+        self.assertIn("no forge is named mian", self.ez("account", "set", "lovelace", "--forge-login", "mian:ada"))
+        self.assertNotIn("warning", self.ez("account", "set", "lovelace", "--forge-login", "main:Ada"))
         self.assertIn("linked to the account lovelace", self.ez("account", "add", "eve", "--forge-login", "main:ada", status=4))
         self.server.kill()
         self.server.start()

@@ -1,9 +1,11 @@
 // ez account: people and services.
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "cli/commands/identity.h"
 #include "cli/prompt.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -18,11 +20,24 @@ std::string account_target(const Arguments& arguments) {
   return "/v1/accounts/" + encode(arguments.text("NAME"));
 }
 
+// A link may be made before its forge is added, but one with a misspelt forge never applies.
+void warn_of_unknown_forges(Api& api, const Value& account, std::ostream& warnings) {
+  const auto forges = api.get("/v1/forges?namespace=*");
+  if (!forges.ok()) return;
+  for (const Value& link : view_items(account, "forge_logins")) {
+    const std::string name = link.as_string().substr(0, link.as_string().find(':'));
+    const auto has_name = [&](const Value& one) { return lower(one.string_or("name", "")) == name; };
+    if (std::ranges::none_of(view_items(*forges, "items"), has_name))
+      warnings << "warning: no forge is named " << printable(name) << ", so that link has no effect yet\n";
+  }
+}
+
 Result<int> post_account(Session& session, const Arguments& arguments, const std::string& target,
                          const Value& body) {
   EZ_ASSIGN(config::Endpoint endpoint, Session::endpoint(arguments));
   EZ_ASSIGN(const auto api, session.connect(endpoint));
   EZ_ASSIGN(Value view, api->post(target, body));
+  if (arguments.has("forge-login")) warn_of_unknown_forges(*api, view, session.err);
   std::string text = shown_member(view, "principal") + ": " + shown_member(view, "state") + ", roles " +
                      shown_members(view, "effective_roles", "none") + "\n" + ended_text(view, false);
   if (view.find("invitation") != nullptr) {
