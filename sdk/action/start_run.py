@@ -50,6 +50,23 @@ def follow(ez: Client, run: str, until_merge: bool) -> int:
     return 0 if view["state"] == "succeeded" else fail(f"{run} {view['state']}" + (f": {error['message']}" if error else ""))
 
 
+def version_of(ez: Client, source: str) -> tuple[str, int, str]:
+    """Name, version and namespace. A key that may not register gets the version that equals the file."""
+    try:
+        registered = ez.register(source)
+        return registered["name"], registered["version"], registered["namespace"]
+    except EzError as refusal:
+        if refusal.code != "PERMISSION_DENIED":
+            raise
+        try:
+            found = ez.api.resolve_workflow({"source": source}, repeatable=True)
+        except EzError as error:
+            if error.code == "WORKFLOW_NOT_FOUND":
+                raise refusal from error
+            raise
+        return found["name"], found["version"], found["namespace"]
+
+
 def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
@@ -62,8 +79,8 @@ def main() -> int:
     try:
         ez = Client()
         if workflow.endswith((".yaml", ".yml", ".json")):
-            registered = ez.register(Path(workflow).read_text(encoding="utf-8-sig"))
-            workflow, version, ez = registered["name"], registered["version"], Client(namespace=registered["namespace"])
+            workflow, version, namespace = version_of(ez, Path(workflow).read_text(encoding="utf-8-sig"))
+            ez = Client(namespace=namespace)
         run = ez.start(workflow, inputs, version=version)
         set_output("run", run)
         return 0 if os.environ["INPUT_WAIT"] == "false" else follow(ez, run, os.environ["INPUT_WAIT"] == "merge")

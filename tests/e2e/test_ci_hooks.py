@@ -58,6 +58,16 @@ class Action(SdkCase):
         self.addCleanup(step.kill)
         return step
 
+    def test_a_pipelines_key_starts_a_file_once_it_is_registered(self) -> None:
+        server = self.start_server()
+        server.call("POST", "/v1/accounts", {"name": "ci", "kind": "service", "roles": ["operator@web"]})
+        key = server.call("POST", "/v1/keys", {"account": "ci", "scopes": ["run.*"]})["key"]
+        given = {"token": key, "namespace": "web", "inputs": '{"status": 0}', "wait": "false"}
+        self.assertIn("lacks workflow.write", self.step(server, **given).communicate(timeout=PATIENCE)[0])
+        server.call("POST", "/v1/workflows", {"source": EXITS, "namespace": "web"})
+        self.assertEqual(self.step(server, **given).wait(PATIENCE), 0)
+        self.assertEqual(server.run("r1")["started_by"], "service:ci")
+
     def test_the_step_ends_as_the_run_does(self) -> None:
         server = self.start_server(agents=1)
         self.assertEqual(self.step(server, inputs='{"status": 0}').wait(PATIENCE), 0)
