@@ -32,7 +32,9 @@ export function PullRequests() {
   useTitle("Pull requests");
   const wanted = usePlace().query.get("state") ?? "";
   const { data, problem } = useFollowed("pull requests", (signal) => getPages<Run>("/v1/runs", {}, MOST_READ, signal), anyLive);
-  const runs = data?.items.filter((run) => run.pull_requests.some(({ state }) => wanted === "" || state === wanted)) ?? [];
+  // Several runs may have followed one pull request, and the newest knows its state.
+  const newest = new Map(data?.items.toReversed().flatMap((run) => run.pull_requests.map(({ url }) => [url, run])));
+  const runs = data?.items.filter((run) => run.pull_requests.some(({ url, state }) => newest.get(url) === run && (wanted === "" || state === wanted))) ?? [];
   return (
     <>
       <header class="of-page"><h1>Pull requests</h1></header>
