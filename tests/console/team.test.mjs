@@ -73,6 +73,8 @@ test("a failure is headed by its test", async () => {
   const run = await start({ name: "red", repository: world.repository, tasks: [{ id: "fix", run: "echo a > a.txt", verify, retry: { max_attempts: 1 }, on_failure: "fail" }] });
   await go(`/runs/${run}/tasks/fix`);
   await see("test_rounding", page.getByRole("list", { name: "Failed tests" }));
+  await go(`/runs/${run}`);
+  await see("test_rounding", page.locator(".of-run"));
   await see("0/1");
 });
 

@@ -28,10 +28,17 @@ async function today(signal: AbortSignal): Promise<Today> {
   return { cost: items.reduce((sum, run) => sum + (run.cost_microusd ?? 0), 0), runs: items.length, more: next_cursor !== null };
 }
 
+// Runs in review stay for days, and must not push those that work off the page.
+async function liveRuns(signal: AbortSignal): Promise<Page<Run>> {
+  const newest = (limit: number): Promise<Page<Run>> => get("/v1/runs", { state: "live", limit }, signal);
+  const first = await newest(50);
+  return first.next_cursor !== null && first.items.some((run) => run.waiting_for_review) ? newest(500) : first;
+}
+
 export function Home({ waiting }: { waiting: Waits }) {
   useTitle("");
   useFresh(waiting);
-  const live = useFollowed("live", (signal) => get<Page<Run>>("/v1/runs", { state: "live", limit: 50 }, signal), anyLive);
+  const live = useFollowed("live", liveRuns, anyLive);
   const failed = useFollowed("failed", (signal) => get<Page<Run>>("/v1/runs", { state: "failed", finished_from: startOfToday(), limit: 50 }, signal));
   const money_today = useFollowed(live.data ? "today" : null, today); // the heaviest comes last
   const busy = live.data !== undefined && anyLive(live.data);

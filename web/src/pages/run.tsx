@@ -13,6 +13,7 @@ import { Artifacts } from "../run/artifacts";
 import { getRunBranch } from "../run/branches";
 import { RunReview } from "../review/review";
 import { Graph } from "../run/graph";
+import { failedItsCheck, FailedTests } from "../run/headline";
 import { MergeQueue } from "../run/merge-queue";
 import { PreviewButton, PreviewEntrance } from "../run/preview";
 import { ForgeLinks, Standing, titleOf, withoutUnused } from "../run/standing";
@@ -70,6 +71,7 @@ function About({ run }: { run: FullRun }) {
 function Head({ run, brief }: { run: FullRun; brief: boolean }) {
   const may = useRunRights(run.id);
   const actions = runActions(run).filter(({ needs }) => may(needs));
+  const red = brief || run.error?.code !== "VERIFY_FAILED" ? undefined : run.tasks.find(failedItsCheck);
   useOffer(run.id, actions);
   useTitle(`${line(titleOf(run), 60)} ${run.id}`);
   return (
@@ -93,6 +95,7 @@ function Head({ run, brief }: { run: FullRun; brief: boolean }) {
         {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
+      {red && <FailedTests run={run.id} task={red} />}
       {run.error && <p class="wrong"><code>{plain(run.error.code)}</code> {plain(run.error.message)}</p>}
       {run.held_by && <p class="held">The {run.held_by.kind.replace("_", " ")} {plain(run.held_by.name)} was paused by {plain(run.held_by.by)}{run.held_by.comment && `: ${plain(run.held_by.comment)}`}.</p>}
     </header>

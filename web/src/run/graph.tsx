@@ -44,6 +44,7 @@ function note(task: Task, instances: Task[], took: number): string {
   }
   if (task.state === "succeeded" && took > 0) return duration(took);
   if (task.state === "running" && task.attempt > 1) return `running, attempt ${task.attempt}`;
+  if (task.state === "signal" && task.id.startsWith("pr-")) return "waits for the forge";
   return wordOf(task.state, true);
 }
 

@@ -23,7 +23,10 @@ export function splitOutput(output: Json): [string, Json] {
 
 const sentences = (reasons: Why["reasons"]): string => plain(reasons.map((reason) => reason.text).join(" ")).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => (Number.isNaN(Date.parse(at)) ? at : exact(at)));
 
-function FailedTests({ log }: { log: LogSource }) {
+export const failedItsCheck = (task: Task): boolean => task.error?.code === "VERIFY_FAILED" && ["paused", "failed", "backoff"].includes(task.state);
+
+export function FailedTests({ run, task }: { run: string; task: Task }) {
+  const log = new LogSource(run, task.id, task.attempt);
   const tests = useLive(log.target, async (signal) => failedTests((await log.tail(TAIL, signal)).text)).data ?? [];
   if (tests.length === 0) return null;
   return (
@@ -41,11 +44,10 @@ export function Headline({ run, task }: { run: FullRun; task: Task }) {
   const main = sentences(reasons.filter(({ kind }) => !OF_THE_SCHEDULER.has(kind) && !(asked && kind === "question")));
   const scheduling = sentences(reasons.filter(({ kind }) => OF_THE_SCHEDULER.has(kind)));
   const [summary] = splitOutput(task.output);
-  const check_failed = task.error?.code === "VERIFY_FAILED" && ["paused", "failed", "backoff"].includes(task.state);
   return (
     <>
       {asked && <div class="lead asked"><Markdown text={asked} /></div>}
-      {check_failed && <FailedTests log={new LogSource(run.id, task.id, task.attempt)} />}
+      {failedItsCheck(task) && <FailedTests run={run.id} task={task} />}
       {summary.trim() !== "" && <div class="lead" role="group" aria-label="Summary" tabIndex={0}><Markdown text={summary} /></div>}
       {main !== "" && <p class="why">{main}</p>}
       {scheduling !== "" && <details class="why"><summary>Scheduling</summary><p class="soft">{scheduling}</p></details>}

@@ -8,7 +8,7 @@ const MOST_PARSED = 64 * 1024; // characters; a longer text is shown as it is
 const DEEPEST = 20; // elements within each other
 const ELEMENTS = new Set(["p", "ul", "li", "blockquote", "strong", "em", "s", "thead", "tbody", "tr", "th", "td"]);
 
-const parser = new MarkdownIt({ html: false, linkify: true });
+const parser = new MarkdownIt({ html: false, linkify: true }).disable("reference"); // it would hide a line such as "[risk]: high"
 parser.linkify.set({ fuzzyLink: false, fuzzyEmail: false }); // "setup.py" is a file
 
 // A link that leaves the console; only its text if the address is not one of the web.
