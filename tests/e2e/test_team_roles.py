@@ -201,7 +201,7 @@ class Askers(ForgeCase):
         self.assertIn("FORGE:LOGIN", self.ez("account", "set", "lovelace", "--forge-login", "ada", status=2))
         self.assertIn("no forge is named mian", self.ez("account", "set", "lovelace", "--forge-login", "mian:ada"))
         self.assertNotIn("warning", self.ez("account", "set", "lovelace", "--forge-login", "main:Ada"))
-        self.assertIn("linked to the account lovelace", self.ez("account", "add", "eve", "--forge-login", "main:ada", status=4))
+        self.assertIn("linked to the account lovelace", self.ez("account", "add", "eve", "--forge-login", "main:ada", status=3))
         self.server.kill()
         self.server.start()
         self.assertEqual(self.labelled("r2"), "user:lovelace")
