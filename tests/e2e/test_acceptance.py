@@ -89,6 +89,15 @@ class Tasks(AcceptanceCase):
         scripts = {"form": [page(FORM)], "try-api": [[("terminal", {"command": "curl -fsS $EZ_PRODUCT_URL/notes"})], self.verdict("holds")]}
         self.assert_merged(self.work(scripts, {"id": "form", "verify": listens, "accept": ["Scenario api. Notes are listed."]})["form"])
 
+    def test_a_browser_that_dies_is_replaced_and_is_no_verdict(self):
+        dies = "await page.context().browser().close();\n"
+        looks = "await page.goto(url);\nawait expect(page.getByRole('heading')).toBeVisible();\n"
+        self.commit({**FILES, "always.js": dies + looks, "once.js": f"if ((globalThis.tries = (globalThis.tries ?? 0) + 1) === 1) {dies}{looks}"})
+        self.serve()
+        self.server.register(f"{{name: replay, repository: '{self.repository}', tasks: [{{id: one, run: 'ez-accept always.js once.js || echo status $?'}}]}}")
+        self.server.wait_for_run(run := self.server.start_run("replay"), 300)
+        self.assertRegex(self.ez("logs", run, "one"), r"(?s)holds: once.js.*could not be tried: always.js.*Chromium ended 2 times.*status 2")
+
     def test_dialogs_and_a_second_visitor_are_replayed(self):
         signs_in = EMPTY + "<button onclick=\"document.cookie = localStorage.name = prompt('Name'); location.reload()\">Sign in</button>" \
                            "<script>document.write(localStorage.name || document.cookie ? 'Hello ' + localStorage.name : 'Nobody')</script>"

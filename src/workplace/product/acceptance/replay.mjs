@@ -11,6 +11,7 @@ import { launch, STEP_MS, Visitor } from './visitor.mjs';
 const FOLDER = '.ez/acceptance';
 const LONGEST_SCRIPT_MS = 300_000;
 const LONGEST_LOOK_MS = 15_000;
+const MAX_BROWSERS = 2;
 const AsyncFunction = (async () => {}).constructor;
 const results = path.join(process.env.EZ_ARTIFACTS ?? '/tmp', 'acceptance');
 // For the tree before the work, where most scripts are expected to fail.
@@ -85,6 +86,19 @@ async function replay(file) {
   return result;
 }
 
+/** A browser that dies says nothing about the product, so the script gets a new one. */
+async function replayInLiveBrowser(file) {
+  for (let tries = 1; ; tries += 1) {
+    const result = await replay(file);
+    const used = await browser?.catch(() => {});
+    if (!used || used.isConnected()) return result;
+    browser = undefined;
+    if (result.verdict !== 'fails' || result.faults.length > 0) return result;
+    if (tries === MAX_BROWSERS) return { ...result, verdict: 'could_not_try', error: `Chromium ended ${tries} times during this script; it may need more \`sandbox.memory_mb\`` };
+    console.log(`Chromium ended during ${file}, which starts again`);
+  }
+}
+
 function describe(result) {
   const indented = (text) => text.replace(/^/gm, '    ');
   const parts = [`${result.verdict === 'could_not_try' ? 'could not be tried' : result.verdict}: ${result.scenario} (${result.script})`];
@@ -103,7 +117,7 @@ if (files.length === 0) {
 fs.mkdirSync(results, { recursive: true });
 const scripts = {};
 for (const file of startFailure ? [] : files) {
-  const result = await replay(file);
+  const result = await replayInLiveBrowser(file);
   const name = path.basename(file, '.js');
   scripts[Object.hasOwn(scripts, name) ? file : name] = { ...result, text: describe(result) };
   if (result.verdict === 'holds') console.log(describe(result));
