@@ -49,16 +49,10 @@ Result<std::unique_ptr<Project>> Forges::project(const std::string& name_space,
     return project_on(connection, name);
   }
   // What stands before an @ may be a password.
-  return Error(Code::ForgeUnknown, "the namespace " + name_space + " has no forge for " +
-                                       std::string(address.substr(address.rfind('@') + 1, 200)) +
-                                       ": give the server GITHUB_TOKEN or GITLAB_TOKEN, or a forges.yaml");
-}
-
-Result<std::string> Forges::read_webhook(std::string_view forge, std::string_view signature,
-                                         std::string_view body) const {
-  const HeaderLookup header = [&](std::string_view) { return signature; };
-  EZ_ASSIGN(const WebhookSubject subject, read_webhook(forge, header, body));
-  return subject.repository;
+  return Error(Code::ForgeUnknown,
+               "the namespace " + name_space + " has no forge for " +
+                   std::string(address.substr(address.rfind('@') + 1, 200)) +
+                   ": connect it with `ez forge add URL`, or give the server GITHUB_TOKEN or GITLAB_TOKEN");
 }
 
 Result<WebhookSubject> Forges::read_webhook(std::string_view forge, const HeaderLookup& header,

@@ -22,8 +22,6 @@ class Forges {
   // Errors: UNAUTHENTICATED, also for a forge that is unknown; JSON_INVALID.
   [[nodiscard]] Result<WebhookSubject> read_webhook(std::string_view forge, const HeaderLookup& header,
                                                     std::string_view body) const;
-  [[nodiscard]] Result<std::string> read_webhook(std::string_view forge, std::string_view signature,
-                                                 std::string_view body) const;
 
  private:
   const http::AddressGuard outbound_;

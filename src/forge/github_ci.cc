@@ -96,7 +96,9 @@ class GitHubCiReader {
     if (status.failed) {
       status.description =
           "The workflow failed without a failed job. Its file may be invalid: " + text_at(run, "path");
-      status.failed = text_at(run, "conclusion") == "startup_failure" || project_.has_settled("run " + id);
+      // The run of a file that cannot be parsed is named by its path.
+      status.failed = text_at(run, "conclusion") == "startup_failure" ||
+                      status.name == text_at(run, "path") || project_.has_settled("run " + id);
       status.pending = !status.failed;
     }
     if (text_at(run, "conclusion") == "action_required")

@@ -4,10 +4,6 @@
 
 namespace ez::forge {
 
-bool Checks::is_red() const { return std::ranges::any_of(all, &CommitStatus::failed); }
-
-bool Checks::is_pending() const { return std::ranges::any_of(all, &CommitStatus::pending); }
-
 void Checks::add_problem(const std::string& text) {
   constexpr std::size_t kEnoughBytes = 1'000;
   if (problem.size() < kEnoughBytes && problem.find(text) == problem.npos)
@@ -23,7 +19,6 @@ Status Checks::cannot_read(const std::string& what, const Error& error) {
 RepositoryFacts Project::facts_of(const Value& repository, const std::string& name_key,
                                   const std::string& parent_key) const {
   RepositoryFacts out;
-  out.id = text_at(repository, "id");
   out.name = repository.string_or(name_key, name_);
   out.url = settings().url + "/" + out.name;
   out.default_branch = text_at(repository, "default_branch");

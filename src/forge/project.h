@@ -18,7 +18,6 @@ struct Person {
 };
 
 struct RepositoryFacts {
-  std::string id;
   std::string name;  // the present one
   std::string url;
   std::string default_branch;
@@ -88,8 +87,6 @@ struct Checks {
   std::vector<CommitStatus> all;
   std::string problem;  // for people: what could not be read, or waits for one of them
 
-  [[nodiscard]] bool is_red() const;
-  [[nodiscard]] bool is_pending() const;
   void add_problem(const std::string& text);
   // Adds a refusal to `problem`. An error for which a retry helps is returned instead.
   [[nodiscard]] Status cannot_read(const std::string& what, const Error& error);
