@@ -55,6 +55,7 @@ Status Teamwork::take_webhook(std::string_view name, const forge::HeaderLookup& 
 }
 
 void Teamwork::finished(const Cow<core::Run>& run) {
+  publisher_.finished(*run);
   if (run->definition().name != orchestration::kCheckWorkflow) notifier_.look_at(*run);
 }
 

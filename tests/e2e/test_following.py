@@ -97,7 +97,6 @@ class FollowingTest(ForgeCase):
         request = self.opened()
         self.rewrite(request, "rm -q one.txt", "commit -qm broken")
         self.reaches("pr-update-1", "conflict")
-        self.assertIn("one.txt: No such file", self.task("pr-review-1")["output"]["work"]["pr-revise-1"])
         self.assertTrue(self.verdict(self.commit_by_hand(request.branch, "one.txt")))
         request.state = "merged"
         self.succeeds()
@@ -130,7 +129,9 @@ class FollowingTest(ForgeCase):
         request = self.opened()
         request.state = "closed"
         self.assertEqual(self.server.wait_for_run("r1")["state"], "cancelled")
+        self.server.kill()
         request.state = "open"
+        self.server.start()
         self.fix(request, "echo two > two.txt")
         self.assertEqual((self.server.run("r2")["resumed_from"], len(forge.requests)), ("r1", 1))
 

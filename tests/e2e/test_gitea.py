@@ -78,6 +78,23 @@ class GiteaTest(ForgeCase):
         self.until(lambda: forge.call("GET", "~/issues/1")["state"] == "closed")
         self.assertEqual((len(said(2, "")), len(forge.call("GET", "~/pulls?state=all"))), (0, 1))
 
+    def test_a_fork_that_people_rename_and_push_to(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        self.up(forge, poll="1s")
+        fork = forge.call("POST", "~/forks", {"name": "app"}, "bot")
+        self.start([work("one", verify="test -s one.txt; if cat bad.txt; then exit 1; fi")], repository=fork["clone_url"])
+        self.reaches("pr-review-1", "signal")
+        head = forge.call("GET", "~/pulls/1")["head"]
+        self.assertEqual(head["repo"]["full_name"], "bot/app")
+        forge.call("PATCH", "/repos/bot/app", {"name": "shop"})
+        forge.call("PATCH", "/repos/bot/shop/branches/" + head["ref"], {"name": "better"})
+        forge.call("POST", "~/issues/1/comments", {"body": "/ez fix DO[echo two > two.txt]"})
+        self.until(lambda: "changed in" in forge.call("GET", "~/issues/1/comments")[-1]["body"])
+        forge.call("POST", "/repos/bot/shop/contents/bad.txt", {"branch": "better", "content": base64.b64encode(b"what went wrong").decode()})
+        self.assertIn("what went wrong", self.reaches("pr-review-2", "succeeded")["output"]["work"]["pr-revise-2"])
+
     def test_a_draft_on_a_named_branch_gets_the_title_of_the_next_run(self) -> None:
         forge = Gitea(self.box.root / "gitea")
         self.addCleanup(forge.process.stop)

@@ -19,7 +19,6 @@ constexpr std::int64_t kRefusedPushMs = 3'000;  // mostly a rule of the reposito
 // People close and reopen a pull request to run its CI again.
 constexpr std::int64_t kLeastClosedMs = 2'000;
 constexpr std::int64_t kMostClosedMs = 20'000;
-constexpr std::int64_t kReopeningMs = 24LL * 3'600'000;
 constexpr std::int64_t kCheckRunPauseMs = 500;
 constexpr std::int64_t kLongestRestMs = 3'600'000;
 
@@ -74,6 +73,14 @@ std::string closed_text(const std::vector<std::string>& addresses) {
   return text + (one ? "was" : "were") + std::string(orchestration::kClosedUnmerged);
 }
 
+bool awaits_reopening(const core::Run& run) {
+  return run.state == core::RunState::kCancelled && orchestration::tells_closed_unmerged(run.error.message) &&
+         !run.goal && run.find(orchestration::kOpenTask) != UINT32_MAX &&
+         !run.definition().publish.bool_or("stacked", false) &&
+         orchestration::find_label(run.get_labels(), orchestration::kOriginLabel) == nullptr &&
+         system_clock().now_ms() < std::min(end_of_following(run), run.finished_ms + kReopeningMs);
+}
+
 Jobs::Pause Follower::turn() {
   if (const Jobs::Pause left = backoff_.left()) return left;
   const Result<Jobs::Pause> pause = advance();
@@ -101,8 +108,8 @@ Result<Jobs::Pause> Follower::advance() {
   const core::Run& run = **found;
   const std::int64_t now_ms = system_clock().now_ms();
   const WaitingTask waiting = run.state == core::RunState::kRunning ? waiting_task(run) : WaitingTask();
-  if (waiting.task == nullptr && now_ms >= reopens_until_ms_) return Jobs::Pause();
-  if (waiting.task != nullptr) begin_wait(run, *waiting.task);
+  if (waiting.task == nullptr && (is_resumed_ || !awaits_reopening(run))) return Jobs::Pause();
+  begin_wait(run, waiting.task != nullptr ? *waiting.task : run.tasks[run.find(orchestration::kOpenTask)]);
   const Jobs::Pause due = watchlist_.take_turn(id_);
   if (due == Jobs::Pause(0) || now_ms >= look_at_ms_) {
     look_at_ms_ = INT64_MAX;
@@ -151,7 +158,7 @@ Status Follower::serve(const Cow<core::Run>& run, const WaitingTask& waiting) {
   if (task.state == core::TaskState::kConflict) return watch_conflict(run, waiting);
   const bool is_paused = task.state == core::TaskState::kPaused;
   const Result<Step> step = look(run, waiting.round);
-  if (step.ok()) return is_paused ? release(task) : take_step(*run, *step);
+  if (step.ok()) return is_paused ? release(task) : take_step(*step);
   const Error& error = step.error();
   // The repository may have another name by now.
   if (error.code() != Code::ForgeUnreachable && error.code() != Code::PullRequestStuck) review_.reset();
@@ -227,7 +234,7 @@ Result<Follower::Step> Follower::end_following() {
   return Step();
 }
 
-Status Follower::take_step(const core::Run& run, const Step& step) {
+Status Follower::take_step(const Step& step) {
   if (step.kind == Step::Kind::kWait) return {};
   if (step.kind == Step::Kind::kSignal) {
     EZ_TRY(signal(step.payload));
@@ -236,8 +243,6 @@ Status Follower::take_step(const core::Run& run, const Step& step) {
   }
   EZ_TRY(cancel_as_publisher(ports_, id_, step.payload.as_string()));
   checks_.cancel();
-  if (!run.goal && !run.definition().publish.bool_or("stacked", false))
-    reopens_until_ms_ = std::min(end_of_following(run), system_clock().now_ms() + kReopeningMs);
   return {};
 }
 
@@ -269,7 +274,7 @@ Status Follower::watch_closed(const core::Run& run) {
   EZ_ASSIGN(const auto open, open_recorded(ports_, run));
   if (open.empty()) return {};
   EZ_TRY(resume_following(ports_, run));
-  reopens_until_ms_ = 0;
+  is_resumed_ = true;
   return {};
 }
 

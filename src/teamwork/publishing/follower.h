@@ -11,12 +11,16 @@
 
 namespace ez::teamwork {
 
+inline constexpr std::int64_t kReopeningMs = 24LL * 3'600'000;
+
 struct WaitingTask {
   std::uint32_t round = 0;           // 0: the pull request is to be opened
   const core::Task* task = nullptr;  // waits for its signal, is paused, or is a merge in conflict
 };
 [[nodiscard]] WaitingTask waiting_task(const core::Run& run);
 [[nodiscard]] std::string closed_text(const std::vector<std::string>& addresses);
+// It was cancelled for a closed pull request lately, and is taken up if that opens again.
+[[nodiscard]] bool awaits_reopening(const core::Run& run);
 
 class Follower {
  public:
@@ -40,7 +44,7 @@ class Follower {
   [[nodiscard]] Result<Step> look(const Cow<core::Run>& run, std::uint32_t round);
   [[nodiscard]] Result<Step> next_round();
   [[nodiscard]] Result<Step> end_following();
-  [[nodiscard]] Status take_step(const core::Run& run, const Step& step);
+  [[nodiscard]] Status take_step(const Step& step);
   [[nodiscard]] bool may_pass(const Error& error);
   [[nodiscard]] Status watch_conflict(const Cow<core::Run>& run, const WaitingTask& waiting);
   [[nodiscard]] Status watch_closed(const core::Run& run);
@@ -65,7 +69,7 @@ class Follower {
   std::int64_t look_at_ms_ = 0;  // whatever the watchlist says
   std::int64_t refused_since_ms_ = 0;
   std::int64_t closed_since_ms_ = 0;
-  std::int64_t reopens_until_ms_ = 0;  // of a run that was cancelled for a closed pull request
+  bool is_resumed_ = false;  // by another run, since its pull request was reopened
 };
 
 }  // namespace ez::teamwork

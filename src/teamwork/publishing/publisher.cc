@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "engine/engine.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/publishing.h"
+#include "storage/history.h"
 #include "teamwork/publishing/derived_runs.h"
 #include "teamwork/publishing/follower.h"
 
@@ -49,6 +51,22 @@ Value::List requests_at_end(const core::Run& run) {
 }
 
 }  // namespace
+
+void Publisher::start() {
+  storage::HistoryFilter lately;
+  lately.state = core::to_text(core::RunState::kCancelled);
+  lately.finished_from_ms = system_clock().now_ms() - kReopeningMs;
+  const auto cancelled = ports_.engine.history().list(lately, storage::kMaxListLimit, "");
+  if (cancelled.ok() && !ports_.forges.connections().empty()) {
+    for (const storage::HistoryRow& row : cancelled->rows) look_at(row.id, true);
+  }
+  jobs_.start();
+}
+
+void Publisher::finished(const core::Run& run) {
+  if (run.definition().publish.is_null()) return;
+  if (!jobs_.wake(to_text(run.id)) && awaits_reopening(run)) look_at(run.id, true);
+}
 
 void Publisher::look_at(RunId run, bool is_recovered) {
   if (jobs_.wake(to_text(run))) return;

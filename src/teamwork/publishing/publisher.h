@@ -14,11 +14,12 @@ class Publisher {
  public:
   explicit Publisher(const Ports& ports) : ports_(ports) {}
   ~Publisher() { stop(); }
-  void start() { jobs_.start(); }
+  void start();
   void stop() { jobs_.stop(); }
 
   // None of these waits.
   void look_at(RunId run, bool is_recovered);
+  void finished(const core::Run& run);
   void take_webhook(const forge::WebhookSubject& subject) { watchlist_.take_webhook(subject); }
   // `done` gets {run, state, problem, requests}. The forge is asked about requests that outlived the run.
   void show(const Cow<core::Run>& run, const std::function<void(const Value&)>& done);

@@ -22,6 +22,7 @@ constexpr std::size_t kLeastOriginBytes = 200;
 constexpr std::size_t kRoundFeedbackBytes = kRoundBytes - 2'000;
 constexpr std::size_t kMaxRedChecks = 50;  // of one commit
 constexpr std::size_t kMaxCheckLogs = 3;
+constexpr int kBelievedDenials = 3;  // a stray 404 looks like an author without rights
 
 // `taken` is added to the list of that name. False: it does not fit into this round, and the next finds it
 // again.
@@ -157,7 +158,7 @@ Status Review::gather_comments(const Proposal& proposal, Value& output) {
       continue;
     EZ_ASSIGN(const bool trusted, trusts(*proposal.target, comment.author));
     if (!trusted) {
-      if (problem_.empty()) passed_.insert(key);
+      if (problem_.empty() && ++denials_[key] == kBelievedDenials) passed_.insert(key);
       continue;
     }
     const std::string path =

@@ -56,6 +56,7 @@ class Review {
   std::map<std::string, std::uint32_t> tried_;  // red checks of a commit, and the round that had them first
   std::set<std::string> said_;                  // keys of comments about those
   std::map<std::string, bool> trusted_;         // by repository and login, during one gather()
+  std::map<std::string, int> denials_;          // by comment
   std::string problem_;
   std::map<const Target*, std::string> clean_bases_;
   std::map<std::string, std::string> merges_;  // by task: merges_at() the files of its comments
