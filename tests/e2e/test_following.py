@@ -164,6 +164,14 @@ class FollowingTest(ForgeCase):
         git(forge.bare, "branch", "-D", "weekly")
         self.succeeds()
 
+    def test_only_the_newest_run_on_a_named_branch_answers(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.opened(branch="nightly")
+        request = self.opened(work("two"), branch="nightly")
+        self.assertEqual(self.server.wait_for_run("r1")["state"], "succeeded")
+        self.fix(request, "echo three > three.txt")
+        self.assertEqual(self.changed(request), ["one.txt", "three.txt", "two.txt"])
+
     def test_a_fork_proposes_upstream(self) -> None:
         github, gitlab = self.stand_in(GitHub), self.stand_in(GitLab, "second")
         self.up(github, {"second": self.settings(gitlab)})

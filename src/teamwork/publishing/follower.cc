@@ -197,7 +197,8 @@ Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t r
   if (!answered.ok() && answered.error().retry()) return answered.error();
   const std::vector<Proposal>& proposals = publication_->proposals();
   const std::int64_t end_ms = end_of_following(*run);
-  const bool is_over = system_clock().now_ms() >= end_ms;
+  const auto is_handed_over = [&](const Proposal& each) { return publication_->is_handed_over(each); };
+  const bool is_over = system_clock().now_ms() >= end_ms || std::ranges::all_of(proposals, is_handed_over);
   if (std::ranges::none_of(proposals, &Proposal::is_open) || (is_over && publication_->is_pushed()))
     return end_following();
   closed_since_ms_ = 0;

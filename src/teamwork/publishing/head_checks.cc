@@ -135,6 +135,8 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
     task->name = check.status;
     tasks.push_back(std::move(*task));
   }
+  // Of several checks, each has to reach its own verdict.
+  if (tasks.size() == 1) tasks.front().on_failure = orchestration::OnFailure::kFail;
   if (!tasks.empty()) {
     EZ_ASSIGN(const std::string staged, publication.stage(*proposal.target, commit));
     const std::string title =

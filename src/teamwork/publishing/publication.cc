@@ -1,6 +1,7 @@
 #include "teamwork/publishing/publication.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "base/ascii.h"
 #include "git/mirror/published_branch.h"
@@ -169,6 +170,17 @@ bool Publication::is_queued() const {
   return std::ranges::any_of(proposals_, [](const Proposal& each) { return !each.queue_commit.empty(); });
 }
 
+bool Publication::is_handed_over(const Proposal& proposal) const {
+  if (!run_->definition().branch || !proposal.is_recorded || !proposal.is_open()) return false;
+  const std::string& body = proposal.request.body;
+  const std::string start = std::string(kMarkStart) + "begin r";
+  const std::size_t at = body.find(start);
+  if (at == body.npos) return false;
+  RunId other;
+  std::from_chars(body.data() + at + start.size(), body.data() + body.size(), other.value);
+  return other.value > run_->id.value;
+}
+
 bool Publication::has_try_left() const {
   for (std::uint32_t round = 1;; ++round) {
     const std::uint32_t index = run_->find(orchestration::update_task(round));
@@ -288,6 +300,7 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
     return branch_stuck(proposal, proposal.queue_commit.empty() ? "has commits that the run does not have"
                                                                 : "is in a merge queue");
   }
+  if (is_handed_over(proposal)) return {};
   // The run that was taken over has said all there is.
   if (proposal.is_recorded && run_->head.empty() && !run_->goal) return {};
   EZ_TRY(describe(proposal, base, is_top));

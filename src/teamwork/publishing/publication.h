@@ -56,6 +56,8 @@ class Publication {
   // False: others have added commits, which have to be merged before the run's work can be pushed.
   [[nodiscard]] bool is_pushed() const;
   [[nodiscard]] bool is_queued() const;
+  // A later run on the same named branch has described the request, and answers there from now on.
+  [[nodiscard]] bool is_handed_over(const Proposal& proposal) const;
   [[nodiscard]] bool has_try_left() const;
   // What cannot be read of CI; empty: nothing.
   [[nodiscard]] std::string problem() const;

@@ -84,7 +84,7 @@ std::string Review::answer_text(const Value& taken, const Proposal& proposal) co
       why += "\n" + text_end(task.get().findings, 1'000);
     return to + "this could not be done.\n\n" + code_block(why);
   }
-  const std::string said = code_block(text_start(text_at(task_output(run_, key), "summary"), 3'000));
+  const std::string said = inert_markdown(text_at(task_output(run_, key), "summary"), 3'000);
   if (task.get().head.empty() && !task.seeded) return to + "nothing was changed.\n\n" + said;
   if (!top.is_open()) return to + "the request ended before the change was ready.\n\n" + said;
   return to + "changed in " + top.head + (&top == &proposal ? "" : " of " + top.request.url) + ".\n\n" + said;
