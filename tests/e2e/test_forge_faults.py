@@ -29,7 +29,7 @@ class ForgeFaultTest(ForgeCase):
         def around(call: str, serve: Callable[[], Answer]) -> Answer:
             if call.startswith("PUT"):  # GitLab has one call for labels, reviewers and the description
                 call += " " + ",".join(json.loads(forge.current.body))
-            if call.startswith("GET") or call.endswith("upload-pack") or kills.count((call, phase)) == 2:
+            if call.startswith("GET") or call.endswith(("upload-pack", "graphql")) or kills.count((call, phase)) == 2:
                 return serve()
             with starting:
                 if (call, phase) in kills:

@@ -127,6 +127,14 @@ class PullRequestTest(ForgeCase):
         request.state = "merged"
         self.until(lambda: (self.server.run(self.run_id)["error"] or {}).get("code") == "GOAL_NOT_MET")
 
+    def test_the_requirements_are_checked_on_a_push_of_a_person(self):
+        self.up(forge := self.stand_in(GitHub))
+        self.start(**self.goal("One file", {}, complete=True, plan=[checked("A"), does("a", "A")]))
+        self.until(lambda: forge.statuses)
+        for name, passed in (("other", True), ("A", False)):
+            commit = self.commit_by_hand(forge.requests[0].branch, name)
+            self.assertEqual(self.until(lambda commit=commit: forge.statuses_of(commit)), {"ez/goal": passed})
+
     def test_from_an_issue_to_a_merged_pull_request_on_gitea(self):
         forge = Gitea(self.box.root / "gitea")
         self.addCleanup(forge.process.stop)
