@@ -10,6 +10,7 @@
 #include "http/problem.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/preview.h"
+#include "orchestration/publishing.h"
 
 namespace ez::api {
 namespace {
@@ -117,8 +118,10 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
         moved->namespace_name = wanted;
         parsed.workflow = std::move(moved);
       }
-      if (parsed.workflow->name == orchestration::kPreviewWorkflow)
-        return Error(Code::RequestInvalid, "name: ez-preview is the server's own", "Choose another name.");
+      if (parsed.workflow->name == orchestration::kPreviewWorkflow ||
+          orchestration::is_derived_workflow(parsed.workflow->name))
+        return Error(Code::RequestInvalid, "name: " + parsed.workflow->name + " is the server's own",
+                     "Choose another name.");
       const std::string name_space = parsed.workflow->namespace_name;
       EZ_TRY(answer->permit(Permission::kWorkflowWrite, name_space, security::Object{parsed.workflow->name}));
       core::pb::Command command;
@@ -178,7 +181,8 @@ Status list_workflows(Context& context, Request& request, const DeferredPtr& ans
     for (auto at = state.workflows.upper_bound(after); at != state.workflows.end() && page.size() <= limit;
          ++at) {
       if (name_space != "*" && at->first.first != name_space) continue;
-      if (!at->second.empty() && at->first.second != orchestration::kPreviewWorkflow)
+      if (!at->second.empty() && at->first.second != orchestration::kPreviewWorkflow &&
+          !orchestration::is_derived_workflow(at->first.second))
         page.push_back(at->second.back());
     }
     render(context, answer, [answer, page, limit] {

@@ -228,11 +228,11 @@ class FollowingTest(ForgeCase):
         self.until(lambda: {f"GET ~/pulls/{one.number}/comments" for one in (other, request)} <= {call for call, _ in forge.calls})
         self.ez("pause", "--agent-type", "author")
         forge.calls.clear()
-        forge.say(request, "ada", "/ez fix it")
+        forge.say(request, "ada", "Shorter, please.", "one.txt")
         for _ in range(5):
             forge.webhook(self.server.url + "/v1/forges/main/webhook", "secret", "comment", request)
         self.reaches("pr-review-1", "succeeded")
-        self.assertLessEqual(len(forge.calls), 10, forge.calls)
+        self.assertLessEqual(sum(".git/" not in call for call, _ in forge.calls), 10, forge.calls)
 
 
 if __name__ == "__main__":

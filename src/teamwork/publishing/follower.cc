@@ -214,7 +214,7 @@ Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t r
   return step;
 }
 
-// A push or a merge that came with the comment has to be known first, or a try is wasted.
+// A push that came with the comment has to be known first, or a try is wasted.
 Result<Follower::Step> Follower::next_round() {
   EZ_ASSIGN(const Value work, review_->gather());
   if (work.is_null()) return Step();

@@ -150,12 +150,12 @@ Status Publication::read_checks() {
   return {};
 }
 
-Result<bool> Publication::has_moved() const {
-  for (const Proposal& proposal : proposals_) {
+Result<bool> Publication::has_moved() {
+  for (Proposal& proposal : proposals_) {
     if (!proposal.is_open()) continue;
-    const Target& target = *proposal.target;
-    EZ_ASSIGN(const forge::PullRequest now, target.project->request(proposal.request.number));
-    if (now.state != "open" || now.head != proposal.request.head) return true;
+    const std::string known = proposal.tip;
+    EZ_TRY(read_tip(proposal));
+    if (proposal.tip != known) return true;
   }
   return false;
 }

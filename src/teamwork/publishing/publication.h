@@ -46,8 +46,8 @@ class Publication {
   // Afterwards: reads the requests again. False: there is something to publish, by a new Publication.
   [[nodiscard]] Result<bool> refresh();
   [[nodiscard]] Status read_checks();
-  // Whether a request has ended or got a push since it was read.
-  [[nodiscard]] Result<bool> has_moved() const;
+  // Whether a branch got a push since it was read. Git is asked, since the API may lag.
+  [[nodiscard]] Result<bool> has_moved();
   // Once the log has record().
   void forget_pushes() const;
 
