@@ -163,6 +163,10 @@ class Api:
         """What all runs of a namespace cost, by model and key."""
         return cast("T.GetCostsAnswer", self._transport.call("GET", "/v1/costs", query={"namespace": namespace}, repeatable=repeatable))
 
+    def get_cost_report(self, *, from_: str | None = None, before: str | None = None, zone: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.GetCostReportAnswer:
+        """What the runs of a period cost, by day, person and repository."""
+        return cast("T.GetCostReportAnswer", self._transport.call("GET", "/v1/costs/report", query={"from": from_, "before": before, "zone": zone, "namespace": namespace}, repeatable=repeatable))
+
     def list_dead_letters(self, *, topic: str | None = None, group: str | None = None, reason: str | None = None, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListDeadLettersAnswer:
         """List dead letters."""
         return cast("T.ListDeadLettersAnswer", self._transport.call("GET", "/v1/dead-letters", query={"topic": topic, "group": group, "reason": reason, "limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
@@ -190,6 +194,30 @@ class Api:
     def rotate_data_key(self, *, namespace: str | None = None, repeatable: bool = False) -> T.RotateDataKeyAnswer:
         """Encrypt with a new key from now on."""
         return cast("T.RotateDataKeyAnswer", self._transport.call("POST", "/v1/encryption/rotate", query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_forges(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListForgesAnswer:
+        """List the forges of a namespace."""
+        return cast("T.ListForgesAnswer", self._transport.call("GET", "/v1/forges", query={"namespace": namespace}, repeatable=repeatable))
+
+    def add_forge(self, body: T.AddForgeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ForgeReport:
+        """Connect a forge, or replace its token."""
+        return cast("T.ForgeReport", self._transport.call("POST", "/v1/forges", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def check_forges(self, body: T.CheckForgesBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ForgeReport:
+        """Check the chain from an issue to a pull request."""
+        return cast("T.ForgeReport", self._transport.call("POST", "/v1/forges/check", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def create_forge_label(self, body: T.CreateForgeLabelBody, *, namespace: str | None = None, repeatable: bool = False) -> T.CreateForgeLabelAnswer:
+        """Create a label in a repository."""
+        return cast("T.CreateForgeLabelAnswer", self._transport.call("POST", "/v1/forges/labels", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def take_forge_trial_step(self, body: T.TakeForgeTrialStepBody, *, namespace: str | None = None, repeatable: bool = False) -> T.TakeForgeTrialStepAnswer:
+        """Take a step of a trial in a scratch repository."""
+        return cast("T.TakeForgeTrialStepAnswer", self._transport.call("POST", "/v1/forges/trials", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def remove_forge(self, forge: str, *, namespace: str | None = None, repeatable: bool = False) -> T.RemoveForgeAnswer:
+        """Disconnect a forge."""
+        return cast("T.RemoveForgeAnswer", self._transport.call("POST", f"/v1/forges/{segment(forge)}/remove", query={"namespace": namespace}, repeatable=repeatable))
 
     def take_forge_webhook(self, forge: str, body: dict[str, Any], *, repeatable: bool = False) -> None:
         """Take a webhook of a forge."""
@@ -435,7 +463,7 @@ class Api:
         """Start many runs."""
         return cast("T.StartRunsAnswer", self._transport.call("POST", "/v1/run-starts", body, query={"namespace": namespace}, repeatable=repeatable))
 
-    def list_runs(self, *, state: Literal['live', 'finished', 'running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled'] | None = None, workflow: str | None = None, label: T.Labels | None = None, started_by: str | None = None, error: str | None = None, text: str | None = None, created_from: str | None = None, created_before: str | None = None, finished_from: str | None = None, finished_before: str | None = None, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListRunsAnswer:
+    def list_runs(self, *, state: Literal['live', 'finished', 'running', 'review', 'paused', 'queued', 'succeeded', 'failed', 'cancelled'] | None = None, workflow: str | None = None, label: T.Labels | None = None, started_by: str | None = None, error: str | None = None, text: str | None = None, created_from: str | None = None, created_before: str | None = None, finished_from: str | None = None, finished_before: str | None = None, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListRunsAnswer:
         """List runs."""
         return cast("T.ListRunsAnswer", self._transport.call("GET", "/v1/runs", query={"state": state, "workflow": workflow, "label": label, "started_by": started_by, "error": error, "text": text, "created_from": created_from, "created_before": created_before, "finished_from": finished_from, "finished_before": finished_before, "limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
 
@@ -446,6 +474,10 @@ class Api:
     def get_run(self, run: str, *, tasks: bool | None = None, namespace: str | None = None, repeatable: bool = False) -> T.RunFull:
         """Show a run."""
         return cast("T.RunFull", self._transport.call("GET", f"/v1/runs/{segment(run)}", query={"tasks": tasks, "namespace": namespace}, repeatable=repeatable))
+
+    def get_run_actions(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Actions:
+        """List what you may do with a run."""
+        return cast("T.Actions", self._transport.call("GET", f"/v1/runs/{segment(run)}/actions", query={"namespace": namespace}, repeatable=repeatable))
 
     def list_artifacts(self, run: str, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListArtifactsAnswer:
         """List the artifacts of a run."""
@@ -470,6 +502,18 @@ class Api:
     def list_checks(self, run: str, *, task: str | None = None, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListChecksAnswer:
         """List the checks of a run's merged tasks."""
         return cast("T.ListChecksAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/checks", query={"task": task, "limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
+
+    def list_comments(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
+        """List the comments on a run's changes."""
+        return cast("T.ReviewComments", self._transport.call("GET", f"/v1/runs/{segment(run)}/comments", query={"namespace": namespace}, repeatable=repeatable))
+
+    def add_comment(self, run: str, body: T.AddCommentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComment:
+        """Comment on a changed line."""
+        return cast("T.ReviewComment", self._transport.call("POST", f"/v1/runs/{segment(run)}/comments", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def delete_comment(self, run: str, comment: int, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
+        """Delete a comment."""
+        return cast("T.ReviewComments", self._transport.call("DELETE", f"/v1/runs/{segment(run)}/comments/{segment(comment)}", query={"namespace": namespace}, repeatable=repeatable))
 
     def get_run_costs(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunCostsAnswer:
         """What a run cost, by task, agent, model and key."""
@@ -547,6 +591,10 @@ class Api:
         """Retry the paused tasks of a live run, or take up a finished one."""
         return cast("T.RetryRunAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/retry", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def mark_comments_sent(self, run: str, body: T.MarkCommentsSentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
+        """Mark comments as sent to their agent."""
+        return cast("T.ReviewComments", self._transport.call("POST", f"/v1/runs/{segment(run)}/sent-comments", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def send_signal(self, run: str, name: str, body: T.SendSignalBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.SignalSent:
         """Send a signal to a live run."""
         return cast("T.SignalSent", self._transport.call("POST", f"/v1/runs/{segment(run)}/signals/{segment(name)}", body, query={"namespace": namespace}, repeatable=repeatable))
@@ -558,6 +606,10 @@ class Api:
     def get_task(self, run: str, task: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Task:
         """Show a task."""
         return cast("T.Task", self._transport.call("GET", f"/v1/runs/{segment(run)}/tasks/{segment(task)}", query={"namespace": namespace}, repeatable=repeatable))
+
+    def get_task_actions(self, run: str, task: str, *, namespace: str | None = None, repeatable: bool = False) -> T.Actions:
+        """List what you may do with a task."""
+        return cast("T.Actions", self._transport.call("GET", f"/v1/runs/{segment(run)}/tasks/{segment(task)}/actions", query={"namespace": namespace}, repeatable=repeatable))
 
     def answer_question(self, run: str, task: str, body: T.AnswerQuestionBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AnswerQuestionAnswer:
         """Answer an agent's question."""
@@ -779,6 +831,10 @@ class Api:
         """List voters with their weights."""
         return cast("T.ListVotersAnswer", self._transport.call("GET", "/v1/voters", query={"namespace": namespace}, repeatable=repeatable))
 
+    def list_waiting(self, *, limit: int | None = None, cursor: str | None = None, repeatable: bool = False) -> T.ListWaitingAnswer:
+        """List what waits for you, in all namespaces."""
+        return cast("T.ListWaitingAnswer", self._transport.call("GET", "/v1/waiting", query={"limit": limit, "cursor": cursor}, repeatable=repeatable))
+
     def work(self, body: T.WorkBody, *, namespace: str | None = None, repeatable: bool = False) -> T.WorkAnswer:
         """Report results and take work."""
         return cast("T.WorkAnswer", self._transport.call("POST", "/v1/work", body, query={"namespace": namespace}, repeatable=repeatable))
@@ -854,6 +910,10 @@ class Api:
     def register_workflow(self, body: T.RegisterWorkflowBody, *, namespace: str | None = None, repeatable: bool = False) -> T.Registered:
         """Register a workflow."""
         return cast("T.Registered", self._transport.call("POST", "/v1/workflows", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def resolve_workflow(self, body: T.ResolveWorkflowBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ResolveWorkflowAnswer:
+        """Find the version to start."""
+        return cast("T.ResolveWorkflowAnswer", self._transport.call("POST", "/v1/workflows/resolve", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def validate_workflow(self, body: T.ValidateWorkflowBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ValidateWorkflowAnswer:
         """Check a workflow without registering it."""

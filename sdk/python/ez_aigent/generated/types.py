@@ -199,9 +199,11 @@ Account = TypedDict("Account", {
     "created_at": "str",
     "effective_roles": "list[str]",
     "ended": NotRequired["Ended"],
+    "forge_logins": NotRequired["list[str]"],
     "groups": NotRequired["list[str]"],
     "invitation": NotRequired["str"],
     "kind": "Literal['person', 'service']",
+    "link": NotRequired["str"],
     "name": "str",
     "principal": "str",
     "provider": NotRequired["str"],
@@ -209,10 +211,33 @@ Account = TypedDict("Account", {
     "second_factors": "list[Literal['totp', 'passkey']]",
     "state": "Literal['active', 'invited', 'disabled']",
 })
+Actions = TypedDict("Actions", {
+    "actions": "list[str]",
+    "refused": "dict[str, str]",
+    "with_second_factor": "list[str]",
+})
 AddAccountBody = TypedDict("AddAccountBody", {
+    "forge_logins": NotRequired["list[str]"],
     "kind": NotRequired["Literal['person', 'service']"],
     "name": "str",
     "roles": NotRequired["list[str]"],
+})
+AddCommentBody = TypedDict("AddCommentBody", {
+    "line": "int",
+    "path": "str",
+    "quote": NotRequired["str"],
+    "task": "str",
+    "text": "str",
+})
+AddForgeBody = TypedDict("AddForgeBody", {
+    "api": NotRequired["str"],
+    "name": NotRequired["str"],
+    "namespaces": NotRequired["list[str]"],
+    "repositories": NotRequired["list[str]"],
+    "repository": NotRequired["str"],
+    "token": "str",
+    "type": NotRequired["Literal['github', 'gitlab', 'gitea', 'forgejo']"],
+    "url": "str",
 })
 AddLessonsAnswer = TypedDict("AddLessonsAnswer", {
     "items": "list[KnowledgeNode]",
@@ -487,6 +512,10 @@ Changes = TypedDict("Changes", {
     "task": "str | None",
     "to": "str | None",
 })
+CheckForgesBody = TypedDict("CheckForgesBody", {
+    "needs_writers": NotRequired["bool"],
+    "repository": NotRequired["str"],
+})
 CheckModelsAnswer_Items_Item = TypedDict("CheckModelsAnswer_Items_Item", {
     "advice": NotRequired["str"],
     "text": NotRequired["str"],
@@ -543,11 +572,23 @@ ConfirmTotpBody = TypedDict("ConfirmTotpBody", {
     "code": "str",
     "ticket": "str",
 })
+CostGroup = TypedDict("CostGroup", {
+    "cost_microusd": "int",
+    "name": "str | None",
+    "runs": "int",
+})
 CreateApiKeyBody = TypedDict("CreateApiKeyBody", {
     "account": "str",
     "label": NotRequired["str"],
     "scopes": NotRequired["list[str]"],
     "ttl_s": NotRequired["int"],
+})
+CreateForgeLabelAnswer = TypedDict("CreateForgeLabelAnswer", {
+    "created": "bool",
+})
+CreateForgeLabelBody = TypedDict("CreateForgeLabelBody", {
+    "name": "str",
+    "repository": "str",
 })
 CreatePlanAnswer = TypedDict("CreatePlanAnswer", {
     "answers": "int",
@@ -717,6 +758,19 @@ FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
 FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
     "ticket": "str",
 })
+ForgeReport_Findings_Item = TypedDict("ForgeReport_Findings_Item", {
+    "advice": "str",
+    "subject": "str",
+    "text": "str",
+    "verdict": "Literal['ok', 'notice', 'bad']",
+})
+ForgeReport = TypedDict("ForgeReport", {
+    "account": NotRequired["str"],
+    "findings": "list[ForgeReport_Findings_Item]",
+    "healthy": "bool",
+    "name": NotRequired["str"],
+    "repository": NotRequired["str"],
+})
 ForgeSource = TypedDict("ForgeSource", {
     "allow": NotRequired["list[str]"],
     "assignee": NotRequired["str"],
@@ -779,6 +833,16 @@ GetConversationAnswer = TypedDict("GetConversationAnswer", {
     "silence": "str | None",
     "state": "str",
     "taken_by": "str | None",
+})
+GetCostReportAnswer = TypedDict("GetCostReportAnswer", {
+    "before": "str",
+    "by_day": "list[CostGroup]",
+    "by_person": "list[CostGroup]",
+    "by_repository": "list[CostGroup]",
+    "cost_microusd": "int",
+    "from": "str",
+    "runs": "int",
+    "zone": "str",
 })
 GetCostsAnswer_Items_Item = TypedDict("GetCostsAnswer_Items_Item", {
     "cache_read_tokens": NotRequired["int"],
@@ -1196,6 +1260,18 @@ ListDeadLettersAnswer = TypedDict("ListDeadLettersAnswer", {
     "items": "list[DeadLetter]",
     "next_cursor": "str | None",
 })
+ListForgesAnswer_Items_Item = TypedDict("ListForgesAnswer_Items_Item", {
+    "name": "str",
+    "namespaces": "list[str]",
+    "repositories": "list[str]",
+    "type": "Literal['github', 'gitlab', 'gitea']",
+    "url": "str",
+    "webhook": "bool",
+})
+ListForgesAnswer = TypedDict("ListForgesAnswer", {
+    "items": "list[ListForgesAnswer_Items_Item]",
+    "next_cursor": "str | None",
+})
 ListGatewayKeysAnswer = TypedDict("ListGatewayKeysAnswer", {
     "items": "list[GatewayKey]",
 })
@@ -1301,9 +1377,17 @@ ListVotersAnswer = TypedDict("ListVotersAnswer", {
     "items": NotRequired["list[Voter]"],
     "next_cursor": NotRequired["str | None"],
 })
+ListWaitingAnswer = TypedDict("ListWaitingAnswer", {
+    "items": "list[WaitingTask]",
+    "next_cursor": "str | None",
+})
 ListWorkflowsAnswer = TypedDict("ListWorkflowsAnswer", {
     "items": "list[Workflow]",
     "next_cursor": "str | None",
+})
+MarkCommentsSentBody = TypedDict("MarkCommentsSentBody", {
+    "ids": "list[int]",
+    "to": NotRequired["str"],
 })
 MergeQueue = TypedDict("MergeQueue", {
     "changes": "list[MergeQueueEntry]",
@@ -1392,11 +1476,13 @@ OpenPreviewBody = TypedDict("OpenPreviewBody", {
 OpenPullRequestsBody = TypedDict("OpenPullRequestsBody", {
     "base": NotRequired["str"],
     "draft": NotRequired["bool"],
+    "follow_up": NotRequired["bool"],
     "labels": NotRequired["list[str]"],
     "remote": NotRequired["str"],
     "reviewers": NotRequired["list[str]"],
     "stacked": NotRequired["bool"],
     "title": NotRequired["str"],
+    "upstream": NotRequired["bool"],
 })
 Overlap = TypedDict("Overlap", {
     "files": NotRequired["list[str]"],
@@ -1554,9 +1640,11 @@ PullRequests_Requests_Item = TypedDict("PullRequests_Requests_Item", {
     "number": NotRequired["int"],
     "repository": NotRequired["str"],
     "state": NotRequired["str"],
+    "title": NotRequired["str"],
     "url": NotRequired["str"],
 })
 PullRequests = TypedDict("PullRequests", {
+    "followed_by": NotRequired["str"],
     "problem": "str | None",
     "requests": "list[PullRequests_Requests_Item]",
     "run": "str",
@@ -1719,6 +1807,9 @@ Remark = TypedDict("Remark", {
 RemoveAccountAnswer = TypedDict("RemoveAccountAnswer", {
     "ended": NotRequired["Ended"],
 })
+RemoveForgeAnswer = TypedDict("RemoveForgeAnswer", {
+    "removed": "str",
+})
 RemoveSilenceAnswer = TypedDict("RemoveSilenceAnswer", {
     "removed": NotRequired["bool"],
 })
@@ -1833,6 +1924,23 @@ Resolution = TypedDict("Resolution", {
     "agent_type": "str",
     "tries": "list[Resolution_Tries_Item]",
 })
+ResolveWorkflowAnswer_Inputs_Item = TypedDict("ResolveWorkflowAnswer_Inputs_Item", {
+    "name": "str",
+    "required": "bool",
+    "type": "str",
+})
+ResolveWorkflowAnswer = TypedDict("ResolveWorkflowAnswer", {
+    "inputs": "list[ResolveWorkflowAnswer_Inputs_Item]",
+    "name": "str",
+    "namespace": "str",
+    "newest_version": "int",
+    "version": "int",
+})
+ResolveWorkflowBody = TypedDict("ResolveWorkflowBody", {
+    "files": NotRequired["list[File]"],
+    "name": NotRequired["str"],
+    "source": NotRequired["str"],
+})
 Result_Error = TypedDict("Result_Error", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -1922,6 +2030,27 @@ RetryTaskEdit = TypedDict("RetryTaskEdit", {
     "agent": NotRequired["str"],
     "review": NotRequired["bool"],
 })
+ReviewComment_Sent_1 = TypedDict("ReviewComment_Sent_1", {
+    "at": "str",
+    "by": "str",
+    "run": "str",
+})
+ReviewComment = TypedDict("ReviewComment", {
+    "author": "str",
+    "created_at": "str",
+    "id": "int",
+    "line": "int",
+    "may_delete": "bool",
+    "path": "str",
+    "quote": "str",
+    "sent": "ReviewComment_Sent_1 | None",
+    "task": "str",
+    "text": "str",
+})
+ReviewComments = TypedDict("ReviewComments", {
+    "items": "list[ReviewComment]",
+    "may_comment": "bool",
+})
 RevokeApiKeyAnswer = TypedDict("RevokeApiKeyAnswer", {
     "ended": NotRequired["Ended"],
 })
@@ -1960,6 +2089,10 @@ Run_FinalCheck_1 = TypedDict("Run_FinalCheck_1", {
     "state": NotRequired["Literal['running', 'repairing', 'done']"],
     "task": NotRequired["str | None"],
 })
+Run_Issue_1 = TypedDict("Run_Issue_1", {
+    "number": "int",
+    "url": "str",
+})
 Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -1969,6 +2102,16 @@ Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
 Run_Parent_1 = TypedDict("Run_Parent_1", {
     "run": NotRequired["str"],
     "task": NotRequired["str"],
+})
+Run_Progress = TypedDict("Run_Progress", {
+    "done": "int",
+    "total": "int",
+})
+Run_PullRequests_Item = TypedDict("Run_PullRequests_Item", {
+    "number": "int",
+    "repository": "str",
+    "state": "str",
+    "url": "str",
 })
 Run_Rollback_1 = TypedDict("Run_Rollback_1", {
     "begun": NotRequired["int"],
@@ -1996,12 +2139,15 @@ Run = TypedDict("Run", {
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
+    "issue": NotRequired["Run_Issue_1 | None"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
     "namespace": "str",
     "parent": NotRequired["Run_Parent_1 | None"],
     "priority": NotRequired["Priority"],
+    "progress": NotRequired["Run_Progress"],
+    "pull_requests": NotRequired["list[Run_PullRequests_Item]"],
     "repository": NotRequired["str | None"],
     "reserved_microusd": NotRequired["int"],
     "resumed_from": NotRequired["str | None"],
@@ -2011,8 +2157,10 @@ Run = TypedDict("Run", {
     "silent": NotRequired["list[Run_Silent_Item]"],
     "started_by": NotRequired["str"],
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "title": NotRequired["str | None"],
     "version": "int",
     "waiting_for_person": NotRequired["int"],
+    "waiting_for_review": NotRequired["bool"],
     "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
     "workflow": "str",
 })
@@ -2042,6 +2190,10 @@ RunFull_FinalCheck_1 = TypedDict("RunFull_FinalCheck_1", {
     "state": NotRequired["Literal['running', 'repairing', 'done']"],
     "task": NotRequired["str | None"],
 })
+RunFull_Issue_1 = TypedDict("RunFull_Issue_1", {
+    "number": "int",
+    "url": "str",
+})
 RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -2051,6 +2203,16 @@ RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
 RunFull_Parent_1 = TypedDict("RunFull_Parent_1", {
     "run": NotRequired["str"],
     "task": NotRequired["str"],
+})
+RunFull_Progress = TypedDict("RunFull_Progress", {
+    "done": "int",
+    "total": "int",
+})
+RunFull_PullRequests_Item = TypedDict("RunFull_PullRequests_Item", {
+    "number": "int",
+    "repository": "str",
+    "state": "str",
+    "url": "str",
 })
 RunFull_Rollback_1 = TypedDict("RunFull_Rollback_1", {
     "begun": NotRequired["int"],
@@ -2085,12 +2247,15 @@ RunFull = TypedDict("RunFull", {
     "head": NotRequired["str | None"],
     "held_by": NotRequired["Pause | None"],
     "id": "str",
+    "issue": NotRequired["RunFull_Issue_1 | None"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
     "namespace": "str",
     "parent": NotRequired["RunFull_Parent_1 | None"],
     "priority": NotRequired["Priority"],
+    "progress": NotRequired["RunFull_Progress"],
+    "pull_requests": NotRequired["list[RunFull_PullRequests_Item]"],
     "repository": NotRequired["str | None"],
     "reserved_microusd": NotRequired["int"],
     "resumed_from": NotRequired["str | None"],
@@ -2100,8 +2265,10 @@ RunFull = TypedDict("RunFull", {
     "silent": NotRequired["list[RunFull_Silent_Item]"],
     "started_by": NotRequired["str"],
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "title": NotRequired["str | None"],
     "version": "int",
     "waiting_for_person": NotRequired["int"],
+    "waiting_for_review": NotRequired["bool"],
     "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
     "workflow": "str",
     "inputs": NotRequired["dict[str, Any]"],
@@ -2188,6 +2355,7 @@ SendSignalBody = TypedDict("SendSignalBody", {
 })
 SetAccountBody = TypedDict("SetAccountBody", {
     "disabled": NotRequired["bool"],
+    "forge_logins": NotRequired["list[str]"],
     "roles": NotRequired["list[str]"],
 })
 SetAsideEdit = TypedDict("SetAsideEdit", {
@@ -2267,6 +2435,7 @@ SettleDeliveriesBody = TypedDict("SettleDeliveriesBody", {
 ShowCallerAnswer = TypedDict("ShowCallerAnswer", {
     "credential": "str",
     "groups": "list[str]",
+    "home_namespace": NotRequired["str"],
     "kind": "str",
     "name": "str",
     "namespace": "str",
@@ -2435,6 +2604,18 @@ TakeDeliveriesBody = TypedDict("TakeDeliveriesBody", {
     "max": NotRequired["int"],
     "wait_ms": NotRequired["int"],
 })
+TakeForgeTrialStepAnswer = TypedDict("TakeForgeTrialStepAnswer", {
+    "has_comment": NotRequired["bool"],
+    "has_status": NotRequired["bool"],
+    "issue": NotRequired["str"],
+    "problem": NotRequired["str"],
+    "pull_request": NotRequired["str"],
+})
+TakeForgeTrialStepBody = TypedDict("TakeForgeTrialStepBody", {
+    "name": "str",
+    "repository": "str",
+    "step": "Literal['begin', 'look', 'end']",
+})
 TakePricesAnswer = TypedDict("TakePricesAnswer", {
     "dated": NotRequired["str"],
     "models": NotRequired["int"],
@@ -2535,6 +2716,7 @@ Task = TypedDict("Task", {
     "signal": NotRequired["str"],
     "started_at": NotRequired["str | None"],
     "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
+    "unused": NotRequired["bool"],
 })
 TellTaskAnswer = TypedDict("TellTaskAnswer", {
     "number": "int",
@@ -2641,6 +2823,17 @@ Voter = TypedDict("Voter", {
     "stalled": NotRequired["int"],
     "votes": NotRequired["int"],
     "weight_permille": NotRequired["int"],
+})
+WaitingTask = TypedDict("WaitingTask", {
+    "actions": "list[Literal['approve', 'reject', 'answer', 'retry']]",
+    "kind": "Literal['approval', 'conflict', 'failure', 'question']",
+    "namespace": "str",
+    "run": "str",
+    "run_summary": "Run",
+    "started_by": "str",
+    "task": "str",
+    "with_second_factor": "list[str]",
+    "workflow": "str",
 })
 WaiveRequirementEdit = TypedDict("WaiveRequirementEdit", {
     "edit": "Literal['waive_requirement']",

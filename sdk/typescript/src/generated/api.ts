@@ -195,6 +195,11 @@ export class Api {
     return this.transport.call("GET", `/v1/costs`, { query, ...options });
   }
 
+  /** What the runs of a period cost, by day, person and repository. */
+  getCostReport(query: { from?: string; before?: string; zone?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.GetCostReportAnswer> {
+    return this.transport.call("GET", `/v1/costs/report`, { query, ...options });
+  }
+
   /** List dead letters. */
   listDeadLetters(query: { topic?: string; group?: string; reason?: string; limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListDeadLettersAnswer> {
     return this.transport.call("GET", `/v1/dead-letters`, { query, ...options });
@@ -228,6 +233,36 @@ export class Api {
   /** Encrypt with a new key from now on. */
   rotateDataKey(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RotateDataKeyAnswer> {
     return this.transport.call("POST", `/v1/encryption/rotate`, { query, ...options });
+  }
+
+  /** List the forges of a namespace. */
+  listForges(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListForgesAnswer> {
+    return this.transport.call("GET", `/v1/forges`, { query, ...options });
+  }
+
+  /** Connect a forge, or replace its token. */
+  addForge(body: T.AddForgeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ForgeReport> {
+    return this.transport.call("POST", `/v1/forges`, { body, query, ...options });
+  }
+
+  /** Check the chain from an issue to a pull request. */
+  checkForges(body: T.CheckForgesBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ForgeReport> {
+    return this.transport.call("POST", `/v1/forges/check`, { body, query, ...options });
+  }
+
+  /** Create a label in a repository. */
+  createForgeLabel(body: T.CreateForgeLabelBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.CreateForgeLabelAnswer> {
+    return this.transport.call("POST", `/v1/forges/labels`, { body, query, ...options });
+  }
+
+  /** Take a step of a trial in a scratch repository. */
+  takeForgeTrialStep(body: T.TakeForgeTrialStepBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.TakeForgeTrialStepAnswer> {
+    return this.transport.call("POST", `/v1/forges/trials`, { body, query, ...options });
+  }
+
+  /** Disconnect a forge. */
+  removeForge(forge: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RemoveForgeAnswer> {
+    return this.transport.call("POST", `/v1/forges/${segment(forge)}/remove`, { query, ...options });
   }
 
   /** Take a webhook of a forge. */
@@ -536,7 +571,7 @@ export class Api {
   }
 
   /** List runs. */
-  listRuns(query: { state?: "live" | "finished" | "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled"; workflow?: string; label?: T.Labels; started_by?: string; error?: string; text?: string; created_from?: string; created_before?: string; finished_from?: string; finished_before?: string; limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListRunsAnswer> {
+  listRuns(query: { state?: "live" | "finished" | "running" | "review" | "paused" | "queued" | "succeeded" | "failed" | "cancelled"; workflow?: string; label?: T.Labels; started_by?: string; error?: string; text?: string; created_from?: string; created_before?: string; finished_from?: string; finished_before?: string; limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListRunsAnswer> {
     return this.transport.call("GET", `/v1/runs`, { query, ...options });
   }
 
@@ -548,6 +583,11 @@ export class Api {
   /** Show a run. */
   getRun(run: string, query: { tasks?: boolean; namespace?: string; } = {}, options?: CallOptions): Promise<T.RunFull> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}`, { query, ...options });
+  }
+
+  /** List what you may do with a run. */
+  getRunActions(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Actions> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/actions`, { query, ...options });
   }
 
   /** List the artifacts of a run. */
@@ -578,6 +618,21 @@ export class Api {
   /** List the checks of a run's merged tasks. */
   listChecks(run: string, query: { task?: string; limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListChecksAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/checks`, { query, ...options });
+  }
+
+  /** List the comments on a run's changes. */
+  listComments(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReviewComments> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/comments`, { query, ...options });
+  }
+
+  /** Comment on a changed line. */
+  addComment(run: string, body: T.AddCommentBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReviewComment> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/comments`, { body, query, ...options });
+  }
+
+  /** Delete a comment. */
+  deleteComment(run: string, comment: number, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReviewComments> {
+    return this.transport.call("DELETE", `/v1/runs/${segment(run)}/comments/${segment(comment)}`, { query, ...options });
   }
 
   /** What a run cost, by task, agent, model and key. */
@@ -675,6 +730,11 @@ export class Api {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/retry`, { body, query, ...options });
   }
 
+  /** Mark comments as sent to their agent. */
+  markCommentsSent(run: string, body: T.MarkCommentsSentBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReviewComments> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/sent-comments`, { body, query, ...options });
+  }
+
   /** Send a signal to a live run. */
   sendSignal(run: string, name: string, body: T.SendSignalBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.SignalSent> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/signals/${segment(name)}`, { body, query, ...options });
@@ -688,6 +748,11 @@ export class Api {
   /** Show a task. */
   getTask(run: string, task: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Task> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/tasks/${segment(task)}`, { query, ...options });
+  }
+
+  /** List what you may do with a task. */
+  getTaskActions(run: string, task: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Actions> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/tasks/${segment(task)}/actions`, { query, ...options });
   }
 
   /** Answer an agent's question. */
@@ -965,6 +1030,11 @@ export class Api {
     return this.transport.call("GET", `/v1/voters`, { query, ...options });
   }
 
+  /** List what waits for you, in all namespaces. */
+  listWaiting(query: { limit?: number; cursor?: string; } = {}, options?: CallOptions): Promise<T.ListWaitingAnswer> {
+    return this.transport.call("GET", `/v1/waiting`, { query, ...options });
+  }
+
   /** Report results and take work. */
   work(body: T.WorkBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.WorkAnswer> {
     return this.transport.call("POST", `/v1/work`, { body, query, ...options });
@@ -1058,6 +1128,11 @@ export class Api {
   /** Register a workflow. */
   registerWorkflow(body: T.RegisterWorkflowBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Registered> {
     return this.transport.call("POST", `/v1/workflows`, { body, query, ...options });
+  }
+
+  /** Find the version to start. */
+  resolveWorkflow(body: T.ResolveWorkflowBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ResolveWorkflowAnswer> {
+    return this.transport.call("POST", `/v1/workflows/resolve`, { body, query, ...options });
   }
 
   /** Check a workflow without registering it. */

@@ -199,10 +199,14 @@ export type Account = {
   /** With those that its provider's rules give. */
   effective_roles: Array<string>;
   ended?: Ended;
+  /** FORGE:LOGIN. Runs that these ask for at issues are the account's. */
+  forge_logins?: Array<string>;
   groups?: Array<string>;
   /** Only in the answer that makes it. */
   invitation?: string;
   kind: "person" | "service";
+  /** The invitation at the server's public address, if it has one. */
+  link?: string;
   name: string;
   principal: string;
   provider?: string;
@@ -212,11 +216,46 @@ export type Account = {
   state: "active" | "invited" | "disabled";
 };
 
+export type Actions = {
+  /** What the caller has the right to do, whatever the state. */
+  actions: Array<string>;
+  /** The reason for each other action. */
+  refused: Record<string, string>;
+  /** Those of `actions` that need a fresh second factor first. */
+  with_second_factor: Array<string>;
+};
+
 export type AddAccountBody = {
+  /** FORGE:LOGIN. Runs that these ask for at issues are the account's. */
+  forge_logins?: Array<string>;
   kind?: "person" | "service";
   name: string;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
+};
+
+export type AddCommentBody = {
+  /** In the new version of the file. */
+  line: number;
+  path: string;
+  /** The first 200 characters of that line, trimmed. */
+  quote?: string;
+  /** The task whose agent is to get it. */
+  task: string;
+  /** Markdown, at most 3,000 bytes. */
+  text: string;
+};
+
+export type AddForgeBody = {
+  api?: string;
+  name?: string;
+  namespaces?: Array<string>;
+  repositories?: Array<string>;
+  /** An address at which the token's rights are tried. */
+  repository?: string;
+  token: string;
+  type?: "github" | "gitlab" | "gitea" | "forgejo";
+  url: string;
 };
 
 export type AddLessonsAnswer = {
@@ -590,6 +629,13 @@ export type Changes = {
   to: string | null;
 };
 
+export type CheckForgesBody = {
+  /** The token has to see who may write to it. */
+  needs_writers?: boolean;
+  /** Check only the access to this address. */
+  repository?: string;
+};
+
 export type CheckModelsAnswer = {
   items?: Array<{
     advice?: string;
@@ -659,12 +705,27 @@ export type ConfirmTotpBody = {
   ticket: string;
 };
 
+export type CostGroup = {
+  cost_microusd: number;
+  name: string | null;
+  runs: number;
+};
+
 export type CreateApiKeyBody = {
   account: string;
   label?: string;
   /** Permissions, like run.read or run.*; none: all of the account. */
   scopes?: Array<string>;
   ttl_s?: number;
+};
+
+export type CreateForgeLabelAnswer = {
+  created: boolean;
+};
+
+export type CreateForgeLabelBody = {
+  name: string;
+  repository: string;
 };
 
 export type CreatePlanAnswer = {
@@ -883,6 +944,19 @@ export type FinishForDeviceBody = {
   ticket: string;
 };
 
+export type ForgeReport = {
+  account?: string;
+  findings: Array<{
+    advice: string;
+    subject: string;
+    text: string;
+    verdict: "ok" | "notice" | "bad";
+  }>;
+  healthy: boolean;
+  name?: string;
+  repository?: string;
+};
+
 export type ForgeSource = {
   allow?: Array<string>;
   assignee?: string;
@@ -967,6 +1041,17 @@ export type GetConversationAnswer = {
   silence: string | null;
   state: string;
   taken_by: string | null;
+};
+
+export type GetCostReportAnswer = {
+  before: string;
+  by_day: Array<CostGroup>;
+  by_person: Array<CostGroup>;
+  by_repository: Array<CostGroup>;
+  cost_microusd: number;
+  from: string;
+  runs: number;
+  zone: string;
 };
 
 export type GetCostsAnswer = {
@@ -1461,6 +1546,18 @@ export type ListDeadLettersAnswer = {
   next_cursor: string | null;
 };
 
+export type ListForgesAnswer = {
+  items: Array<{
+    name: string;
+    namespaces: Array<string>;
+    repositories: Array<string>;
+    type: "github" | "gitlab" | "gitea";
+    url: string;
+    webhook: boolean;
+  }>;
+  next_cursor: string | null;
+};
+
 export type ListGatewayKeysAnswer = {
   items: Array<GatewayKey>;
 };
@@ -1590,10 +1687,21 @@ export type ListVotersAnswer = {
   next_cursor?: string | null;
 };
 
+export type ListWaitingAnswer = {
+  items: Array<WaitingTask>;
+  next_cursor: string | null;
+};
+
 export type ListWorkflowsAnswer = {
   items: Array<Workflow>;
   /** The cursor of the next page; null on the last one. */
   next_cursor: string | null;
+};
+
+export type MarkCommentsSentBody = {
+  ids: Array<number>;
+  /** The run that the retry started; the other unsent comments move there. */
+  to?: string;
 };
 
 export type MergeQueue = {
@@ -1728,6 +1836,8 @@ export type OpenPullRequestsBody = {
   base?: string;
   /** Opened as not ready for review. */
   draft?: boolean;
+  /** A new run answers reviews and CI. */
+  follow_up?: boolean;
   /** Labels of the request. */
   labels?: Array<string>;
   /** Of a local clone; by default origin. */
@@ -1738,6 +1848,8 @@ export type OpenPullRequestsBody = {
   stacked?: boolean;
   /** With ${{ }} over the inputs; by default the first line of the description. */
   title?: string;
+  /** From a fork, it is opened in the upstream project. */
+  upstream?: boolean;
 };
 
 export type Overlap = {
@@ -1935,6 +2047,8 @@ export type PublishMessagesBody = {
 };
 
 export type PullRequests = {
+  /** The run that answers reviews and CI for a finished one. */
+  followed_by?: string;
   problem: string | null;
   requests: Array<{
     branch?: string;
@@ -1942,6 +2056,7 @@ export type PullRequests = {
     number?: number;
     repository?: string;
     state?: string;
+    title?: string;
     url?: string;
   }>;
   run: string;
@@ -2172,6 +2287,10 @@ export type RemoveAccountAnswer = {
   ended?: Ended;
 };
 
+export type RemoveForgeAnswer = {
+  removed: string;
+};
+
 export type RemoveSilenceAnswer = {
   removed?: boolean;
 };
@@ -2319,6 +2438,27 @@ export type Resolution = {
   }>;
 };
 
+export type ResolveWorkflowAnswer = {
+  inputs: Array<{
+    name: string;
+    required: boolean;
+    type: string;
+  }>;
+  name: string;
+  namespace: string;
+  newest_version: number;
+  version: number;
+};
+
+export type ResolveWorkflowBody = {
+  /** In the order of registration. */
+  files?: Array<File>;
+  /** In place of source and files. */
+  name?: string;
+  /** The workflow file. Comments, layout and its namespace are not compared. */
+  source?: string;
+};
+
 export type Result = {
   /** With not_before: this agent can do nothing else before that time. */
   agent_rests?: boolean;
@@ -2448,6 +2588,32 @@ export type RetryTaskEdit = {
   review?: boolean;
 };
 
+export type ReviewComment = {
+  author: string;
+  created_at: string;
+  id: number;
+  /** In the new version of the file. */
+  line: number;
+  may_delete: boolean;
+  path: string;
+  /** The first 200 characters of that line, trimmed. */
+  quote: string;
+  sent: {
+    at: string;
+    by: string;
+    run: string;
+  } | null;
+  /** The task whose agent is to get it. */
+  task: string;
+  /** Markdown, at most 3,000 bytes. */
+  text: string;
+};
+
+export type ReviewComments = {
+  items: Array<ReviewComment>;
+  may_comment: boolean;
+};
+
 export type RevokeApiKeyAnswer = {
   ended?: Ended;
 };
@@ -2525,6 +2691,10 @@ export type Run = {
   held_by?: Pause | null;
   /** r1, r2 … */
   id: string;
+  issue?: {
+    number: number;
+    url: string;
+  } | null;
   labels?: Labels;
   /** Only where one run is asked for; null when none of its changes waits to land. */
   merge_queue?: MergeQueue | null;
@@ -2542,6 +2712,20 @@ export type Run = {
     task?: string;
   } | null;
   priority?: Priority;
+  progress?: {
+    /** Succeeded or skipped. */
+    done: number;
+    /** Without unused tasks. */
+    total: number;
+  };
+  /** As the run last recorded them. */
+  pull_requests?: Array<{
+    number: number;
+    repository: string;
+    /** open, merged or closed. */
+    state: string;
+    url: string;
+  }>;
   repository?: string | null;
   /** Set aside for what is under way. */
   reserved_microusd?: number;
@@ -2566,8 +2750,12 @@ export type Run = {
   started_by?: string;
   /** queued: it waits for a place under the concurrency key of its workflow. */
   state: "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
+  /** One line of plain text. */
+  title?: string | null;
   version: number;
   waiting_for_person?: number;
+  /** It waits for review or CI on the forge. */
+  waiting_for_review?: boolean;
   /** Which of cost and deadline have passed the workflow's warn_at. */
   warnings?: Array<"cost" | "deadline">;
   workflow: string;
@@ -2709,6 +2897,8 @@ export type SendSignalBody = {
 
 export type SetAccountBody = {
   disabled?: boolean;
+  /** FORGE:LOGIN. Runs that these ask for at issues are the account's. */
+  forge_logins?: Array<string>;
   /** ROLE or ROLE@NAMESPACE. */
   roles?: Array<string>;
 };
@@ -2818,6 +3008,8 @@ export type SettleDeliveriesBody = {
 export type ShowCallerAnswer = {
   credential: string;
   groups: Array<string>;
+  /** Where `ez` works unless told: the only namespace of the caller's roles, or default. */
+  home_namespace?: string;
   kind: string;
   name: string;
   namespace: string;
@@ -3038,6 +3230,21 @@ export type TakeDeliveriesBody = {
   wait_ms?: number;
 };
 
+export type TakeForgeTrialStepAnswer = {
+  has_comment?: boolean;
+  has_status?: boolean;
+  issue?: string;
+  problem?: string;
+  pull_request?: string;
+};
+
+export type TakeForgeTrialStepBody = {
+  /** Of its label and branch: ez-try- and eight hexadecimal digits. */
+  name: string;
+  repository: string;
+  step: "begin" | "look" | "end";
+};
+
 export type TakePricesAnswer = {
   dated?: string;
   models?: number;
@@ -3155,6 +3362,8 @@ export type Task = {
   /** Of the present attempt. */
   started_at?: string | null;
   state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "question" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
+  /** Added by `publish`, and skipped or in a follow-up round that has not begun. */
+  unused?: boolean;
 };
 
 export type TellTaskAnswer = {
@@ -3299,6 +3508,19 @@ export type Voter = {
   stalled?: number;
   votes?: number;
   weight_permille?: number;
+};
+
+export type WaitingTask = {
+  actions: Array<"approve" | "reject" | "answer" | "retry">;
+  kind: "approval" | "conflict" | "failure" | "question";
+  namespace: string;
+  run: string;
+  run_summary: Run;
+  started_by: string;
+  task: string;
+  /** Those of `actions` that need a fresh second factor first. */
+  with_second_factor: Array<string>;
+  workflow: string;
 };
 
 export type WaiveRequirementEdit = {
