@@ -79,7 +79,7 @@ class Tasks(AcceptanceCase):
         self.assertIn("It needs a mailbox.", done["error"]["message"])
 
     def test_a_product_that_crashes_goes_back_to_its_author_before_an_agent_is_paid(self):
-        done = self.work({"form": [[shell("echo 'throw new Error(\"no config\")' > server.js")]]}, {"id": "form", "accept": [ADDS]})["form"]
+        done = self.work({"form": [[shell("echo 'throw new Error(\"no config\")' >> server.js")]]}, {"id": "form", "accept": [ADDS]})["form"]
         self.assertEqual(done["error"]["code"], "VERIFY_FAILED")
         self.assert_heard("form", "ended with status 1", "no config")
         self.assertEqual(self.model.turns("try-adds"), [])
