@@ -1,6 +1,6 @@
 // What handlers ask the Authorizer, and tell the audit.
 #include "api/context.h"
-#include "orchestration/preview.h"
+#include "orchestration/own_workflows.h"
 
 namespace ez::api {
 namespace {
@@ -11,6 +11,10 @@ constexpr std::int64_t kNoRunAnswerUs = 25'000;
 }  // namespace
 
 security::Object object_of(const core::Run& run) {
+  if (orchestration::is_derived_workflow(run.definition().name)) {
+    const std::string* origin = orchestration::find_label(run.get_labels(), orchestration::kDerivedFromLabel);
+    if (origin != nullptr) return {*origin, run.principal};
+  }
   if (run.definition().name != orchestration::kPreviewWorkflow) return {run.definition().name, run.principal};
   // Its log is for those who may read the run that it shows.
   return {run.inputs.string_or("workflow", ""), run.inputs.string_or("started_by", "")};

@@ -14,7 +14,7 @@
 #include "core/view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
-#include "orchestration/preview.h"
+#include "orchestration/own_workflows.h"
 #include "orchestration/publishing.h"
 
 namespace ez::api {
@@ -99,9 +99,8 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
-  if (start.workflow() == orchestration::kPreviewWorkflow ||
-      orchestration::is_derived_workflow(start.workflow()))
-    fields.fail("workflow", "is started by the server alone");
+  if (orchestration::is_own_workflow(start.workflow()))
+    fields.fail("workflow", orchestration::kStartedByServer);
   start.set_version(static_cast<std::uint32_t>(fields.number("version", 0, 0, UINT32_MAX)));
   const std::string name_space = fields.line("namespace", 63);
   start.set_namespace_(name_space.empty() ? std::string(request.name_space()) : name_space);
@@ -253,26 +252,26 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
   read_idempotency_key(request, fields, keyed);
   EZ_TRY(fields.done());
   const std::string key = keyed.idempotency_key();
-  with_run(
-      context, answer, run, Permission::kRunControl,
-      [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
-        if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
-          return propose_control(context, answer, run, ControlRun::RETRY, comment);
-        }
-        auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
-                                   : engine::restart_command(*found, tasks, mode != "keep");
-        if (!start.ok()) return answer->problem(start.error());
-        if (const Status status = answer->permit(Permission::kRunStart, start->namespace_(),
-                                                 security::Object{start->workflow(), answer->principal()});
-            !status.ok()) {
-          answer->problem(status.error());
-          return;
-        }
-        engine::add_comment(*start, *found, tasks, comment);
-        start->set_idempotency_key(key);
-        start->set_principal(answer->principal());
-        propose_start(context, answer_start(answer), std::move(start).value());
-      });
+  with_run(context, answer, run, Permission::kRunControl,
+           [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
+             if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
+               return propose_control(context, answer, run, ControlRun::RETRY, comment);
+             }
+             auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
+                                        : engine::restart_command(*found, tasks, mode != "keep");
+             if (!start.ok()) return answer->problem(start.error());
+             if (const Status status =
+                     answer->permit(Permission::kRunStart, start->namespace_(),
+                                    security::Object{object_of(*found).workflow, answer->principal()});
+                 !status.ok()) {
+               answer->problem(status.error());
+               return;
+             }
+             engine::add_comment(*start, *found, tasks, comment);
+             start->set_idempotency_key(key);
+             start->set_principal(answer->principal());
+             propose_start(context, answer_start(answer), std::move(start).value());
+           });
   return {};
 }
 

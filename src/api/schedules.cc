@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "config/text.h"
 #include "core/schedule_view.h"
+#include "orchestration/own_workflows.h"
 #include "orchestration/time/cadence.h"
 
 namespace ez::api {
@@ -114,6 +115,8 @@ Status read_settings(Request& request, const DeferredPtr& answer, core::pb::SetS
   out.set_namespace_(std::string(request.name_space()));
   out.set_name(request.parameter("name"));
   out.set_workflow(fields.need_line("workflow", 63));
+  if (orchestration::is_own_workflow(out.workflow()))
+    fields.fail("workflow", orchestration::kStartedByServer);
   out.set_version(static_cast<std::uint32_t>(fields.number("version", 0, 1, UINT32_MAX)));
   out.set_inputs(to_json(fields.map("inputs")));
   const std::string priority = fields.line("priority", 16);

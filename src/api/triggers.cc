@@ -4,6 +4,7 @@
 #include "api/context.h"
 #include "api/revocations.h"
 #include "base/fields.h"
+#include "orchestration/own_workflows.h"
 #include "queue/message.h"
 #include "teamwork/setup/registry.h"
 #include "teamwork/teamwork.h"
@@ -95,6 +96,7 @@ Status set_trigger(Context& context, Request& request, const DeferredPtr& answer
   spec.topic = spec.forge.is_null() ? fields.need_line("topic", queue::kMaxTopicBytes)
                                     : fields.line("topic", queue::kMaxTopicBytes);
   spec.workflow = fields.need_line("workflow", 63);
+  if (orchestration::is_own_workflow(spec.workflow)) fields.fail("workflow", orchestration::kStartedByServer);
   spec.version = static_cast<std::uint32_t>(fields.number("version", 0, 0, UINT32_MAX));
   spec.when = fields.text("when", kMaxText);
   spec.paused = fields.flag("paused", false);

@@ -9,7 +9,7 @@
 #include "http/message.h"
 #include "http/problem.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/preview.h"
+#include "orchestration/own_workflows.h"
 #include "orchestration/publishing.h"
 
 namespace ez::api {
@@ -118,8 +118,7 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
         moved->namespace_name = wanted;
         parsed.workflow = std::move(moved);
       }
-      if (parsed.workflow->name == orchestration::kPreviewWorkflow ||
-          orchestration::is_derived_workflow(parsed.workflow->name))
+      if (orchestration::is_own_workflow(parsed.workflow->name))
         return Error(Code::RequestInvalid, "name: " + parsed.workflow->name + " is the server's own",
                      "Choose another name.");
       const std::string name_space = parsed.workflow->namespace_name;
@@ -181,8 +180,7 @@ Status list_workflows(Context& context, Request& request, const DeferredPtr& ans
     for (auto at = state.workflows.upper_bound(after); at != state.workflows.end() && page.size() <= limit;
          ++at) {
       if (name_space != "*" && at->first.first != name_space) continue;
-      if (!at->second.empty() && at->first.second != orchestration::kPreviewWorkflow &&
-          !orchestration::is_derived_workflow(at->first.second))
+      if (!at->second.empty() && !orchestration::is_own_workflow(at->first.second))
         page.push_back(at->second.back());
     }
     render(context, answer, [answer, page, limit] {

@@ -4,6 +4,7 @@
 
 #include "base/utf8.h"
 #include "orchestration/issue_labels.h"
+#include "orchestration/own_workflows.h"
 
 namespace ez::orchestration {
 namespace {
@@ -12,7 +13,8 @@ bool is_start(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
 
 bool counts_as_label(std::string_view name) {
   return name != kOriginLabel && name != kIssueTitleLabel && name != kIssueAddressLabel &&
-         name != kTriggerLabel && name != kLastCommentLabel;
+         name != kTriggerLabel && name != kLastCommentLabel && name != kDerivedFromLabel &&
+         name != kFollowsLabel;
 }
 
 Labels::const_iterator place_of(const Labels& labels, std::string_view name) {

@@ -7,7 +7,8 @@ from forge_case import ForgeCase, script, work
 from forge_stand_in import Answer, Item
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
-from harness import git
+from harness import Problem, git
+from people import invite
 
 
 class FollowingTest(ForgeCase):
@@ -91,6 +92,66 @@ class FollowingTest(ForgeCase):
         self.reaches("pr-review-2", "paused")
         self.assertTrue(self.verdict(self.commit_by_hand(request.branch, "one.txt")))
         self.reaches("pr-review-2", "signal")
+
+    def test_a_status_stands_for_the_gate_too(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        request = self.opened(gate="test ! -e clash.txt")
+        self.commit_by_hand("main", "clash.txt")
+        self.assertFalse(self.verdict(forge.enqueue(request)))
+        for command in (("schedule", "set", "own", "--every", "1h"), ("trigger", "set", "own", "--topic", "news")):
+            self.assertIn("server alone", self.ez(*command, "--workflow", "ez-pr-check", status=2))
+        self.server.stop()
+        rule = {"name": "secret", "deny": ["run.read"], "when": "principal.id == 'user:ann' && resource.workflow == 'change'"}
+        (self.box.data / "security.yaml").write_text(json.dumps({"policy": {"rules": [rule]}}))
+        self.server.start()
+        self.assertEqual(invite(self.server, "bob", "viewer").call("GET", "/v1/runs/r2")["workflow"], "ez-pr-check")
+        with self.assertRaisesRegex(Problem, "RUN_NOT_FOUND"):
+            invite(self.server, "ann", "viewer").call("GET", "/v1/runs/r2")
+
+    def test_a_check_that_cannot_run_is_repeated_and_is_not_red(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        request = self.opened(environment={"setup": "test ! -s outage.txt", "key": ["*.txt"]})
+        theirs = self.commit_by_hand(request.branch, "outage.txt")
+        self.until(lambda: "r4 ended before" in (self.stands()["problem"] or ""))
+        self.assertEqual((forge.statuses_of(theirs), self.task("pr-review-1")["state"]), ({}, "signal"))
+        self.ez("forge", "remove", "main")
+        self.assertEqual(self.reaches("pr-review-1", "paused")["error"]["code"], "FORGE_UNKNOWN")
+
+    def test_a_recurring_job_does_not_bring_back_what_was_removed_while_it_ran(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        self.start([script("first")], branch="nightly")
+        self.succeeds()
+        [request] = forge.requests
+        leak = self.commit_by_hand("nightly", "leak.txt")
+        self.start([work("one"), {"id": "hold", "wait": {"signal": "go"}}], branch="nightly")
+        self.reaches("one", "succeeded")
+        self.rewrite(request, "reset -q --hard HEAD~")
+        self.ez("signal", self.run_id, "go")
+        self.until(lambda: "one.txt" in self.changed(request))
+        self.assertEqual((self.changed(request), leak in self.history(request)), (["first.txt", "one.txt"], False))
+
+    def test_a_follower_that_has_ended_leaves_no_budget_to_another(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.start([work("one")], publish=None)
+        self.succeeds()
+        self.ez("pr", "r1")
+        self.ez("cancel", "r2")
+        self.server.wait_for_run("r2")
+        self.server.stop()
+        self.server.start()
+        self.assertNotIn("followed_by", self.ez("pr", "r1", "--title", "Another", "--json"))
+
+    def test_an_issue_that_was_closed_between_polls_gets_no_request(self) -> None:
+        self.up(forge := self.stand_in(GitHub), poll="1h")
+        self.register([script("one"), {"id": "hold", "wait": {"signal": "go"}}])
+        self.ez("trigger", "set", "bugs", "--repository", forge.address, "--label", "ez", "--workflow", "change")
+        self.server.stop()
+        issue = forge.file_issue("ada", "", "ada", label="ez")
+        self.server.start()
+        self.until(lambda: self.trigger("bugs")["started"])
+        issue.state = "closed"
+        self.ez("signal", "r1", "go")
+        self.assertEqual((self.server.wait_for_run("r1")["state"], forge.requests), ("cancelled", []))
 
     def test_a_failed_merge_is_settled_at_the_forge(self) -> None:
         self.up(self.stand_in(GitHub))

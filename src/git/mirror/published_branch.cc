@@ -25,7 +25,8 @@ PublishedBranch published_branch(const Git& git, const std::string& branch) {
           text("own"),
           text("project"),
           note->int_or("number", 0),
-          note->bool_or("retired", false)};
+          note->bool_or("retired", false),
+          is_object_id(text("adopted")) ? text("adopted") : ""};
 }
 
 Status note_published(const Git& git, const std::string& branch, const PublishedBranch& note) {
@@ -35,7 +36,8 @@ Status note_published(const Git& git, const std::string& branch, const Published
                                 {"own", note.own},
                                 {"project", note.project},
                                 {"number", note.number},
-                                {"retired", note.retired}});
+                                {"retired", note.retired},
+                                {"adopted", note.adopted}});
   return write_git_file(git, published_note_name(branch), to_json(fields));
 }
 
@@ -65,12 +67,12 @@ Status retire_branch(const Git& git, const std::string& branch) {
 Status adopt_remote_tip(const Git& git, const std::string& branch, const std::string& tip) {
   EZ_ASSIGN(const FileLock lock, lock_branches(git));
   PublishedBranch note = published_branch(git, branch);
-  if (tip.empty() || (!note.retired && tip == note.pushed)) return {};
+  if (tip.empty() || (!note.retired && tip == (note.adopted.empty() ? note.pushed : note.adopted))) return {};
   EZ_ASSIGN(const std::string where, git.checked_out_at(branch, lock));
   EZ_ASSIGN(const std::string head, git.commit_of("refs/heads/" + branch));
   if (!where.empty() || (!head.empty() && head != note.own)) return {};
   EZ_TRY(git.move_branch(branch, tip, head, "ez: as it is published", lock));
-  note.own = tip;
+  note.own = note.adopted = tip;
   note.retired = false;
   return note_published(git, branch, note);
 }

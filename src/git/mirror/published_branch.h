@@ -15,6 +15,7 @@ struct PublishedBranch {
   std::string project;      // the address of the repository that has the pull request
   std::int64_t number = 0;  // of the pull request; 0: none yet
   bool retired = false;     // it has ended, and the local branch was given up
+  std::string adopted{};    // what people made of `pushed`, once the local branch has moved there
 
   bool operator==(const PublishedBranch&) const = default;
 };

@@ -6,6 +6,7 @@
 #include "config/text.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
+#include "orchestration/own_workflows.h"
 
 namespace ez::orchestration {
 namespace {
@@ -56,6 +57,9 @@ std::optional<SubWorkflow> read_sub_workflow(Decoder& decoder, const Fields& fie
   map.read_uint("version", out.version, 1, UINT32_MAX);
   if (!map.get("name")) {
     decoder.error(*node, "`workflow` needs a `name`", "Write `" + std::string(kExample) + "`.");
+  } else if (is_own_workflow(out.name)) {
+    decoder.error(*map.get("name"), in_quotes(out.name) + " " + kStartedByServer,
+                  "Name a workflow of your own.");
   } else if (!out.name.empty() && out.name == own_name) {
     decoder.error(*map.get("name"), "the workflow " + in_quotes(out.name) + " would start itself",
                   "Use `for_each` to do something several times.");

@@ -7,8 +7,10 @@
 #include "engine/engine.h"
 #include "engine/resume.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/publishing.h"
+#include "orchestration/issue_labels.h"
+#include "orchestration/own_workflows.h"
 #include "security/sealed_input.h"
+#include "storage/history.h"
 
 namespace ez::teamwork {
 namespace {
@@ -55,6 +57,18 @@ Result<std::uint32_t> derived_version(const Ports& ports, const core::Run& run,
   }
   EZ_ASSIGN(const core::Reply reply, engine_reply(ports, std::move(command)));
   return reply.version;
+}
+
+void label_start(core::pb::StartRun& start, std::string_view name, const std::string& value) {
+  core::pb::Label& label = *start.add_labels();
+  label.set_name(std::string(name));
+  label.set_value(value);
+}
+
+void label_origin(core::pb::StartRun& start, const core::Run& run) {
+  const std::string* origin = orchestration::find_label(run.get_labels(), orchestration::kDerivedFromLabel);
+  const bool is_derived = origin != nullptr && orchestration::is_derived_workflow(run.definition().name);
+  label_start(start, orchestration::kDerivedFromLabel, is_derived ? *origin : run.definition().name);
 }
 
 Result<RunId> start_derived(const Ports& ports, const core::Run& run, core::pb::StartRun start,
@@ -110,9 +124,8 @@ Result<RunId> start_check_run(const Ports& ports, const core::Run& run,
   start.set_principal(run.principal);
   start.set_resume_base(commit);
   start.set_start_commit(commit);
-  core::pb::Label& label = *start.add_labels();
-  label.set_name("ez/title");
-  label.set_value(title);
+  label_start(start, orchestration::kIssueTitleLabel, title);
+  label_origin(start, run);
   return start_derived(ports, run, std::move(start), key + "/" + std::to_string(version));
 }
 
@@ -138,6 +151,8 @@ Result<RunId> start_follow_up(const Ports& ports, const core::Run& run, Value ru
   start.set_workflow(workflow.name);
   start.set_version(version);
   start.mutable_terms()->set_deadline_ms(0);
+  label_origin(start, run);
+  label_start(start, orchestration::kFollowsLabel, to_text(run.id));
   for (const orchestration::Task& task : workflow.tasks) {
     const bool opens = task.id == orchestration::kOpenTask;
     if (!opens && !task.id.starts_with(orchestration::kCheckTaskPrefix)) continue;
@@ -147,7 +162,7 @@ Result<RunId> start_follow_up(const Ports& ports, const core::Run& run, Value ru
         static_cast<std::uint32_t>(opens ? core::TaskState::kSucceeded : core::TaskState::kSkipped));
     if (opens) seed.set_output(to_json(record));
   }
-  return start_derived(ports, run, std::move(start), "follow/" + std::to_string(version));
+  return start_derived(ports, run, std::move(start), "follow");
 }
 
 Status resume_following(const Ports& ports, const core::Run& run) {
@@ -161,8 +176,10 @@ Result<RunId> successor_of(const Ports& ports, RunId run) {
     ports.engine.read([run, done](const core::State& state) {
       RunId found;
       state.each_run([&](const Cow<core::Run>& each) {
-        if (each->resumed_from == run && !core::is_terminal(each->state) &&
-            !each->definition().publish.is_null())
+        const std::string* follows =
+            orchestration::find_label(each->get_labels(), orchestration::kFollowsLabel);
+        if ((each->resumed_from == run || (follows != nullptr && *follows == to_text(run))) &&
+            !core::is_terminal(each->state) && !each->definition().publish.is_null())
           found = each->id;
         return !found.valid();
       });
@@ -170,6 +187,16 @@ Result<RunId> successor_of(const Ports& ports, RunId run) {
     });
   };
   return future_of<RunId>(ask).get();
+}
+
+Result<RunId> last_follower_of(const Ports& ports, const core::Run& run) {
+  EZ_ASSIGN(const RunId live, successor_of(ports, run.id));
+  if (live.valid()) return live;
+  storage::HistoryFilter followers;
+  followers.namespace_name = run.workflow->namespace_name;
+  followers.labels.emplace_back(orchestration::kFollowsLabel, to_text(run.id));
+  EZ_ASSIGN(const storage::HistoryPage ended, ports.engine.history().list(followers, 1, ""));
+  return ended.rows.empty() ? RunId() : ended.rows.front().id;
 }
 
 Status cancel_as_publisher(const Ports& ports, RunId run, const std::string& comment) {

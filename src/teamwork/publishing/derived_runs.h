@@ -21,6 +21,8 @@ namespace ez::teamwork {
 
 // The live run that has taken over from `run` and publishes; invalid: none.
 [[nodiscard]] Result<RunId> successor_of(const Ports& ports, RunId run);
+// That one, or else the last that start_follow_up() led to. It has had the rest of the budget.
+[[nodiscard]] Result<RunId> last_follower_of(const Ports& ports, const core::Run& run);
 
 [[nodiscard]] Status cancel_as_publisher(const Ports& ports, RunId run, const std::string& comment);
 

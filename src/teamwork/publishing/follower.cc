@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "core/command.pb.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/derived_runs.h"
@@ -29,6 +30,17 @@ std::int64_t end_of_following(const core::Run& run) {
   const std::int64_t end = opened + run.definition().publish.int_or("for_ms", 0);
   return run.deadline_ms == 0 ? end
                               : std::min(end, run.deadline_ms - (run.deadline_ms - run.created_ms) / 10);
+}
+
+// Its trigger would see that only at the next poll. An issue that cannot be read is left to the trigger.
+bool is_issue_closed(const Ports& ports, const core::Run& run) {
+  const std::string* label = orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
+  if (label == nullptr || run.resumed_from.valid()) return false;
+  const orchestration::IssuePlace place = orchestration::issue_place(*label);
+  const auto project = ports.forges.project(run.workflow->namespace_name, place.repository);
+  if (!project.ok()) return false;
+  const auto issue = (*project)->issue(place.number);
+  return issue.ok() && !issue->open;
 }
 
 struct RecordedRequest {
@@ -181,6 +193,8 @@ bool Follower::may_pass(const Error& error) {
 }
 
 Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t round) {
+  if (round == 0 && is_issue_closed(ports_, *run))
+    return Step{Step::Kind::kCancel, std::string(orchestration::kStoppedByIssue) + "was closed"};
   bool is_current = review_ && publication_->run().head == run->head;
   if (is_current) {
     EZ_ASSIGN(is_current, publication_->refresh());

@@ -5,6 +5,7 @@
 
 #include "base/untrusted.h"
 #include "core/variables.h"
+#include "engine/check_items.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/goal.h"
@@ -17,6 +18,7 @@ namespace ez::teamwork {
 namespace {
 
 constexpr std::size_t kMaxHeadStatuses = 50;
+constexpr int kMaxHinderedRuns = 3;  // for one commit
 
 struct WantedCheck {
   std::string status;
@@ -51,6 +53,20 @@ Result<std::vector<WantedCheck>> wanted_checks(const core::Run& run, const Layer
       out.push_back({status_name(run, {index, index, ""}), &task, *definition.verify});
   }
   return out;
+}
+
+// A status stands for the gate too, as it does on the run's own merges.
+Status add_gate_checks(const core::Run& run, std::vector<WantedCheck>& checks) {
+  if (!run.definition().gate || checks.empty()) return {};
+  // A goal's requirements are among the checks already.
+  EZ_ASSIGN(const std::string gate,
+            run.goal ? core::render(run, nullptr, *run.definition().gate, Template::Quoting::kShell)
+                     : engine::gate_script(run, {}));
+  if (gate.empty()) return {};
+  EZ_ASSIGN(const Template script, Template::parse(Template::escape(gate)));
+  const std::size_t statuses = run.goal ? 1 : checks.size();
+  for (std::size_t i = 0; i < statuses; ++i) checks.push_back({checks[i].status, checks[i].task, script});
+  return {};
 }
 
 // Its texts are rendered, since the other run has none of the outputs that they may name.
@@ -88,8 +104,20 @@ Result<std::set<std::string>> statuses_on(const Proposal& proposal, const std::s
 }
 
 bool has_check_verdict(const core::Task& task) {
+  constexpr std::string_view kOfScript[] = {"COMMAND_FAILED", "COMMAND_TIMEOUT", "PRODUCT_FAILED",
+                                            "OUTPUT_LIMIT",   "MEMORY_LIMIT",    "PROCESS_LIMIT",
+                                            "DISK_LIMIT",     "CPU_LIMIT"};
   return task.state == core::TaskState::kSucceeded ||
-         (task.state == core::TaskState::kFailed && task.attempt > 0);
+         (task.state == core::TaskState::kFailed && std::ranges::count(kOfScript, task.get().error.code) > 0);
+}
+
+// A checkout, a setup or a sandbox failed, which says nothing about the commit.
+bool was_hindered(const core::Run& run) {
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (core::is_terminal(run.state) && run.tasks[i].attempt > 0 && !has_check_verdict(run.tasks[i]))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -104,7 +132,8 @@ Status HeadChecks::start(const Publication& publication) {
           proposal.queue_commit}) {
       if (commit.empty()) continue;
       current.insert(commit);
-      if (!commits_.contains(commit)) EZ_TRY(start_on(publication, proposal, commit));
+      if (!commits_.contains(commit) || commits_[commit].repeats)
+        EZ_TRY(start_on(publication, proposal, commit));
     }
   }
   keep_only(current);
@@ -114,8 +143,9 @@ Status HeadChecks::start(const Publication& publication) {
 Status HeadChecks::start_on(const Publication& publication, const Proposal& proposal,
                             const std::string& commit) {
   const core::Run& run = publication.run();
-  EZ_ASSIGN(const std::vector<WantedCheck> wanted, wanted_checks(run, proposal.layer));
-  EZ_ASSIGN(const std::set<std::string> known, statuses_on(proposal, commit));
+  EZ_ASSIGN(std::vector<WantedCheck> wanted, wanted_checks(run, proposal.layer));
+  EZ_TRY(add_gate_checks(run, wanted));
+  EZ_ASSIGN(std::set<std::string> known, statuses_on(proposal, commit));
   Checking checking;
   checking.repository = proposal.target->status_project().url();
   std::vector<orchestration::Task> tasks;
@@ -124,8 +154,10 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
     if (known.contains(check.status)) continue;
     auto task = standalone_check(run, check);
     if (!task.ok()) {
-      commits_[commit].problem = check.status + " cannot run on " + commit + ": " + task.error().message();
-      return {};
+      checking.problem = check.status + " cannot run on " + commit + ": " + task.error().message();
+      checking.tasks.erase(check.status);
+      known.insert(check.status);
+      continue;
     }
     const auto [place, is_new] =
         distinct.try_emplace(orchestration::to_canonical(*task), static_cast<std::uint32_t>(tasks.size()));
@@ -137,17 +169,18 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
   }
   // Of several checks, each has to reach its own verdict.
   if (tasks.size() == 1) tasks.front().on_failure = orchestration::OnFailure::kFail;
-  if (!tasks.empty()) {
+  if (!checking.tasks.empty()) {
     EZ_ASSIGN(const std::string staged, publication.stage(*proposal.target, commit));
     const std::string title =
         "Check " + commit.substr(0, 12) + " of pull request " + std::to_string(proposal.request.number);
     // A branch may come back to a commit whose check was cancelled.
-    for (bool cancelled = true; cancelled;) {
+    for (bool again = true; again;) {
       EZ_ASSIGN(checking.run,
                 start_check_run(ports_, run, tasks, staged, title, staged + "/" + to_text(checking.run)));
       const auto started = ports_.find_run(checking.run);
       if (!started.ok() && started.error().code() != Code::RunNotFound) return started.error();
-      cancelled = !started.ok() || (*started)->state == core::RunState::kCancelled;
+      again = !started.ok() || (*started)->state == core::RunState::kCancelled ||
+              (was_hindered(**started) && ++checking.hindered < kMaxHinderedRuns);
     }
   }
   commits_[commit] = std::move(checking);
@@ -165,6 +198,8 @@ Result<bool> HeadChecks::report() {
       if (!std::ranges::all_of(at->second,
                                [&](std::uint32_t i) { return has_check_verdict(run->tasks[i]); })) {
         checking.problem = to_text(run->id) + " ended before it had checked " + commit;
+        checking.repeats = run->state == core::RunState::kCancelled ||
+                           (was_hindered(*run) && checking.hindered < kMaxHinderedRuns);
         continue;
       }
       const bool failed = std::ranges::any_of(

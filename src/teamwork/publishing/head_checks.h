@@ -29,6 +29,8 @@ class HeadChecks {
     std::string repository;                                   // that gets the statuses
     std::map<std::string, std::vector<std::uint32_t>> tasks;  // by status that is still to be set
     std::string problem;
+    int hindered = 0;      // runs that got no verdict
+    bool repeats = false;  // at the next look
   };
 
   [[nodiscard]] Status start_on(const Publication& publication, const Proposal& proposal,

@@ -127,6 +127,9 @@ Status Publication::publish() {
 Result<bool> Publication::refresh() {
   for (Proposal& proposal : proposals_) {
     if (proposal.request.state == "merged") continue;
+    // Its forge may have been removed or replaced.
+    const auto current = ports_.forges.project(repository_.name_space, proposal.target->project->url());
+    if (!current.ok() || &(*current)->connection() != &proposal.target->project->connection()) return false;
     const std::string url = proposal.request.url;
     EZ_ASSIGN(proposal.request, proposal.target->project->request(proposal.request.number));
     if (proposal.request.url != url || present_branch(proposal) != proposal.branch) return false;
@@ -390,8 +393,11 @@ Status Publication::push(Proposal& proposal, bool is_ours) const {
   agents::PublishedBranch note = agents::published_branch(git, proposal.branch);
   if (!proposal.is_recorded && note.remote != target.remote.location) note = {};
   if (!note.pushed.empty() && !note.retired && (note.pushed == proposal.head || !proposal.is_recorded)) {
-    const auto included = git.is_ancestor(note.pushed, proposal.head);
-    if (included.ok() && *included) proposal.pushed = note.pushed;
+    for (const std::string& seen : {note.pushed, note.adopted}) {
+      if (seen.empty()) continue;
+      const auto included = git.is_ancestor(seen, proposal.head);
+      if (included.ok() && *included) proposal.pushed = seen;
+    }
   }
   EZ_TRY(read_tip(proposal));
   const std::string tip = proposal.tip;

@@ -124,11 +124,12 @@ void Publisher::show(const Cow<core::Run>& run, const std::function<void(const V
 
 Result<Value> Publisher::publish_now(const Cow<core::Run>& run, const Value& rules,
                                      const std::string& principal) const {
-  EZ_ASSIGN(RunId follower, successor_of(ports_, run->id));
+  EZ_ASSIGN(RunId follower, last_follower_of(ports_, *run));
   Value record;
   if (follower.valid()) {
-    EZ_ASSIGN(const Cow<core::Run> live, ports_.find_run(follower));
-    record = last_record(*live);
+    EZ_ASSIGN(const Cow<core::Run> last, ports_.find_run(follower));
+    if (core::is_terminal(last->state)) return published_view(run->id, requests_at_end(*last));
+    record = last_record(*last);
   }
   if (list_at(record, "requests").empty()) {
     const std::string id = to_text(run->id);

@@ -33,16 +33,17 @@ Result<PresentProject> present_project(const Ports& ports, const std::string& na
   return out;
 }
 
-// A fork with issues of its own is a project of its own.
-bool proposes_upstream(const core::Run& run, const Value& rules, const PresentProject& own,
-                       const Value::List& recorded) {
+// A fork with issues of its own is a project of its own, and a stack needs its branches beside its requests.
+bool proposes_upstream(const Ports& ports, const core::Run& run, const Value& rules,
+                       const PresentProject& own, const Value::List& recorded) {
   if (!recorded.empty()) return recorded.front().bool_or("from_fork", false);
   const std::string* issue = orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
   const auto has_issue = [&](const std::string& url) {
     return issue != nullptr && lower(*issue).starts_with(lower(url) + "#");
   };
   return !own.facts.parent_url.empty() && rules.bool_or("upstream", true) && !has_issue(own.given_url) &&
-         !has_issue(own.facts.url);
+         !has_issue(own.facts.url) && !rules.bool_or("stacked", false) &&
+         ports.forges.project(run.workflow->namespace_name, own.facts.parent_url).ok();
 }
 
 // The first of `names` that is a branch, under its present name.
@@ -71,10 +72,8 @@ Result<Target> find_target(const Ports& ports, const core::Run& run, const Value
   const config::RepositorySource remote = own.source;
   const std::string usual = own.facts.default_branch;
   std::unique_ptr<forge::Project> fork;
-  if (proposes_upstream(run, rules, own, recorded)) {
+  if (proposes_upstream(ports, run, rules, own, recorded)) {
     const std::string context = own.project->name() + " is a fork (`upstream: false` proposes inside it)";
-    if (rules.bool_or("stacked", false))
-      return Error(Code::PullRequestStuck, context + ": a stack needs its branches in the upstream project");
     auto parent = present_project(
         ports, name_space, recorded.empty() ? own.facts.parent_url : text_at(recorded.front(), "repository"));
     if (!parent.ok()) return parent.error().in(context);
