@@ -26,6 +26,13 @@ void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {
     EZ_ASSIGN(const std::string token, (*project)->connection().token((*project)->name()));
     return agents::GitLogin{"", token};
   };
+  mirrors.moved_to = [this](const std::string& name_space,
+                            const config::RepositorySource& source) -> std::string {
+    const auto project = forges_->project(name_space, source.location);
+    if (!project.ok()) return "";
+    const auto facts = (*project)->facts();
+    return facts.ok() && forges_->project(name_space, facts->url).ok() ? facts->url + ".git" : "";
+  };
   mirrors.has_ended = [this](const std::string& name_space, const std::string& address,
                              std::int64_t number) -> Result<bool> {
     const auto project = forges_->project(name_space, address);

@@ -195,6 +195,8 @@ class FollowingTest(ForgeCase):
         self.server.start()
         self.fix(request, "echo two > two.txt")
         self.assertEqual((self.server.run("r2")["resumed_from"], len(forge.requests)), ("r1", 1))
+        self.assertEqual((self.stands()["state"], self.stands()["followed_by"]), ("published", "r2"))
+        self.assertRegex(request.body, "(?s)in an earlier run.*since it took over from r1")
 
     def test_a_request_opened_later_is_followed(self) -> None:
         self.up(forge := self.stand_in(GitHub))

@@ -95,6 +95,21 @@ class GiteaTest(ForgeCase):
         forge.call("POST", "/repos/bot/shop/contents/bad.txt", {"branch": "better", "content": base64.b64encode(b"what went wrong").decode()})
         self.assertIn("what went wrong", self.reaches("pr-review-2", "succeeded")["output"]["work"]["pr-revise-2"])
 
+    def test_issues_of_a_renamed_repository_get_their_answers(self) -> None:
+        forge = Gitea(self.box.root / "gitea")
+        self.addCleanup(forge.process.stop)
+        forge.start()
+        self.up(forge, poll="1s")
+        self.start([work("one", "${{ inputs.wish }}", verify="true")], repository=forge.address, inputs={"wish": {"type": "string", "default": "true"}})
+        self.ez("trigger", "set", "bugs", "--repository", forge.address, "--label", "new", "--workflow", "change", "--input", "wish=${{ event.issue.body }}")
+        label = forge.call("POST", "~/labels", {"name": "new", "color": "#00aabb"})["id"]
+        forge.call("PATCH", "~", {"name": "shop"})
+        shop = "/repos/ada/shop"
+        for wish in ("true", "echo one > one.txt"):
+            forge.call("POST", f"{shop}/issues", {"title": "One is missing", "body": wish, "labels": [label]})
+        self.assertIn("it changed nothing", self.until(lambda: forge.call("GET", f"{shop}/issues/1/comments"))[0]["body"])
+        self.assertIn("Closes #2", self.until(lambda: forge.call("GET", f"{shop}/pulls"))[0]["body"])
+
     def test_a_draft_on_a_named_branch_gets_the_title_of_the_next_run(self) -> None:
         forge = Gitea(self.box.root / "gitea")
         self.addCleanup(forge.process.stop)

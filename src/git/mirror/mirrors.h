@@ -48,6 +48,8 @@ struct MirrorOptions {
   // Whether that pull request of the repository at that address is merged or closed; may be empty.
   std::function<Result<bool>(const std::string& name_space, const std::string& project, std::int64_t number)>
       has_ended;
+  // The present address of a repository whose host answers with a redirect, or an empty text; may be empty.
+  std::function<std::string(const std::string& name_space, const config::RepositorySource&)> moved_to;
 };
 
 // What a run says of its repository.

@@ -53,6 +53,17 @@ std::string token_of_environment(const std::string& origin) {
   return first.empty() ? variable_or_empty("GITHUB_TOKEN") : first;
 }
 
+// Only on the same host, which has passed the guard and may have the token.
+std::string renamed_location(const MirrorOptions& options, const std::string& name_space,
+                             const config::RepositorySource& source) {
+  const std::string address = options.moved_to ? options.moved_to(name_space, source) : "";
+  if (address.empty()) return "";
+  const auto renamed = config::parse_repository_source(address);
+  const bool allowed = renamed.ok() && renamed->origin() == source.origin() &&
+                       (!options.confine || options.confine(*renamed).ok());
+  return allowed ? renamed->location : "";
+}
+
 }  // namespace
 
 Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation& stopping,
@@ -77,6 +88,9 @@ Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation
   upstream.set("fetch.unpackLimit", "1");  // a pack arrives whole or not at all
   if (source.scheme == "ssh") EZ_TRY(upstream.use_ssh(access, options.own_credentials));
   if (!source.scheme.starts_with("http")) return upstream;
+  upstream.new_location_ = [&options, name_space, source] {
+    return renamed_location(options, name_space, source);
+  };
   if (access.login.token.empty() && options.login) {
     EZ_ASSIGN(access.login, options.login(name_space, source));
   }
@@ -152,9 +166,14 @@ Result<ProcessOutcome> Upstream::run(const Git& git, const std::vector<std::stri
     return Error(Code::RemoteUnreachable,
                  source_.location + said.substr(std::min(said.rfind(": "), said.size())));
   }
+  if (outcome->err.find("returned error: 301") == std::string::npos) return outcome;
+  if (source_.location.ends_with(".git")) {
+    const std::string renamed = new_location_ ? std::exchange(new_location_, nullptr)() : "";
+    if (renamed.empty()) return outcome;
+    source_.location = renamed;
+    return run(git, arguments, timeout);
+  }
   // GitLab sends those who leave out ".git" to the address with it.
-  if (outcome->err.find("returned error: 301") == std::string::npos || source_.location.ends_with(".git"))
-    return outcome;
   if (source_.location.ends_with('/')) source_.location.pop_back();
   source_.location += ".git";
   return run(git, arguments, timeout);

@@ -71,7 +71,8 @@ class Upstream {
   config::RepositorySource source_;
   const Cancellation* stopping_;
   const http::AddressGuard* guard_;
-  GitCall call_;  // with the settings as its first arguments
+  GitCall call_;                               // with the settings as its first arguments
+  std::function<std::string()> new_location_;  // asked once; an empty text: there is none that may be used
   std::string token_;
   UniqueFd ssh_key_;
   std::int64_t depth_ = 0;

@@ -50,6 +50,12 @@ std::string notice_key(const core::Run& run, const std::string& kind, const core
   return sha256_hex(identity).substr(0, 32);
 }
 
+bool leaves_issue_unanswered(const core::Run& run) {
+  return run.state == core::RunState::kSucceeded && !run.definition().publish.is_null() &&
+         orchestration::find_label(run.get_labels(), orchestration::kIssueLabel) != nullptr &&
+         last_record(run).find("requests") == nullptr;
+}
+
 }  // namespace
 
 std::string question_key(const core::Run& run, const core::Task& task) {
@@ -82,6 +88,8 @@ std::vector<Notice> notices_of(const core::Run& run) {
     add("budget", run.error.message, nullptr, run.budget_microusd);
   if (run.state == core::RunState::kFailed) add("failed", run.error.message, nullptr, 0);
   if (const std::string reason = stop_reason(run); !reason.empty()) add("stopped", reason, nullptr, 0);
+  if (leaves_issue_unanswered(run))
+    add("stopped", "it changed nothing, so there is no pull request", nullptr, 0);
   if (run.state == core::RunState::kSucceeded) add("succeeded", verdict(), nullptr, 0);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].state != core::TaskState::kQuestion) continue;

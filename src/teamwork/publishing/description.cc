@@ -12,6 +12,7 @@
 #include "core/goal_run.h"
 #include "core/goal_view.h"
 #include "core/merge_line.h"
+#include "core/run_title.h"
 #include "core/selection.h"
 #include "core/variables.h"
 #include "core/view_queue.h"
@@ -141,8 +142,11 @@ std::string task_row(const core::Run& run, std::uint32_t index) {
   }
   std::string agent = run.definition_of(task).needs_agent() ? core::agent_need(run, task).type : "";
   for (const std::string& model : models) agent += ", " + code_span(model);
+  const std::string figures = task.seeded
+                                  ? "| in an earlier run"
+                                  : std::to_string(task.get().changed_files) + " | " + core::dollars(cost);
   return "| " + code_span(run.key_of(task)) + " | " + std::string(core::to_text(task.state)) + " | " + agent +
-         " | " + std::to_string(task.get().changed_files) + " | " + core::dollars(cost) + " |\n";
+         " | " + figures + " |\n";
 }
 
 std::string task_story(const core::Run& run, std::uint32_t index) {
@@ -154,7 +158,8 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
   };
   if (!is_added_task(run, index)) {
     add("Asked", shown_template(run, task, definition.prompt));
-    add("Ran", definition.run ? definition.run->source() : "");
+    if (definition.run && (!task.get().head.empty() || task.state == TaskState::kFailed))
+      add("Ran", definition.run->source());
   }
   if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
   for (const core::Remark& remark : task.get().remarks) add("Worth a look", remark.text);
@@ -219,11 +224,13 @@ std::string title_line(std::string_view text, const std::string* issue) {
 // For a run with neither an issue nor a description: the first line of a summary, if it reads like a title.
 std::string title_of_work(const core::Run& run, const Layer& layer) {
   const auto summaries = summaries_of(run, layer);
-  if (summaries.empty() || !layer.name.empty()) return run.definition().name;
+  if (!layer.name.empty()) return run.definition().name;
+  std::string listed = without_mentions(without_closing_keywords(title_line(core::run_title(run), nullptr)));
+  if (listed.empty()) listed = run.definition().name;
+  if (summaries.empty()) return listed;
   const std::string line(strip(headline_of(summaries.front().second), "*. "));
   const bool fits = std::ranges::count(line, ' ') >= 2 && line.size() <= kTitleBytes && !line.ends_with(':');
-  return fits ? without_mentions(without_closing_keywords(single_line(line, kTitleBytes)))
-              : run.definition().name;
+  return fits ? without_mentions(without_closing_keywords(single_line(line, kTitleBytes))) : listed;
 }
 
 }  // namespace
@@ -357,6 +364,7 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
          " cost " + core::dollars(run.cost_microusd);
   if (run.budget_microusd != 0) out += " of " + core::dollars(run.budget_microusd);
+  if (run.resumed_from.valid()) out += " since it took over from " + to_text(run.resumed_from);
   if (!core::is_terminal(run.state) && run.find(orchestration::review_task(1)) != UINT32_MAX)
     out += ". To ask for a change, comment at a line or write `/ez fix …`";
   return out + ".\n\n";

@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "git/mirror/published_branch.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/request_template.h"
@@ -22,10 +23,19 @@ Error branch_stuck(const Proposal& proposal, const std::string& why) {
                                            "; ez leaves it alone");
 }
 
-std::string closing_line(const core::Run& run, const forge::Project& project) {
+Result<std::string> closing_line(const Ports& ports, const core::Run& run, const forge::Project& project) {
   const std::string* issue = orchestration::find_label(run.get_labels(), orchestration::kIssueLabel);
-  if (issue == nullptr || !lower(*issue).starts_with(lower(project.url()) + "#")) return "";
-  return "Closes " + issue->substr(project.url().size()) + "\n\n";
+  if (issue == nullptr) return std::string();
+  const orchestration::IssuePlace place = orchestration::issue_place(*issue);
+  if (lower(place.repository) != lower(project.url())) {
+    // It may be the same repository under a former name.
+    const auto named = ports.forges.project(run.workflow->namespace_name, place.repository);
+    if (!named.ok()) return std::string();
+    const auto facts = (*named)->facts();
+    if (!facts.ok() && facts.error().retry()) return facts.error();
+    if (!facts.ok() || lower(facts->url) != lower(project.url())) return std::string();
+  }
+  return "Closes #" + std::to_string(place.number) + "\n\n";
 }
 
 // Gitea shows refs/pull/N/head for a branch that was deleted.
@@ -315,7 +325,10 @@ Status Publication::describe(Proposal& proposal, const std::string& base, bool i
   const bool is_recorded = proposal.is_recorded;
   EZ_ASSIGN(const std::string title, request_title(*run_, rules_, proposal.layer));
   EZ_ASSIGN(std::string text, request_text(ports_, *run_, rules_, proposal.layer));
-  if (is_top && (!run_->goal || is_goal_met(*run_))) text += closing_line(*run_, project);
+  if (is_top && (!run_->goal || is_goal_met(*run_))) {
+    EZ_ASSIGN(const std::string closing, closing_line(ports_, *run_, project));
+    text += closing;
+  }
   Screenshots screenshots(ports_, *run_, rules_, proposal.layer);
   if (proposal.request.number == 0) {
     const std::string body = in_request_template(proposal.target->part.git, proposal.target->base.commit,

@@ -99,8 +99,9 @@ Value Publisher::view(const core::Run& run) const {
 }
 
 void Publisher::show(const Cow<core::Run>& run, const std::function<void(const Value&)>& done) {
-  const auto may_change = [](const Value& request) { return text_at(request, "state") == "open"; };
+  const auto may_change = [](const Value& request) { return text_at(request, "state") != "merged"; };
   const auto turn = [this, run, done, may_change] {
+    const Result<RunId> successor = successor_of(ports_, run->id);
     Value::List requests = requests_at_end(*run);
     for (Value& request : requests) {
       if (!may_change(request)) continue;
@@ -114,7 +115,9 @@ void Publisher::show(const Cow<core::Run>& run, const std::function<void(const V
       }
       request.set("state", now->state);
     }
-    done(published_view(run->id, requests));
+    Value shown = published_view(run->id, requests);
+    if (successor.ok() && successor->valid()) shown.set("followed_by", to_text(*successor));
+    done(shown);
     return Jobs::Pause();
   };
   const bool asks = core::is_terminal(run->state) && std::ranges::any_of(requests_at_end(*run), may_change);
