@@ -2,6 +2,7 @@
 import base64
 import hashlib
 import os
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -171,7 +172,7 @@ class Stores(unittest.TestCase):
         leader.kill()
         for member in followers:
             wait_until(lambda: f"{member.name} could not take over" in ez("cluster", "status", data=member.data).stdout, "the reason", 120)
-            self.assertRegex(ez("cluster", "status", data=member.data).stdout, r"m0 +away")
+            wait_until(lambda: re.search(r"m0 +away", ez("cluster", "status", data=member.data).stdout), "the end of the old leader")
 
     def test_without_the_bucket_no_artifact_is_acknowledged_and_a_changed_one_is_not_served(self) -> None:
         s3 = started(Seaweed, self.addCleanup)

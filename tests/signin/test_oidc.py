@@ -119,7 +119,7 @@ class Oidc(ProviderTest):
                              ({"people": {}}, "SIGN_IN_FAILED")):
             self.corp.control(**change)
             self.laptop.make_refresh_due()
-            self.assertRegex(self.laptop.ez("ps").stderr, said)
+            self.assertRegex(self.laptop.ez("ps", "--namespace", "default").stderr, said)
         self.refused("UNAUTHENTICATED", Client(self.server, self.laptop.login()["token"]).me)
 
     def test_a_terminal_is_signed_out_with_its_last_role(self) -> None:
