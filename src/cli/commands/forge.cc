@@ -61,13 +61,14 @@ Result<int> run_forge_list(Session& session, const Arguments& arguments) {
   if (arguments.has("json")) return session.print_items(Value::List(forges.begin(), forges.end()));
   std::vector<std::vector<std::string>> rows{{"FORGE", "TYPE", "URL", "NAMESPACES", "REPOSITORIES"}};
   for (const Value& one : forges) {
-    std::vector<std::string>& row = rows.emplace_back();
+    std::vector<std::string> row;
     for (const char* key : {"name", "type", "url"}) row.push_back(printable(one.string_or(key, "")));
     for (const char* key : {"namespaces", "repositories"}) {
       std::string& cell = row.emplace_back();
       for (const Value& pattern : view_items(one, key))
         cell += (cell.empty() ? "" : ",") + printable(pattern.as_string());
     }
+    rows.push_back(std::move(row));
   }
   session.out << (forges.empty() ? "No forges in this namespace. `ez forge add URL` connects one.\n"
                                  : table_text(rows));

@@ -33,9 +33,9 @@ bool has_begun_publishing(const core::Run& run) {
 
 }  // namespace
 
-class IssueRuns::Follower {
+class IssueRuns::Tracker {
  public:
-  Follower(IssueRuns& owner, RunId id) : owner_(owner), ports_(owner.ports_), id_(id) {}
+  Tracker(IssueRuns& owner, RunId id) : owner_(owner), ports_(owner.ports_), id_(id) {}
 
   Jobs::Pause turn() {
     if (const Jobs::Pause left = backoff_.left()) return left;
@@ -183,7 +183,7 @@ void IssueRuns::look_at(const core::Run& run) {
     jobs_.wake(to_text(id));
   }
   runs_[run.id] = std::move(own);
-  jobs_.add(to_text(run.id), [one = std::make_shared<Follower>(*this, run.id)] { return one->turn(); });
+  jobs_.add(to_text(run.id), [one = std::make_shared<Tracker>(*this, run.id)] { return one->turn(); });
 }
 
 void IssueRuns::listed(const std::string& name_space, const std::string& trigger,

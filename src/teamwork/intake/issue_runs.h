@@ -34,7 +34,7 @@ class IssueRuns {
   [[nodiscard]] std::string problem(const std::string& name_space, const std::string& trigger) const;
 
  private:
-  class Follower;
+  class Tracker;
   struct Followed {
     std::string trigger;  // "NAMESPACE/NAME"
     std::string issue;

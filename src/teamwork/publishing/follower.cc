@@ -100,7 +100,7 @@ Jobs::Pause Follower::turn() {
     backoff_ = {};
     own_failures_ = 0;
     refused_since_ms_ = 0;
-    if (*pause) return *pause;
+    if (pause->has_value()) return *pause;
     watchlist_.forget(id_);
     checks_.cancel();
     attempt_.clear();
