@@ -141,7 +141,7 @@ class Uploads(ForgeCase):
         self.assertEqual((storage.seen, forge.requests), ([], []))
         api.links, api.redirects = {"verify": storage.url}, {"upload": storage.url}
         self.start([{"id": "one", "run": "printf 42 > a.bin"}])
-        self.until(lambda: forge.requests)
+        self.succeeds()
         self.assertEqual(storage.files[oid("42")], b"42")
         self.assertIn(("verify", "Signed"), storage.seen)
 

@@ -331,6 +331,9 @@ Status Publication::describe(Proposal& proposal, const std::string& base, bool i
   }
   Screenshots screenshots(ports_, *run_, rules_, proposal.layer);
   if (proposal.request.number == 0) {
+    EZ_ASSIGN(const Cow<core::Run> present, ports_.find_run(run_->id));
+    if (present->state == core::RunState::kCancelled && run_->state != present->state)
+      return Error(Code::WrongState, to_text(run_->id) + " was cancelled while its branch was pushed");
     const std::string body = in_request_template(proposal.target->part.git, proposal.target->base.commit,
                                                  framed_text(text + screenshots.section(), mark_));
     auto opened = project.open_request(
