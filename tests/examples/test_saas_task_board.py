@@ -121,7 +121,8 @@ class SaasExample(unittest.TestCase):
         git(self.repository, "checkout", "-q", ".")
         run = self.server.start_run("change", {"repo": str(self.repository), "patch": patch})
         branch = self.server.wait_for_run(run, PATIENCE)["branch"]
-        return self.ez("logs", run, "change"), git(self.repository, "diff", "HEAD", branch) != ""
+        exists = git(self.repository, "branch", "--list", branch) != ""  # only from its first merge on
+        return self.ez("logs", run, "change"), exists and git(self.repository, "diff", "HEAD", branch) != ""
 
     def look_at_the_plan(self) -> None:
         goal = self.server.call("GET", "/v1/runs/r1/goal")
