@@ -137,6 +137,6 @@ test("a sentence on Home starts work, and a refusal keeps it", async () => {
   await page.getByLabel("Budget").fill("3");
   await settled(page);
   await press("Start work");
-  await page.getByRole("link", { name: "Plan", exact: true }).waitFor();
+  await page.getByRole("navigation", { name: "Of this run" }).getByRole("link", { name: "Plan", exact: true }).waitFor();
   assert.equal((await api("GET", `/v1/runs/${shownRun()}`)).budget_microusd, 3_000_000);
 });
