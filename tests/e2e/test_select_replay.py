@@ -26,7 +26,7 @@ class ReplayTest(unittest.TestCase):
         self.addCleanup(self.box.close)
 
     @unittest.skipUnless(TABLE.exists(), "no table of real outcomes here")
-    def test_it_has_the_figures_of_the_reference(self) -> None:
+    def test_it_reaches_the_value_of_the_reference(self) -> None:
         reference = runpy.run_path(str(DATA / "simulate.py"))
         _, names, data = reference["load"](TABLE)
         fleet = sorted(reference["FLEET"].items())
@@ -42,11 +42,20 @@ class ReplayTest(unittest.TestCase):
                 right, wrong, cost = (sum(column) / ORDERS for column in zip(*runs, strict=True))
                 policy = replay(TABLE, "--ratings", str(ratings), "--check", word.split()[0], "--worth", str(worth),
                                 "--orders", str(ORDERS), *(["--budget", "5", "--tasks", "50"] if limits else []))[0]
-                # The reference never suspends an agent.
+                # In three orders of 50 tasks, a single task moves the value by up to 0.07.
+                margin = 0.15 if limits else 0.004 * worth
                 with self.subTest(check=word, worth=worth, limits=limits):
-                    self.assertAlmostEqual(policy["right_percent"], 100 * right, delta=0.3)
-                    self.assertAlmostEqual(policy["wrong_percent"], 100 * wrong, delta=0.3)
-                    self.assertAlmostEqual(policy["cost_usd"], cost, delta=0.02)
+                    self.assertGreater(policy["value_usd"], worth * (right - wrong) - cost - margin)
+
+    @unittest.skipUnless(TABLE.exists(), "no table of real outcomes here")
+    def test_from_its_own_history_it_stops_in_time(self) -> None:
+        fleet = ",".join(runpy.run_path(str(DATA / "simulate.py"))["FLEET"])
+        # Value and cost of the reference over 20 orders.
+        for check, value, cost in (("perfect", 3.650, 0.474), ("red", 3.031, 0.348), ("green", 2.015, 0.554)):
+            policy = replay(TABLE, "--agents", fleet, "--check", check)[0]
+            with self.subTest(check=check):
+                self.assertGreater(policy["value_usd"], value - 0.02)
+                self.assertLess(policy["cost_usd"], cost)
 
     @unittest.skipUnless(TABLE.exists(), "no table of real outcomes here")
     def test_without_ratings_it_beats_every_single_agent(self) -> None:

@@ -90,9 +90,10 @@ std::vector<Rung> ladder_of(std::vector<Candidate> candidates, Difficulty task, 
       break;
     }
     const Score score = candidates[best.candidate].score;
-    ladder.push_back({best.accepted, score.cost_usd, score.hours, score.attempts});
+    const double cost_usd = task.cost_of(score.cost_usd);
+    ladder.push_back({best.accepted, cost_usd, score.hours, score.attempts});
     task.refused(score.rating, terms.check);
-    task_room_usd -= score.cost_usd;
+    task_room_usd -= cost_usd;
     terms.room_usd = task_room_usd;
     candidates.erase(candidates.begin() + static_cast<std::ptrdiff_t>(best.candidate));
   }

@@ -12,6 +12,10 @@ constexpr double kMaxRating = 12;
 constexpr double kAlarmDoubt = 8;
 constexpr double kUsuallyFinishes = 0.8;
 constexpr std::uint64_t kTrialEvery = 15;  // verdicts
+// Fitted to real outcomes: docs/adr/0220-a-refusal-tells-more-about-the-task.md.
+constexpr double kDifficultyWidth = 4;
+constexpr double kRatingSlope = 1.42;  // with this width, first_score()'s rating solves its share
+constexpr double kCostAfterRefusal = 1.25;
 
 struct Levels {
   std::array<double, Difficulty::kLevels> prior{};
@@ -20,13 +24,12 @@ struct Levels {
 
 const Levels& levels() {
   static const Levels all = [] {
-    constexpr double kWidth = 2.5;
     Levels out;
     double sum = 0;
     for (std::size_t i = 0; i < Difficulty::kLevels; ++i) {
-      const double level = -6 + 0.5 * static_cast<double>(i);
-      out.odds[i] = std::exp(level);
-      out.prior[i] = std::exp(-level * level / (2 * kWidth * kWidth));
+      const double level = -2.4 + 0.2 * static_cast<double>(i);  // standard deviations
+      out.odds[i] = std::exp(kDifficultyWidth * level);
+      out.prior[i] = std::exp(-level * level / 2);
       sum += out.prior[i];
     }
     for (double& share : out.prior) share /= sum;
@@ -78,16 +81,21 @@ Score first_score(double solves, double cost_usd, double hours) {
 Difficulty::Difficulty() : belief_(levels().prior) {}
 
 double Difficulty::chance_of(double rating) const {
-  const double weakness = std::exp(-rating);
+  const double weakness = std::exp(-kRatingSlope * rating);
   const auto& odds = levels().odds;
   double chance = 0;
   for (std::size_t i = 0; i < kLevels; ++i) chance += belief_[i] / (1 + odds[i] * weakness);
   return chance;
 }
 
+double Difficulty::cost_of(double mean_usd) const {
+  return refused_ ? kCostAfterRefusal * mean_usd : mean_usd;
+}
+
 void Difficulty::refused(double rating, Trust check) {
+  refused_ = true;
   if (check.accepts_wrong >= 1) check = kPerfectCheck;  // no check refused it: the agent gave up
-  const double weakness = std::exp(-rating);
+  const double weakness = std::exp(-kRatingSlope * rating);
   double sum = 0;
   for (std::size_t i = 0; i < kLevels; ++i) {
     const double solves = 1 / (1 + levels().odds[i] * weakness);
@@ -99,6 +107,8 @@ void Difficulty::refused(double rating, Trust check) {
 
 std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const Difficulty& task,
                                    const Terms& terms) {
+  // A long shot is taken only under a check that refuses most wrong results.
+  const double stake_usd = terms.check.accepts_wrong < 0.5 ? terms.stake_usd : 0;
   std::vector<Appraisal> ranked(candidates.size());
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     const auto& [score, wait_hours, fixed_price] = candidates[i];
@@ -110,11 +120,11 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
     one.confidence = right / one.accepted;
     // A wrong result that is merged does as much damage as a right one is worth.
     const double gain = terms.worth_usd * (2 * one.confidence - 1);
-    const double attempt_usd = fixed_price ? score.cost_usd * one.accepted : score.cost_usd;
+    const double attempt_usd = fixed_price ? score.cost_usd * one.accepted : task.cost_of(score.cost_usd);
     const double value = gain - (attempt_usd + kHourUsd * score.hours) / one.accepted;
     one.index = value - kHourUsd * wait_hours;
     one.result_hours = wait_hours + score.hours / one.accepted;
-    one.standing = standing_of(candidates[i], value, terms);
+    one.standing = standing_of(candidates[i], value + stake_usd * one.confidence, terms);
   }
   std::sort(ranked.begin(), ranked.end(), [](const Appraisal& a, const Appraisal& b) {
     if (a.standing != b.standing) return a.standing < b.standing;
@@ -126,7 +136,7 @@ std::vector<Appraisal> rank_agents(std::span<const Candidate> candidates, const 
 }
 
 double rating_change(const Verdict& verdict, std::uint64_t attempts) {
-  const double step = std::max(1.0 / 6, 4 / (8 + static_cast<double>(attempts)));
+  const double step = std::max(1.0 / 8, 4 / (8 + static_cast<double>(attempts)));
   const double telling = 1 - verdict.check.accepts_wrong - verdict.check.refuses_right;
   return step * telling * ((verdict.accepted ? 1 : 0) - verdict.expected);
 }
@@ -138,7 +148,8 @@ void learn(Score& score, const Verdict& verdict, std::uint64_t clock) {
     score.rating = std::clamp(score.rating + change, -kMaxRating, kMaxRating);
   }
   const double weight = std::max(1.0 / 30, 1 / (attempts + 2));
-  score.cost_usd += (verdict.cost_usd - score.cost_usd) * weight;
+  const double usual_usd = verdict.after_refusal ? verdict.cost_usd / kCostAfterRefusal : verdict.cost_usd;
+  score.cost_usd += (usual_usd - score.cost_usd) * weight;
   score.hours += (verdict.hours - score.hours) * weight;
   // A task that all others had failed was no trial, and does not put the next one off.
   if (!score.suspended || clock >= score.last_clock + kTrialEvery) score.last_clock = clock;

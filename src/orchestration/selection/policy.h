@@ -51,10 +51,14 @@ class Difficulty {
   static constexpr std::size_t kLevels = 25;
   Difficulty();
   [[nodiscard]] double chance_of(double rating) const;
+  // What an attempt at this task costs an agent with that mean.
+  [[nodiscard]] double cost_of(double mean_usd) const;
+  [[nodiscard]] bool was_refused() const { return refused_; }
   void refused(double rating, Trust check);
 
  private:
   std::array<double, kLevels> belief_;
+  bool refused_ = false;
 };
 
 struct Candidate {
@@ -69,6 +73,7 @@ struct Terms {
   double room_usd = kUnlimited;
   double room_hours = kUnlimited;
   std::uint64_t clock = 0;
+  double stake_usd = 0;  // what else is lost when the task is given up
 };
 
 // From the best to the worst; an agent may be chosen up to kSuspended.
@@ -95,6 +100,7 @@ struct Verdict {
   Trust check;
   double cost_usd = 0;
   double hours = 0;
+  bool after_refusal = false;  // another agent had failed at the task
 };
 // What the verdict adds to a rating that rests on so many attempts.
 [[nodiscard]] double rating_change(const Verdict& verdict, std::uint64_t attempts);

@@ -40,6 +40,28 @@ TEST(SelectionPolicy, WaitingMovesATaskButNeverStopsIt) {
   EXPECT_TRUE(ranked[1].may_be_chosen());
 }
 
+TEST(SelectionPolicy, StopsWhenSeveralAgentsHaveFailedUnlessTheTaskIsWorthMore) {
+  const std::vector<Candidate> last{{first_score(0.7, 0.55, 0)}};
+  Difficulty task;
+  EXPECT_NEAR(task.chance_of(last[0].score.rating), 0.7, 0.01);
+  task.refused(first_score(0.6, 0, 0).rating, kPerfectCheck);
+  EXPECT_EQ(rank_agents(last, task, {kPerfectCheck})[0].standing, Standing::kFit);
+  for (const double solves : {0.6, 0.55, 0.75}) task.refused(first_score(solves, 0, 0).rating, kPerfectCheck);
+  EXPECT_EQ(rank_agents(last, task, {kPerfectCheck})[0].standing, Standing::kNotWorthIt);
+  EXPECT_EQ(rank_agents(last, task, {kPerfectCheck, 20})[0].standing, Standing::kFit);
+  Terms of_a_run;
+  of_a_run.stake_usd = 100;
+  EXPECT_EQ(rank_agents(last, task, of_a_run)[0].standing, Standing::kFit);
+  of_a_run.check = kGreenCheck;  // what it accepts now is probably wrong
+  EXPECT_EQ(rank_agents(last, task, of_a_run)[0].standing, Standing::kNotWorthIt);
+}
+
+TEST(SelectionPolicy, HardTasksDoNotMakeAnAgentLookExpensive) {
+  Score score = first_score(0.7, 0.4, 0);
+  learn(score, {true, 0.5, kPerfectCheck, 0.5, 0, true}, 1);
+  EXPECT_DOUBLE_EQ(score.cost_usd, 0.4);
+}
+
 // Three agents that are what their first scores say, but that the cheapest can break.
 class ChangingFleet {
  public:
@@ -142,6 +164,7 @@ TEST(SelectionReplay, KnowsNothingOfTheTaskThatItPlays) {
   ReplayOptions options;
   options.agents = {0, 1};
   options.tasks = 2;
+  options.worth_usd = 100;  // enough for a second attempt
   EXPECT_NEAR(replay_policy(*table, options).cost_usd, 0.2, 1e-9);
 }
 

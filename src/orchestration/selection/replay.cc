@@ -83,6 +83,7 @@ class Replay {
       std::erase(untried, chosen);
       Verdict verdict = attempt(task, chosen);
       verdict.expected = best.accepted;
+      verdict.after_refusal = difficulty.was_refused();
       learn(scores_[chosen], verdict, ++clock_);
       for (Score& score : scores_) review(score, clock_);
       if (verdict.accepted) return;
