@@ -21,6 +21,7 @@ constexpr std::int64_t kAcpLingerMs = 2'000;  // many of them outlive the end of
 // What the protocol has no words for, in the variables that the common ACP agents read.
 constexpr std::pair<const char*, const char*> kUnattendedVariables[] = {
     {"NO_BROWSER", "1"},
+    {"ENABLE_TOOL_SEARCH", "false"},
     {"GEMINI_CLI_TRUST_WORKSPACE", "true"},
     {"INITIAL_AGENT_MODE", "agent-full-access"},  // Codex's own sandbox cannot be nested
     {"CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC", "1"}};
