@@ -1,6 +1,8 @@
-// The pull requests of a run, and the webhooks of forges.
+// The pull requests of a run, their outcomes, and the webhooks of forges.
 #include "api/context.h"
+#include "api/run_filter.h"
 #include "base/fields.h"
+#include "teamwork/outcomes/figures.h"
 #include "teamwork/teamwork.h"
 
 namespace ez::api {
@@ -72,6 +74,43 @@ Status open_pull_requests(Context& context, Request& request, const DeferredPtr&
   return {};
 }
 
+bool is_asked_for(const RunFilter& filter, const core::pb::PullRecord& pull) {
+  const std::int64_t ended_ms = pull.ended_ms() == 0 ? INT64_MAX - 1 : pull.ended_ms();
+  return (filter.name_space == "*" || filter.name_space == pull.namespace_()) &&
+         (filter.workflow.empty() || filter.workflow == pull.workflow()) &&
+         (filter.started_by.empty() || filter.started_by == pull.started_by()) &&
+         pull.requested_ms() >= filter.created_from_ms.value_or(0) &&
+         pull.requested_ms() < filter.created_before_ms.value_or(INT64_MAX) &&
+         ended_ms >= filter.finished_from_ms.value_or(0) &&
+         ended_ms < filter.finished_before_ms.value_or(INT64_MAX);
+}
+
+Status list_outcomes(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "workflow", "started_by", "created_from", "created_before",
+                             "finished_from", "finished_before"}));
+  EZ_ASSIGN(const RunFilter filter, read_run_filter(request, {}));
+  const std::int64_t to_ms =
+      std::min(context.services.clock.now_ms(), filter.finished_before_ms.value_or(INT64_MAX));
+  context.services.engine.read([&context, answer, filter, to_ms](const core::State& state) {
+    render(context, answer,
+           [answer, filter, to_ms, pulls = state.experience.pulls, pasts = state.experience.pasts] {
+             std::map<core::Experience::ScoreKey, std::vector<teamwork::SharedPull>> repositories;
+             for (const auto& [key, pull] : pulls) {
+               if (is_asked_for(filter, *pull) &&
+                   answer->may(Permission::kRunRead, pull->namespace_(),
+                               security::Object{pull->workflow(), pull->started_by()}))
+                 repositories[{pull->namespace_(), pull->repository()}].push_back(pull);
+             }
+             Value::List items;
+             for (const auto& [key, shown] : repositories)
+               items.push_back(teamwork::outcome_figures(
+                   shown, pasts.contains(key) ? pasts.at(key).get() : nullptr, to_ms));
+             answer->list(items, "");
+           });
+  });
+  return {};
+}
+
 Status take_forge_webhook(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(teamwork::Teamwork* const team, teamwork_of(context));
   const auto header = [&](std::string_view name) { return request.headers.find(name).value_or(""); };
@@ -90,6 +129,9 @@ void add_forge_routes(Router& router, Context& context) {
   add_route(router, context,
             {Method::kPost, "/v1/runs/{run}/pull-requests", Permission::kWorkflowWrite,
              "Open the pull requests of a finished run", open_pull_requests});
+  add_route(router, context,
+            {Method::kGet, "/v1/outcomes", Permission::kRunRead,
+             "What became of pull requests, by repository", list_outcomes});
   Route webhook;
   webhook.method = Method::kPost;
   webhook.pattern = "/v1/forges/{forge}/webhook";

@@ -2,6 +2,8 @@
 
 #include "config/text.h"
 #include "core/auction.h"
+#include "core/outcomes.h"
+#include "engine/selection/fleet.h"
 #include "engine/selection/reports.h"
 #include "engine/selection/scorebook.h"
 #include "models/gateway/gateway.h"
@@ -11,13 +13,79 @@
 namespace ez::api {
 namespace {
 
-Status list_scores(Context& context, Request& request, const DeferredPtr& answer) {
+Result<std::string> namespace_of_scores(const Request& request) {
   EZ_TRY(request.query.only({"namespace"}));
-  const std::string name_space(request.name_space());
+  std::string name_space(request.name_space());
   if (name_space == "*")
     return Error(Code::RequestInvalid, "namespace: each has scores of its own; name one");
+  return name_space;
+}
+
+void answer_scores(Context& context, const DeferredPtr& answer, const std::string& name_space) {
   context.services.engine.read([answer, name_space](const core::State& state) {
     answer->list(engine::scores_view(state, name_space), "");
+  });
+}
+
+Status list_scores(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::string name_space, namespace_of_scores(request));
+  answer_scores(context, answer, name_space);
+  return {};
+}
+
+Result<core::pb::Command> read_starting_scores(const Value& body, const std::string& name_space) {
+  constexpr std::size_t kMaxCompared = 64;
+  constexpr std::int64_t kMaxTasks = 1'000'000;
+  constexpr std::int64_t kLongestMs = 365LL * 24 * 3'600'000;
+  Fields fields(body);
+  const std::string id = fields.need_line("id", 200);
+  const Value::List& results = fields.list("agents", kMaxCompared);
+  if (results.empty()) fields.fail("agents", "needs at least one result");
+  EZ_TRY(fields.done());
+  core::pb::Command command;
+  core::pb::SelectAgents& facts = core::facts_of(command);
+  for (const Value& result : results) {
+    Fields one(result, "agents[" + std::to_string(facts.starts_size()) + "].");
+    core::pb::StartingScore& start = *facts.add_starts();
+    start.set_namespace_(name_space);
+    start.set_comparison(id);
+    start.set_agent(one.need_line("agent", 200));
+    if (!orchestration::is_agent_choice(start.agent()))
+      one.fail("agent", "must be a type that takes prompts, or type/model");
+    start.set_tasks(static_cast<std::uint32_t>(one.need_number("tasks", 1, kMaxTasks)));
+    start.set_solved(static_cast<std::uint32_t>(one.need_number("solved", 0, start.tasks())));
+    start.set_cost_microusd(one.number("cost_microusd", -1, 0, config::kMaxMoneyMicrousd));
+    start.set_time_ms(one.number("time_ms", -1, 0, kLongestMs));
+    EZ_TRY(one.done());
+  }
+  return command;
+}
+
+Status resolve_compared_agents(const core::State& state, core::pb::SelectAgents& facts) {
+  engine::Fleet fleet(state, state.now_ms);
+  std::set<std::string> seen;
+  for (core::pb::StartingScore& start : *facts.mutable_starts()) {
+    const engine::AgentOption option = fleet.option(start.agent());
+    if (option.crew->places == 0)
+      return Error(Code::RequestInvalid, "agents: no worker serves " + start.agent());
+    if (!seen.insert(option.agent).second)
+      return Error(Code::RequestInvalid, "agents: " + option.agent + " is there twice");
+    start.set_agent(option.agent);
+    *start.mutable_offer() = *option.offer;
+  }
+  return {};
+}
+
+Status set_starting_scores(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const std::string name_space, namespace_of_scores(request));
+  EZ_ASSIGN(const Value body, request.json_object());
+  EZ_ASSIGN(core::pb::Command command, read_starting_scores(body, name_space));
+  context.services.engine.read([&context, answer, name_space, command](const core::State& state) mutable {
+    if (const Status known = resolve_compared_agents(state, *command.mutable_select_agents()); !known.ok())
+      return answer->problem(known.error());
+    propose(context, answer, std::move(command), [&context, answer, name_space](const core::Reply&) {
+      answer_scores(context, answer, name_space);
+    });
   });
   return {};
 }
@@ -126,6 +194,9 @@ void add_selection_routes(Router& router, Context& context) {
   add_route(router, context,
             {Method::kGet, "/v1/scores", security::Permission::kRunRead,
              "What a namespace has learned about agents", list_scores});
+  add_route(router, context,
+            {Method::kPost, "/v1/scores", security::Permission::kWorkflowWrite,
+             "Set starting ratings from a comparison", set_starting_scores});
   add_route(router, context,
             {Method::kGet, "/v1/runs/{run}/forecast", security::Permission::kRunRead,
              "What a run will cost and how long it will take", show_forecast});

@@ -7,6 +7,7 @@
 #include "api/live_agents.h"
 #include "api/merge_queue.h"
 #include "api/task_control.h"
+#include "engine/selection/pull_authors.h"
 #include "engine/selection/reports.h"
 #include "healing/healer.h"
 
@@ -44,22 +45,25 @@ void add_live_reason(Value& view, const std::optional<LiveAgents::Report>& live)
 Status why(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   EZ_ASSIGN(const RunId run, run_of(request));
-  with_run(context, answer, run, Permission::kRunRead,
-           [&context, answer, run, task = request.parameter("task")](const Cow<core::Run>& found) {
-             context.services.engine.read([&context, answer, found, run, task](const core::State& state) {
-               // The run as it is now, which may be further than when it was found.
-               const core::Run* live = state.find_run(run);
-               const core::Run& seen = live == nullptr ? *found : *live;
-               const Result<std::uint32_t> index = task_index(seen, task);
-               if (!index.ok()) return answer->problem(index.error());
-               Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index),
-                                           queue_reader(context, *answer));
-               add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
-               if (const auto* healer = context.services.healer)
-                 add_worker_reasons(view, healer->broken_workers());
-               answer->json(200, view);
-             });
-           });
+  with_run(
+      context, answer, run, Permission::kRunRead,
+      [&context, answer, run, task = request.parameter("task")](const Cow<core::Run>& found) {
+        context.services.engine.read([&context, answer, found, run, task](const core::State& state) {
+          // The run as it is now, which may be further than when it was found.
+          const core::Run* live = state.find_run(run);
+          const core::Run& seen = live == nullptr ? *found : *live;
+          const Result<std::uint32_t> index = task_index(seen, task);
+          if (!index.ok()) return answer->problem(index.error());
+          Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index),
+                                      queue_reader(context, *answer));
+          add_live_reason(view, context.live_agents->find(seen.tasks[*index].fence));
+          for (const std::string& words : engine::outcome_texts(state.experience, seen, seen.tasks[*index]))
+            add_why_reason(view, "outcome", words);
+          if (const auto* healer = context.services.healer)
+            add_worker_reasons(view, healer->broken_workers());
+          answer->json(200, view);
+        });
+      });
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "core/experience.h"
 
+#include "core/outcomes.h"
 #include "core/selection.pb.h"
 #include "core/state.h"
 
@@ -25,6 +26,9 @@ void encode_experience(const Experience& experience, pb::ExperienceRecord& out) 
     entry->set_microusd(usual.microusd);
   }
   for (const std::string& type : experience.types) out.add_types(type);
+  for (const auto& [key, pull] : experience.pulls) *out.add_pulls() = *pull;
+  for (const auto& [key, past] : experience.pasts) *out.add_pasts() = *past;
+  for (const auto& start : experience.starts) *out.add_starts() = *start;
 }
 
 void decode_experience(const pb::ExperienceRecord& in, State& state) {
@@ -41,6 +45,11 @@ void decode_experience(const pb::ExperienceRecord& in, State& state) {
   for (const auto& entry : in.durations()) experience.durations[entry.key()] = {entry.value(), entry.count()};
   for (const auto& entry : in.efforts())
     experience.efforts[entry.key()] = {entry.microusd(), entry.value(), entry.count()};
+  for (const pb::PullRecord& pull : in.pulls()) store_pull(experience, pull);
+  for (const pb::RepositoryPast& past : in.pasts())
+    experience.pasts[{past.namespace_(), past.repository()}] = std::make_shared<pb::RepositoryPast>(past);
+  for (const pb::StartingScore& start : in.starts())
+    experience.starts.push_back(std::make_shared<pb::StartingScore>(start));
   for (const std::string& type : in.types()) {
     experience.types.insert(type);
     (void)state.agent_type_of(type);

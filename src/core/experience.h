@@ -16,6 +16,9 @@ class AgentScore;
 class AgentVerdict;
 class ExperienceRecord;
 class ModelOffer;
+class PullRecord;
+class RepositoryPast;
+class StartingScore;
 class VoterRecord;
 }  // namespace pb
 class State;
@@ -35,6 +38,13 @@ struct UsualEffort {
   std::uint64_t count = 0;
 };
 
+// Sums over the ended pull requests whose work one check had accepted.
+struct CheckTally {
+  std::int64_t pull_requests = 0;
+  std::int64_t wrong_permille = 0;
+  std::int64_t expected_wrong_permille = 0;  // had the check accepted all wrong work
+};
+
 struct Experience {
   using ScoreKey = std::pair<std::string, std::string>;  // namespace, agent
 
@@ -48,8 +58,16 @@ struct Experience {
   std::map<std::string, UsualEffort> efforts;                     // by effort_key (effort.h)
   std::set<std::string> types;  // that were chosen: they stay known, like those that workflows name
 
+  // See outcomes.h.
+  std::map<std::string, std::shared_ptr<const pb::PullRecord>> pulls;
+  std::map<ScoreKey, std::shared_ptr<const pb::RepositoryPast>> pasts;  // by namespace and repository
+  std::vector<std::shared_ptr<const pb::StartingScore>> starts;  // that the leader has yet to learn from
+  std::set<std::string> unlearned_pulls;                         // derived, like the next
+  std::map<std::string, CheckTally> check_tallies;
+
   [[nodiscard]] bool empty() const {
-    return revision == 0 && durations.empty() && voters.empty() && efforts.empty();
+    return revision == 0 && durations.empty() && voters.empty() && efforts.empty() && pulls.empty() &&
+           pasts.empty() && starts.empty();
   }
 };
 

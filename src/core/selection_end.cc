@@ -177,6 +177,8 @@ class SelectedEnd {
     verdict->set_check(selection_.check());
     verdict->set_cost_microusd(choice.shared_cost() ? -1 : choice.spent_microusd());
     verdict->set_time_ms(took_ms);
+    verdict->set_after_refusal(choice.after_refusal());
+    if (choice.has_trust()) *verdict->mutable_trust() = choice.trust();
     experience_.verdicts.push_back(std::move(verdict));
   }
 

@@ -1,5 +1,7 @@
 // The choices of a task as people and programs see them; see selection.h.
+#include "base/json.h"
 #include "core/auction.h"
+#include "core/outcomes.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 
@@ -44,6 +46,11 @@ Value choice_view(const pb::Choice& choice) {
                  {"reserve_microusd", choice.reserve_microusd()},
                  {"spent_microusd", choice.spent_microusd()},
                  {"agents", std::move(agents)}};
+  if (choice.has_trust()) {
+    view.set("trust", Value::Map{{"accepts_wrong_percent", chance_view(choice.trust().accepts_wrong())},
+                                 {"assumed_percent", chance_view(choice.trust().assumed())},
+                                 {"pull_requests", choice.trust().pull_requests()}});
+  }
   if (choice.has_contract()) {
     Value contract = bid_view(choice.contract());
     contract.set("payment_microusd", choice.reserve_microusd());
@@ -74,8 +81,17 @@ std::string selection_text(const pb::Selection& selection) {
   if (selection.choices().empty() && selection.closes_ms() != 0)
     return "It is on offer; answers of bidders so far: " + std::to_string(selection.bids_size()) + ".";
   if (selection.choices().empty()) return "No agent has been chosen.";
-  return "The choice: " + selection.choices().rbegin()->reason() + ". " +
-         check_before_text(selection.check());
+  const pb::Choice& choice = *selection.choices().rbegin();
+  return "The choice: " + choice.reason() + ". " + check_before_text(selection.check()) +
+         (choice.has_trust() ? " " + estimate_text(choice.trust()) : "");
+}
+
+std::string estimate_text(const pb::CheckEstimate& estimate) {
+  const auto percent = [](double chance) { return to_json(chance_view(chance)) + " %"; };
+  return "After " + std::to_string(estimate.pull_requests()) +
+         (estimate.pull_requests() == 1 ? " pull request" : " pull requests") +
+         ", the check is estimated to accept " + percent(estimate.accepts_wrong()) + " of wrong work (" +
+         percent(estimate.assumed()) + " at first).";
 }
 
 Value selection_view(const pb::Selection& selection) {

@@ -25,7 +25,10 @@ PullRequest GitHubStyleProject::request_of(const Value& item) {
           // Older versions of Gitea say it by the title only.
           .draft = item.bool_or("draft", text_at(item, "title").starts_with("WIP:")),
           .title = text_at(item, "title"),
-          .updated_ms = time_at(item, "updated_at")};
+          .updated_ms = time_at(item, "updated_at"),
+          .created_ms = time_at(item, "created_at"),
+          .merged_ms = time_at(item, "merged_at"),
+          .merge_commit = text_at(item, "merge_commit_sha")};
 }
 
 Issue GitHubStyleProject::issue_of(const Value& item) {

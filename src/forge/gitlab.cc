@@ -267,7 +267,11 @@ class GitLabProject final : public Project {
             .may_conflict = item.bool_or("has_conflicts", false),
             .draft = item.bool_or("draft", false),
             .title = text_at(item, "title"),
-            .updated_ms = time_at(item, "updated_at")};
+            .updated_ms = time_at(item, "updated_at"),
+            .created_ms = time_at(item, "created_at"),
+            .merged_ms = time_at(item, "merged_at"),
+            .merge_commit =
+                std::string(item.string_or("merge_commit_sha", item.string_or("squash_commit_sha", "")))};
   }
 
   static Issue issue_of(const Value& item) {

@@ -39,6 +39,10 @@ struct PullRequest {
   bool draft = false;
   std::string title{};
   std::int64_t updated_ms = 0;  // CI and a moved base do not change it
+  std::int64_t created_ms = 0;
+  // These two mean something only once it is merged, and a forge may not tell them.
+  std::int64_t merged_ms = 0;
+  std::string merge_commit{};  // the last commit that it put on the base
 };
 
 struct NewPullRequest {

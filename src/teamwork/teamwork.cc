@@ -12,7 +12,8 @@ Teamwork::Teamwork(Ports ports, queue::EmbeddedBus& bus, NoticeSettings notices)
       links_(ports_, notices_),
       intake_(ports_, bus),
       notifier_(ports_, notices_, links_, intake_),
-      publisher_(ports_) {}
+      outcomes_(ports_),
+      publisher_(ports_, outcomes_) {}
 
 Status Teamwork::open() {
   ports_.engine.tell(this);
@@ -33,9 +34,11 @@ void Teamwork::start(const std::string& own_url,
       look_at(*run);
       return true;
     });
+    if (!state.experience.pulls.empty()) outcomes_.wake();
     live_ = true;
   });
   notifier_.start();
+  outcomes_.start();
   publisher_.start();
   intake_.start();
 }
@@ -43,6 +46,7 @@ void Teamwork::start(const std::string& own_url,
 void Teamwork::stop() {
   intake_.stop();
   publisher_.stop();
+  outcomes_.stop();
   notifier_.stop();
 }
 
@@ -54,6 +58,7 @@ Status Teamwork::take_webhook(std::string_view name, const forge::HeaderLookup& 
     return {};
   }
   publisher_.take_webhook(subject);
+  outcomes_.take_webhook(subject);
   if (!subject.issues.empty() || subject.is_push || subject.is_about_repository)
     intake_.repository_changed(subject.repository);
   return {};

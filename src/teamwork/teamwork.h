@@ -45,6 +45,7 @@ class Teamwork final : private engine::ChangeListener {
   AnswerLinks links_;
   Intake intake_;
   Notifier notifier_;
+  OutcomeWatch outcomes_;
   Publisher publisher_;
 };
 

@@ -4,7 +4,9 @@
 #include <sstream>
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
+#include "cli/outcome_report.h"
 #include "cli/period_report.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
@@ -101,18 +103,20 @@ Result<Value> read_report_filter(const Arguments& arguments) {
 }
 
 void print_report(std::ostream& out, const Arguments& arguments, const ReportTally& tally,
-                  const Value& period) {
+                  const Value& period, const Value::List& outcomes) {
   if (arguments.has("json")) {
     Value all = tally_value(tally);
     if (!period.is_null()) all.set("period", period);
+    all.set("pull_requests", outcomes);
     out << to_json(all) << "\n";
   } else if (arguments.has("html")) {
     std::ostringstream checks;
     print_tally(checks, tally);
-    out << period_report_html(period, checks.str());
+    out << period_report_html(period, checks.str() + outcome_report_text(outcomes));
   } else {
     if (!period.is_null()) out << period_report_text(period) << "\n";
     print_tally(out, tally);
+    out << outcome_report_text(outcomes);
   }
 }
 
@@ -136,7 +140,11 @@ Result<int> run_report(Session& session, const Arguments& arguments) {
   if (filter.find("finished_from") != nullptr) {
     EZ_ASSIGN(period, api->get("/v1/report" + run_filter_query(filter)));
   }
-  print_report(session.out, arguments, tally, period);
+  // An older server lacks the route, and some filters apply to runs only.
+  const auto outcomes = api->get("/v1/outcomes" + run_filter_query(filter));
+  if (!outcomes.ok() && outcomes.error().retry()) return outcomes.error();
+  print_report(session.out, arguments, tally, period,
+               outcomes.ok() ? list_at(*outcomes, "items") : Value::List());
   return kExitOk;
 }
 
@@ -145,7 +153,7 @@ Result<int> run_report(Session& session, const Arguments& arguments) {
 Command report_command() {
   return {
       "report",
-      "Count how well merged changes were checked, and the figures of a period",
+      "Count how well merged changes were checked, and what became of pull requests",
       "  ez report\n  ez report --workflow nightly --json\n  ez report --since 30d --html > report.html\n",
       run_filter_options(
           {{"--limit", "N", "look at the checks of the newest N runs (1000)"},

@@ -1,6 +1,7 @@
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/outcomes.h"
 #include "core/ready.h"
 #include "core/selection.h"
 
@@ -110,8 +111,10 @@ void carry_out_decision(Context& context, const AgentDecision& decision) {
 
 void apply_select_agents(Context& context, const pb::SelectAgents& command) {
   Experience& experience = context.state.experience;
+  store_facts(experience, command);
   if (command.revision() != experience.revision || command.learned() > experience.verdicts.size()) return;
   ++experience.revision;
+  store_lessons(experience, command);
   experience.verdicts.erase(experience.verdicts.begin(), experience.verdicts.begin() + command.learned());
   for (const pb::AgentScore& score : command.scores()) {
     const Experience::ScoreKey key{score.namespace_(), score.agent()};

@@ -83,6 +83,12 @@ void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
   if (out.size() == before) out.push_back({name, unknown_offer(), &workers});
 }
 
+AgentOption Fleet::option(const std::string& name) {
+  std::vector<AgentOption> found;
+  add(found, name, {});
+  return found.empty() ? AgentOption{name, unknown_offer(), &crew(core::type_part(name), {})} : found.front();
+}
+
 std::vector<const core::Agent*> Fleet::bidders(const core::Run& run,
                                                const orchestration::Task& definition) const {
   std::vector<const core::Agent*> out;

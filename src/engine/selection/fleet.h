@@ -41,6 +41,8 @@ class Fleet {
   [[nodiscard]] std::vector<AgentOption> all_options(const std::vector<std::string>& capabilities);
   // Of a task whose agent is not chosen: the one that it names.
   [[nodiscard]] std::vector<AgentOption> options(const core::Run& run, const orchestration::Task& definition);
+  // "type/model", or the first model of "type". Its crew has no places if no worker serves it.
+  [[nodiscard]] AgentOption option(const std::string& name);
   // The workers to which the task is offered, and the bids of those that are still there.
   [[nodiscard]] std::vector<const core::Agent*> bidders(const core::Run& run,
                                                         const orchestration::Task& definition) const;

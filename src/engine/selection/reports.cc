@@ -6,6 +6,7 @@
 #include "core/run_plan.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "engine/selection/check_trust.h"
 #include "engine/selection/contest.h"
 #include "orchestration/dag.h"
 
@@ -27,6 +28,7 @@ Value score_view(const core::pb::AgentScore& record, bool offered) {
                           {"attempts", static_cast<std::int64_t>(record.verdicts())},
                           {"attempts_of_version", static_cast<std::int64_t>(record.attempts())},
                           {"accepted", static_cast<std::int64_t>(record.accepted())},
+                          {"pull_requests", record.pull_requests()},
                           {"cost_microusd", record.cost_microusd()},
                           {"time_ms", record.time_ms()}};
   if (core::type_part(record.agent()).find('@') != std::string::npos) {
@@ -105,8 +107,9 @@ class OpenWorkReader {
     const orchestration::Task& definition = run_.definition_of(task);
     auto check = task.get().selection ? task.get().selection->check() : core::pb::CHECK_OPEN;
     if (check == core::pb::CHECK_OPEN) check = definition.verify ? core::pb::CHECK_RED : core::pb::CHECK_NONE;
-    const Contest contest = contest_for(survey_, run_, task, remaining_,
-                                        survey_.fleet.options(run_, definition), trust_in(check));
+    const Contest contest =
+        contest_for(survey_, run_, task, remaining_, survey_.fleet.options(run_, definition),
+                    trust_in(check, estimate_check(survey_.state.experience, run_, task, check)));
     if (contest.options.empty()) {
       work.ladder = {{1, selection::kUnknownCostUsd, selection::kUnknownHours, 0}};
       return nullptr;
@@ -146,10 +149,9 @@ class OpenWorkReader {
 Value::List scores_view(const core::State& state, const std::string& name_space) {
   Survey survey(state, state.now_ms);
   std::map<std::string, Value> views;
-  for (const auto& [key, record] : state.experience.scores) {
-    if (key.first == name_space)
-      views[key.second] = score_view(*record, survey.fleet.crew(core::type_part(key.second), {}).places > 0);
-  }
+  for (const auto& start : state.experience.starts) survey.scores.learn(*start);
+  for (const auto& [agent, record] : survey.scores.all(name_space))
+    views[agent] = score_view(*record, survey.fleet.crew(core::type_part(agent), {}).places > 0);
   for (const AgentOption& option : survey.fleet.all_options({}))
     views[option.agent] = score_view(*survey.scores.current(name_space, option.agent, *option.offer), true);
   for (const auto& [id, worker] : state.agents) {

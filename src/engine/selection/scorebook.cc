@@ -3,8 +3,10 @@
 #include <cmath>
 
 #include "config/text.h"
+#include "core/outcomes.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "engine/selection/check_trust.h"
 #include "orchestration/collaboration/auction.h"
 
 namespace ez::engine {
@@ -35,6 +37,17 @@ void book_contract(core::pb::AgentScore& record, const core::pb::AgentVerdict& v
   if (!verdict.breached()) return;
   record.set_breaches(record.breaches() + 1);
   record.set_penalties_microusd(sum(record.penalties_microusd(), verdict.penalty_microusd()));
+}
+
+core::pb::PullLesson::Shift first_shift(const core::pb::AgentScore& record, selection::Trust check) {
+  const selection::Candidate alone[] = {{score_of(record)}};
+  core::pb::PullLesson::Shift shift;
+  shift.set_agent(record.agent());
+  shift.set_confidence(selection::rank_agents(alone, selection::Difficulty(), {check})[0].confidence);
+  shift.set_step(
+      selection::rating_change({true, 0, selection::kPerfectCheck},
+                               record.attempts() + static_cast<std::uint64_t>(record.pull_requests())));
+  return shift;
 }
 
 std::string agent_family(const std::string& agent) {
@@ -119,8 +132,11 @@ void Scorebook::learn(const core::pb::AgentVerdict& verdict) {
   const double cost_usd = verdict.cost_microusd() < 0 ? score.cost_usd : to_usd(verdict.cost_microusd());
   // Only the quick attempts of a race come to their end, and reviewers take time of their own.
   const double hours = verdict.cost_microusd() < 0 ? score.hours : to_hours(verdict.time_ms());
-  if (before->verdicts() == 0) score.hours = hours;  // what it started with rests on nothing
-  selection::Verdict seen{verdict.accepted(), verdict.expected(), trust_in(verdict.check()), cost_usd, hours};
+  // What it started with rests on nothing.
+  if (before->verdicts() == 0 && before->comparison().empty()) score.hours = hours;
+  selection::Verdict seen{verdict.accepted(), verdict.expected(), trust_in(verdict.check(), verdict.trust()),
+                          cost_usd, hours};
+  seen.after_refusal = verdict.after_refusal() && verdict.cost_microusd() >= 0;
   const bool of_contract = verdict.chance_percent() != 0;
   if (of_contract && (verdict.breached() || verdict.check() == core::pb::CHECK_NONE)) {
     seen.check = selection::kPerfectCheck;  // it takes no check to see whether a bidder delivers
@@ -137,6 +153,60 @@ void Scorebook::learn(const core::pb::AgentVerdict& verdict) {
     selection::review(score, page.clock);
     if (score.suspended != record->suspended()) record = with_score(*record, score);
   }
+}
+
+void Scorebook::learn(const core::pb::StartingScore& start) {
+  constexpr double kPublicTasks = 4;  // the weight of the public rating
+  const Record before = current(start.namespace_(), start.agent(), start.offer());
+  if (before->comparison() == start.comparison()) return;
+  selection::Score score = selection::first_score(
+      (start.solved() + kPublicTasks * start.offer().solves_percent() / 100) / (start.tasks() + kPublicTasks),
+      to_usd(start.cost_microusd() < 0 ? before->cost_microusd() : start.cost_microusd()),
+      to_hours(start.time_ms() < 0 ? before->time_ms() : start.time_ms()));
+  score.attempts = start.tasks();
+  const auto after = with_score(*before, score);
+  after->set_comparison(start.comparison());
+  page_of(start.namespace_()).records[start.agent()] = after;
+}
+
+core::pb::PullLesson Scorebook::learn(const core::pb::PullRecord& pull) {
+  using Shift = core::pb::PullLesson::Shift;
+  const auto& former = pull.lesson().shifts();
+  for (const Shift& shift : former) {
+    if (const Record record = find(pull.namespace_(), shift.agent()))
+      shift_rating(record, -shift.rating(), -1);
+  }
+  core::pb::PullLesson lesson;
+  lesson.set_key(pull.key());
+  lesson.set_outcome(pull.outcome());
+  if (pull.outcome() == core::pb::PULL_OPEN) return lesson;
+  std::map<std::string, const core::pb::PullRecord::Author*> authors;
+  for (const auto& author : pull.authors()) authors.try_emplace(author.agent(), &author);
+  const core::OutcomeWeights weights = core::weights_of(pull.outcome());
+  for (const auto& [agent, author] : authors) {
+    Record record = find(pull.namespace_(), agent);
+    if (!record) record = current(pull.namespace_(), agent, author->offer());
+    const auto known = std::ranges::find(former, agent, &Shift::agent);
+    Shift& shift = *lesson.add_shifts() =
+        known != former.end()
+            ? *known
+            : first_shift(*record, trust_in(author->check(), estimate_check(experience_, author->check_key(),
+                                                                            author->check())));
+    const double surprise =
+        (weights.right_permille * (1 - shift.confidence()) - weights.wrong_permille * shift.confidence()) /
+        1000;
+    shift.set_rating(shift.step() * surprise / static_cast<double>(authors.size()));
+    shift_rating(record, shift.rating(), 1);
+  }
+  return lesson;
+}
+
+void Scorebook::shift_rating(const Record& record, double change, int pull_requests) {
+  const auto after = std::make_shared<core::pb::AgentScore>(*record);
+  after->set_rating(record->rating() + change);
+  after->set_sound_rating(record->sound_rating() + change);
+  after->set_pull_requests(std::max<std::int64_t>(record->pull_requests() + pull_requests, 0));
+  page_of(record->namespace_()).records[record->agent()] = after;
 }
 
 void Scorebook::write_changes(core::pb::SelectAgents& command) const {

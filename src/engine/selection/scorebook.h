@@ -10,8 +10,9 @@
 #include "orchestration/selection/policy.h"
 
 namespace ez::core::pb {
+class PullLesson;
 class SelectAgents;
-}
+}  // namespace ez::core::pb
 
 namespace ez::engine {
 
@@ -36,13 +37,21 @@ class Scorebook {
   // The same, or what it starts with. Another version of a model keeps the rating, and learns quickly again.
   [[nodiscard]] Record current(const std::string& name_space, const std::string& agent,
                                const core::pb::ModelOffer& offer);
+  [[nodiscard]] const std::map<std::string, Record>& all(const std::string& name_space) {
+    return page_of(name_space).records;
+  }
   [[nodiscard]] std::uint64_t clock(const std::string& name_space);
 
   void note_chosen(const Record& record);
   void learn(const core::pb::AgentVerdict& verdict);
+  void learn(const core::pb::StartingScore& start);
+  // Replaces what the pull request taught before.
+  [[nodiscard]] core::pb::PullLesson learn(const core::pb::PullRecord& pull);
   void write_changes(core::pb::SelectAgents& command) const;
 
  private:
+  void shift_rating(const Record& record, double change, int pull_requests);
+
   struct Page {
     std::map<std::string, Record> records;  // by agent
     std::uint64_t clock = 0;

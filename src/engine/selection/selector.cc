@@ -6,6 +6,7 @@
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/variables.h"
+#include "engine/selection/check_trust.h"
 #include "engine/selection/task_choice.h"
 #include "orchestration/file/check_rules.h"
 
@@ -13,6 +14,7 @@ namespace ez::engine {
 namespace {
 
 constexpr int kTasksOfWindow = 64;
+constexpr int kLessonsOfLook = 100;
 constexpr std::size_t kVerdictsOfLook = 1'000;
 constexpr std::int64_t kLookAgainUs =
     250'000;  // although nothing happened: limits end, deadlines come nearer
@@ -61,6 +63,7 @@ class SelectorLook {
     command.set_revision(state.experience.revision);
     command.set_learned(static_cast<std::uint32_t>(std::min(verdicts.size(), kVerdictsOfLook)));
     for (std::uint32_t i = 0; i < command.learned(); ++i) survey_.scores.learn(*verdicts[i]);
+    learn_facts();
     for (const core::ReadyKey& key : state.chosen) review(*state.find_run(key.run), key.task);
     for (const auto& [fence, lease] : state.leases) {
       if (!lease.cancelled) note_baseline(state.find_run(lease.run)->tasks[lease.task]);
@@ -99,6 +102,16 @@ class SelectorLook {
     decision.set_task(run.key_of(task));
     decision.set_attempt(task.attempt);
     return decision;
+  }
+
+  void learn_facts() {
+    const core::Experience& experience = state_.experience;
+    for (const auto& start : experience.starts) survey_.scores.learn(*start);
+    command_.set_learned_starts(static_cast<std::uint32_t>(experience.starts.size()));
+    for (const std::string& key : experience.unlearned_pulls) {
+      if (command_.lessons_size() == kLessonsOfLook) break;
+      *command_.add_lessons() = survey_.scores.learn(*experience.pulls.at(key));
+    }
   }
 
   void note_baseline(const core::Task& task) {
@@ -176,8 +189,10 @@ class SelectorLook {
     }
     const auto [remaining, added] = remaining_.try_emplace(run.id, state_, run, survey_.now_ms);
     if (added) rest_us_ += static_cast<std::int64_t>(run.definition().tasks.size());
-    const Contest contest =
-        contest_for(survey_, run, task, remaining->second, std::move(options), trust_in(decision.check()));
+    const core::pb::CheckEstimate estimate = estimate_check(state_.experience, run, task, decision.check());
+    if (estimate.pull_requests() > 0) *decision.mutable_choice()->mutable_trust() = estimate;
+    const Contest contest = contest_for(survey_, run, task, remaining->second, std::move(options),
+                                        trust_in(decision.check(), estimate));
     std::int64_t& reserved = reserved_microusd_.try_emplace(run.id, run.reserved_microusd).first->second;
     return decide_task(survey_, run, task, remaining->second, contest, reserved, decision);
   }
@@ -196,7 +211,9 @@ class SelectorLook {
 }  // namespace
 
 std::int64_t Selector::due_us(const core::State& state) const {
-  if (state.unchosen.empty() && state.chosen.empty() && state.experience.verdicts.empty()) return INT64_MAX;
+  if (state.unchosen.empty() && state.chosen.empty() && state.experience.verdicts.empty() &&
+      state.experience.starts.empty() && state.experience.unlearned_pulls.empty())
+    return INT64_MAX;
   return state.applied != seen_ || window_ ? rested_us_ : rested_us_ + kLookAgainUs;
 }
 
@@ -211,7 +228,8 @@ bool Selector::look(const core::State& state, std::int64_t now_ms, std::int64_t 
   window_ = at == end ? std::nullopt : std::optional(*at);
   seen_ = state.applied;
   rested_us_ = now_us + one.finish();
-  return command.learned() > 0 || !command.decisions().empty();
+  return command.learned() > 0 || command.learned_starts() > 0 || !command.lessons().empty() ||
+         !command.decisions().empty();
 }
 
 }  // namespace ez::engine

@@ -47,7 +47,7 @@ class TaskChoice {
     const bool wanted = past_.retried() || !run_.plan->terms().agent().empty();
     const Standing standing = ranked_[0].standing;
     if (ranked_[0].may_be_chosen()) return choose(what_decided());
-    if (!past_.refused().empty() || (standing == Standing::kNotWorthIt && !wanted))
+    if (!past_.refused().empty() || (standing == Standing::kNotWorthIt && !wanted && !needs_evidence()))
       return conclude(Decision::GIVE_UP, why_not());
     for (std::size_t i = 1; i < ranked_.size() && ranked_[i].standing == Standing::kTooDear; ++i) {
       if (cost(i) < cost(0)) std::swap(ranked_[0], ranked_[i]);
@@ -57,7 +57,8 @@ class TaskChoice {
                          run_.definition().when_exceeded == orchestration::WhenExceeded::kFail;
     if (to_usd(need) <= remaining_.room_usd(0) || (goes_on && need <= left_microusd()))
       return choose(standing == Standing::kTooDear ? "it is the cheapest, and money is short"
-                                                   : "a person asked for an attempt");
+                    : wanted                       ? "a person asked for an attempt"
+                                                   : "it is the best, though earlier results here are poor");
     if (reserved_microusd_ > 0) return false;
     decision_.set_budget_microusd(run_.budget_microusd);
     return conclude(Decision::ASK_FOR_MONEY, "the money will not last: " + core::dollars(left_microusd()) +
@@ -80,6 +81,20 @@ class TaskChoice {
   [[nodiscard]] std::int64_t left_microusd() const { return run_.budget_microusd - run_.cost_microusd; }
   [[nodiscard]] bool is_away(std::size_t place) const {
     return survey_.away_until_ms(option(place).agent, *option(place).crew) > survey_.now_ms;
+  }
+
+  // Outcomes and comparisons alone never prevent a first attempt: without attempts, no estimate could
+  // recover.
+  [[nodiscard]] bool needs_evidence() const {
+    std::vector<selection::Candidate> untaught = contest_.candidates;
+    for (std::size_t i = 0; i < untaught.size(); ++i) {
+      if (contest_.records[i]->pull_requests() > 0 || !contest_.records[i]->comparison().empty())
+        untaught[i].score.rating =
+            selection::first_score(contest_.options[i].offer->solves_percent() / 100.0, 0, 0).rating;
+    }
+    selection::Terms terms = contest_.terms;
+    terms.check = trust_in(decision_.check());
+    return selection::rank_agents(untaught, contest_.difficulty, terms)[0].may_be_chosen();
   }
 
   [[nodiscard]] std::string what_decided() const {
@@ -168,6 +183,7 @@ class TaskChoice {
     core::pb::Choice& choice = *decision_.mutable_choice();
     choice.set_starters(static_cast<std::uint32_t>(starters));
     choice.set_reserve_microusd(reserve);
+    choice.set_after_refusal(!past_.refused().empty());
     choice.set_shared_cost(starters > 1 || colleagues_of(definition_) > 0);
     return conclude(Decision::CHOOSE, starters > 1 ? "a race of " + names : names + ", because " + because);
   }

@@ -8,6 +8,7 @@
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/derived_runs.h"
+#include "teamwork/publishing/pull_records.h"
 #include "telemetry/log.h"
 
 namespace ez::teamwork {
@@ -202,9 +203,10 @@ Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t r
   if (!is_current) {
     review_.reset();
     EZ_TRY(publication_.emplace(ports_, run, run->definition().publish).publish());
-    if (round == 0) return Step{Step::Kind::kSignal, publication_->record()};
-    review_.emplace(ports_, *publication_, round);
   }
+  EZ_TRY(record_pulls(ports_, outcomes_, *publication_));
+  if (round == 0) return Step{Step::Kind::kSignal, publication_->record()};
+  if (!is_current) review_.emplace(ports_, *publication_, round);
   watch_proposals();
   // An answer that is refused holds nothing else up, and is tried again at the next look.
   const Status answered = review_->answer();

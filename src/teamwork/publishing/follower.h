@@ -5,6 +5,7 @@
 // One thread at a time; blocks.
 #pragma once
 
+#include "teamwork/outcomes/outcome_watch.h"
 #include "teamwork/publishing/head_checks.h"
 #include "teamwork/publishing/review.h"
 #include "teamwork/publishing/watchlist.h"
@@ -25,8 +26,13 @@ struct WaitingTask {
 class Follower {
  public:
   // `is_recovered`: the run waited before this server began to lead.
-  Follower(const Ports& ports, Watchlist& watchlist, RunId id, bool is_recovered)
-      : ports_(ports), watchlist_(watchlist), id_(id), is_recovered_(is_recovered), checks_(ports) {}
+  Follower(const Ports& ports, Watchlist& watchlist, OutcomeWatch& outcomes, RunId id, bool is_recovered)
+      : ports_(ports),
+        watchlist_(watchlist),
+        outcomes_(outcomes),
+        id_(id),
+        is_recovered_(is_recovered),
+        checks_(ports) {}
 
   [[nodiscard]] Jobs::Pause turn();
   // As of the last turn; empty: none.
@@ -56,6 +62,7 @@ class Follower {
 
   const Ports& ports_;
   Watchlist& watchlist_;
+  OutcomeWatch& outcomes_;
   const RunId id_;
   bool is_recovered_;
   std::string task_, attempt_, told_, problem_;

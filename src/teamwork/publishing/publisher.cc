@@ -8,6 +8,7 @@
 #include "storage/history.h"
 #include "teamwork/publishing/derived_runs.h"
 #include "teamwork/publishing/follower.h"
+#include "teamwork/publishing/pull_records.h"
 
 namespace ez::teamwork {
 namespace {
@@ -65,19 +66,21 @@ void Publisher::start() {
 
 void Publisher::finished(const core::Run& run) {
   if (run.definition().publish.is_null()) return;
+  outcomes_.wake();
   if (!jobs_.wake(to_text(run.id)) && awaits_reopening(run)) look_at(run.id, true);
 }
 
 void Publisher::look_at(RunId run, bool is_recovered) {
   if (jobs_.wake(to_text(run))) return;
-  jobs_.add(to_text(run),
-            [this, run, follower = std::make_shared<Follower>(ports_, watchlist_, run, is_recovered)] {
-              const Jobs::Pause pause = follower->turn();
-              const std::lock_guard lock(mutex_);
-              problems_.erase(run);
-              if (!follower->problem().empty()) problems_[run] = follower->problem();
-              return pause;
-            });
+  jobs_.add(
+      to_text(run),
+      [this, run, follower = std::make_shared<Follower>(ports_, watchlist_, outcomes_, run, is_recovered)] {
+        const Jobs::Pause pause = follower->turn();
+        const std::lock_guard lock(mutex_);
+        problems_.erase(run);
+        if (!follower->problem().empty()) problems_[run] = follower->problem();
+        return pause;
+      });
 }
 
 Value Publisher::view(const core::Run& run) const {
@@ -141,6 +144,7 @@ Result<Value> Publisher::publish_now(const Cow<core::Run>& run, const Value& rul
     if (publication.proposals().empty())
       return Error(Code::WrongState, id + " has no work that the forge lacks",
                    "`ez show " + id + "` has its tasks.");
+    EZ_TRY(record_pulls(ports_, outcomes_, publication));
     record = publication.record();
     publication.forget_pushes();
     if (rules.bool_or("follow_up", true) &&

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "teamwork/jobs.h"
+#include "teamwork/outcomes/outcome_watch.h"
 #include "teamwork/ports.h"
 #include "teamwork/publishing/watchlist.h"
 
@@ -12,7 +13,7 @@ namespace ez::teamwork {
 
 class Publisher {
  public:
-  explicit Publisher(const Ports& ports) : ports_(ports) {}
+  Publisher(const Ports& ports, OutcomeWatch& outcomes) : ports_(ports), outcomes_(outcomes) {}
   ~Publisher() { stop(); }
   void start();
   void stop() { jobs_.stop(); }
@@ -34,6 +35,7 @@ class Publisher {
   [[nodiscard]] Value view(const core::Run& run) const;
 
   const Ports& ports_;
+  OutcomeWatch& outcomes_;
   mutable std::mutex mutex_;
   std::map<RunId, std::string> problems_;
   Jobs jobs_{4};
