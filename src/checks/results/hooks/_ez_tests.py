@@ -1,0 +1,206 @@
+"""Reports the tests of pytest and unittest to ez, without a change to their options or output.
+
+Only the outermost run reports: the hooks leave the environment when it begins. Nothing is imported before a runner is.
+"""
+from __future__ import annotations
+
+import os
+import sys
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+HERE = os.path.dirname(__file__)
+
+
+class Report:
+    active = False
+
+    def __init__(self) -> None:
+        import json
+        # Tests may replace any of these.
+        self.quote, self.put, self.process = json.encoder.encode_basestring_ascii, os.write, os.getpid
+        self.owner = os.getpid()
+        with open(HERE + "/asked.json", encoding="utf-8") as file:
+            asked = json.load(file)
+        self.only, self.excused = set(asked["only"]), set(asked["excused"])
+        self.file = os.open("/ez/tests/report", os.O_WRONLY | os.O_APPEND)
+        for name, separator, own in (("PYTHONPATH", ":", HERE), ("NODE_OPTIONS", " ", f"--require={HERE}/node.cjs")):
+            parts = os.environ.get(name, "").split(separator)
+            if parts == [own]:
+                del os.environ[name]
+            elif own in parts:
+                os.environ[name] = separator.join(part for part in parts if part != own)
+        Report.active = True
+        self.write("begin", "python")
+
+    def write(self, *parts: str) -> None:
+        texts = (self.quote(part[:2000].encode("utf-8", "replace").decode()) for part in parts)
+        try:
+            if self.process() == self.owner:
+                self.put(self.file, f"[{','.join(texts)}]\n".encode())
+        except OSError:  # a test has closed all files
+            self.file = os.open("/ez/tests/report", os.O_WRONLY | os.O_APPEND)
+            self.put(self.file, b'["partial"]\n' + (b'["end"]\n' if parts == ("end",) else b""))
+
+    def end(self) -> None:
+        self.write("end")
+        os.close(self.file)
+        Report.active = False
+
+
+def pytest_plugin(report: Report) -> object:
+    import pytest
+    outcomes: dict[str, tuple[str, str]] = {}
+
+    class Plugin:
+        @pytest.hookimpl(trylast=True)
+        def pytest_collection_modifyitems(self, items: list[Any]) -> None:
+            items[:] = [item for item in items if item.nodeid in report.only] or items
+
+        def pytest_collectreport(self, report: Any) -> None:
+            if report.failed:
+                write("broken")
+
+        @pytest.hookimpl(tryfirst=True)
+        def pytest_runtest_logreport(self, report: Any) -> None:
+            note(report)
+
+    def note(phase: Any) -> None:
+        test = phase.nodeid
+        if outcomes.get(test, ("", ""))[0] != "failed":
+            if phase.failed:
+                outcomes[test] = ("failed", str(getattr(getattr(phase.longrepr, "reprcrash", None), "message", phase.longrepr)))
+            elif phase.skipped or phase.when == "call":
+                outcomes[test] = ("skipped" if phase.skipped else "passed", "")
+        if phase.failed and test in report.excused:
+            phase.outcome, phase.wasxfail = "skipped", "excused by ez"
+        if phase.when not in ("setup", "call") and test in outcomes:
+            outcome, message = outcomes.pop(test)
+            write(outcome, *(test.split("::", 1) if "::" in test else ("", test)), message)
+
+    write = report.write
+    return Plugin()
+
+
+def hook_pytest(module: Any) -> None:
+    plain = module.wrap_session
+
+    def wrap_session(config: Any, doit: Any) -> Any:
+        runs_none = any(getattr(config.option, name, False) for name in ("collectonly", "setuponly", "setupplan"))
+        if Report.active or runs_none or doit.__name__ != "_main":
+            return plain(config, doit)
+        report = Report()
+        try:
+            config.pluginmanager.register(pytest_plugin(report))
+            return plain(config, doit)
+        finally:
+            report.end()
+
+    module.wrap_session = wrap_session
+
+
+def watch_result(result: Any, report: Report) -> None:
+    told: set[str] = set()
+
+    def watch(method: str, outcome: str) -> None:
+        plain = getattr(result, method)
+
+        def add(test: Any, *more: Any) -> Any:
+            if method == "addSubTest" and more[-1] is None:
+                return plain(test, *more)
+            suite, _, name = test.id().partition(" ")[0].rpartition(".")
+            name += (more[0] if method == "addSubTest" else test).id()[len(test.id().partition(" ")[0]):]
+            full = f"{suite}::{name}" if suite else name
+            if suite.startswith("unittest.loader.") and outcome == "failed":
+                report.write("broken")
+            elif outcome != "failed" or full not in told:
+                report.write(outcome, suite, name, error_text(more[-1]) if more and outcome == "failed" else "")
+            if outcome != "failed":
+                return plain(test, *more)
+            told.add(full)
+            return skip(test, "failed; excused by ez") if full in report.excused else plain(test, *more)
+
+        setattr(result, method, add)
+
+    skip = result.addSkip
+    watch("addSuccess", "passed")
+    for each in ("addSkip", "addExpectedFailure"):
+        watch(each, "skipped")
+    for each in ("addFailure", "addError", "addSubTest", "addUnexpectedSuccess"):
+        watch(each, "failed")
+
+
+def error_text(error: Any) -> str:
+    try:
+        return f"{error[0].__name__}: {error[1]}"
+    except Exception:
+        return ""
+
+
+def narrowed(suite: Any, only: set[str]) -> list[Any]:
+    if hasattr(suite, "_tests"):
+        return [test for part in suite for test in narrowed(part, only)]
+    return [suite] if "::".join(suite.id().rsplit(".", 1)) in only else []
+
+
+def hook_unittest(module: Any) -> None:
+    plain = module.TextTestRunner.run
+
+    def run(self: Any, test: Any) -> Any:
+        if Report.active:
+            return plain(self, test)
+        import unittest
+        report, make = Report(), self._makeResult
+
+        def make_result() -> Any:
+            result = make()
+            if isinstance(result, unittest.TestResult):
+                watch_result(result, report)
+            else:
+                report.write("partial")
+            return result
+
+        if report.only and type(test) is unittest.TestSuite and len(narrowed(test, report.only)) == len(report.only):
+            test = unittest.TestSuite(narrowed(test, report.only))
+        self._makeResult = make_result
+        try:
+            return plain(self, test)
+        finally:
+            self._makeResult = make
+            report.end()
+
+    module.TextTestRunner.run = run
+
+
+HOOKS = {"_pytest.main": ("wrap_session", hook_pytest), "unittest.runner": ("TextTestRunner", hook_unittest)}
+
+
+class Finder:
+    """Calls a hook after its module has been imported."""
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> Any:
+        if name not in HOOKS:
+            return None
+        from importlib.machinery import PathFinder, SourceFileLoader
+        needed, hook = HOOKS.pop(name)
+        spec = PathFinder.find_spec(name, path, target)
+        if spec is None or type(spec.loader) is not SourceFileLoader:
+            return None
+        plain = spec.loader.exec_module
+
+        def exec_module(module: Any) -> None:
+            plain(module)
+            if hasattr(module, needed):
+                hook(module)
+
+        spec.loader.exec_module = exec_module
+        return spec
+
+    def invalidate_caches(self) -> None:
+        pass
+
+
+if os.access("/ez/tests/report", os.W_OK):
+    sys.meta_path.insert(0, Finder())

@@ -1,0 +1,10 @@
+#!/bin/sh
+# go-on.sh STATUS COMMAND...: lets the check go on when a runner ends with its status for failed tests.
+# ez then fails the check unless the runner has named those tests, and all of them are excused.
+of_failed_tests=$1
+shift
+"$@"
+status=$?
+[ "$status" = "$of_failed_tests" ] || exit "$status"
+echo '["went on"]' >> /ez/tests/report || exit "$status"
+echo '[ez] the check goes on after these failures'

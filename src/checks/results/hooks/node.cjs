@@ -1,0 +1,121 @@
+// Reports the tests of Jest and Vitest to ez without a change to their options or output, and lets these and
+// node:test go on after excused failures. Only the outermost runner is hooked. Any version of Node.js may read this.
+'use strict';
+const fs = require('fs');
+const path = require('path');
+
+function write(records) {
+  const text = (part) => Buffer.from(String(part).slice(0, 2000)).toString();
+  fs.appendFileSync('/ez/tests/report', records.map((parts) => JSON.stringify(parts.map(text)) + '\n').join(''));
+}
+
+// A hook that does not fit a runner's version must not fail the check.
+function safely(work) {
+  try {
+    work();
+  } catch (error) {
+    if (fs.existsSync('/ez/tests/report')) write([['partial']]);
+  }
+}
+
+// Gives the ids of the excused tests.
+function leaveEnvironment() {
+  for (const [name, separator, own] of [['NODE_OPTIONS', ' ', '--require=' + __filename], ['PYTHONPATH', ':', __dirname]]) {
+    const parts = (process.env[name] || '').split(separator);
+    if (process.env[name] === own) delete process.env[name];
+    else if (parts.includes(own)) process.env[name] = parts.filter((part) => part !== own).join(separator);
+  }
+  return JSON.parse(fs.readFileSync(path.join(__dirname, 'asked.json'), 'utf8')).excused;
+}
+
+// True: tests have failed, and all of them are excused.
+function report(records, excused) {
+  write([['begin', 'node']].concat(records, [['end']]));
+  const bad = records.filter(([kind]) => kind === 'failed' || kind === 'broken');
+  return bad.length > 0 && bad.every(([, suite, name]) => excused.includes(suite + '::' + name));
+}
+
+function afterFirstCall(prototype, method, work) {
+  const plain = prototype[method];
+  let called = false;
+  prototype[method] = function (...given) {
+    const result = plain.apply(this, given);
+    if (!called) safely(() => work.apply(this, given));
+    called = true;
+    return result;
+  };
+}
+
+function jestRecords(results) {
+  const records = [];
+  for (const file of results.testResults) {
+    if (file.testExecError) records.push(['broken']);
+    for (const test of file.testResults) {
+      records.push([['passed', 'failed'].includes(test.status) ? test.status : 'skipped', path.relative('/workspace', file.testFilePath),
+        test.ancestorTitles.concat(test.title).join(' > '), String(test.failureMessages[0] || '').split(/\n\s+at /)[0]]);
+    }
+  }
+  return records;
+}
+
+function hookJest(excused) {
+  const Module = require('module');
+  const load = Module._load;
+  Module._load = function (...given) {
+    const loaded = load.apply(this, given);
+    if (given[0] !== '@jest/reporters' || hookJest.done) return loaded;
+    hookJest.done = true;
+    safely(() => afterFirstCall(loaded.SummaryReporter.prototype, 'onRunComplete', function (contexts, results) {
+      // Jest takes its status from these counts, and from coverage and snapshots, which still count.
+      if (report(jestRecords(results), excused) && !this._globalConfig.bail) results.numFailedTests = results.numFailedTestSuites = 0;
+    }));
+    return loaded;
+  };
+}
+
+function addVitestRecords(records, file, task, titles) {
+  const result = task.result || {};
+  const errors = result.errors || [];
+  if (!task.tasks) {
+    records.push([{ pass: 'passed', fail: 'failed' }[result.state] || 'skipped', file, titles.join(' > '), errors.length ? errors[0].message : '']);
+    return;
+  }
+  if (errors.length) records.push(['broken']);
+  for (const inner of task.tasks) addVitestRecords(records, file, inner, titles.concat(inner.name));
+}
+
+function hookVitest(folder, excused) {
+  const importModule = new Function('url', 'return import(url)');  // a syntax error in old versions
+  const load = (name) => importModule(require('url').pathToFileURL(path.join(folder, 'dist', name)).href);
+  load('node.js').then((api) => (api.DefaultReporter ? api : load('reporters.js'))).then((api) => {
+    afterFirstCall(Object.getPrototypeOf(api.DefaultReporter.prototype), 'reportSummary', function (files, errors) {
+      const records = errors.length ? [['broken']] : [];
+      for (const file of files) {
+        addVitestRecords(records, path.relative('/workspace', file.filepath), file, file.projectName ? [file.projectName] : []);
+      }
+      const config = this.ctx.config;
+      if (report(records, excused) && !config.bail && !config.coverage.enabled) {
+        process.on('exit', (status) => { if (status === 1) process.exitCode = 0; });
+      }
+    });
+  }).catch(() => {});
+}
+
+// As go-on.sh does it: the tests are read from the output.
+function hookNodeTest(excused) {
+  if (!excused.length || process.execArgv.some((option) => /coverage|bail/.test(option))) return;
+  process.on('exit', (status) => {
+    if (status !== 1) return;
+    write([['went on']]);
+    process.stdout.write('[ez] the check goes on after these failures\n');
+    process.exitCode = 0;
+  });
+}
+
+safely(() => {
+  if (!(process.env.NODE_OPTIONS || '').includes(__filename)) return;  // a runner's thread
+  if (process.execArgv.includes('--test')) return hookNodeTest(leaveEnvironment());
+  const program = fs.existsSync(process.argv[1] || '') ? fs.realpathSync(process.argv[1]) : '';
+  if (/\/(jest(-cli)?\/bin\/jest|react-scripts\/scripts\/test)\.js$/.test(program)) hookJest(leaveEnvironment());
+  if (program.endsWith('/vitest/vitest.mjs') && !process.argv.includes('bench')) hookVitest(path.dirname(program), leaveEnvironment());
+});

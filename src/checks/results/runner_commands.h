@@ -1,0 +1,21 @@
+// Adds options to the commands of a check that start Go's, Rust's or Maven's tests. A command is changed only
+// where nothing but ez reads its output, and a script that is not understood stays as it is. Pure.
+#pragma once
+
+#include "checks/results/output_reader.h"
+
+namespace ez::agents::checks {
+
+inline constexpr std::string_view kTestHooks = "/ez/hooks";  // in the sandbox
+
+struct AskingScript {
+  std::string text;
+  GoEvents events = GoEvents::kAsTheyAre;
+};
+// `only`: the tests that are enough. `goes_on`: failed tests do not end the script.
+[[nodiscard]] AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on);
+
+// Whether the commands say that they may run no test: they only list or build them, or handle that case.
+[[nodiscard]] bool may_run_no_tests(std::string_view commands);
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,29 @@
+// What follows from the tests of two runs of a check, and from the words of a task. Pure.
+#pragma once
+
+#include "checks/reading/test_cases.h"
+#include "checks/results/test_results.h"
+
+namespace ez::agents::checks {
+
+struct LostTests {
+  TestList vanished;
+  TestList skipped;
+};
+// The tests that ran in `earlier` and not in `now`. Left out are those that only have another file, name or
+// parameter, and those of which the text of the tests (`read`) has told already.
+[[nodiscard]] LostTests lost_tests(const TestResults& earlier, const TestResults& now, const TestChanges& read);
+
+// Whether one of these "path::name" stands for the test.
+[[nodiscard]] bool is_among_titles(const std::vector<std::string>& titles, const TestResult& test);
+// Whether the messages are equal but for addresses, line numbers, times and temporary paths.
+[[nodiscard]] bool fails_alike(const TestResult& a, const TestResult& b);
+
+// Whether the text has the test's own name.
+[[nodiscard]] bool names_test(std::string_view text, const TestResult& test);
+// Or that of its file, or a telling word of its name.
+[[nodiscard]] bool is_about_test(std::string_view task, const TestResult& test);
+// "Make the tests pass", "fix the build", and the like.
+[[nodiscard]] bool asks_for_green(std::string_view task);
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,145 @@
+#include "checks/results/test_results.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "base/ascii.h"
+#include "base/re2_text.h"
+#include "base/sha256.h"
+#include "base/utf8.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxTestName = 500;
+constexpr std::size_t kMaxTestMessage = 240;
+constexpr std::size_t kTestDigestBytes = 12;
+constexpr std::size_t kShownFailures = 5;
+
+bool test_precedes(const TestResult& a, const TestResult& b) {
+  return std::tie(a.suite, a.name) < std::tie(b.suite, b.name);
+}
+
+// Valid UTF-8 without control characters.
+std::string as_test_line(std::string_view text, std::size_t max_bytes) {
+  if (text.size() <= max_bytes && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }))
+    return std::string(text);
+  static const RE2 kColor("\x1b\\[[0-9;]*m");
+  std::string plain(text.substr(0, kMaxRawMessage));
+  RE2::GlobalReplace(&plain, kColor, "");
+  std::string out;
+  for (std::string_view rest = plain; !rest.empty() && out.size() < max_bytes;) {
+    const std::size_t length = utf8_sequence_length(rest);
+    if (length > 1 || (length == 1 && rest[0] > ' ' && rest[0] <= '~')) {
+      out.append(rest.substr(0, length));
+    } else if (!out.empty() && out.back() != ' ') {
+      out += ' ';
+    }
+    rest.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string TestResult::digest() const { return sha256_hex(id()).substr(0, kTestDigestBytes); }
+
+const TestResult* TestResults::find(const TestResult& test) const {
+  const auto found = std::lower_bound(tests.begin(), tests.end(), test, test_precedes);
+  return found == tests.end() || test_precedes(test, *found) ? nullptr : &*found;
+}
+
+std::size_t TestResults::count(TestOutcome outcome) const {
+  return static_cast<std::size_t>(std::ranges::count(tests, outcome, &TestResult::outcome));
+}
+
+TestList TestResults::with(TestOutcome outcome) const {
+  TestList out;
+  for (const TestResult& test : tests) {
+    if (test.outcome == outcome) out.push_back(test);
+  }
+  return out;
+}
+
+void TestCollector::add(std::string_view suite, std::string_view name, TestOutcome outcome,
+                        std::string_view message) {
+  reported = true;
+  if (is_full()) return;
+  const auto line = [this](std::string_view text, std::size_t most) {
+    return mask_ ? as_test_line(mask_(text), most) : as_test_line(text, most);
+  };
+  TestResult test{line(suite, kMaxTestName), line(name, kMaxTestName), outcome};
+  if (outcome == TestOutcome::kFailed) {
+    ++failures;
+    test.message = line(strip(message), kMaxTestMessage);
+  }
+  results.bytes += sizeof test + test.suite.size() + test.name.size() + test.message.size();
+  results.tests.push_back(std::move(test));
+}
+
+void TestCollector::take(TestCollector& other, std::string_view suite) {
+  TestResults taken = std::exchange(other.results, {});
+  reported = std::exchange(other.reported, false) || reported;
+  failures += std::exchange(other.failures, 0);
+  results.broken = results.broken || taken.broken;
+  results.unfinished = results.unfinished || taken.unfinished;
+  results.partial = results.partial || taken.partial;
+  const std::string named = as_test_line(suite, kMaxTestName);
+  results.bytes += taken.bytes + named.size() * taken.tests.size();
+  if (is_full()) return;
+  for (TestResult& test : taken.tests) {
+    if (test.suite.empty()) test.suite = named;
+  }
+  if (results.tests.empty()) {
+    results.tests = std::move(taken.tests);
+  } else {
+    std::ranges::move(taken.tests, std::back_inserter(results.tests));
+  }
+}
+
+TestResults TestCollector::finish() {
+  TestList& tests = results.tests;
+  std::stable_sort(tests.begin(), tests.end(), test_precedes);
+  bool numbered = false;
+  for (std::size_t first = 0, i = 1; i < tests.size(); ++i) {
+    if (test_precedes(tests[first], tests[i])) {
+      first = i;
+    } else {
+      tests[i].name += " (" + std::to_string(i - first + 1) + ")";
+      numbered = true;
+    }
+  }
+  if (numbered) std::stable_sort(tests.begin(), tests.end(), test_precedes);
+  return std::exchange(results, {});
+}
+
+bool lists_test(const TestList& tests, const TestResult& test) {
+  return std::ranges::any_of(
+      tests, [&](const TestResult& one) { return one.name == test.name && one.suite == test.suite; });
+}
+
+std::vector<std::string> ids_of(const TestList& tests) {
+  std::vector<std::string> ids;
+  ids.reserve(tests.size());
+  for (const TestResult& test : tests) ids.push_back(test.id());
+  return ids;
+}
+
+std::string failures_text(const TestList& failed) {
+  if (failed.empty()) return "";
+  std::string out = std::to_string(failed.size()) + (failed.size() == 1 ? " test failed:\n" : " tests failed:\n");
+  for (std::size_t i = 0; i < failed.size() && i < kShownFailures; ++i)
+    out += "  " + failed[i].id() + (failed[i].message.empty() ? "" : ": ") + failed[i].message + "\n";
+  if (failed.size() > kShownFailures) out += "  and " + std::to_string(failed.size() - kShownFailures) + " more\n";
+  return out;
+}
+
+bool tells_of_build_failure(std::string_view output) {
+  static const RE2 kWords(
+      R"(\b(?:Syntax|Indentation|Tab|Import|ModuleNotFound)Error\b|\[(?:build|setup) failed\]|could not compile)"
+      R"(|COMPILATION ERROR|Compilation fail|\berror (?:TS|CS)\d+|\w:\d+(?::\d+)?: (?:fatal )?error: )"
+      R"(|undefined reference to|Cannot find module|[Ss]yntax error)");
+  return RE2::PartialMatch(re2_text(output), kWords);
+}
+
+}  // namespace ez::agents::checks
