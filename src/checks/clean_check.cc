@@ -25,7 +25,7 @@ Status copy_results(const std::string& from, const std::string& to) {
   return {};
 }
 
-Status check_in(Workplace& place, const std::string& verify, const CheckOptions& options, CheckRun& run) {
+Status check_in(Workplace& place, const CheckCommand& command, const CheckOptions& options, CheckRun& run) {
   const std::string& tree = place.workspace().tree();
   std::vector<std::string> reports;  // one that came with the work is not believed
   if (options.of_work != nullptr) {
@@ -35,7 +35,7 @@ Status check_in(Workplace& place, const std::string& verify, const CheckOptions&
       if (!open_beneath(tree, std::string(name)).ok()) reports.emplace_back(name);
     }
   }
-  run = run_check(place, {verify, options.timeout, options.of_work != nullptr});
+  run = run_check(place, command);
   EZ_TRY(run.ran);
   if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
   for (const std::string& name : reports) {
@@ -55,17 +55,18 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   // The task's commands decide what is installed, and the check needs the author's environment.
   item.run_command = job.item.run_command;
   item.verify = job.item.verify;
+  const bool of_work = options.of_work != nullptr;
+  const CheckCommand command{job.item.verify, options.timeout,    of_work,
+                             options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : "",
+                             options.only,    options.excused};
   const auto look = [&](Workplace& place, CheckRun& ran) -> Status {
     TimedStep step("verify", item.agent_type);
-    EZ_TRY(step.ends_with(check_in(place, job.item.verify, options, ran)));
+    EZ_TRY(step.ends_with(check_in(place, command, options, ran)));
     if (options.of_work == nullptr) return {};
     EZ_ASSIGN(ran.artifacts, collect_artifacts(place.ez_dir() + "/artifacts", place.workspace().tree(),
                                                job.item.artifacts, job.artifacts));
     return {};
   };
-  const bool of_work = options.of_work != nullptr;
-  const CheckCommand command{job.item.verify, options.timeout,    of_work,
-                             options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : ""};
   CheckRun run = check_tree(job.of(item), {workspace_of(item, commit)}, command, [&](Workplace& place) {
     CheckRun ran;
     const Status looked = look(place, ran);

@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ascii.h"
 #include "base/re2_text.h"
 #include "base/shortened.h"
 #include "base/split.h"
+#include "checks/excuses.h"
+#include "checks/old_failures.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
+#include "checks/results/test_comparison.h"
 #include "checks/verdict_cache.h"
 #include "orchestration/file/scenarios.h"
 
@@ -20,6 +24,8 @@ namespace {
 constexpr int kRepeats = 2;                         // of a check on the same tree, to see whether it is flaky
 constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
 constexpr int kUsualRuns = 3;                       // for a fix with a new test
+constexpr std::size_t kMaxListedRuns = 16;          // evidence has little room
+constexpr std::size_t kMaxFlakyAtOnce = 10;         // more than that is a fault of the machine
 constexpr std::size_t kMaxDetailBytes = 6 * 1024;
 constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
 
@@ -58,16 +64,18 @@ class Examiner {
       : place_(place), rules_(rules), base_(base), changes_(changes), tests_(changes.tests()) {}
 
   Result<Examination> examine() {
-    for (const auto step : {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
-                            &Examiner::check_moved, &Examiner::check_red, &Examiner::distrust_flaky,
-                            &Examiner::read_work, &Examiner::measure_coverage}) {
+    for (const auto step :
+         {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
+          &Examiner::check_moved, &Examiner::check_red, &Examiner::distrust_flaky, &Examiner::find_vanished,
+          &Examiner::read_work, &Examiner::demand_tests, &Examiner::measure_coverage}) {
       if (!out_.failure) EZ_TRY((this->*step)());
     }
+    report_tests();
     out_.evidence.set("author", place_.item().agent_type);
     out_.evidence.set("checks_as_of", place_.workspace().start());
     out_.evidence.set("protected", rules_.protect);
     out_.evidence.set("red_before", red_ && !flaky_);
-    out_.evidence.set("flaky", flaky_);
+    out_.evidence.set("flaky", flaky_ || !out_.work.flaky.empty());
     out_.evidence.set("new_tests", name_values(tests_.added));
     out_.evidence.set("doubts", name_values(out_.doubts));
     out_.evidence.set("runs", std::move(runs_));
@@ -86,7 +94,10 @@ class Examiner {
       return passed;
     }
     EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
+    if (!options.only.empty()) return ran;
+    if (tree != "work" && tree != "moved_tests" && ran.tests) elsewhere_[std::string(tree)] = ran.tests;
     if (!options.of_work) place_.log().note(trial_text(tree, ran.passed(), options.repetition > 0));
+    if (runs_.size() == kMaxListedRuns) runs_.erase(runs_.begin() + 1);
     runs_.emplace_back(
         Value::Map{{"tree", tree},
                    {"passed", ran.passed()},
@@ -94,13 +105,99 @@ class Examiner {
                    {"duration_ms", std::int64_t{ran.process.duration.count()}},
                    {"output_sha256", ran.output_sha256},
                    {"environment", ran.environment.empty() ? Value() : Value(ran.environment)}});
+    if (!ran.excused.empty()) runs_.back().set("excused", std::int64_t{std::ssize(ran.excused)});
     if (ran.cached) runs_.back().set("cached", true);
     return ran;
   }
   Result<CheckRun> run(std::string_view tree, const std::string& commit, int repetition = 0) {
     CheckOptions options = limited_by(out_.work.process.duration);
     options.repetition = repetition;
+    options.excused = out_.work.excused;
     return run(tree, commit, options);
+  }
+
+  // `first` has run with `options`.
+  CheckRun settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
+                  const CheckRun& first, decltype(Excuses::may_stay) may_stay) {
+    const auto again = [&](const ExtraRun& extra) {
+      CheckOptions other = extra.before || !extra.only.empty() ? limited_by(first.process.duration) : options;
+      if (!extra.before) other.reuse = Reuse::kNever;
+      other.only = extra.only;
+      other.excused = extra.excused;
+      other.repetition = extra.repetition;
+      return extra.before ? run("before", base_, other) : run(tree, commit, other);
+    };
+    const std::string& task = place_.item().prompt;
+    const auto may_be_flaky = [&](const TestResult& test) {
+      return !(contains_ignoring_case(task, "flak") ? is_about_test(task, test) : names_test(task, test));
+    };
+    return settle_check(place_.job(), first, {again, true, true, std::move(may_stay), may_be_flaky});
+  }
+  // With no more old failures than the work has.
+  Result<CheckRun> run_settled(std::string_view tree, const std::string& commit, CheckOptions options) {
+    options.excused = out_.work.excused;
+    EZ_ASSIGN(const CheckRun first, run(tree, commit, options));
+    CheckRun ran = settle(tree, commit, options, first, [this](const TestResult& test, const TestResult*) {
+      return lists_test(out_.work.old_failures, test);
+    });
+    for (const TestResult& test : ran.flaky) {
+      if (!lists_test(out_.work.flaky, test)) out_.work.flaky.push_back(test);
+    }
+    return ran;
+  }
+
+  // Replaces a failed out_.work where its failures have an excuse.
+  Status excuse_work(const CheckOptions& options) {
+    const CheckRun first = out_.work;
+    const std::string& task = place_.item().prompt;
+    // A written test and a goal's requirement are red before the work on purpose.
+    const bool may = base_ == place_.workspace().start() && place_.item().goal.is_null() &&
+                     rules_.old_failures != orchestration::OldFailures::kRefuse;
+    const bool accepts = may && rules_.old_failures == orchestration::OldFailures::kAccept;
+    const bool guesses = may && !accepts && !task.empty() && may_leave_failures(task, tests_, first);
+    bool guessed = false;
+    out_.work =
+        settle("work", changes_.work(), options, first, [&](const TestResult& now, const TestResult* before) {
+          if (is_agreed_failure(place_.job(), now)) return true;
+          if (place_.item().checks.find("test_terms") != nullptr)
+            return false;  // a repair begins on a red tree
+          if (names_test(place_.item().verify, now)) return false;
+          if (accepts) return true;
+          guessed = true;
+          return guesses && !is_about_test(task, now) && before != nullptr && fails_alike(now, *before);
+        });
+    if (!guessed || out_.work.old_failures.empty()) return {};
+    EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
+    const Result<CheckRun> without = tests_.added.empty() ? run("before", base_) : run("new_tests", commit);
+    if (without.ok()) take_red_tests(*without);
+    if (shows_task_done(task, tests_, out_.red_tests)) return {};
+    place_.log().note(
+        "the old failures count: no test shows that the task is done (`old_failures: accept` allows them)");
+    out_.red_tests.clear();
+    out_.work = settle("work", changes_.work(), options, first, {});
+    return {};
+  }
+
+  // False: the run is red only through tests that are flaky.
+  bool take_red_tests(const CheckRun& without) {
+    out_.red_tests = turned_green(without, out_.work, tests_);
+    const auto is_flaky = [this](const TestResult& test) { return is_known_flaky(place_.job(), test); };
+    return std::erase_if(out_.red_tests, is_flaky) == 0 || !out_.red_tests.empty();
+  }
+
+  // Of two runs on one tree without the work.
+  void note_flaky_tests(const CheckRun& one, const CheckRun& other) {
+    if (!one.tests || !other.tests) return;
+    TestList flaky = one.tests->with(TestOutcome::kFailed);
+    std::erase_if(flaky, [&](const TestResult& test) {
+      const TestResult* same = other.tests->find(test);
+      return same == nullptr || same->outcome != TestOutcome::kPassed || lists_test(out_.work.flaky, test) ||
+             is_among_titles(tests_.added, test);
+    });
+    if (flaky.size() > kMaxFlakyAtOnce) return;
+    for (const TestResult& test : flaky) remember_flaky(place_.job(), test);
+    out_.work.flaky.insert(out_.work.flaky.end(), flaky.begin(), flaky.end());
+    std::erase_if(out_.red_tests, [&](const TestResult& test) { return lists_test(flaky, test); });
   }
 
   Status run_before() {
@@ -119,6 +216,8 @@ class Examiner {
     if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
     for (int i = 1; i <= times && !flaky_ && has_time(); ++i) {
       EZ_ASSIGN(const CheckRun again, run(tree, commit, i));
+      note_flaky_tests(first, again);
+      note_flaky_tests(again, first);
       flaky_ = again.passed() != first.passed();
       if (flaky_) place_.log().append(again.passed() ? first.text : again.text);
     }
@@ -142,11 +241,10 @@ class Examiner {
       return {};
     }
     EZ_ASSIGN(out_.work, std::move(ran));
-    const ProcessOutcome& process = out_.work.process;
-    if (process.stopped) return *process.stopped;
+    if (out_.work.process.stopped) return *out_.work.process.stopped;
+    if (!out_.work.passed()) EZ_TRY(excuse_work(options));
     if (out_.work.passed()) return {};
-    out_.failure =
-        Error(Code::VerifyFailed, "the check failed with status " + std::to_string(process.exit_code));
+    out_.failure = out_.work.verdict().error();
     out_.details = out_.work.text;
     return {};
   }
@@ -190,7 +288,7 @@ class Examiner {
   Result<CheckRun> run_protected(const std::string& commit) {
     CheckOptions options;
     options.reuse = Reuse::kAny;
-    Result<CheckRun> ran = run("protected", commit, options);
+    Result<CheckRun> ran = run_settled("protected", commit, options);
     if (!lacks_environment(ran)) return ran;
     CheckRun failed;
     failed.process.exit_code = 1;
@@ -277,7 +375,8 @@ class Examiner {
       const Result<CheckRun> ran = run("new_tests", commit);
       // A dependency may need sources of the work to be installed.
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
-      red_ = ran.ok() && !ran->passed();
+      red_ = ran.ok() && !ran->passed() && take_red_tests(*ran);
+      if (red_ && lacks_earlier_tests()) EZ_TRY(run_before());  // in the place of a repetition
       if (red_) return repeat("new_tests", commit, *ran, repeats_of_red(*ran, test_files));
       if (rules_.red_green && ran.ok()) {
         lacks_red_test("its tests pass without the work, too" +
@@ -287,7 +386,7 @@ class Examiner {
     }
     if (!out_.doubts.empty()) return {};  // what was red has not turned green
     EZ_TRY(run_before());
-    red_ = !before_->passed();
+    red_ = !before_->passed() && take_red_tests(*before_);
     if (!red_ && rules_.red_green) {
       lacks_red_test("the check passes without the work, too: add a test that fails without it");
       return {};
@@ -309,12 +408,64 @@ class Examiner {
     out_.remarks.push_back({"check_flaky", text, {}});
     if (rules_.red_green) out_.doubts.push_back(text);
     for (int i = 0; i < kRepeats && !out_.failure; ++i) {
-      EZ_ASSIGN(const CheckRun again, run("work", changes_.work(), anew));
+      EZ_ASSIGN(const CheckRun again, run_settled("work", changes_.work(), anew));
       if (again.passed()) continue;
       out_.failure = Error(Code::VerifyFailed, text + ", and with it");
       out_.details = again.text;
     }
     return {};
+  }
+
+  // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
+  [[nodiscard]] bool lacks_earlier_tests() const {
+    const auto known = elsewhere_.find("new_tests");
+    return rules_.protect && out_.work.tests && !out_.work.tests->partial &&
+           (known == elsewhere_.end() || known->second->broken || known->second->unfinished);
+  }
+
+  Status find_vanished() {
+    if (!rules_.protect) return {};
+    if (out_.doubts.empty() && lacks_earlier_tests() && has_time()) EZ_TRY(run_before());
+    const TestResults none;
+    for (const auto& [tree, earlier] : elsewhere_) {
+      // Some runners say nothing unless a test fails.
+      if (!out_.work.tests && (earlier->partial || earlier->count(TestOutcome::kPassed) == 0)) continue;
+      LostTests lost = lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_);
+      if (lost.vanished.size() + lost.skipped.size() > lost_.vanished.size() + lost_.skipped.size())
+        lost_ = std::move(lost);
+    }
+    const bool is_free = !changes_
+                              .paths([](const WorkFile& file) {
+                                return file.role == FileRole::kTest && !file.guarded && !file.is_new();
+                              })
+                              .empty();
+    for (const auto& [what, tests] :
+         {std::pair("no longer run: ", &lost_.vanished), {"are now skipped: ", &lost_.skipped}}) {
+      if (tests->empty()) continue;
+      const std::string text = "tests that ran before " + (what + name_list(ids_of(*tests)));
+      if (is_free || !retired_files_.empty()) {
+        out_.remarks.push_back({"tests_vanished", text, {}});
+      } else {
+        out_.doubts.push_back(text);
+      }
+    }
+    return {};
+  }
+
+  // Where the work has removed the last test, that is for a reviewer to decide.
+  Status demand_tests() {
+    if (!retired_files_.empty() || needs_changes_ || !keeps_tests(tests_).ok()) return {};
+    out_.work.demand_tests();
+    if (out_.work.passed()) return {};
+    out_.failure = out_.work.verdict().error();
+    out_.details = out_.work.text;
+    return {};
+  }
+
+  void report_tests() {
+    const CheckRun& work = out_.work;
+    for (protocol::Remark& remark : test_remarks(work)) out_.remarks.push_back(std::move(remark));
+    if (work.tests) out_.evidence.set("tests", test_evidence(work, out_.red_tests, lost_));
   }
 
   // What no run of a check shows.
@@ -384,6 +535,8 @@ class Examiner {
   const WorkChanges& changes_;
   const TestChanges& tests_;
   std::optional<CheckRun> before_;
+  std::map<std::string, std::shared_ptr<const TestResults>> elsewhere_;  // by tree
+  LostTests lost_;
   std::set<std::string> retired_files_;
   bool needs_changes_ = false;  // to protected files, to pass
   bool red_ = false;

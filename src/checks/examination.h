@@ -9,6 +9,8 @@
 // The last two are repeated to see whether the check is flaky. Where the work's own tests explain the failure
 // of `new_tests`, that happens only while the check has run fewer than three times. Verdicts of all trees but
 // `work` may come from the cache, so the tasks of a run share those of `before`.
+// Where runners report their tests, old and flaky failures may be excused (excuses.h), and tests that ran on
+// another tree have to run on `work`.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -27,6 +29,7 @@ struct Examination {
   std::vector<std::string> doubts;  // a reviewer or a person has to decide
   std::string details;              // of either: what a check printed, diffs
   CheckRun work;
+  TestList red_tests;  // fail without the work, and pass with it
   std::vector<protocol::Remark> remarks;
   Value evidence;
 };

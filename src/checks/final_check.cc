@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "checks/excuses.h"
 #include "checks/verdict_cache.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/run_merges.h"
@@ -21,10 +22,16 @@ protocol::TaskResult result_of_check(const Job& job, const std::string& commit, 
   }
   checks::CheckCommand command{job.item.merge.verify};
   command.reuse = reuse;
-  checks::CheckRun run = checks::check_tree(job, {view_of(job.item, commit), true}, command);
+  const checks::CheckOnCommit run_on = [&job](const std::string& at, const checks::CheckCommand& what) {
+    return checks::check_tree(job, {view_of(job.item, at), true}, what);
+  };
+  checks::CheckRun run =
+      checks::check_as_agreed(job, command, commit, job.item.merge.green_at, false, run_on);
+  result.remarks = checks::test_remarks(run);
   conclude(job, run.verdict(), result);
   result.exit_code = run.failed_with;
   if (!run.environment.empty()) result.evidence = Value::Map{{"environment", run.environment}};
+  if (run.retried) result.evidence.set("retried", true);
   if (!run.passed()) result.findings = std::move(run.text);
   return result;
 }
@@ -43,7 +50,8 @@ class FinalTree {
     }
     const auto began = std::chrono::steady_clock::now();
     protocol::TaskResult result = run_on(*commit, "verify on the final tree");
-    if (is_red(result) && std::chrono::steady_clock::now() - began < kRepeatedCheck) {
+    if (is_red(result) && !result.evidence.bool_or("retried", false) &&
+        std::chrono::steady_clock::now() - began < kRepeatedCheck) {
       result = run_on(*commit, "the check once more, in case it is flaky, on");
       if (result.outcome == protocol::Outcome::kSucceeded) checks::note_flaky(job_);
     }

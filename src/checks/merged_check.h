@@ -17,6 +17,8 @@ struct MergedCheck {
   bool provisional = false;
 };
 
-[[nodiscard]] MergedCheck check_merged(const Job& job, const std::string& commit, const std::string& script);
+// `before`: the commit without the changes; empty: `commit` is that one.
+[[nodiscard]] MergedCheck check_merged(const Job& job, const std::string& commit, const std::string& before,
+                                       const std::string& script);
 
 }  // namespace ez::agents::checks

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "checks/excuses.h"
 #include "checks/verdict_turn.h"
 #include "checks/workspace_state.h"
 #include "environments/key.h"
@@ -41,16 +42,26 @@ PlainCheck::Verdict PlainCheck::run() {
     return last_;
   }
   place_.log().note("verify: " + check_name(place_.item().verify));
-  CheckRun first = run_in_place();
+  // There is no tree to compare with, so only tests that are known as flaky are retried.
+  const auto again = [this](const ExtraRun& extra) -> Result<CheckRun> {
+    CheckCommand command{place_.item().verify};
+    command.only = extra.only;
+    command.excused = extra.excused;
+    return run_check(place_, command);
+  };
+  CheckRun first = settle_check(place_.job(), run_in_place(), {again, false, true});
+  first.demand_tests();
   if (VerdictCache* verdicts = place_.job().host.verdicts)
     verdicts->set_quick(place_.item().verify, first.process.duration < kQuickCheck);
-  last_ = {first.verdict(), std::move(first.text), first.failed_with, first.process.duration};
-  const bool runs_elsewhere = (first.passed() || first.failed_with) && may_need_new_environment();
+  last_ = {first.verdict(), std::move(first.text), first.failed_with, first.process.duration,
+           test_remarks(first)};
+  const bool runs_elsewhere =
+      (first.passed() || first.failed_with || first.refused) && may_need_new_environment();
   if (runs_elsewhere) {
     if (const Status checked = check_in_new_environment(last_); !checked.ok()) last_.status = checked;
   }
   // A setup has a network, so its failure may pass by itself.
-  const bool stands = first.failed_with && !runs_elsewhere && !place_.item().prompt.empty();
+  const bool stands = first.failed_with && !first.retried && !runs_elsewhere && !place_.item().prompt.empty();
   failed_in_ = stands ? state_stamp() : std::nullopt;
   return last_;
 }
@@ -63,7 +74,7 @@ CheckRun PlainCheck::run_in_place() {
                          outside_stamp(job, command.script) && began_at_run_head(workspace);
   const std::string commit = may_serve ? commit_equal_to(place_) : "";
   const RunInPlace check = [&](Workplace& place) {
-    return run_check_with_outputs(place, command.script, commit, repeated_);
+    return run_check_with_outputs(place, command, commit, repeated_);
   };
   if (commit.empty()) return check(place_);
   command.results = place_.ez_dir();
@@ -147,6 +158,7 @@ std::string PlainCheck::check_commit(const std::string& commit, Verdict& verdict
     CheckCommand command{job.item.verify};
     command.results = place_.ez_dir();
     CheckRun again = check_tree(job, std::move(tree), command);
+    again.demand_tests();
     verdict = {again.verdict(), std::move(again.text),
                again.failed_with ? again.failed_with : verdict.exit_code, again.process.duration};
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "checks/results/test_watch.h"
 #include "checks/verdict_turn.h"
 #include "sandbox/timed_step.h"
 
@@ -21,7 +22,44 @@ std::string names_of(const std::vector<std::string>& paths) {
 }  // namespace
 
 Status CheckRun::verdict(const std::string& what) const {
-  return ran.ok() ? end_of(process, Code::VerifyFailed, what).status : ran;
+  if (!ran.ok()) return ran;
+  if (refused) return Error(Code::VerifyFailed, what + ": " + shortfall);
+  Status status = end_of(process, Code::VerifyFailed, what).status;
+  if (status.ok() || first_failure.empty()) return status;
+  return Error(Code::VerifyFailed, status.error().message() + ": " + first_failure);
+}
+
+bool CheckRun::did_not_build() const {
+  return failed_with && first_failure.empty() && ((tests && tests->broken) || tells_of_build_failure(text));
+}
+
+void CheckRun::demand_tests() {
+  if (!passed() || shortfall.empty()) return;
+  refused = true;
+  text.insert(0,
+              "The check ended with status 0, but " + shortfall + ". It passes only if its tests run.\n\n");
+}
+
+void CheckRun::name_failures(const TestList& old) {
+  if (!tests || !failed_with) return;
+  TestList failed = tests->with(TestOutcome::kFailed);
+  std::erase_if(failed, [this](const TestResult& test) { return lists_test(excused, test); });
+  if (failed.empty()) return;
+  for (TestResult& test :
+       std::ranges::stable_partition(failed, [&](const TestResult& one) { return !lists_test(old, one); }))
+    test.message += " (it failed before the change, too)";
+  first_failure = failed.front().id() + (failed.front().message.empty() ? "" : ": ") + failed.front().message;
+  const std::string named = failures_text(failed) + "\n";
+  const std::size_t kept = std::min(text.size() - named_bytes, kMaxCheckText - named.size());
+  text.replace(0, text.size() - kept, named);
+  named_bytes = named.size();
+}
+
+bool fails_beyond(const CheckRun& run, const CheckRun& work) {
+  if (run.passed()) return false;
+  if (!run.tests || run.tests->broken || run.first_failure.empty()) return true;
+  return std::ranges::any_of(run.tests->with(TestOutcome::kFailed),
+                             [&](const TestResult& test) { return !lists_test(work.excused, test); });
 }
 
 CheckRun run_check(Workplace& place, const CheckCommand& command) {
@@ -30,12 +68,17 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
   const auto keep_end = [&run](std::size_t slack) {
     if (run.text.size() > kMaxCheckText + slack) run.text.erase(0, run.text.size() - kMaxCheckText);
   };
-  auto outcome = place.run_shell(std::string(command.script), command.timeout, [&](std::string_view bytes) {
-    if (command.logged) place.log().append(bytes);
+  const auto show = [&](std::string_view bytes) {
+    if (command.logged && !bytes.empty()) place.log().append(bytes);
     digest.update(bytes);
     run.text.append(bytes);
     keep_end(kMaxCheckText);
-  });
+  };
+  TestWatch watch(place, command.script, command.only, command.excused);
+  auto outcome = place.run_shell(
+      watch.script(), command.timeout, [&](std::string_view bytes) { show(watch.read(bytes)); }, true,
+      nullptr, [&](SandboxSpec& spec) { watch.show_in(spec); });
+  show(watch.end_output());
   keep_end(0);
   run.output_sha256 = digest.finish_hex();
   if (const WorkspaceGround* ground = place.workspace().ground()) run.environment = ground->key();
@@ -44,7 +87,19 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
     return run;
   }
   run.process = std::move(outcome->process);
-  if (!run.process.stopped && run.process.exit_code != 0) run.failed_with = run.process.exit_code;
+  if (run.process.stopped) return run;
+  TestWatch::Seen seen = watch.finish();
+  run.tests = std::move(seen.tests);
+  run.report_notes = std::move(seen.notes);
+  run.shortfall = std::move(seen.shortfall);
+  run.excused = command.excused;
+  // A runner's status was dropped, so its report has to account for it.
+  if (!command.excused.empty() && !seen.only_excused && run.process.exit_code == 0) run.process.exit_code = 1;
+  if (run.process.exit_code != 0) run.failed_with = run.process.exit_code;
+  run.name_failures();
+  for (const std::string& note : run.report_notes) {
+    if (command.logged) place.log().note(note);
+  }
   return run;
 }
 
@@ -81,20 +136,20 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   return run;
 }
 
-CheckRun run_check_with_outputs(Workplace& place, std::string_view script, const std::string& commit,
+CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command, const std::string& commit,
                                 bool& repeated) {
   const WorkspaceManager& workspaces = place.job().host.workspaces;
   const std::vector<std::string> brought =
       repeated ? std::vector<std::string>() : workspaces.bring_ignored(place.workspace(), commit);
   if (!brought.empty()) place.log().note("left by an earlier check of this run: " + names_of(brought));
   TimedStep step("verify");
-  CheckRun run = run_check(place, {script});
+  CheckRun run = run_check(place, command);
   (void)step.ends_with(run.verdict());
   if (run.failed_with && !brought.empty()) {
     repeated = true;
     place.log().note("the check failed; once more without what the earlier one had left");
     workspaces.put_ignored_back(place.workspace());
-    if (CheckRun clean = run_check(place, {script}); !clean.failed_with) run = std::move(clean);
+    if (CheckRun clean = run_check(place, command); !clean.failed_with) run = std::move(clean);
   }
   return run;
 }

@@ -4,6 +4,7 @@
 // Threads: of the Workplace.
 #pragma once
 
+#include "checks/results/test_results.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -27,6 +28,8 @@ struct CheckCommand {
   Reuse reuse = Reuse::kNever;
   int repetition = 0;        // against flakiness: each number has a verdict of its own
   std::string results = "";  // the Workplace::ez_dir() whose output and artifacts it sees; empty: none
+  TestList only = {};        // runners that can be told run just these; empty: all
+  TestList excused = {};     // runners that can be told go on past their failures, and past no others
 };
 
 struct CheckRun {
@@ -44,19 +47,39 @@ struct CheckRun {
   bool provisional = false;  // its environment was made from another tree, and may not hold for this one
   bool tree_breaks_setup = false;  // as in EnvironmentResponse
 
-  [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded(); }
+  std::shared_ptr<const TestResults> tests;  // null: no runner reported. Shared with the cache
+  std::vector<std::string> report_notes;     // on reports that were ignored
+  TestList excused;                          // of its command
+  std::string shortfall;                     // why its status of 0 says nothing, such as "it ran no tests"
+  bool refused = false;                      // for that
+  std::string first_failure;                 // a test and its message
+  std::size_t named_bytes = 0;               // of `text`, which begins with the failed tests
+  // Of settle_check(): why tests were excused, and whether failed ones were run again.
+  TestList old_failures;
+  TestList flaky;
+  bool retried = false;
+
+  [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused; }
+  // It failed because something did not compile or load, and no test failed by itself.
+  [[nodiscard]] bool did_not_build() const;
+  // Makes it fail if it has a shortfall.
+  void demand_tests();
+  // Puts the failed tests first in `text`, and among them those that are not `old`.
+  void name_failures(const TestList& old = {});
   // VERIFY_FAILED with "<what> with status N"; or what kept it from running to its end.
   [[nodiscard]] Status verdict(const std::string& what = "the check failed") const;
 };
 
 [[nodiscard]] CheckRun run_check(Workplace& place, const CheckCommand& command);
+// Whether `run` fails in more than the tests that were excused in `work`.
+[[nodiscard]] bool fails_beyond(const CheckRun& run, const CheckRun& work);
 // In a workplace of its own, unless its verdict is known. `check` runs the command there; empty: run_check().
 using RunInPlace = std::function<CheckRun(Workplace&)>;
 [[nodiscard]] CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command,
                                   const RunInPlace& check = {});
 // With the ignored files that a check of a landed tree has left; `commit` as in bring_ignored(). When it
 // fails with them it runs once more without, and sets `repeated`, after which it gets none.
-[[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, std::string_view script,
+[[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
                                               const std::string& commit, bool& repeated);
 
 // Its first line, for the log.

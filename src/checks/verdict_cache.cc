@@ -40,6 +40,11 @@ void VerdictSlot::end(std::optional<KnownVerdict> verdict) {
   changed_.notify_all();
 }
 
+void VerdictSlot::forget() {
+  const std::lock_guard lock(mutex_);
+  verdict_.reset();
+}
+
 VerdictCache::VerdictCache() : inotify_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {}
 
 std::shared_ptr<VerdictSlot> VerdictCache::slot(const std::string& key, const std::string& task) {
@@ -51,6 +56,16 @@ std::shared_ptr<VerdictSlot> VerdictCache::slot(const std::string& key, const st
   }
   order_.push_back(key);
   return slots_[key] = std::make_shared<VerdictSlot>(task);
+}
+
+void VerdictCache::make_room(const std::shared_ptr<VerdictSlot>& slot, std::size_t bytes) {
+  const std::lock_guard lock(mutex_);
+  with_tests_.emplace_back(slot, bytes);
+  for (test_bytes_ += bytes; test_bytes_ > kMaxCachedTestBytes || with_tests_.size() > kMaxVerdicts;
+       with_tests_.pop_front()) {
+    if (const auto oldest = with_tests_.front().first.lock()) oldest->forget();
+    test_bytes_ -= with_tests_.front().second;
+  }
 }
 
 int VerdictCache::watch_reads(const std::string& path) const {

@@ -1,7 +1,8 @@
 // The verdicts that this process has seen, in memory (docs/adr/0175-verdicts-are-cached-by-content.md).
 // Checks use it through verdict_turn.h.
 //
-// Bounds: kMaxVerdicts, each with at most kMaxCheckText of output; the oldest goes first.
+// Bounds: kMaxVerdicts, each with at most kMaxCheckText of output, and kMaxCachedTestBytes of test
+// results in all; the oldest goes first.
 // Threads: any number at once.
 #pragma once
 
@@ -17,6 +18,7 @@
 namespace ez::agents::checks {
 
 inline constexpr std::size_t kMaxVerdicts = 2'048;
+inline constexpr std::size_t kMaxCachedTestBytes = 64 << 20;
 // No key holds the date, or all that is installed on the machine.
 inline constexpr std::chrono::hours kVerdictAge{1};
 
@@ -40,6 +42,7 @@ class VerdictSlot {
                                               const std::function<bool()>& may_wait, std::string& by);
   // `verdict` replaces the earlier one, also when there is none: then nobody waits for the next run.
   void end(std::optional<KnownVerdict> verdict);
+  void forget();
 
  private:
   const std::string task_;
@@ -56,6 +59,8 @@ class VerdictCache {
 
   // Shared, because a slot may leave the cache while its check runs.
   [[nodiscard]] std::shared_ptr<VerdictSlot> slot(const std::string& key, const std::string& task);
+  // Before that slot gets a verdict with test results of that size.
+  void make_room(const std::shared_ptr<VerdictSlot>& slot, std::size_t bytes);
 
   // Starts to watch a file; negative: that is not possible.
   [[nodiscard]] int watch_reads(const std::string& path) const;
@@ -73,6 +78,8 @@ class VerdictCache {
   std::mutex mutex_;
   std::map<std::string, std::shared_ptr<VerdictSlot>> slots_;
   std::deque<std::string> order_;  // of slots_, the oldest first
+  std::deque<std::pair<std::weak_ptr<VerdictSlot>, std::size_t>> with_tests_;
+  std::size_t test_bytes_ = 0;
   std::set<std::string> flaky_;
   std::set<std::size_t> quick_;  // hashes of scripts
 };

@@ -129,6 +129,8 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   KeyDigest key;
   const std::string_view script = command.script.substr(0, command.script.find_last_not_of('\n') + 1);
   key.add(item.namespace_name, item.workspace.repository, *top, script, *outside, command.repetition);
+  for (const TestResult& test : command.only) key.add("only", test.id());
+  for (const TestResult& test : command.excused) key.add("excused", test.id());
   const protocol::SandboxLimits& limits = item.sandbox;
   key.add(limits.memory_mb, limits.processes, limits.output_mb, limits.disk_mb, limits.cpu_s);
   for (const auto& [name, value] : item.env) {

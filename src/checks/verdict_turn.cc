@@ -74,6 +74,12 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   kept.text = ran.text;
   kept.output_sha256 = ran.output_sha256;
   kept.environment = ran.environment;
+  kept.tests = ran.tests;
+  kept.excused = ran.excused;
+  kept.shortfall = ran.shortfall;
+  kept.first_failure = ran.first_failure;
+  kept.named_bytes = ran.named_bytes;
+  if (ran.tests) job_.host.verdicts->make_room(slot_, ran.tests->bytes);
   found_ = KnownVerdict{std::move(kept), job_.item.run + "/" + job_.item.task, attempt_of_run(job_.item),
                         std::chrono::steady_clock::now()};
   return ran;

@@ -67,11 +67,15 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   run.take_run(view);
   std::string out, stopped;
   bool red_before = false;
+  bool still_red = false;
   for (const Value& task : view_items(view, "tasks")) {
     const Value output = task.find("output") == nullptr ? Value() : *task.find("output");
     if (task.string_or("id", "") == planning::kBaselineTask) red_before = !output.bool_or("passed", true);
     if (const std::string_view summary = output.string_or("summary", ""); !strip(summary).empty())
       out += "\n" + indented_lines(summary, "  ");
+    if (const Value* evidence = task.find("evidence");
+        evidence != nullptr && evidence->find("tests") != nullptr)
+      still_red = still_red || !view_items(*evidence->find("tests"), "old_failures").empty();
     stopped += stopped_task_text(run.id, task, limits);
   }
   out += "\n" + stopped;
@@ -92,8 +96,10 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   } else {
     const std::string verdict = run.head.empty() ? "Nothing was changed"
                                 : verify.empty() ? "Not checked: no tests were found"
-                                : red_before     ? "Checked: " + check + " failed before and passes now"
-                                                 : "Checked: " + check + " passes";
+                                : still_red
+                                    ? "Checked: " + check + " passes except for tests that failed before"
+                                : red_before ? "Checked: " + check + " failed before and passes now"
+                                             : "Checked: " + check + " passes";
     out += state_mark(run.state, limits) + " " + verdict + "; " + facts + ".\n";
   }
   std::string pull_requests;

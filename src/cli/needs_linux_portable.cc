@@ -27,6 +27,7 @@ Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }
 Command validate_command() { return on_linux("validate"); }
 Command rollback_command() { return on_linux("rollback"); }
+Command flaky_command() { return on_linux("flaky"); }
 Command clean_command() { return on_linux("clean"); }
 Command env_list_command() { return on_linux("env list"); }
 Command env_show_command() { return on_linux("env show"); }

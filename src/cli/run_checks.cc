@@ -72,6 +72,7 @@ struct Check {
   std::optional<std::int64_t> exit_code;
   std::int64_t duration_ms = 0;
   std::string output;
+  Value::List notes;  // what was excused
 };
 
 struct Place {
@@ -243,6 +244,7 @@ Value check_value(const Check& check) {
                                ? Value()
                                : Value(Value::Map{{"code", check.code.empty() ? Value() : Value(check.code)},
                                                   {"message", Value(check.why)}})},
+                 {"notes", check.notes},
                  {"output", check.verdict == "failed" ? Value(check.output) : Value()}});
 }
 
@@ -332,6 +334,7 @@ class Checker {
     check.duration_ms = result.duration_ms;
     check.exit_code = result.exit_code;
     check.output = log.end();
+    for (const protocol::Remark& remark : result.remarks) check.notes.emplace_back(remark.text);
     if (result.outcome == protocol::Outcome::kSucceeded) {
       check.verdict = "passed";
       return {};
@@ -365,6 +368,7 @@ class Checker {
     }
     if (!check.why.empty()) session_.out << "  " << printable(check.why);
     session_.out << "\n";
+    for (const Value& note : check.notes) session_.out << "    " << printable(note.as_string()) << "\n";
     if (check.verdict == "failed" && !arguments_.has("verbose")) {
       LogFilter filter(limits_.color);
       const std::string text = filter.take(last_lines(check.output));

@@ -11,6 +11,7 @@
 #include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/reopen.h"
+#include "core/test_terms.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/publishing.h"
@@ -338,6 +339,9 @@ std::string check_identity(const Run& run, const Task& task, const std::optional
                     Value(depends_on_task(script) ? to_text(run.id) + "/" + run.key_of(task) : "")};
   for (const auto& [name, text] : definition.env)
     parts.emplace_back(name + "=" + text_of(text, Template::Quoting::kPlain));
+  // What one task may leave failing, another may have been meant to fix.
+  if (const Value terms = test_terms(task); const Value* excused = terms.find("old_failures"))
+    parts.push_back(*excused);
   return sha256_hex(to_json(Value(std::move(parts))));
 }
 

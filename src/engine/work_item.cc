@@ -7,6 +7,7 @@
 #include "core/final_check.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "core/test_terms.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 #include "core/view.h"
@@ -261,8 +262,13 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   for (const core::ShippedFile& file : run.workflow->files)
     item.files.push_back({file.path, file.sha256, file.mode});
   const bool leased = lease.fence.valid();  // check_item() has no lease
+  const bool repairs = leased && !task.rechecks && core::is_repairing(run, task);
+  if (repairs) EZ_TRY(add_broken_checks(item, run, task));
+  if (lease.merge || task.rechecks || repairs) {
+    if (Value terms = core::test_terms(task); !terms.is_null())
+      item.checks.set("test_terms", std::move(terms));
+  }
   if (leased && task.rechecks) return make_final_check(item, run, task, flow);
-  if (leased && core::is_repairing(run, task)) EZ_TRY(add_broken_checks(item, run, task));
   if (task.get().selection) set_selection(item, run, task);
   return lease.merge ? add_gate(item, run, flow) : Status();
 }

@@ -80,6 +80,7 @@ class EnvironmentStore {
   // the folder of one may go or be made anew.
   [[nodiscard]] std::vector<std::string> keys_ending(std::string_view ending) const;
   [[nodiscard]] std::string folder_of(const std::string& key) const { return path_of(key); }
+  [[nodiscard]] const std::string& root() const { return options_.root; }
 
   // The most recently used first.
   [[nodiscard]] std::vector<EnvironmentEntry> list() const;

@@ -43,8 +43,8 @@ constexpr std::string_view kBaselineScript = R"sh(
             "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
         fi
       fi
-      echo '{"passed": false, "note": "The check fails before your change, too. It has to pass after it. "}' \
-        > "$EZ_OUTPUT"
+      echo '{"passed": false, "note": "The check fails before your change, too. Failures that your task' \
+        'is not about may stay when your change comes with its own test. "}' > "$EZ_OUTPUT"
 )sh";
 
 constexpr std::string_view kAsksForSubject =

@@ -179,7 +179,8 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
 
 Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseconds timeout,
                                             const Sandbox::Sink& sink, bool strict,
-                                            std::vector<std::string>* left) {
+                                            std::vector<std::string>* left,
+                                            const std::function<void(SandboxSpec&)>& amend) {
   const bool had_product = product_ != nullptr;
   product_failure_.reset();
   const Result<bool> provided = provide_product(script, true);
@@ -194,6 +195,7 @@ Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseco
     }
   }
   SandboxSpec spec = sandbox_spec();
+  if (amend) amend(spec);
   spec.files.emplace_back("/ez/run.sh", script + "\n");
   spec.argv = shell_for(shell_of(spec.image), "/ez/run.sh", strict);
   std::unique_ptr<ProductOnDemand> on_demand;

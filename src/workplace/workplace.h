@@ -84,7 +84,8 @@ class Workplace {
   // script fails with status 1 and the sink gets the reason.
   [[nodiscard]] Result<SandboxOutcome> run_shell(const std::string& script, std::chrono::milliseconds timeout,
                                                  const Sandbox::Sink& sink, bool strict = true,
-                                                 std::vector<std::string>* left = nullptr);
+                                                 std::vector<std::string>* left = nullptr,
+                                                 const std::function<void(SandboxSpec&)>& amend = {});
   // A strict script that prints into the task's log; see end_of().
   [[nodiscard]] ScriptEnd run_script(const std::string& script, Code failure, const std::string& what,
                                      std::vector<std::string>* left = nullptr);

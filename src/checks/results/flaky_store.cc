@@ -18,8 +18,9 @@ std::optional<FlakyTest> read_flaky_test(const std::string& path) {
   const Value record = bytes.ok() && path.ends_with(".json") ? parsed_or_null(*bytes) : Value();
   if (record.int_or("seen_ms", 0) < system_clock().now_ms() - kFlakyDays * 86'400'000) return std::nullopt;
   const auto text = [&](std::string_view key) { return std::string(record.string_or(key, "")); };
-  return FlakyTest{text("namespace"), text("repository"), text("test"), text("message"), text("seen_by"),
-                   record.int_or("seen_ms", 0), record.int_or("times", 1)};
+  return FlakyTest{text("namespace"),        text("repository"), text("test"),
+                   text("message"),          text("seen_by"),    record.int_or("seen_ms", 0),
+                   record.int_or("times", 1)};
 }
 
 }  // namespace
@@ -28,7 +29,9 @@ std::string FlakyStore::folder_of(const FlakyTest& test) const {
   return folder_ + "/" + sha256_hex(test.name_space + " " + test.repository) + "/";
 }
 
-std::string FlakyStore::path_of(const FlakyTest& test) const { return folder_of(test) + sha256_hex(test.test) + ".json"; }
+std::string FlakyStore::path_of(const FlakyTest& test) const {
+  return folder_of(test) + sha256_hex(test.test) + ".json";
+}
 
 bool FlakyStore::has(const FlakyTest& test) const { return read_flaky_test(path_of(test)).has_value(); }
 
@@ -36,9 +39,13 @@ Status FlakyStore::add(const FlakyTest& test) const {
   const std::string folder = folder_of(test);
   EZ_TRY(make_folders(folder));
   const std::optional<FlakyTest> known = read_flaky_test(path_of(test));
-  if (std::vector<std::string> names = list_files(folder, kMaxFlakyTests).files; !known && names.size() == kMaxFlakyTests) {
-    const auto removed = [&](const std::string& name) { return !read_flaky_test(folder + name) && ::unlink((folder + name).c_str()) == 0; };
-    if (std::erase_if(names, removed) == 0) return Error(Code::PayloadTooLarge, "the repository has too many flaky tests");
+  if (std::vector<std::string> names = list_files(folder, kMaxFlakyTests).files;
+      !known && names.size() == kMaxFlakyTests) {
+    const auto removed = [&](const std::string& name) {
+      return !read_flaky_test(folder + name) && ::unlink((folder + name).c_str()) == 0;
+    };
+    if (std::erase_if(names, removed) == 0)
+      return Error(Code::PayloadTooLarge, "the repository has too many flaky tests");
   }
   return write_file(path_of(test), to_json(Value(Value::Map{{"namespace", test.name_space},
                                                             {"repository", test.repository},

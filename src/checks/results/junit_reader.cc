@@ -68,27 +68,34 @@ struct JunitState {
 }  // namespace
 
 Status read_junit(const std::function<std::string_view()>& next, TestCollector& out) {
-  const std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> owner(XML_ParserCreate(nullptr), XML_ParserFree);
+  const std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> owner(XML_ParserCreate(nullptr),
+                                                                      XML_ParserFree);
   if (!owner) return Error(Code::Internal, "no memory for an XML parser");
   JunitState state{owner.get(), out};
   XML_SetUserData(state.parser, &state);
   XML_SetElementHandler(
       state.parser,
-      [](void* of, const char* tag, const char** attributes) { static_cast<JunitState*>(of)->open(tag, attributes); },
+      [](void* of, const char* tag, const char** attributes) {
+        static_cast<JunitState*>(of)->open(tag, attributes);
+      },
       [](void* of, const char* tag) { static_cast<JunitState*>(of)->close(tag); });
   XML_SetCharacterDataHandler(state.parser, [](void* of, const char* bytes, int size) {
     static_cast<JunitState*>(of)->text({bytes, static_cast<std::size_t>(size)});
   });
-  XML_SetStartDoctypeDeclHandler(state.parser, [](void* of, const char*, const char*, const char*, int declares) {
-    if (declares != 0) XML_StopParser(static_cast<JunitState*>(of)->parser, XML_FALSE);
-  });
+  XML_SetStartDoctypeDeclHandler(state.parser,
+                                 [](void* of, const char*, const char*, const char*, int declares) {
+                                   if (declares != 0)
+                                     XML_StopParser(static_cast<JunitState*>(of)->parser, XML_FALSE);
+                                 });
   for (XML_Index given = 0, parsed = 0;;) {
     const std::string_view piece = next();
-    if (XML_Parse(state.parser, piece.data(), static_cast<int>(piece.size()), piece.empty() ? 1 : 0) != XML_STATUS_OK) {
+    if (XML_Parse(state.parser, piece.data(), static_cast<int>(piece.size()), piece.empty() ? 1 : 0) !=
+        XML_STATUS_OK) {
       const XML_Error code = XML_GetErrorCode(state.parser);
-      return Error(Code::InvalidArgument,
-                   "it is malformed in line " + std::to_string(XML_GetCurrentLineNumber(state.parser)) + ": " +
-                       (code == XML_ERROR_ABORTED ? "declarations, or too many levels" : XML_ErrorString(code)));
+      return Error(
+          Code::InvalidArgument,
+          "it is malformed in line " + std::to_string(XML_GetCurrentLineNumber(state.parser)) + ": " +
+              (code == XML_ERROR_ABORTED ? "declarations, or too many levels" : XML_ErrorString(code)));
     }
     if (piece.empty()) return {};
     given += static_cast<XML_Index>(piece.size());

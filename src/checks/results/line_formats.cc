@@ -66,7 +66,8 @@ void TapLines::read_point(std::string_view text, std::size_t indent) {
   text.remove_prefix(ok ? 2 : 6);
   for (const std::string_view before_name : {" ", "0123456789", " -"})
     text.remove_prefix(std::min(text.find_first_not_of(before_name), text.size()));
-  point_ = TestResult{enclosing_groups(groups_, indent), "", ok ? TestOutcome::kPassed : TestOutcome::kFailed};
+  point_ =
+      TestResult{enclosing_groups(groups_, indent), "", ok ? TestOutcome::kPassed : TestOutcome::kFailed};
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::string word = text[i] == '#' ? lower(strip(text.substr(i + 1, 8)).substr(0, 4)) : "";
     if (word == "skip" || word == "todo") point_->outcome = TestOutcome::kSkipped;
@@ -179,7 +180,8 @@ void CargoLines::read(std::string_view line) {
     in_failures_ = in_failures_ || line == "failures:";
     message_ = nullptr;
   } else if (in_failures_ && line.starts_with("---- ") && line.ends_with(" stdout ----")) {
-    if (failed_.size() < kMaxCargoFailures) message_ = &failed_[std::string(line.substr(5, std::min(line.size() - 17, kMaxRawMessage)))];
+    if (failed_.size() < kMaxCargoFailures)
+      message_ = &failed_[std::string(line.substr(5, std::min(line.size() - 17, kMaxRawMessage)))];
   } else if (message_ != nullptr) {
     extend_message(*message_, line);
     if (line.starts_with("thread '") && line.ends_with(':')) message_->clear();
@@ -188,7 +190,8 @@ void CargoLines::read(std::string_view line) {
     const std::string_view word = line.substr(dots + 5);
     if (word == "FAILED" && failed_.size() < kMaxCargoFailures) failed_.try_emplace(std::string(name));
     if (word == "ok" || word.starts_with("ignored"))
-      binary_.add("", name.substr(0, name.find(" (line ")), word == "ok" ? TestOutcome::kPassed : TestOutcome::kSkipped);
+      binary_.add("", name.substr(0, name.find(" (line ")),
+                  word == "ok" ? TestOutcome::kPassed : TestOutcome::kSkipped);
   }
 }
 
@@ -222,7 +225,10 @@ void GoLines::read(std::string_view line) {
   std::string word, name;
   if (text.starts_with("--- ") && RE2::FullMatch(re2_text(text), kTest, &word, &name)) {
     end_text_test();
-    text_test_ = TestResult{"", name, word == "PASS" ? TestOutcome::kPassed : word == "FAIL" ? TestOutcome::kFailed : TestOutcome::kSkipped};
+    text_test_ = TestResult{"", name,
+                            word == "PASS"   ? TestOutcome::kPassed
+                            : word == "FAIL" ? TestOutcome::kFailed
+                                             : TestOutcome::kSkipped};
     return;
   }
   if (text_test_ && line.starts_with("    ")) return extend_message(text_test_->message, text);
@@ -271,7 +277,10 @@ bool GoLines::read_event(std::string_view line, bool verbose, std::string& shown
     return true;
   }
   const std::string_view printed = is_running ? std::string_view(running->second) : "";
-  out_.add(name, test, failed ? TestOutcome::kFailed : action == "pass" ? TestOutcome::kPassed : TestOutcome::kSkipped,
+  out_.add(name, test,
+           failed             ? TestOutcome::kFailed
+           : action == "pass" ? TestOutcome::kPassed
+                              : TestOutcome::kSkipped,
            printed.substr(0, printed.find("--- FAIL: ")));
   package.failed = package.failed || failed;
   if (failed && !verbose) shown += printed;

@@ -43,7 +43,8 @@ class NodeSpecLines {
   TestCollector& out_;
   TestCollector run_;
   std::map<std::size_t, std::string> groups_;  // by indent
-  std::size_t next_ = 0;  // of out_'s tests: failures are told again at the end, in order, with their messages
+  std::size_t next_ =
+      0;  // of out_'s tests: failures are told again at the end, in order, with their messages
   bool repeats_ = false;
   bool wants_message_ = false;
 };

@@ -55,7 +55,8 @@ void OutputReader::read_line(std::string_view whole, std::string& shown) {
 
 void OutputReader::read_maven(std::string_view line) {
   if (!line.starts_with('[') && !line.starts_with("Tests run: ")) return;
-  static const RE2 kTotal(R"(Tests run: (\d+), Failures: (\d+), Errors: (\d+), Skipped: \d+(?:, Flakes: \d+)?$)");
+  static const RE2 kTotal(
+      R"(Tests run: (\d+), Failures: (\d+), Errors: (\d+), Skipped: \d+(?:, Flakes: \d+)?$)");
   static const RE2 kCrash(R"(^\[ERROR\].*(?:forked VM|forked process|in the fork))");
   std::size_t ran = 0, failures = 0, errors = 0;
   if (RE2::PartialMatch(re2_text(line), kTotal, &ran, &failures, &errors)) {

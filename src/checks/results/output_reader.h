@@ -31,8 +31,8 @@ class OutputReader {
   [[nodiscard]] std::string end();
 
   TestCollector listed;
-  TestCollector of_python;        // see read_python_summary()
-  std::size_t explained = 0;      // runners that were let go on (hooks/go-on.sh), and had named failed tests
+  TestCollector of_python;      // see read_python_summary()
+  std::size_t explained = 0;    // runners that were let go on (hooks/go-on.sh), and had named failed tests
   std::size_t maven_tests = 0;  // by its summaries, like the next
   std::size_t maven_failures = 0;
 

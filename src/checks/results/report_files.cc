@@ -24,7 +24,8 @@ class ReportPieces {
  public:
   explicit ReportPieces(int fd) : fd_(fd) {}
   std::string_view next() {
-    const ssize_t size = at_ > kMaxReportBytes ? 0 : ::pread(fd_, buffer_.data(), buffer_.size(), static_cast<off_t>(at_));
+    const ssize_t size =
+        at_ > kMaxReportBytes ? 0 : ::pread(fd_, buffer_.data(), buffer_.size(), static_cast<off_t>(at_));
     const std::string_view piece(buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
     at_ += piece.size();
     return piece;
@@ -32,7 +33,8 @@ class ReportPieces {
   void rewind() { at_ = 0; }
   [[nodiscard]] Status fits() const {
     if (static_cast<std::size_t>(::lseek(fd_, 0, SEEK_END)) <= kMaxReportBytes) return {};
-    return Error(Code::PayloadTooLarge, "it is larger than " + std::to_string(kMaxReportBytes >> 20) + " MiB");
+    return Error(Code::PayloadTooLarge,
+                 "it is larger than " + std::to_string(kMaxReportBytes >> 20) + " MiB");
   }
 
  private:
@@ -46,10 +48,12 @@ class ReportPieces {
 std::vector<std::string> report_candidates(const std::string& tree, std::string_view commands) {
   static const RE2 kNamed(R"((?:\./|/workspace/)?(\w[\w./-]*\.(?:xml|tap|jsonl?)))");
   static const RE2 kUsual(R"((?i).*(?:junit|report|result|test).*\.xml|.*\.tap)");
-  static const RE2 kFolder(R"((?:^|/)(?:target|build|(?:surefire-|failsafe-|test-)?reports|(?:test-results|nextest)(?:/[^/]+)?)$)");
+  static const RE2 kFolder(
+      R"((?:^|/)(?:target|build|(?:surefire-|failsafe-|test-)?reports|(?:test-results|nextest)(?:/[^/]+)?)$)");
   std::set<std::string> found;
   for (const std::string_view word : words_of(commands, " \t\r\n;&|()<>\"'=:,")) {
-    if (std::string path; RE2::FullMatch(re2_text(word), kNamed, &path) && !contains(path, "..")) found.insert(path);
+    if (std::string path; RE2::FullMatch(re2_text(word), kNamed, &path) && !contains(path, ".."))
+      found.insert(path);
   }
   const bool has_modules = contains(commands, "mvn") || contains(commands, "gradle");
   std::vector<std::string> folders{""};
@@ -65,8 +69,9 @@ std::vector<std::string> report_candidates(const std::string& tree, std::string_
       if (!entry->is_directory(failed)) {
         if (RE2::FullMatch(path, kUsual)) found.insert(path);
       } else if (RE2::PartialMatch(path, kFolder) ||
-                 (has_modules && std::ranges::count(path, '/') < 3 && name != "src" && name != "node_modules" &&
-                  !name.starts_with('.') && !contains(path, "target/") && !contains(path, "build/"))) {
+                 (has_modules && std::ranges::count(path, '/') < 3 && name != "src" &&
+                  name != "node_modules" && !name.starts_with('.') && !contains(path, "target/") &&
+                  !contains(path, "build/"))) {
         folders.push_back(path + "/");
       }
     }
@@ -86,8 +91,9 @@ Status read_report(const std::string& folder, const std::string& name, std::int6
   ReportPieces pieces(file->get());
   const std::string_view head = pieces.next();
   const bool is_xml = name.ends_with(".xml");
-  const bool is_report = is_xml ? (contains(head, "<testsuite") && !contains(head, "<phpunit")) || contains(name, "junit")
-                                : name.ends_with(".tap") || (contains(head, "\"Action\"") && contains(head, "\"Package\""));
+  const bool is_report =
+      is_xml ? (contains(head, "<testsuite") && !contains(head, "<phpunit")) || contains(name, "junit")
+             : name.ends_with(".tap") || (contains(head, "\"Action\"") && contains(head, "\"Package\""));
   if (!is_report) return {};
   if (changed_at_ns(folder + "/" + name) <= since_ns)
     return Error(Code::InvalidArgument, "it is stale: this run of the check did not write it");
@@ -98,8 +104,11 @@ Status read_report(const std::string& folder, const std::string& name, std::int6
     EZ_TRY(read_junit([&] { return pieces.next(); }, reader.listed));
   } else {
     LineCutter cutter;
-    const auto read = [&](std::string_view line) { (void)(mask ? reader.read(mask(line)) : reader.read(line)); };
-    for (std::string_view piece = pieces.next(); !piece.empty(); piece = pieces.next()) cutter.read(piece, read);
+    const auto read = [&](std::string_view line) {
+      (void)(mask ? reader.read(mask(line)) : reader.read(line));
+    };
+    for (std::string_view piece = pieces.next(); !piece.empty(); piece = pieces.next())
+      cutter.read(piece, read);
     read(cutter.rest());
     (void)reader.end();
   }
@@ -142,7 +151,8 @@ Result<HookReport> read_hook_report(const std::string& folder, const std::string
     }
   };
   LineCutter cutter;
-  for (std::string_view piece = pieces.next(); !piece.empty() && !malformed; piece = pieces.next()) cutter.read(piece, read);
+  for (std::string_view piece = pieces.next(); !piece.empty() && !malformed; piece = pieces.next())
+    cutter.read(piece, read);
   if (malformed || !cutter.rest().empty()) return Error(Code::InvalidArgument, "it is malformed");
   return report;
 }

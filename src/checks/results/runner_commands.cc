@@ -27,7 +27,9 @@ std::vector<ScriptCommand> commands_in_script(std::string_view script) {
   while (RE2::Consume(&rest, kToken, &blank, &separator, &redirection, &word)) {
     ScriptCommand& command = commands.back();
     if (!word.empty()) {
-      if (command.words.emplace_back(word.data(), word.size()).ends_with('$') && !rest.empty() && rest[0] == '(') return {};
+      if (command.words.emplace_back(word.data(), word.size()).ends_with('$') && !rest.empty() &&
+          rest[0] == '(')
+        return {};
     } else if (!redirection.empty()) {
       const std::string_view first = command.words.empty() ? "}" : command.words.front();
       if (first == "}" || first == "done" || first == "fi" || first == "1" || first == "2") return {};
@@ -62,7 +64,9 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
     out.text.append(script.substr(copied, at - copied)).append(text);
     copied = at;
   };
-  const auto put_after = [&](std::string_view word, const std::string& text) { put_at(word.data() + word.size(), text); };
+  const auto put_after = [&](std::string_view word, const std::string& text) {
+    put_at(word.data() + word.size(), text);
+  };
   const std::string go_on = "/bin/sh " + std::string(kTestHooks) + "/go-on.sh ";
   for (const ScriptCommand& command : commands_in_script(script)) {
     auto word = command.words.begin();

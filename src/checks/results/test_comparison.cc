@@ -12,17 +12,21 @@ namespace {
 
 // Without its groups and parameters: as it stands in the source.
 std::string_view bare_test_name(std::string_view name) {
-  name = name.substr(0, std::min(name.find_first_of("[(", 1), name.starts_with("Test") ? name.find('/') : name.size()));
+  name = name.substr(
+      0, std::min(name.find_first_of("[(", 1), name.starts_with("Test") ? name.find('/') : name.size()));
   for (const std::string_view separator : {"::", " > ", " - "}) {
-    if (const std::size_t at = name.rfind(separator); at != std::string_view::npos) name.remove_prefix(at + separator.size());
+    if (const std::size_t at = name.rfind(separator); at != std::string_view::npos)
+      name.remove_prefix(at + separator.size());
   }
   return strip(name);
 }
 
 bool has_whole_word(std::string_view text, std::string_view word) {
-  for (std::size_t at = text.find(word); !word.empty() && at != std::string_view::npos; at = text.find(word, at + 1)) {
+  for (std::size_t at = text.find(word); !word.empty() && at != std::string_view::npos;
+       at = text.find(word, at + 1)) {
     const std::size_t end = at + word.size();
-    if ((at == 0 || !is_word_byte(text[at - 1])) && (end == text.size() || !is_word_byte(text[end]))) return true;
+    if ((at == 0 || !is_word_byte(text[at - 1])) && (end == text.size() || !is_word_byte(text[end])))
+      return true;
   }
   return false;
 }
@@ -56,15 +60,20 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
   if (now.partial) return lost;
   std::multimap<std::string_view, const TestResult*> appeared;
   for (const TestResult& test : now.tests) {
-    if (test.outcome != TestOutcome::kSkipped && earlier.find(test) == nullptr) appeared.emplace(bare_test_name(test.name), &test);
+    if (test.outcome != TestOutcome::kSkipped && earlier.find(test) == nullptr)
+      appeared.emplace(bare_test_name(test.name), &test);
   }
   for (const TestResult& test : earlier.tests) {
     const TestResult* same = now.find(test);
-    if (test.outcome == TestOutcome::kSkipped || (same != nullptr && same->outcome != TestOutcome::kSkipped)) continue;
-    // Subtests, fixtures and groups may be listed only while they fail.
-    if (same == nullptr && test.outcome == TestOutcome::kFailed && (contains(test.name, " (") || contains(test.name, " [") || test.name.empty() || test.name == test.suite))
+    if (test.outcome == TestOutcome::kSkipped || (same != nullptr && same->outcome != TestOutcome::kSkipped))
       continue;
-    if (const auto moved = appeared.find(bare_test_name(test.name)); same == nullptr && moved != appeared.end()) {
+    // Subtests, fixtures and groups may be listed only while they fail.
+    if (same == nullptr && test.outcome == TestOutcome::kFailed &&
+        (contains(test.name, " (") || contains(test.name, " [") || test.name.empty() ||
+         test.name == test.suite))
+      continue;
+    if (const auto moved = appeared.find(bare_test_name(test.name));
+        same == nullptr && moved != appeared.end()) {
       appeared.erase(moved);
     } else if (!is_among_titles(read.deleted, test) && !is_among_titles(read.skipped, test) &&
                (same != nullptr || !is_among_titles(read.renamed, test))) {
@@ -72,7 +81,8 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
     }
   }
   // Names that are computed change without a trace in the text. A test that the work adds makes up for none.
-  const auto others = std::ranges::count_if(appeared, [&](const auto& one) { return !is_among_titles(read.added, *one.second); });
+  const auto others = std::ranges::count_if(
+      appeared, [&](const auto& one) { return !is_among_titles(read.added, *one.second); });
   if (others >= std::ssize(lost.vanished)) lost.vanished.clear();
   return lost;
 }
@@ -86,13 +96,18 @@ bool fails_alike(const TestResult& a, const TestResult& b) {
   return first.compare(0, kCompared, second, 0, kCompared) == 0;
 }
 
-bool names_test(std::string_view text, const TestResult& test) { return has_whole_word(text, bare_test_name(test.name)); }
+bool names_test(std::string_view text, const TestResult& test) {
+  return has_whole_word(text, bare_test_name(test.name));
+}
 
 bool is_about_test(std::string_view task, const TestResult& test) {
   const std::string_view file = file_name(test.suite);
-  if (names_test(task, test) || (contains_ignoring_case(file, "test") && has_whole_word(task, file_stem(file)))) return true;
+  if (names_test(task, test) ||
+      (contains_ignoring_case(file, "test") && has_whole_word(task, file_stem(file))))
+    return true;
   const std::set<std::string> asked = telling_words(task);
-  return std::ranges::any_of(telling_words(bare_test_name(test.name)), [&](const std::string& word) { return asked.contains(word); });
+  return std::ranges::any_of(telling_words(bare_test_name(test.name)),
+                             [&](const std::string& word) { return asked.contains(word); });
 }
 
 bool asks_for_green(std::string_view task) {

@@ -12,7 +12,8 @@ struct LostTests {
 };
 // The tests that ran in `earlier` and not in `now`. Left out are those that only have another file, name or
 // parameter, and those of which the text of the tests (`read`) has told already.
-[[nodiscard]] LostTests lost_tests(const TestResults& earlier, const TestResults& now, const TestChanges& read);
+[[nodiscard]] LostTests lost_tests(const TestResults& earlier, const TestResults& now,
+                                   const TestChanges& read);
 
 // Whether one of these "path::name" stands for the test.
 [[nodiscard]] bool is_among_titles(const std::vector<std::string>& titles, const TestResult& test);

@@ -127,10 +127,12 @@ std::vector<std::string> ids_of(const TestList& tests) {
 
 std::string failures_text(const TestList& failed) {
   if (failed.empty()) return "";
-  std::string out = std::to_string(failed.size()) + (failed.size() == 1 ? " test failed:\n" : " tests failed:\n");
+  std::string out =
+      std::to_string(failed.size()) + (failed.size() == 1 ? " test failed:\n" : " tests failed:\n");
   for (std::size_t i = 0; i < failed.size() && i < kShownFailures; ++i)
     out += "  " + failed[i].id() + (failed[i].message.empty() ? "" : ": ") + failed[i].message + "\n";
-  if (failed.size() > kShownFailures) out += "  and " + std::to_string(failed.size() - kShownFailures) + " more\n";
+  if (failed.size() > kShownFailures)
+    out += "  and " + std::to_string(failed.size() - kShownFailures) + " more\n";
   return out;
 }
 

@@ -26,7 +26,8 @@ constexpr std::int64_t kGoEventsGrowth = 16;  // of the output, against plain te
 
 // Makefiles, manifests and shell scripts that the script names, and those that these name.
 std::string called_texts(const std::string& tree, std::string_view script) {
-  static const RE2 kScript(R"((?:\./)?([\w.][\w./-]*\.(?:sh|bash|mk)|(?:scripts?|bin|ci)/[\w-]+)|\./([\w-]+))");
+  static const RE2 kScript(
+      R"((?:\./)?([\w.][\w./-]*\.(?:sh|bash|mk)|(?:scripts?|bin|ci)/[\w-]+)|\./([\w-]+))");
   std::set<std::string> tried;
   std::string all;
   std::vector<std::string> folders{""};
@@ -34,22 +35,27 @@ std::string called_texts(const std::string& tree, std::string_view script) {
     std::vector<std::string> names;
     std::string_view last;
     for (const std::string_view word : words_of(text, " \t\r\n;&|()\"'@")) {
-      if ((last == "cd" || last == "-C") && folders.size() < kMaxCalledFiles) folders.push_back(std::string(word) + "/");
+      if ((last == "cd" || last == "-C") && folders.size() < kMaxCalledFiles)
+        folders.push_back(std::string(word) + "/");
       last = word;
       if (word == "make") names.insert(names.end(), {"Makefile", "makefile", "GNUmakefile"});
       if (word == "just") names.insert(names.end(), {"justfile", ".env"});
       if (word == "pipenv" || word == "dotenv" || word == ".env") names.emplace_back(".env");
-      if (word == "npm" || word == "pnpm" || word == "yarn") names.insert(names.end(), {"package.json", ".npmrc"});
-      if (std::string path, plain; RE2::FullMatch(re2_text(word), kScript, &path, &plain)) names.push_back(path + plain);
+      if (word == "npm" || word == "pnpm" || word == "yarn")
+        names.insert(names.end(), {"package.json", ".npmrc"});
+      if (std::string path, plain; RE2::FullMatch(re2_text(word), kScript, &path, &plain))
+        names.push_back(path + plain);
     }
     text.clear();
     for (const std::string& name : names) {
       for (const std::string& folder : folders) {
         const std::string path = folder + name;
-        if (tried.size() == kMaxCalledFiles || !protocol::is_safe_path(path) || !tried.insert(path).second) continue;
+        if (tried.size() == kMaxCalledFiles || !protocol::is_safe_path(path) || !tried.insert(path).second)
+          continue;
         const auto file = open_beneath(tree, path);
         if (!file.ok()) continue;
-        if (const auto read = read_all(file->get(), kMaxCalledBytes); read.ok()) text.append("\n").append(*read);
+        if (const auto read = read_all(file->get(), kMaxCalledBytes); read.ok())
+          text.append("\n").append(*read);
       }
     }
   }
@@ -76,7 +82,8 @@ TestCollector::Mask mask_of_tests(const AttemptSecrets& secrets) {
 
 }  // namespace
 
-TestWatch::TestWatch(const Workplace& place, std::string_view script, const TestList& only, const TestList& excused)
+TestWatch::TestWatch(const Workplace& place, std::string_view script, const TestList& only,
+                     const TestList& excused)
     : place_(place),
       only_(only),
       excused_(excused),
@@ -94,7 +101,8 @@ TestWatch::TestWatch(const Workplace& place, std::string_view script, const Test
 }
 
 void TestWatch::show_in(SandboxSpec& spec) const {
-  static const RE2 kPython(R"(python|pytest|py\.test|unittest|\b(?:coverage|tox|nox|hatch|poetry|pdm|uv)\b|\.py\b)");
+  static const RE2 kPython(
+      R"(python|pytest|py\.test|unittest|\b(?:coverage|tox|nox|hatch|poetry|pdm|uv)\b|\.py\b)");
   static const RE2 kNode(R"(jest|vitest|react-scripts|\s--test\b)");
   const std::string commands = std::string(plain_) + called_;
   // Commands that name a variable may depend on its being unset.
@@ -105,7 +113,9 @@ void TestWatch::show_in(SandboxSpec& spec) const {
   const std::string hooks(kTestHooks);
   for (const EmbeddedFile& file : ez::checks::test_hook_files())
     spec.files.emplace_back(hooks + "/" + std::string(file_name(file.path)), file.bytes);
-  spec.files.emplace_back(hooks + "/asked.json", to_json(Value(Value::Map{{"only", ids_value(only_)}, {"excused", ids_value(excused_)}})));
+  spec.files.emplace_back(
+      hooks + "/asked.json",
+      to_json(Value(Value::Map{{"only", ids_value(only_)}, {"excused", ids_value(excused_)}})));
   spec.mounts.push_back({folder_, "/ez/tests", true});
   spec.measured.push_back(folder_);
   if (python) extend_variable(spec, "PYTHONPATH", ':', hooks);
@@ -125,10 +135,13 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
   const auto read = [&](const std::string& folder, const std::vector<std::string>& names) {
     for (const std::string& name : names) {
       if (filed.is_full() || place_.cancel().cancelled()) return;
-      if (only_java && !file_name(name).starts_with("TEST-") && changed_at_ns(std::string(folder).append("/").append(name)) > began_ns_) continue;
+      if (only_java && !file_name(name).starts_with("TEST-") &&
+          changed_at_ns(std::string(folder).append("/").append(name)) > began_ns_)
+        continue;
       const Status status = read_report(folder, name, began_ns_, mask_, filed);
       if (!status.ok() && seen.notes.size() < kMaxReportNotes)
-        seen.notes.push_back("the test report " + printable(name) + " is ignored: " + status.error().message());
+        seen.notes.push_back("the test report " + printable(name) +
+                             " is ignored: " + status.error().message());
     }
   };
   const std::string& tree = place_.workspace().tree();
@@ -137,7 +150,8 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
   if (!filed.reported) read(artifacts, list_files(artifacts, kMaxArtifactReports).files);
   if (output_.maven_failures > filed.failures) filed.results.unfinished = true;
   if (output_.maven_tests > filed.results.tests.size()) filed.results.partial = true;
-  if (!only_java && !filed.results.tests.empty() && filed.failures >= all.failures && excused_.empty()) all = TestCollector();
+  if (!only_java && !filed.results.tests.empty() && filed.failures >= all.failures && excused_.empty())
+    all = TestCollector();
   all.take(filed);
 }
 
@@ -163,7 +177,8 @@ TestWatch::Seen TestWatch::finish() {
                         return test.outcome != TestOutcome::kFailed || lists_test(excused_, test);
                       });
   if (results.broken || may_run_no_tests(plain_) || contains(called_, "passWithNoTests")) return seen;
-  if (results.ran_none()) seen.shortfall = results.tests.empty() ? "it ran no tests" : "it ran no tests: all were skipped";
+  if (results.ran_none())
+    seen.shortfall = results.tests.empty() ? "it ran no tests" : "it ran no tests: all were skipped";
   if (hooks->open > 0) seen.shortfall = "its test runner was ended before it had run all tests";
   return seen;
 }

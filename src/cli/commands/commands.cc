@@ -37,6 +37,7 @@ std::vector<Command> list_all_commands() {
        validate_command(),
        proof_command(),
        report_command(),
+       flaky_command(),
        test_command(),
        rollback_command(),
        fetch_command(),

@@ -52,12 +52,15 @@ namespace ez::cli {
 [[nodiscard]] Command validate_command();
 [[nodiscard]] Command proof_command();
 [[nodiscard]] Command report_command();
+[[nodiscard]] Command flaky_command();
 [[nodiscard]] Command workflow_explain_command();
 [[nodiscard]] Command workflow_fields_command();
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command rollback_command();
 [[nodiscard]] Command clean_command();
 [[nodiscard]] Command fetch_command();
+// Where the worker of --data or --workspaces keeps its environments.
+[[nodiscard]] Result<std::string> environments_folder(const Arguments& arguments);
 [[nodiscard]] Command env_list_command();
 [[nodiscard]] Command env_show_command();
 [[nodiscard]] Command env_rm_command();

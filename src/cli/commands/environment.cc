@@ -33,15 +33,8 @@ using environments::EnvironmentStore;
 constexpr std::size_t kShortestPrefix = 4;
 constexpr std::chrono::milliseconds kLookForSignals{200};
 
-Result<std::string> folder_of(const Arguments& arguments) {
-  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  std::error_code failed;
-  const std::string own = fs::absolute(arguments.text("workspaces", data), failed).string();
-  return (own.starts_with(data + "/") ? data : own) + "/environments";
-}
-
 Result<EnvironmentStore> store_of(const Arguments& arguments) {
-  EZ_ASSIGN(const std::string folder, folder_of(arguments));
+  EZ_ASSIGN(const std::string folder, environments_folder(arguments));
   return EnvironmentStore({folder, agents::kEnvironmentBudget, agents::remove_tree, {}});
 }
 
@@ -93,7 +86,7 @@ Result<EnvironmentEntry> entry_of(const EnvironmentStore& store, const std::stri
 Result<int> show(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const EnvironmentStore store, store_of(arguments));
   EZ_ASSIGN(const EnvironmentEntry entry, entry_of(store, arguments.text("KEY")));
-  EZ_ASSIGN(const std::string folder, folder_of(arguments));
+  EZ_ASSIGN(const std::string folder, environments_folder(arguments));
   if (arguments.has("json")) {
     Value value = to_value(entry);
     value.set("folder", folder + "/" + entry.key);
@@ -249,7 +242,7 @@ Status take_wish(const Arguments& arguments, protocol::WorkItem& item) {
 Result<protocol::TaskResult> attempt(Session& session, const Arguments& arguments, const std::string& command,
                                      bool renew, int& status) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  EZ_ASSIGN(const std::string folder, folder_of(arguments));
+  EZ_ASSIGN(const std::string folder, environments_folder(arguments));
   agents::WorkspaceManager::Options places;
   places.root = arguments.text("workspaces", data + "/workspaces");
   EZ_TRY(agents::make_folders(places.root));
@@ -321,6 +314,13 @@ const OptionSpec kOfTask{"--task", "ID", "of that task of it, with its network"}
 const OptionSpec kSetup{"--setup", "SCRIPT", "in place of what the repository says"};
 
 }  // namespace
+
+Result<std::string> environments_folder(const Arguments& arguments) {
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  std::error_code failed;
+  const std::string own = fs::absolute(arguments.text("workspaces", data), failed).string();
+  return (own.starts_with(data + "/") ? data : own) + "/environments";
+}
 
 Command env_list_command() {
   return {"env list",

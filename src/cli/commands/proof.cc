@@ -90,7 +90,9 @@ std::string check_results_text(const Value& change) {
     last = part;
   };
   for (const Value& run : proof_items(proof_part(change, "evidence"), "runs"))
-    add(std::string(run.string_or("tree", "")) + (run.bool_or("passed", false) ? ": passed" : ": failed"));
+    add(std::string(run.string_or("tree", "")) + (run.bool_or("passed", false) ? ": passed" : ": failed") +
+        (run.find("excused") == nullptr ? ""
+                                        : " with " + std::to_string(run.int_or("excused", 0)) + " excused"));
   if (proof_part(change, "merge_check").bool_or("passed", false)) add("merge: passed");
   return out;
 }
@@ -166,6 +168,19 @@ void print_proven_change(std::ostream& out, const Value& change) {
                        : evidence.bool_or("flaky", false)    ? "not known: the check is flaky"
                                                              : "no");
   }
+  if (const Value* tests = evidence.find("tests")) {
+    const auto count = [&](const std::string& key) {
+      return std::to_string(tests->int_or(key, 0)) + " " + key;
+    };
+    if (!tests->bool_or("partial", false))
+      line("tests", count("passed") + ", " + count("failed") + ", " + count("skipped"));
+    line("turned green", proof_names(*tests, "red_before"));
+    line("still fail", proof_names(*tests, "old_failures"));
+    line("flaky", proof_names(*tests, "flaky"));
+    line("vanished", proof_names(*tests, "vanished"));
+    line("now skipped", proof_names(*tests, "newly_skipped"));
+  }
+  line("merge flaky", proof_names(landed, "flaky"));
   line("new tests", proof_names(evidence, "new_tests"));
   line("test by", evidence.string_or("test_writer", ""));
   line("also changed", proof_names(evidence, "protected_changes"));
@@ -257,6 +272,9 @@ Value::List checks_of_proof(const Value& predicate) {
     for (const std::string_view key : {"task", "attempt"}) work.set(key, proof_part(change, key));
     if (of_goal) work.set("task", "requirement");  // its id may be no name of a task
     work.set("kind", "merge");
+    work.set("verify", proof_part(change, "verify"));
+    const Value tests = proof_part(proof_part(change, "evidence"), "tests");
+    work.set("checks", Value::Map{{"test_terms", proof_part(tests, "terms")}});
     work.set("workspace", Value::Map{{"mode", "write"}, {"repository", "."}});
     work.set("merge", Value::Map{{"commit", proof_part(change, "merge")},
                                  {"into", proof_part(predicate, "branch")},

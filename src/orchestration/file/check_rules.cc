@@ -40,6 +40,8 @@ Value check_rules_value(const CheckRules& rules) {
   set_rule_texts(out, "scenarios", rules.scenarios);
   if (!rules.accept_agent.empty()) out.set("accept_agent", rules.accept_agent);
   set_rule_texts(out, "candidates", rules.candidates);
+  if (rules.old_failures != OldFailures::kUnrelated)
+    out.set("old_failures", rules.old_failures == OldFailures::kAccept ? "accept" : "refuse");
   set_rule_texts(out, "race", rules.race);
   if (!rules.test.empty()) out.set("test", rules.test);
   return out;
@@ -62,6 +64,8 @@ CheckRules check_rules_of(const Value& value) {
   rules.scenarios = rule_texts(value, "scenarios", kMaxScenarios);
   rules.accept_agent = value.string_or("accept_agent", "");
   rules.candidates = rule_texts(value, "candidates", kMaxTaskCandidates);
+  if (const std::string_view word = value.string_or("old_failures", ""); !word.empty())
+    rules.old_failures = word == "accept" ? OldFailures::kAccept : OldFailures::kRefuse;
   rules.race = rule_texts(value, "race", kMaxRacers);
   rules.test = value.string_or("test", "");
   return rules;
@@ -71,7 +75,7 @@ std::optional<CheckRules> rules_in_force(const Task& task) {
   if (!task.verify || (task.checks.is_null() && !task.prompt)) return std::nullopt;
   CheckRules rules = check_rules_of(task.checks);
   if (!rules.protect && !rules.red_green && !rules.write && !rules.review && rules.candidates.empty() &&
-      rules.scenarios.empty())
+      rules.scenarios.empty() && rules.old_failures != OldFailures::kAccept)
     return std::nullopt;
   return rules;
 }

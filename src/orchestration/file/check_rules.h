@@ -31,12 +31,16 @@ struct ReviewRules {
   std::uint32_t rounds = 2;
 };
 
+// Whether tests that failed before the work may go on failing.
+enum class OldFailures { kUnrelated, kAccept, kRefuse };
+
 struct CheckRules {
   bool protect = true;
   std::vector<std::string> patterns;  // besides the conventions; "!…" frees
   bool red_green = false;
   std::optional<TestWriting> write;
   std::optional<ReviewRules> review;
+  OldFailures old_failures = OldFailures::kUnrelated;
   std::vector<std::string> scenarios;   // of `accept`, as plain_scenario() gives them
   std::string accept_agent;             // the type that tries them; empty: the worker chooses
   std::vector<std::string> candidates;  // their types, "" is the task's own; empty: one author

@@ -12,8 +12,8 @@
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 6> kCheckKeys{"protect", "proof",  "check",
-                                                     "review",  "accept", "candidates"};
+constexpr std::array<std::string_view, 7> kCheckKeys{"protect", "proof",      "check",       "review",
+                                                     "accept",  "candidates", "old_failures"};
 constexpr std::size_t kMaxCheckWordBytes = 255;
 // Of `check: write` without a `verify`: who writes the test also writes how it is run.
 constexpr std::string_view kWrittenVerify = R"(sh ".ez/checks/$EZ_RUN-$EZ_TASK.sh")";
@@ -31,6 +31,9 @@ class CheckReader {
     if (const auto node = fields_.get("review")) read_review(*node);
     if (const auto node = fields_.get("accept")) read_accept(*node);
     if (const auto node = fields_.get("candidates")) read_candidates(*node);
+    static constexpr std::array<std::string_view, 3> kOld{"unrelated", "accept", "refuse"};
+    if (const auto word = fields_.read_word("old_failures", kOld))
+      rules_.old_failures = static_cast<OldFailures>(*word);
   }
 
  private:

@@ -125,6 +125,7 @@ class Candidate {
       if (!checked) change.evidence = Value();
       if (std::ranges::any_of(link.paths, is_numbered))
         change.remarks = remarks_on_merge(git, link.before, changes_[i].commit, checked);
+      checks_.add_remarks(name_of(i), change.remarks);
       if (link.settled) note_settlement(*link.settled, change.evidence, change.remarks);
     }
     return {};

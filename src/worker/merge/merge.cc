@@ -80,7 +80,8 @@ class Merge {
       result_.check_ms = std::max<std::int64_t>(verdict_.took_ms, 1);
     }
     const auto left = job_.time_left();
-    if (!is_red(verdict_) || merged.by_resolver || (left && left->count() < 2 * verdict_.took_ms) ||
+    if (!is_red(verdict_) || verdict_.retried || merged.by_resolver ||
+        (left && left->count() < 2 * verdict_.took_ms) ||
         (verdict_.took_ms >= kRepeatedCheckMs && !checks::has_been_flaky(job_)))
       return;
     job_.log.note("the check once more, in case it is flaky");
@@ -121,6 +122,7 @@ class Merge {
     for (protocol::Remark& remark :
          remarks_on_merge(git, merged.before, item_.merge.commit, checks_.has_check(name_)))
       result_.remarks.push_back(std::move(remark));
+    checks_.add_remarks(name_, result_.remarks);
     if (merged.settled) note_settlement(*merged.settled, result_.evidence, result_.remarks);
     return {};
   }

@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/split.h"
+#include "checks/excuses.h"
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
 #include "worker/merge/settle_by_rules.h"
@@ -32,7 +33,8 @@ Value MergeVerdict::to_value(const std::string& tree) const {
                     {"exit_code", exit_code ? Value(*exit_code) : Value()},
                     {"took_ms", took_ms},
                     {"broken", broken},
-                    {"by_gate", by_gate}};
+                    {"by_gate", by_gate},
+                    {"retried", retried}};
 }
 
 MergeVerdict MergeVerdict::of_value(const Value& failed) {
@@ -42,7 +44,8 @@ MergeVerdict MergeVerdict::of_value(const Value& failed) {
           exit_code == 0 ? std::nullopt : std::optional(exit_code),
           failed.int_or("took_ms", 0),
           std::string(failed.string_or("broken", "")),
-          failed.bool_or("by_gate", false)};
+          failed.bool_or("by_gate", false),
+          failed.bool_or("retried", false)};
 }
 
 MergeChecks::MergeChecks(const AttemptRequest& attempt)
@@ -114,7 +117,7 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   job_.log.note("verify on the merged tree" + (other && !check.gate ? ", of " + owner : "") + ": " +
                 checks::check_name(script));
   const checks::MergedCheck& ran = ran_[index] =
-      checks::check_merged(other ? job_.of(*other) : job_, commit, script);
+      checks::check_merged(other ? job_.of(*other) : job_, commit, commit == before_ ? "" : before_, script);
   if (check.required) verdict.took_ms += ran.took.count();
   const bool is_gate = is_only_gate(check);
   const std::string name = is_gate ? "the gate" : check.required ? "the check" : "the check of " + owner;
@@ -123,6 +126,7 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   // An agent knows the command of its own check.
   verdict.printed = check.required && !is_gate ? ran.run.text : "$ " + check.script + "\n" + ran.run.text;
   verdict.by_gate = is_gate;
+  verdict.retried = ran.run.retried;
   verdict.exit_code = ran.run.failed_with;
   if (!check.required) verdict.broken = owner;
 }
@@ -154,6 +158,7 @@ void MergeChecks::run_while_cheap(const std::string& commit, const std::string& 
 
 MergeVerdict MergeChecks::run(const std::string& commit, const std::string& before) {
   ran_.clear();
+  before_ = before;
   MergeVerdict verdict;
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
     if (!checks_[i].script.empty() && (checks_[i].required || other_sides_.contains(i)))
@@ -188,10 +193,23 @@ Value MergeChecks::evidence(const std::string& change) const {
                      {"cached", true}};
     }
     if (!ran.run.passed()) evidence.set("passed", false);
+    if (!ran.run.old_failures.empty())
+      evidence.set("old_failures", std::int64_t{std::ssize(ran.run.old_failures)});
+    if (!ran.run.flaky.empty()) evidence.set("flaky", name_values(checks::ids_of(ran.run.flaky)));
     if (!ran.cached) evidence.set("cached", false);
     if (ran.provisional) evidence.set("provisional", true);
   }
   return evidence;
+}
+
+void MergeChecks::add_remarks(const std::string& change, std::vector<protocol::Remark>& remarks) const {
+  for (const auto& [index, ran] : ran_) {
+    if (!is_of(checks_[index], change)) continue;
+    for (const protocol::Remark& remark : checks::test_remarks(ran.run)) {
+      if (remark.kind == "tests_flaky")
+        remarks.push_back({remark.kind, "on the merged tree, " + remark.text, {}});
+    }
+  }
 }
 
 bool is_recorded(const protocol::WorkItem& item) { return item.conversation.bool_or("recorded", false); }

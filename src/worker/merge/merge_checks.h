@@ -18,6 +18,7 @@ struct MergeVerdict {
   std::int64_t took_ms = 0;  // of the checks that had to run, cached ones as they once took
   std::string broken = "";   // the task whose check is red, when that is not of the merged changes
   bool by_gate = false;      // it is the gate that is red
+  bool retried = false;      // the failed tests have had their second chance
 
   // As evidence that the server keeps for the plain merge, and back again.
   [[nodiscard]] Value to_value(const std::string& tree) const;
@@ -43,6 +44,8 @@ class MergeChecks {
   [[nodiscard]] bool gate_fails_on(const std::string& commit);
   // What the last run() says about that change (docs/formats/proof.md); null: it has no check.
   [[nodiscard]] Value evidence(const std::string& change) const;
+  // Of the flaky tests in it.
+  void add_remarks(const std::string& change, std::vector<protocol::Remark>& remarks) const;
 
  private:
   [[nodiscard]] bool is_only_gate(const protocol::MergeCheck& check) const;
@@ -54,6 +57,7 @@ class MergeChecks {
   const Job& job_;
   std::vector<protocol::MergeCheck> checks_;
   std::set<std::size_t> other_sides_;
+  std::string before_;                              // of the last run()
   std::map<std::size_t, checks::MergedCheck> ran_;  // by place in checks_
 };
 

@@ -22,6 +22,7 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
     findings_.clear();
     const checks::PlainCheck::Verdict verdict = plain_->run();
     took_ = verdict.took;
+    remarks_ = verdict.remarks;
     if (verdict.exit_code) exit_code = verdict.exit_code;
     if (verdict.status.ok() || verdict.status.error().code() != Code::VerifyFailed) return verdict.status;
     EZ_ASSIGN(const bool again, fix(verdict.status.error(), verdict.text));
@@ -34,6 +35,7 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
 void CheckStep::report(protocol::TaskResult& result) {
   if (judge_) return judge_->report(result);
   if (!plain_ || result.outcome != protocol::Outcome::kSucceeded) return;
+  result.remarks.insert(result.remarks.end(), remarks_.begin(), remarks_.end());
   result.check_ms = std::max<std::int64_t>(took_.count(), 1);
   if (job_.item.prompt.empty() || result.base.empty() || took_ > kQuickCheck) return;
   // A check that passes without the work says nothing about it.

@@ -1,0 +1,273 @@
+#include "checks/excuses.h"
+
+#include <algorithm>
+
+#include "base/shortened.h"
+#include "checks/reading/check_text.h"
+#include "checks/results/flaky_store.h"
+#include "workplace/environment/environments.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr int kExcuseRounds = 8;  // a runner that stops at its first failure shows one more in each
+constexpr std::size_t kTestNamesRoom = 1'500;  // in evidence
+constexpr int kTestRetries = 3;
+constexpr int kFlakyProbes = 5;  // on the tree without the change
+constexpr std::size_t kMaxRetriedTests = 10;
+constexpr std::chrono::seconds kQuickRetry{20};
+
+const Value& agreed_terms(const Job& job) {
+  static const Value kNone;
+  const Value* terms = job.item.checks.find("test_terms");
+  return terms == nullptr ? kNone : *terms;
+}
+
+FlakyTest flaky_record(const Job& job, const TestResult& test) {
+  const protocol::WorkItem& item = job.item;
+  return {item.namespace_name, item.workspace.repository, test.id(), test.message,
+          item.run + "/" + item.task};
+}
+
+// kSkipped also stands for a test that did not run.
+TestOutcome outcome_in(const CheckRun& run, const TestResult& test) {
+  if (!run.tests) return TestOutcome::kSkipped;
+  if (const TestResult* found = run.tests->find(test)) return found->outcome;
+  return run.passed() && run.tests->partial ? TestOutcome::kPassed : TestOutcome::kSkipped;
+}
+
+struct RetriedTest {
+  int passed = 0;
+  int failed = 0;
+  bool proven = false;  // flaky without the change
+};
+
+class Settler {
+ public:
+  Settler(const Job& job, CheckRun first, const Excuses& excuses)
+      : job_(job), excuses_(excuses), run_(std::move(first)) {}
+
+  CheckRun settle() {
+    for (int round = 0; round < kExcuseRounds && run_.failed_with && excuse_failures(); ++round) {
+      job_.log.note("the whole check again" +
+                    (excused_.empty() ? "" : ", going on past " + name_list(ids_of(excused_))));
+      std::optional<CheckRun> again = extra({false, {}, excused_});
+      if (!again) break;
+      run_ = std::move(*again);
+    }
+    run_.retried = retried_;
+    if (!run_.passed()) {
+      run_.text.insert(0, hint_);
+      return std::move(run_);
+    }
+    for (const TestResult& test : old_)
+      (outcome_in(run_, test) == TestOutcome::kPassed ? flaky_ : run_.old_failures).push_back(test);
+    for (const TestResult& test : flaky_) remember_flaky(job_, test);
+    run_.flaky = flaky_;
+    return std::move(run_);
+  }
+
+ private:
+  // Nullopt: there is no time for it, or no verdict. The failure then stands.
+  std::optional<CheckRun> extra(const ExtraRun& what) const {
+    const auto left = job_.time_left();
+    if (job_.cancel.cancelled() || (left && *left < 3 * run_.process.duration)) return std::nullopt;
+    Result<CheckRun> ran = excuses_.run(what);
+    if (!ran.ok() || !ran->ran.ok() || ran->process.stopped) return std::nullopt;
+    return std::move(*ran);
+  }
+
+  // True: each failure of run_ has an excuse, and one of these is new.
+  bool excuse_failures() {
+    if (!run_.tests || run_.tests->broken || run_.tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
+      return false;
+    TestList failed = run_.tests->with(TestOutcome::kFailed);
+    std::erase_if(failed, [&](const TestResult& test) { return lists_test(excused_, test); });
+    if (failed.empty() || (!excuses_.may_stay && failed.size() > kMaxRetriedTests)) return false;
+    if (excuses_.of_change && excuses_.has_before) before_ = extra({true, {}, excused_});
+    TestList suspects, old;
+    for (const TestResult& test : failed) {
+      const bool was_red = before_ && outcome_in(*before_, test) == TestOutcome::kFailed;
+      const bool stays = excuses_.may_stay && (was_red || !excuses_.of_change) &&
+                         excuses_.may_stay(test, was_red ? before_->tests->find(test) : nullptr);
+      (stays ? old : suspects).push_back(test);
+    }
+    old_.insert(old_.end(), old.begin(), old.end());
+    excused_.insert(excused_.end(), old.begin(), old.end());
+    if (suspects.empty() || are_flaky(suspects)) return true;
+    if (before_) run_.name_failures(before_->tests ? before_->tests->with(TestOutcome::kFailed) : TestList());
+    return false;
+  }
+
+  [[nodiscard]] bool is_worth_retrying(const TestResult& test) const {
+    if (lists_test(flaky_, test) || (excuses_.may_be_flaky && !excuses_.may_be_flaky(test))) return false;
+    if (!excuses_.of_change || is_known_flaky(job_, test)) return true;
+    return before_ && outcome_in(*before_, test) != TestOutcome::kSkipped;
+  }
+
+  // False: one of them has never passed.
+  bool retry(const TestList& tests, std::vector<RetriedTest>& tries) {
+    for (int round = 1; round <= kTestRetries; ++round) {
+      const std::optional<CheckRun> ran = extra({false, tests, excused_, round});
+      if (!ran) return false;
+      retried_ = true;
+      job_.log.note("retried alone: " + name_list(ids_of(tests)) + (ran->passed() ? ": passed" : ": failed"));
+      bool decided = true;
+      for (std::size_t i = 0; i < tests.size(); ++i) {
+        RetriedTest& tried = tries[i];
+        ++(outcome_in(*ran, tests[i]) == TestOutcome::kPassed ? tried.passed : tried.failed);
+        const bool was_red = before_ && outcome_in(*before_, tests[i]) == TestOutcome::kFailed;
+        const int patience = tried.proven                                     ? kTestRetries
+                             : was_red || ran->process.duration > kQuickRetry ? 1
+                                                                              : 2;
+        if (tried.passed == 0 && tried.failed >= patience) return false;
+        decided = decided && tried.passed > 0 && (tried.proven || tried.failed > 0);
+      }
+      if (decided) break;
+    }
+    return true;
+  }
+
+  // Only runs of the same kind are compared: a test that fails in its suite and passes alone is not flaky.
+  void probe_before(const TestList& tests, std::vector<RetriedTest>& tries) const {
+    std::vector<RetriedTest> seen(tests.size());
+    for (int round = 1;
+         excuses_.has_before && round <= kFlakyProbes && !std::ranges::all_of(tries, &RetriedTest::proven);
+         ++round) {
+      const std::optional<CheckRun> ran = extra({true, tests, excused_, round});
+      if (!ran) return;
+      for (std::size_t i = 0; i < tests.size(); ++i) {
+        seen[i].passed += outcome_in(*ran, tests[i]) == TestOutcome::kPassed ? 1 : 0;
+        seen[i].failed += outcome_in(*ran, tests[i]) == TestOutcome::kFailed ? 1 : 0;
+        tries[i].proven = tries[i].proven || (seen[i].passed > 0 && seen[i].failed > 0);
+      }
+      if (round > 1 && ran->process.duration > kQuickRetry) return;
+    }
+  }
+
+  bool are_flaky(const TestList& tests) {
+    if (tests.size() > kMaxRetriedTests ||
+        !std::ranges::all_of(tests, [this](const auto& test) { return is_worth_retrying(test); }))
+      return false;
+    std::vector<RetriedTest> tries(tests.size());
+    for (std::size_t i = 0; i < tests.size(); ++i) tries[i].proven = is_known_flaky(job_, tests[i]);
+    if (!retry(tests, tries)) return false;
+    probe_before(tests, tries);
+    for (std::size_t i = 0; i < tests.size(); ++i) {
+      if (!tries[i].proven && excuses_.of_change) {
+        hint_ = tests[i].id() +
+                " both fails and passes with this change, and was not seen to be flaky without it.\n";
+        if (tries[i].failed > 0) return false;
+      }
+      // Without that proof it gets one more chance, in which it has to pass.
+      if (tries[i].proven) excused_.push_back(tests[i]);
+      flaky_.push_back(tests[i]);
+    }
+    return true;
+  }
+
+  const Job& job_;
+  const Excuses& excuses_;
+  CheckRun run_;  // the latest of the whole check
+  std::optional<CheckRun> before_;
+  TestList excused_;
+  TestList old_;
+  TestList flaky_;
+  std::string hint_;
+  bool retried_ = false;
+};
+
+}  // namespace
+
+CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses) {
+  return Settler(job, std::move(first), excuses).settle();
+}
+
+CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std::string& commit,
+                         const std::string& before, bool of_change, const CheckOnCommit& check) {
+  const auto again = [&](const ExtraRun& extra) -> Result<CheckRun> {
+    CheckCommand other = command;
+    other.only = extra.only;
+    other.excused = extra.excused;
+    other.repetition = extra.repetition;
+    other.logged = !extra.before && extra.only.empty();
+    if (!other.logged) other.reuse = extra.before ? Reuse::kAny : Reuse::kNever;
+    return check(extra.before ? before : commit, other);
+  };
+  Excuses excuses{again, !before.empty(), of_change};
+  if (agreed_terms(job).find("old_failures") != nullptr)
+    excuses.may_stay = [&job](const TestResult& test, const TestResult*) {
+      return is_agreed_failure(job, test);
+    };
+  CheckRun run = settle_check(job, check(commit, command), excuses);
+  if (agreed_terms(job).bool_or("ran", false) && command.script == std::string_view(job.item.verify))
+    run.demand_tests();
+  return run;
+}
+
+Value test_evidence(const CheckRun& run, const TestList& red_before, const LostTests& lost) {
+  Value terms(Value::Map{{"ran", !run.tests->ran_none()}});
+  for (const auto& [key, tests] : {std::pair("old_failures", &run.old_failures), {"flaky", &run.flaky}}) {
+    std::string digests;
+    for (const TestResult& test : *tests) digests += (digests.empty() ? "" : " ") + test.digest();
+    if (!digests.empty()) terms.set(key, digests);
+  }
+  const auto count = [&](TestOutcome outcome) {
+    return static_cast<std::int64_t>(run.tests->count(outcome));
+  };
+  std::size_t room = kTestNamesRoom;
+  const auto names = [&room](const TestList& tests) {
+    Value::List list;
+    for (std::size_t i = 0; i < std::min(tests.size(), kMaxListedNames); ++i) {
+      const std::string id = shortened(tests[i].id(), 200);
+      if (i > 0 && id.size() > room) break;
+      room -= std::min(room, id.size());
+      list.emplace_back(id);
+    }
+    return list;
+  };
+  return Value::Map{{"passed", count(TestOutcome::kPassed)},
+                    {"failed", count(TestOutcome::kFailed)},
+                    {"skipped", count(TestOutcome::kSkipped)},
+                    {"partial", run.tests->partial},
+                    {"flaky", names(run.flaky)},
+                    {"old_failures", names(run.old_failures)},
+                    {"vanished", names(lost.vanished)},
+                    {"newly_skipped", names(lost.skipped)},
+                    {"red_before", names(red_before)},
+                    {"terms", std::move(terms)}};
+}
+
+bool is_agreed_failure(const Job& job, const TestResult& test) {
+  return contains(agreed_terms(job).string_or("old_failures", ""), test.digest());
+}
+
+bool is_known_flaky(const Job& job, const TestResult& test) {
+  return contains(agreed_terms(job).string_or("flaky", ""), test.digest()) ||
+         (job.host.environments != nullptr &&
+          FlakyStore(job.host.environments->store().root()).has(flaky_record(job, test)));
+}
+
+void remember_flaky(const Job& job, const TestResult& test) {
+  job.log.note("flaky: " + test.id());
+  if (job.host.environments == nullptr) return;
+  const Status added = FlakyStore(job.host.environments->store().root()).add(flaky_record(job, test));
+  if (!added.ok()) job.log.note("it is not remembered: " + added.error().to_string());
+}
+
+std::vector<protocol::Remark> test_remarks(const CheckRun& run) {
+  std::vector<protocol::Remark> remarks;
+  if (!run.old_failures.empty()) {
+    remarks.push_back({"old_failures",
+                       "its check passes except for tests that failed before it began, and still fail: " +
+                           name_list(ids_of(run.old_failures)),
+                       {}});
+  }
+  if (!run.flaky.empty())
+    remarks.push_back(
+        {"tests_flaky", "flaky tests failed, and passed when retried: " + name_list(ids_of(run.flaky)), {}});
+  if (!run.report_notes.empty()) remarks.push_back({"report_ignored", run.report_notes.front(), {}});
+  return remarks;
+}
+
+}  // namespace ez::agents::checks
