@@ -229,7 +229,14 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
   root.get_formatter()->column_width(34);
   std::map<std::string, CLI::App*> groups;
   std::vector<Bound> commands;
-  for (const Command& command : all_commands()) commands.push_back(bind_command(root, groups, command));
+  // Binding every command would take a quarter of the start; only an unknown word needs them all.
+  const auto is_meant = [&](const Command& command) {
+    return command.path.substr(0, command.path.find(' ')) == given.front();
+  };
+  const bool known = std::ranges::any_of(all_commands(), is_meant);
+  for (const Command& command : all_commands()) {
+    if (!known || is_meant(command)) commands.push_back(bind_command(root, groups, command));
+  }
   const bool json = std::find(given.begin(), given.end(), "--json") != given.end();
   if (const auto unknown = unknown_command(root, given)) return print_error(session, *unknown, json);
   try {
