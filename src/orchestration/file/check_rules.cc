@@ -29,6 +29,7 @@ Value check_rules_value(const CheckRules& rules) {
   if (!rules.protect) out.set("protect", false);
   set_rule_texts(out, "patterns", rules.patterns);
   if (rules.red_green) out.set("red_green", true);
+  if (rules.strong) out.set("strong", true);
   if (rules.write)
     out.set("write", Value::Map{{"agent", rules.write->agent}, {"approve", rules.write->approve}});
   if (rules.review) {
@@ -52,6 +53,7 @@ CheckRules check_rules_of(const Value& value) {
   rules.protect = value.bool_or("protect", true);
   rules.patterns = rule_texts(value, "patterns", kMaxProtectPatterns);
   rules.red_green = value.bool_or("red_green", false);
+  rules.strong = value.bool_or("strong", false);
   if (const Value* write = value.find("write"))
     rules.write = TestWriting{std::string(write->string_or("agent", "")), write->bool_or("approve", false)};
   if (const Value* given = value.find("review")) {

@@ -38,6 +38,7 @@ struct CheckRules {
   bool protect = true;
   std::vector<std::string> patterns;  // besides the conventions; "!…" frees
   bool red_green = false;
+  bool strong = false;  // with red_green: no hunk may be untested
   std::optional<TestWriting> write;
   std::optional<ReviewRules> review;
   OldFailures old_failures = OldFailures::kUnrelated;

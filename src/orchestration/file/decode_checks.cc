@@ -24,8 +24,11 @@ class CheckReader {
       : decoder_(decoder), tree_(decoder.tree), fields_(fields), rules_(rules) {}
 
   void read() {
-    static constexpr std::array<std::string_view, 2> kProofs{"green", "red-green"};
-    if (const auto word = fields_.read_word("proof", kProofs)) rules_.red_green = *word == 1;
+    static constexpr std::array<std::string_view, 3> kProofs{"green", "red-green", "strong"};
+    if (const auto word = fields_.read_word("proof", kProofs)) {
+      rules_.red_green = *word >= 1;
+      rules_.strong = *word == 2;
+    }
     if (const auto node = fields_.get("protect")) read_protect(*node);
     if (const auto node = fields_.get("check")) read_writing(*node);
     if (const auto node = fields_.get("review")) read_review(*node);
