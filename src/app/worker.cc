@@ -11,6 +11,7 @@
 
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
+#include "checks/hunks/idle_slots.h"
 #include "checks/verdict_cache.h"
 #include "cli/agent_types_file.h"
 #include "git/remote/repositories.h"
@@ -253,6 +254,7 @@ Status work(const config::AgentOptions& given) {
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.store().sweep();
   agents::checks::VerdictCache verdicts;
+  agents::checks::IdleSlots slots(options.capacity);
   const auto web =
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
@@ -272,8 +274,11 @@ Status work(const config::AgentOptions& given) {
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
     const agents::WorkerPorts ports{
-        {sandbox, workspaces, &environments, &verdicts}, *planes[i], runners, &server, &client};
-    agents::Worker::Runner run = std::bind_front(agents::run_item, ports);
+        {sandbox, workspaces, &environments, &verdicts, &slots}, *planes[i], runners, &server, &client};
+    agents::Worker::Runner run = [ports, &slots](auto&&... arguments) {
+      const agents::checks::IdleSlots::Use use(slots);
+      return agents::run_item(ports, arguments...);
+    };
     run = with_usage(std::move(run));
     workers.push_back(
         resuming_worker(settings_of(options, options.types[i], types), server, *planes[i],

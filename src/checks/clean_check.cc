@@ -28,7 +28,9 @@ Status copy_results(const std::string& from, const std::string& to) {
 Status check_in(Workplace& place, const CheckCommand& command, const CheckOptions& options, CheckRun& run) {
   const std::string& tree = place.workspace().tree();
   std::vector<std::string> reports;  // one that came with the work is not believed
+  std::vector<MutationReport> brought;
   if (options.of_work != nullptr) {
+    brought = mutation_reports_in(tree, {});
     for (const char* folder : {"/out", "/artifacts"})
       EZ_TRY(copy_results(options.of_work->ez_dir() + folder, place.ez_dir() + folder));
     for (const std::string_view name : kCoverageReports) {
@@ -38,6 +40,7 @@ Status check_in(Workplace& place, const CheckCommand& command, const CheckOption
   run = run_check(place, command);
   EZ_TRY(run.ran);
   if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
+  if (options.of_work != nullptr) run.mutation_reports = mutation_reports_in(tree, brought);
   for (const std::string& name : reports) {
     const auto file = open_beneath(tree, name);
     if (!file.ok()) continue;

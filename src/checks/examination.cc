@@ -234,7 +234,9 @@ class Examiner {
               return file.guarded && file.role != FileRole::kTest && file.role != FileRole::kSource;
             })
             .empty();
+    const auto began = std::chrono::steady_clock::now();
     Result<CheckRun> ran = run("work", changes_.work(), options);
+    out_.work_time = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
     if (lacks_environment(ran)) {  // for the author to mend: it has begun in one that worked
       out_.failure = Error(Code::VerifyFailed, "the check failed: the work's environment cannot be prepared");
       out_.details = ran.error().message();
@@ -375,6 +377,7 @@ class Examiner {
       const Result<CheckRun> ran = run("new_tests", commit);
       // A dependency may need sources of the work to be installed.
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
+      if (ran.ok()) out_.without_work = *ran;
       red_ = ran.ok() && !ran->passed() && take_red_tests(*ran);
       if (red_ && lacks_earlier_tests()) EZ_TRY(run_before());  // in the place of a repetition
       if (red_) return repeat("new_tests", commit, *ran, repeats_of_red(*ran, test_files));
@@ -386,6 +389,8 @@ class Examiner {
     }
     if (!out_.doubts.empty()) return {};  // what was red has not turned green
     EZ_TRY(run_before());
+    if (changes_.paths([](const WorkFile& file) { return file.role != FileRole::kSource; }).empty())
+      out_.without_work = before_;
     red_ = !before_->passed() && take_red_tests(*before_);
     if (!red_ && rules_.red_green) {
       lacks_red_test("the check passes without the work, too: add a test that fails without it");

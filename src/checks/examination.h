@@ -29,7 +29,9 @@ struct Examination {
   std::vector<std::string> doubts;  // a reviewer or a person has to decide
   std::string details;              // of either: what a check printed, diffs
   CheckRun work;
-  TestList red_tests;  // fail without the work, and pass with it
+  std::chrono::milliseconds work_time{0};  // of that run, with its workspace
+  std::optional<CheckRun> without_work;  // on `new_tests`, or on `before` where the work changed only sources
+  TestList red_tests;                    // fail without the work, and pass with it
   std::vector<protocol::Remark> remarks;
   Value evidence;
 };

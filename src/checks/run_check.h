@@ -4,6 +4,7 @@
 // Threads: of the Workplace.
 #pragma once
 
+#include "checks/hunks/mutation_report.h"
 #include "checks/results/test_results.h"
 #include "workplace/visit.h"
 
@@ -42,6 +43,7 @@ struct CheckRun {
   std::string output_sha256;
   std::string environment;  // its key; empty: none
   std::string coverage;     // a report that it left
+  std::vector<MutationReport> mutation_reports;
   std::vector<protocol::ArtifactRef> artifacts;
   bool cached = false;       // it did not run now
   bool provisional = false;  // its environment was made from another tree, and may not hold for this one

@@ -1,15 +1,21 @@
 #include "checks/work_judge.h"
 
+#include <algorithm>
+
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "checks/verdict_cache.h"
 #include "checks/verdict_key.h"
 #include "checks/workspace_state.h"
+#include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents {
 namespace {
+
+// Of start_to_close; with less, the author is not asked for more tests.
+constexpr std::chrono::seconds kLeastTimeForTests{20};
 
 std::string doubts_text(const checks::Examination& examination) {
   std::string out;
@@ -69,6 +75,10 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     EZ_ASSIGN(const bool again, judge_once(ask_author));
     if (!again) break;
   }
+  if (!last_.failure && changes_ && !rules_.strong) {
+    gaps_ = checks::find_gaps(place_, rules_, *changes_, gaps_, last_);
+    if (!gave_up && last_.doubts.empty()) EZ_TRY(close_gaps(mend));
+  }
   if (!last_.failure) return acceptance_.put_scripts();
   if (last_.work.process.exit_code > 0) exit_code = last_.work.process.exit_code;
   return *last_.failure;
@@ -76,13 +86,15 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
 
 Result<bool> WorkJudge::judge_once(const Mend& mend) {
   last_ = {};
+  changes_.reset();
   EZ_TRY(acceptance_.take_scripts_out(base_));
   EZ_TRY(keep_secrets_out(place_.workspace(), place_.job().secrets));
   EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
   const std::string earlier = std::exchange(judged_, work.id.empty() ? place_.workspace().start() : work.id);
-  EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, judged_));
+  EZ_ASSIGN(checks::WorkChanges read, checks::WorkChanges::read(git_, paths_, base_, judged_));
+  const checks::WorkChanges& changes = changes_.emplace(std::move(read));
   EZ_TRY(examine_unless_unchanged(changes, earlier));
   if (last_.failure) {
     EZ_TRY(acceptance_.put_scripts());
@@ -120,6 +132,7 @@ Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, c
 Status WorkJudge::examine(const checks::WorkChanges& changes) {
   EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
   if (examined_.failure) return {};
+  if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, examined_);
   EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));
   return examined_.failure ? Status() : checks::doubt_changed_scripts(changes, examined_);
 }
@@ -149,6 +162,51 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
   if (rounds_ >= rules_.review->rounds) return false;
   return mend(Error(Code::CheckRefused, "it passes, but reviewers object; their findings follow"),
               review_.findings);
+}
+
+Status WorkJudge::close_gaps(const Mend& mend) {
+  const Workspace& workspace = place_.workspace();
+  const auto left = place_.job().time_left();
+  // Which gaps are found depends on time, which a recording cannot repeat. Submodules cannot be put back.
+  if (gaps_.summary.empty() || place_.item().prompt.empty() || (left && *left < kLeastTimeForTests) ||
+      place_.item().conversation.bool_or("recorded", false) || !workspace.modules().empty())
+    return {};
+  const auto passed = std::tuple(judged_, last_);
+  const std::chrono::milliseconds reserve = left.value_or(std::chrono::milliseconds(0)) / 2;
+  place_.reserve_time(reserve);
+  const Status asked = ask_for_tests(mend);
+  place_.reserve_time(-reserve);
+  if (asked.ok()) return {};
+  place_.log().note("the work is kept as it passed before: " + asked.error().message());
+  std::tie(judged_, last_) = passed;
+  EZ_TRY(git_.text(workspace.git_call({"read-tree", "--reset", "-u", judged_})));
+  EZ_TRY(git_.text(workspace.git_call({"clean", "-ffdq"})));
+  return place_.cancel().cancelled() ? asked : Status();
+}
+
+Status WorkJudge::ask_for_tests(const Mend& mend) {
+  const std::string passed = judged_;
+  EZ_TRY(mend(Error(Code::ReviewNeeded, gaps_.summary), gaps_.details));
+  EZ_ASSIGN(const bool changed, has_changed_since(place_, passed));
+  if (!changed) return {};
+  EZ_TRY(judge_once([](const Error&, const std::string&) -> Result<bool> { return false; }));
+  if (last_.failure) return *last_.failure;
+  if (!changes_ || !last_.doubts.empty()) return Error(Code::CheckRefused, doubts_text(last_));
+  EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths_, passed, judged_));
+  EZ_TRY(checks::keeps_tests(since.tests()));
+  // Deleting untested code would close its gap, and no check would object.
+  const std::vector<std::string> code = since.paths([](const checks::WorkFile& file) {
+    return file.role == checks::FileRole::kSource && !file.is_new() && !file.changes_only_tests;
+  });
+  const checks::Gaps earlier =
+      std::exchange(gaps_, checks::find_gaps(place_, rules_, *changes_, gaps_, last_));
+  EZ_ASSIGN(const Changes lines, read_changes(git_, passed, judged_));
+  const auto shrinks = [&](const FileChange& file) {
+    return file.removed > file.added && std::ranges::count(code, file.path) > 0;
+  };
+  if (!code.empty() && (gaps_.hunks < earlier.hunks || std::ranges::any_of(lines.files, shrinks)))
+    return Error(Code::CheckRefused, "its author took changes back in " + name_list(code));
+  return {};
 }
 
 // A service of the attempt runs the agent's code, and may write while the checks run elsewhere.

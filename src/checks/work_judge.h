@@ -9,13 +9,14 @@
 
 #include "checks/acceptance.h"
 #include "checks/examination.h"
+#include "checks/gaps.h"
 #include "checks/review.h"
 
 namespace ez::agents {
 
 class WorkJudge {
  public:
-  // Gives the failure to the author. True: there is new work to judge.
+  // Gives the failure to the author, as Runner::fix() does. True: there is new work to judge.
   using Mend = std::function<Result<bool>(const Error& failure, const std::string& text)>;
 
   // The place outlives this; report() does not need its workspace.
@@ -38,6 +39,10 @@ class WorkJudge {
                                                 const std::string& earlier);
   [[nodiscard]] Status examine(const checks::WorkChanges& changes);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
+  // Of work that has passed. Its author may add tests, once; unless that passes too, it is undone.
+  [[nodiscard]] Status close_gaps(const Mend& mend);
+  // An error: what the author has changed is not taken.
+  [[nodiscard]] Status ask_for_tests(const Mend& mend);
   [[nodiscard]] Status is_as_judged(const std::string& commit) const;
 
   Workplace& place_;
@@ -48,9 +53,11 @@ class WorkJudge {
   checks::Acceptance acceptance_;
   std::string base_;
   std::string judged_;
+  std::optional<checks::WorkChanges> changes_;  // of judged_; nullopt: it was not examined
   checks::Examination last_;
   checks::Examination examined_;            // last_ before its review
   std::optional<std::string> examined_in_;  // what its check saw besides the tree; nullopt: not known
+  checks::Gaps gaps_;
   checks::Review review_;
   std::uint32_t rounds_ = 0;
   bool told_doubts_ = false;

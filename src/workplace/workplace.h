@@ -70,6 +70,8 @@ class Workplace {
   void note_not_given(const std::string& text);
   [[nodiscard]] const std::vector<std::string>& not_given() const { return not_given_; }
 
+  // Takes that much from the time of later commands and model calls; a negative time gives it back.
+  void reserve_time(std::chrono::milliseconds time) { job_.began -= time; }
   // One more mount for every later command.
   void show(SandboxMount mount) { options_.mounts.push_back(std::move(mount)); }
   // Mounts, variables and limits of every command; argv is the caller's.
@@ -95,7 +97,7 @@ class Workplace {
   // `ez-accept` needs is not started; the answer is then true. PRODUCT_FAILED.
   [[nodiscard]] Result<bool> provide_product(std::string_view text, bool may_wait);
 
-  const Job job_;
+  Job job_;
   Workspace& workspace_;
   PlaceOptions options_;
   std::shared_ptr<const ToolView> tools_;

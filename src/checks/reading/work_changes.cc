@@ -297,6 +297,16 @@ Result<std::string> WorkChanges::with_broken(const std::string& path) const {
   return edited_commit(*git_, work_, base_, index_entry(work_, std::string(kRegularMode), blob, path));
 }
 
+Result<std::string> WorkChanges::with_texts(const std::map<std::string, std::string>& texts) const {
+  std::string entries;
+  for (const WorkFile& file : files_) {
+    if (!texts.contains(file.path)) continue;
+    EZ_ASSIGN(const std::string blob, stored_blob(*git_, texts.at(file.path)));
+    entries += index_entry(work_, file.new_mode, blob, file.path);
+  }
+  return edited_commit(*git_, work_, base_, std::move(entries));
+}
+
 Result<std::string> WorkChanges::onto(const std::string& commit, const Filter& which) const {
   std::string entries;
   for (const WorkFile& file : files_) {

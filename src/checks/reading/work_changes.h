@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ class WorkChanges {
   [[nodiscard]] static Result<WorkChanges> read(const Git& git, const ProtectedPaths& paths,
                                                 const std::string& base, const std::string& work);
 
+  [[nodiscard]] const std::string& base() const { return base_; }
   [[nodiscard]] const std::string& work() const { return work_; }
   // What is deleted, skipped or weakened is told of protected files only.
   [[nodiscard]] const TestChanges& tests() const { return tests_; }
@@ -58,6 +60,8 @@ class WorkChanges {
   [[nodiscard]] Result<std::string> base_with_new_tests() const;
   // The work with a text in that file that no language takes.
   [[nodiscard]] Result<std::string> with_broken(const std::string& path) const;
+  // The work with other texts in files that it changed, by path. From any thread.
+  [[nodiscard]] Result<std::string> with_texts(const std::map<std::string, std::string>& texts) const;
 
   [[nodiscard]] Result<bool> base_has_tests() const;
   // Sentences about new code that answers just what an old test asks, unless the task's text names both.

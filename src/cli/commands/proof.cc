@@ -188,6 +188,21 @@ void print_proven_change(std::ostream& out, const Value& change) {
     line("coverage", std::to_string(coverage->int_or("covered_lines", 0)) + " of " +
                          std::to_string(coverage->int_or("changed_lines", 0)) + " changed lines");
   }
+  if (const Value* hunks = evidence.find("hunks")) {
+    std::string text = std::to_string(hunks->int_or("tested", 0)) + " of " +
+                       std::to_string(hunks->int_or("total", 0)) + " tested";
+    for (const char* verdict : {"untested", "unknown", "untried"}) {
+      if (const std::int64_t count = hunks->int_or(verdict, 0); count > 0)
+        text += ", " + std::to_string(count) + " " + verdict;
+    }
+    line("hunks", text);
+    line("untested", proof_names(*hunks, "gaps"));
+  }
+  if (const Value* mutants = evidence.find("mutants")) {
+    line("mutants", std::to_string(mutants->int_or("killed", 0)) + " killed and " +
+                        std::to_string(mutants->int_or("survived", 0)) + " survived in the changed lines");
+    line("survived", proof_names(*mutants, "gaps"));
+  }
   line("doubts", proof_names(evidence, "doubts"));
   for (const Value& review : proof_items(evidence, "reviews"))
     line("review", std::string(review.string_or("agent_type", "")) + ": " +

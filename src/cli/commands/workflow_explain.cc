@@ -47,8 +47,9 @@ void print_explained_task(std::ostream& out, const orchestration::Task& task, co
   auto rules = orchestration::rules_in_force(task);
   if (!rules) return;
   const std::string anyone = "an agent of another vendor if there is one";
-  line("proof", rules->strong ? "the check has to fail without the work, and without each of its hunks" : rules->red_green ? "the check has to fail without the work"
-                                 : "whether the check fails without the work is recorded");
+  line("proof", rules->strong      ? "the check has to fail without the work, and without each of its hunks"
+                : rules->red_green ? "the check has to fail without the work"
+                                   : "whether the check fails without the work is recorded");
   if (const auto& write = rules->write) {
     line("check", "written first by " + (write->agent.empty() ? anyone : write->agent) +
                       (write->approve ? ", then shown to a person" : ""));

@@ -73,11 +73,13 @@ class LlmRunner final : public Runner {
     if (checks_left_ == 0) return false;
     --checks_left_;
     log_->note("the check's result goes back to the model");
-    transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
-                                                {"message", failure.message()},
-                                                {"text", shortened(text, 64 * 1024)}});
-    tell(has_handed_in_ ? refusal_prompt(failure, text) + " Then call finish again."
-                        : check_prompt(place.item(), failure, text));
+    transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
+                     Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
+                                {"message", failure.message()},
+                                {"text", shortened(text, 64 * 1024)}});
+    tell(is_about_gaps(failure) ? gaps_prompt(failure, text) + " Then call finish again."
+         : has_handed_in_       ? refusal_prompt(failure, text) + " Then call finish again."
+                                : check_prompt(place.item(), failure, text));
     show_pictures(failure.message() + "\n" + text);
     const Status done = drive_to_end(place);
     if (done.ok()) return true;

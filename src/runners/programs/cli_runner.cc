@@ -71,12 +71,19 @@ class CliRunner final : public Runner {
     Workplace& place = request.place;
     EZ_TRY(check_budget_of_calls(place));
     if (checks_left_ == 0) return false;
+    // Without the gateway nothing stops it at its budget, and an attempt that has cost more fails.
+    if (is_about_gaps(failure) && !asks_gateway(type_.cli) && type_.cli.sign_in.empty() &&
+        place.item().budget_microusd && usage_ && usage_->cost_microusd.value_or(0) > 0)
+      return false;
     --checks_left_;
     log_->note("the check's result goes to the agent, which is started again");
-    const std::string found = has_handed_in_ ? refusal_words(failure, text) : check_words(failure, text);
-    transcript_->add("check_failed", Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
-                                                {"message", failure.message()},
-                                                {"text", text}});
+    const std::string found = is_about_gaps(failure) ? gaps_prompt(failure, text)
+                              : has_handed_in_       ? refusal_words(failure, text)
+                                                     : check_words(failure, text);
+    transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
+                     Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
+                                {"message", failure.message()},
+                                {"text", text}});
     Status done = start_and_answer(place, found);
     if (done.ok()) done = take_output(place);
     if (done.ok()) return true;

@@ -21,6 +21,12 @@ void RunnerResponse::remark_on_question(const std::string& question) {
       {"question_unanswered", "its agent asked, and was told to decide by itself: " + line, {}});
 }
 
+std::string gaps_prompt(const Error& gaps, const std::string& text) {
+  return "The work in this working tree passes, but " + gaps.message() + ".\n\n" + text +
+         "\nAdd tests that fail without these changes, and keep the changes. Where a change does not alter "
+         "behavior, or the task wants no tests, leave it as it is. You are asked only once.";
+}
+
 std::string briefing_section(const Job& job) {
   if (!job.uses_knowledge() || job.briefing.empty()) return {};
   return "\n\n## From earlier work\n\n" + std::string(job.briefing);

@@ -69,6 +69,10 @@ struct RunnerPorts {
   const McpSignIns* sign_ins = nullptr;  // null: nobody is signed in at MCP servers
 };
 
+// Whether fix() is given untested parts of work that has passed, in place of a failure.
+[[nodiscard]] inline bool is_about_gaps(const Error& failure) { return failure.code() == Code::ReviewNeeded; }
+[[nodiscard]] std::string gaps_prompt(const Error& gaps, const std::string& text);
+
 // The end of an agent's prompt; empty when the knowledge graph gives it nothing.
 [[nodiscard]] std::string briefing_section(const Job& job);
 

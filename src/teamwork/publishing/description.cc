@@ -149,6 +149,18 @@ std::string task_row(const core::Run& run, std::uint32_t index) {
          " | " + figures + " |\n";
 }
 
+bool names_gaps(const core::Remark& remark) {
+  return remark.kind == "hunks_untested" || remark.kind == "mutants_survived";
+}
+
+std::string task_gaps(const core::Run& run, std::uint32_t index) {
+  std::string out;
+  for (const core::Remark& remark : run.tasks[index].get().remarks) {
+    if (names_gaps(remark)) out += code_block(run.key_of(run.tasks[index]) + ": " + remark.text);
+  }
+  return out;
+}
+
 std::string task_story(const core::Run& run, std::uint32_t index) {
   const core::Task& task = run.tasks[index];
   const orchestration::Task& definition = run.definition_of(task);
@@ -163,7 +175,8 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
   }
   if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
   for (const core::Remark& remark : task.get().remarks) {
-    if (remark.kind != "not_given") add("Worth a look", remark.text);  // that is no matter for reviewers
+    // What was not given is no matter for reviewers.
+    if (remark.kind != "not_given" && !names_gaps(remark)) add("Worth a look", remark.text);
   }
   return out.empty() ? ""
                      : "<details><summary>" + run.key_of(task) + "</summary>\n\n" + out + "</details>\n\n";
@@ -363,6 +376,9 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   out += shows_requirements(run, layer)
              ? requirements_section(run)
              : "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);
+  const std::string gaps = bounded_section(
+      layer.tasks, [&](std::uint32_t i) { return task_gaps(run, i); }, kSectionBytes / 4);
+  if (!gaps.empty()) out += "### Untested changes\n\n" + gaps;
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });

@@ -86,9 +86,19 @@ class Attempt {
   Status check() { return check_->run(work_->response.exit_code); }
 
   Result<bool> fix(const Error& failure, const std::string& text) {
+    if (is_about_gaps(failure)) return add_tests(failure, text);
     EZ_ASSIGN(const bool again, work_->fix(failure, text));
     if (again && work_->response.output) EZ_TRY(output());
     return again;
+  }
+
+  // The output, and the summary in it, stay those of the work itself.
+  Result<bool> add_tests(const Error& gaps, const std::string& text) {
+    RunnerResponse& response = work_->response;
+    const auto ending = std::tuple(response.output, response.exit_code, response.final);
+    Result<bool> added = work_->fix(gaps, text);
+    std::tie(response.output, response.exit_code, response.final) = ending;
+    return added;
   }
 
   Status artifacts() {

@@ -18,8 +18,9 @@ namespace ez::agents {
 
 class Environments;
 namespace checks {
+class IdleSlots;
 class VerdictCache;
-}
+}  // namespace checks
 
 // What this machine provides to every job.
 struct Host {
@@ -27,6 +28,7 @@ struct Host {
   WorkspaceManager& workspaces;
   Environments* environments = nullptr;      // null: workspaces hold the repository alone
   checks::VerdictCache* verdicts = nullptr;  // null: every check runs
+  checks::IdleSlots* slots = nullptr;        // null: a job has only its own
 };
 
 struct Job {

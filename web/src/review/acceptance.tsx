@@ -23,9 +23,9 @@ export interface Scenario {
   observations: string[];
 }
 
-const mapOf = (value: Json | undefined): Record<string, Json> => (value !== null && typeof value === "object" && !Array.isArray(value) ? value : {});
-const listOf = (value: Json | undefined): Json[] => (Array.isArray(value) ? value : []);
-const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : "");
+export const mapOf = (value: Json | undefined): Record<string, Json> => (value !== null && typeof value === "object" && !Array.isArray(value) ? value : {});
+export const listOf = (value: Json | undefined): Json[] => (Array.isArray(value) ? value : []);
+export const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : "");
 
 // A worker may report anything as evidence.
 export function scenariosOf(task: Task): Scenario[] {

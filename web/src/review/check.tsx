@@ -8,6 +8,7 @@ import { LogSource } from "../run/log-source";
 import { LogLink } from "../run/merge-queue";
 import { Trouble } from "../ui/basics";
 import { Mark } from "../ui/state";
+import { Gaps } from "./gaps";
 import { verdictOfAttempt, verdictOfTask, type Verdict } from "./verdict";
 
 const TAIL = 64 * 1024; // bytes of the log's end
@@ -39,6 +40,7 @@ export function TaskCheck({ run, task, earlier }: { run: string; task: Task; ear
   return (
     <section class="check" aria-label="The check">
       <Said check={check} verdict={verdict} />
+      {!earlier && <Gaps task={task} />}
       {batch > 1 && log && <p class="soft">It ran in a batch of {batch}, in the <LogLink log={log} run={run} />.</p>}
       {verdict.ran && batch < 2 && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
     </section>

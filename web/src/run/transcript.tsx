@@ -70,6 +70,7 @@ function Line({ entry }: { entry: Entry }) {
       return <Folded name={textOf(entry["name"])} hint={hintOf(entry["input"])} text={`${input}\n\n${textOf(entry["text"])}`} bad={entry["is_error"] === true} />;
     }
     case "refused": return <Words text={`${textOf(entry["code"])}: ${textOf(entry["message"])}`} who="gateway" />;
+    case "gaps": return <Folded name="untested changes" hint={textOf(entry["message"])} text={textOf(entry["text"])} />;
     case "check_failed": return <Folded name="check failed" hint={textOf(entry["message"])} text={textOf(entry["text"])} bad />;
     case "note": return <Words text={textOf(entry["text"])} who="note" />;
     case "said": return entry["kind"] === "question" ? null : <Words text={textOf(entry["text"])} who="person" />;

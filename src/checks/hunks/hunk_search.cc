@@ -1,0 +1,57 @@
+#include "checks/hunks/hunk_search.h"
+
+#include <utility>
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kFewHunks = 3;  // are tried one by one
+
+}  // namespace
+
+HunkSearch::HunkSearch(const std::vector<bool>& suspect, bool narrow)
+    : narrow_(narrow), verdicts_(suspect.size(), HunkVerdict::kUntried) {
+  for (const bool wanted : {true, false}) {
+    for (std::size_t hunk = 0; hunk < suspect.size(); ++hunk) {
+      if (suspect[hunk] == wanted) singles_.push_back(hunk);
+    }
+  }
+  if (narrow || suspect.size() <= kFewHunks) return;
+  // Some hunk makes the check pass, so undoing all of them would tell nothing.
+  const std::size_t most = suspect[singles_.back()] ? suspect.size() / 2 : suspect.size();
+  for (; pool_.size() < most && suspect[singles_.front()]; singles_.pop_front())
+    pool_.push_back(singles_.front());
+}
+
+std::optional<HunkTrial> HunkSearch::next(bool last) {
+  HunkTrial trial{{}, narrow_ && !last && !singles_.empty()};
+  if (!trial.narrow && !parts_.empty()) {
+    trial.hunks = std::move(parts_.back());
+    parts_.pop_back();
+  } else if (!trial.narrow && !pool_.empty()) {
+    trial.hunks = std::exchange(pool_, {});
+  } else if (!singles_.empty()) {
+    trial.hunks.push_back(singles_.front());
+    singles_.pop_front();
+  } else {
+    return std::nullopt;
+  }
+  return trial;
+}
+
+void HunkSearch::record(const HunkTrial& trial, HunkVerdict verdict) {
+  const std::vector<std::size_t>& hunks = trial.hunks;
+  if (trial.narrow && verdict == HunkVerdict::kUntested) {
+    pool_.push_back(hunks.front());
+  } else if (hunks.size() == 1 || verdict == HunkVerdict::kUntested) {
+    for (const std::size_t hunk : hunks) verdicts_[hunk] = verdict;
+  } else if (hunks.size() <= kFewHunks) {
+    for (std::size_t i = hunks.size(); i > 0; --i) parts_.push_back({hunks[i - 1]});
+  } else {
+    const auto middle = hunks.begin() + std::ssize(hunks) / 2;
+    parts_.emplace_back(middle, hunks.end());
+    parts_.emplace_back(hunks.begin(), middle);
+  }
+}
+
+}  // namespace ez::agents::checks

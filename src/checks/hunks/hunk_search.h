@@ -1,0 +1,36 @@
+// Which hunks to undo next. One passing run shows a whole group to be untested, so hunks that are likely to
+// be are undone together. A hunk counts as tested only by a run of its own. Pure.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+namespace ez::agents::checks {
+
+enum class HunkVerdict { kUntried, kTested, kUntested, kUnknown };
+
+struct HunkTrial {
+  std::vector<std::size_t> hunks;
+  bool narrow = false;  // only the tests that failed before the work are run
+};
+
+class HunkSearch {
+ public:
+  // `suspect`: for each hunk, whether it is likely to be untested.
+  HunkSearch(const std::vector<bool>& suspect, bool narrow);
+
+  // Nullopt: there is none until a running trial is recorded. `last`: there is time for one full run only.
+  [[nodiscard]] std::optional<HunkTrial> next(bool last);
+  void record(const HunkTrial& trial, HunkVerdict verdict);
+  [[nodiscard]] const std::vector<HunkVerdict>& verdicts() const { return verdicts_; }
+
+ private:
+  bool narrow_;
+  std::vector<HunkVerdict> verdicts_;
+  std::deque<std::size_t> singles_;
+  std::vector<std::size_t> pool_;
+  std::vector<std::vector<std::size_t>> parts_;  // of groups that failed; the last one is next
+};
+
+}  // namespace ez::agents::checks
