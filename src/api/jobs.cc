@@ -1,6 +1,7 @@
 // POST /v1/jobs: what `ez do` and `ez goal` do, for callers that must not write workflows. The server finds
 // the check and the agent.
 #include "api/generated_runs.h"
+#include "api/mcp_calls.h"
 #include "base/ascii.h"
 #include "base/fields.h"
 #include "base/json.h"
@@ -82,6 +83,17 @@ RunId find_repeated_job(const core::State& state, std::int64_t now_ms, JobStart&
   return is_live || (!job.again && now_ms - last.created_ms < kJobRepeatMs) ? last.run : RunId{};
 }
 
+Status limit_calling_agent(Context& context, const core::State& state, const DeferredPtr& answer,
+                           JobStart& job) {
+  if (answer->caller().client.empty() || job.dry_run || !context.mcp_calls) return {};
+  job.start.set("labels", AgentStarts::labels());
+  const std::string key(
+      job.request.headers.find("idempotency-key").value_or(job.start.string_or("idempotency_key", "")));
+  if (key.empty()) return Error(Code::RequestInvalid, "the header Idempotency-Key is empty");
+  return context.mcp_calls->starts().admit(
+      state, {answer->principal(), std::string(job.request.name_space()) + "/" + key, answer});
+}
+
 Status look_at_job_repository(const Services& services, JobStart& job) {
   EZ_TRY(config::parse_repository_sources(job.repository));
   EZ_TRY(security::confine_repository(job.repository, services.repository_roots));
@@ -155,6 +167,8 @@ Status start_job(Context& context, Request& request, const DeferredPtr& answer) 
     job->read_state(state);
     const RunId repeated =
         finds_repeats ? find_repeated_job(state, context.services.clock.now_ms(), *job) : RunId{};
+    const Status room = repeated.valid() ? Status() : limit_calling_agent(context, state, answer, *job);
+    if (!room.ok()) return answer->problem(room.error());
     transfer(context, answer, [&context, answer, job, repeated] {
       if (repeated.valid()) {
         answer->json(200, Value(Value::Map{{"run", to_text(repeated)}, {"created", false}}));

@@ -13,6 +13,7 @@
 #include <string>
 #include <thread>
 
+#include "api/agent_starts.h"
 #include "base/result.h"
 #include "mcp/task_store.h"
 
@@ -39,6 +40,7 @@ class McpCalls {
   void stop();
   [[nodiscard]] bool stopping() const { return stopping_; }
   [[nodiscard]] mcp::TaskStore& tasks() { return tasks_; }
+  [[nodiscard]] AgentStarts& starts() { return starts_; }
 
  private:
   struct Entry {
@@ -48,6 +50,7 @@ class McpCalls {
   };
 
   mcp::TaskStore tasks_;
+  AgentStarts starts_;
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;
   std::list<Entry> entries_;

@@ -12,17 +12,26 @@ Result<Value> McpBackend::get(const std::string& target) {
   return api->get(target);
 }
 
+Result<Value> McpBackend::poll(const std::string& target) {
+  EZ_ASSIGN(const auto api, connection(/*may_start=*/false));
+  return api->get(target);
+}
+
 Result<Value> McpBackend::post(const std::string& target, const Value& body) {
   EZ_ASSIGN(const auto api, connection());
   return api->post(target, body);
 }
 
-Result<std::shared_ptr<Api>> McpBackend::connection() {
+Result<std::shared_ptr<Api>> McpBackend::connection(bool may_start) {
   const std::lock_guard lock(mutex_);
   if (aborted_) return Error(Code::CallCancelled, "the client has gone");
   if (started_.ours && ::waitpid(static_cast<pid_t>(started_.pid), nullptr, WNOHANG) != 0) started_ = {};
   auto found = Session::endpoint(arguments_);
   if (!found.ok() && found.error().code() == Code::ServerUnreachable) {
+    if (!may_start) {
+      return Error(Code::ServerUnreachable, "the ez server has stopped, and its runs wait until it is back",
+                   "Ask the user whether to go on. Your next call of any ez tool starts the server again.");
+    }
     EZ_ASSIGN(const std::string data, Session::data_dir(arguments_));
     EZ_ASSIGN(started_, start_server(data, {}));
     found = Session::endpoint(arguments_);

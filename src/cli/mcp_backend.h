@@ -16,6 +16,7 @@ class McpBackend final : public mcp::Backend {
       : session_(session), arguments_(arguments), client_(std::move(client)) {}
 
   Result<Value> get(const std::string& target) override;
+  Result<Value> poll(const std::string& target) override;
   Result<Value> post(const std::string& target, const Value& body) override;
   // Breaks off all calls, now and later.
   void abort_calls();
@@ -23,7 +24,7 @@ class McpBackend final : public mcp::Backend {
   void end_started();
 
  private:
-  [[nodiscard]] Result<std::shared_ptr<Api>> connection();
+  [[nodiscard]] Result<std::shared_ptr<Api>> connection(bool may_start = true);
 
   Session& session_;
   const Arguments& arguments_;

@@ -14,6 +14,8 @@ class Backend {
  public:
   virtual ~Backend() = default;
   [[nodiscard]] virtual Result<Value> get(const std::string& target) = 0;
+  // A get that repeats by itself, and so must not start a server that somebody has stopped.
+  [[nodiscard]] virtual Result<Value> poll(const std::string& target) { return get(target); }
   [[nodiscard]] virtual Result<Value> post(const std::string& target, const Value& body) = 0;
 };
 

@@ -10,6 +10,7 @@ namespace ez::mcp {
 namespace {
 
 constexpr std::size_t kMaxCommandCharacters = 200;
+constexpr std::size_t kMaxPromptCharacters = 80;
 
 std::string quoted_check(std::string_view command) {
   command = strip(command);
@@ -27,12 +28,21 @@ Evidence::Evidence(Backend& backend, const Value& run) {
   if (workflow.ok()) definition_ = member_at(*workflow, "definition");
 }
 
-std::string Evidence::commands_of(const Value& task) const {
-  std::string own;
-  for (const Value& declared : list_at(definition_, "tasks")) {
-    if (declared.string_or("id", "") == task.string_or("group", task.string_or("id", "")))
-      own = quoted_check(declared.string_or("verify", ""));
+std::string_view Evidence::declared(const Value& task, std::string_view key) const {
+  for (const Value& one : list_at(definition_, "tasks")) {
+    if (one.string_or("id", "") == task.string_or("group", task.string_or("id", "")))
+      return one.string_or(key, "");
   }
+  return "";
+}
+
+std::string Evidence::prompt_of(const Value& task) const {
+  const std::string_view prompt = declared(task, "prompt");
+  return clipped(prompt.substr(0, prompt.find('\n')), kMaxPromptCharacters);
+}
+
+std::string Evidence::commands_of(const Value& task) const {
+  const std::string own = quoted_check(declared(task, "verify"));
   const std::string gate = quoted_check(definition_.string_or("gate", ""));
   if (gate.empty() || gate == own) return own;
   return own.empty() ? gate : own + " and " + gate;

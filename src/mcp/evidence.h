@@ -15,8 +15,11 @@ class Evidence {
   [[nodiscard]] std::string verdict(const Value& run) const;
   // Untrusted text; empty for a task that was not merged.
   [[nodiscard]] std::string of_task(const Value& task) const;
+  // Untrusted text: how the task's prompt begins.
+  [[nodiscard]] std::string prompt_of(const Value& task) const;
 
  private:
+  [[nodiscard]] std::string_view declared(const Value& task, std::string_view key) const;
   [[nodiscard]] std::string commands_of(const Value& task) const;
   [[nodiscard]] bool is_checked(const Value& task) const;
 

@@ -14,13 +14,31 @@
 namespace ez::mcp {
 namespace {
 
-constexpr std::size_t kMaxDataBytes = 10'000;
+constexpr std::size_t kMaxDataBytes = 6'000;
 constexpr std::size_t kMaxFieldBytes = 2'000;
+constexpr std::size_t kMinSummaryBytes = 150;
 constexpr std::size_t kMaxListedTasks = 25;
 constexpr std::string_view kHeldStates[] = {"approval", "conflict", "paused", "question"};
 
 bool in_state(const Value& view, std::string_view state) { return view.string_or("state", "") == state; }
 bool is_held(const Value& task) { return std::ranges::count(kHeldStates, task.string_or("state", "")) != 0; }
+
+// The workflow of `ez do` begins with a task of its own, which the caller did not ask for.
+bool is_do_run(const Value& run) { return run.string_or("workflow", "") == "do"; }
+bool is_baseline(const Value& run, const Value& task) {
+  return is_do_run(run) && task.string_or("id", "") == "baseline";
+}
+
+std::string tasks_done(const Value& run) {
+  std::int64_t done = member_at(run, "progress").int_or("done", 0);
+  std::int64_t total = member_at(run, "progress").int_or("total", 0);
+  for (const Value& task : list_at(run, "tasks")) {
+    if (!is_baseline(run, task)) continue;
+    --total;
+    if (in_state(task, "succeeded") || in_state(task, "skipped")) --done;
+  }
+  return std::to_string(done) + " of " + std::to_string(total) + " tasks done";
+}
 
 bool needs_person(const Value& run) {
   if (in_state(run, "paused") || !member_at(run, "held_by").is_null() ||
@@ -46,9 +64,10 @@ std::string plain_word(std::string_view name, std::string_view placeholder) {
   return std::string(plain ? name : placeholder);
 }
 
-std::string field_line(std::string_view label, std::string_view text) {
+std::string field_line(std::string_view label, std::string_view text,
+                       std::size_t max_bytes = kMaxFieldBytes) {
   if (strip(text).empty()) return "";
-  return "  " + std::string(label) + ": " + printable(shortened(strip(text), kMaxFieldBytes)) + "\n";
+  return "  " + std::string(label) + ": " + printable(shortened(strip(text), max_bytes)) + "\n";
 }
 
 std::string error_line(const Value& view) {
@@ -63,12 +82,14 @@ std::string question_lines(const Value& question) {
   return out + field_line("default", question.string_or("default", ""));
 }
 
-std::string task_lines(const Value& task, Detail detail) {
+// The summaries of the `listed` tasks share their room.
+std::string task_lines(const Value& task, Detail detail, std::size_t listed) {
   std::string out = in_state(task, "succeeded") ? "" : error_line(task);
   if (out.empty()) out = field_line("message", task.string_or("message", ""));
   if (is_held(task)) out += field_line("details", task.string_or("conflict", ""));
   if (detail == Detail::kEvidence)
-    out += field_line("summary", member_at(task, "output").string_or("summary", ""));
+    out += field_line("summary", member_at(task, "output").string_or("summary", ""),
+                      std::max(kMinSummaryBytes, kMaxDataBytes / 2 / listed));
   for (const Value& remark : list_at(task, "remarks"))
     out += field_line("remark", remark.string_or("text", ""));
   return out;
@@ -85,9 +106,12 @@ std::string goal_lines(const Value& goal) {
 }
 
 // What needs attention comes first, so that a long list loses only the rest.
-Value::List tasks_by_urgency(const Value& run) {
+Value::List tasks_by_urgency(const Value& run, std::string_view only_task) {
   Value::List tasks = list_at(run, "tasks");
-  std::erase_if(tasks, [](const Value& task) { return task.bool_or("unused", false); });
+  std::erase_if(tasks, [&](const Value& task) {
+    if (!only_task.empty()) return task.string_or("id", "") != only_task;
+    return task.bool_or("unused", false) || (is_baseline(run, task) && in_state(task, "succeeded"));
+  });
   std::ranges::stable_sort(tasks, {}, [](const Value& task) {
     return in_state(task, "question")                  ? 0
            : is_held(task) || in_state(task, "failed") ? 1
@@ -143,12 +167,13 @@ std::string next_step(const Exchange& exchange, const Value& run, Detail detail,
 
 }  // namespace
 
-Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail detail) {
+Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail detail,
+                          std::string_view only_task) {
   Backend& backend = *exchange.backend;
   EZ_ASSIGN(const Value run, backend.get(run_path(id)));
   const bool judges = detail == Detail::kEvidence || in_state(run, "succeeded");
-  const Evidence evidence = judges ? Evidence(backend, run) : Evidence();
-  const Value::List tasks = tasks_by_urgency(run);
+  const Evidence evidence = judges || is_do_run(run) ? Evidence(backend, run) : Evidence();
+  const Value::List tasks = tasks_by_urgency(run, only_task);
   std::string data = error_line(run);
   bool asks = false;
   for (std::size_t i = 0; i < std::min(tasks.size(), kMaxListedTasks); ++i) {
@@ -156,7 +181,9 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
     EZ_ASSIGN(const Value question, open_question(backend, id, task));
     asks = asks || !question.is_null();
     data += "task " + printable(task.string_or("id", "")) + ": " + printable(task.string_or("state", "")) +
-            "\n" + (question.is_null() ? task_lines(task, detail) : question_lines(question));
+            (is_baseline(run, task) ? " (the check before any change)\n" : "\n");
+    if (is_do_run(run)) data += field_line("prompt", evidence.prompt_of(task));
+    data += question.is_null() ? task_lines(task, detail, tasks.size()) : question_lines(question);
     if (detail == Detail::kEvidence) data += field_line("evidence", evidence.of_task(task));
   }
   if (tasks.size() > kMaxListedTasks)
@@ -172,6 +199,12 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
                 next_step(exchange, run, detail, asks)};
 }
 
+Result<Value> poll_run(Backend& backend, std::string_view id) {
+  Result<Value> run = backend.poll(run_path(id, "?tasks=false"));
+  if (run.ok() && is_do_run(*run)) return backend.poll(run_path(id));
+  return run;
+}
+
 std::string run_headline(const Value& run) {
   const std::string state(run.string_or("state", ""));
   const std::string how = state == "cancelled" ? "was cancelled"
@@ -179,12 +212,10 @@ std::string run_headline(const Value& run) {
                           : has_question(run)  ? "needs an answer"
                           : needs_person(run)  ? "needs the user"
                                                : "is " + state;
-  const Value& progress = member_at(run, "progress");
   const Value& goal = member_at(run, "goal");
   const std::int64_t budget = run.int_or("budget_microusd", 0);
   const std::string done = goal.is_null()
-                               ? std::to_string(progress.int_or("done", 0)) + " of " +
-                                     std::to_string(progress.int_or("total", 0)) + " tasks done"
+                               ? tasks_done(run)
                                : std::to_string(goal.int_or("holding", 0)) + " of " +
                                      std::to_string(goal.int_or("requirements", 0)) + " requirements hold";
   return "Run " + std::string(run.string_or("id", "")) + " " + how + ": " + done + ", cost " +

@@ -13,10 +13,12 @@ struct Report {
 
 enum class Detail { kStatus, kEvidence };
 
+// With `only_task`, the other tasks are left out.
 [[nodiscard]] Result<Report> report_run(const Exchange& exchange, std::string_view id,
-                                        Detail detail = Detail::kStatus);
+                                        Detail detail = Detail::kStatus, std::string_view only_task = "");
 
-// These two need no tasks in the run's view.
+// As much of a run's view as the next two need.
+[[nodiscard]] Result<Value> poll_run(Backend& backend, std::string_view id);
 [[nodiscard]] std::string run_headline(const Value& run);
 // It has ended, has a question, or cannot go on without a person.
 [[nodiscard]] bool needs_attention(const Value& run);

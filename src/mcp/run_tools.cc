@@ -17,6 +17,7 @@ constexpr std::int64_t kMaxWaitSeconds = 600;
 constexpr milliseconds kFirstPoll{25};
 constexpr milliseconds kSlowestPoll{500};
 constexpr milliseconds kProgressEvery{10'000};
+constexpr milliseconds kLongestOutage{20'000};  // a wait outlasts a restart of the server
 constexpr std::size_t kMaxReplyBytes = 64 * 1024;
 constexpr std::size_t kMaxToldTasks = 50;
 
@@ -88,12 +89,18 @@ Result<std::string> wait_tool(const ToolCall& call) {
   EZ_TRY(call.arguments.done());
   const auto until = steady_clock::now() + std::chrono::seconds(std::min(seconds, kMaxWaitSeconds));
   Progress progress(call);
-  for (milliseconds poll = kFirstPoll; steady_clock::now() < until; poll = std::min(2 * poll, kSlowestPoll)) {
-    const Result<Value> view = call.exchange.backend->get(run_path(run, "?tasks=false"));
-    // A wait outlasts a restart of the server.
-    if (!view.ok() && (poll == kFirstPoll || !view.error().retry())) return view.error();
-    if (view.ok() && needs_attention(*view)) break;
-    if (view.ok()) progress.report(run_headline(*view));
+  EZ_TRY(call.exchange.backend->get(run_path(run, "?tasks=false")));  // it may start the server
+  auto answered = steady_clock::now();
+  for (milliseconds poll = kFirstPoll;; poll = std::min(2 * poll, kSlowestPoll)) {
+    const Result<Value> view = poll_run(*call.exchange.backend, run);
+    const auto now = steady_clock::now();
+    if (view.ok()) {
+      if (needs_attention(*view) || now >= until) break;
+      answered = now;
+      progress.report(run_headline(*view));
+    } else if (!view.error().retry() || now >= until || now - answered >= kLongestOutage) {
+      return view.error();
+    }
     if (!call.exchange.pause(poll)) return wait_interrupted();
   }
   return status_text(call.exchange, run);

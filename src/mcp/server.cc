@@ -89,7 +89,9 @@ class Dispatch {
     if (result.ok()) return finish(*result);
     const Error& error = result.error();
     return error_response(id_, info(error.code()).http_status < 500 ? kInvalidParams : kInternalError,
-                          error.message());
+                          error.code() == Code::ServerUnreachable
+                              ? error.message() + ". " + std::string(error.hint())
+                              : error.message());
   }
 
   [[nodiscard]] Value cacheable(Value result) const {

@@ -34,7 +34,7 @@ Result<WaitTask> read_task(const Exchange& exchange, const std::string& id) {
       std::from_chars(parts[1].data(), parts[1].data() + parts[1].size(), task.created_ms).ec != std::errc())
     return unknown;
   task.id = id;
-  EZ_ASSIGN(task.run, exchange.backend->get(run_path(parts[0], "?tasks=false")));
+  EZ_ASSIGN(task.run, poll_run(*exchange.backend, parts[0]));
   task.end = exchange.tasks->find(id);
   return task;
 }
@@ -70,6 +70,7 @@ Result<Value> create_task(const Exchange& exchange, TaskDialect dialect, const V
   Fields fields(arguments, "", /*strict=*/false);
   const std::string run = read_run(fields);
   EZ_TRY(fields.done());
+  EZ_TRY(exchange.backend->get(run_path(run, "?tasks=false")));  // it may start the server
   std::random_device random;
   const std::uint64_t nonce = std::uniform_int_distribution<std::uint64_t>()(random);
   EZ_ASSIGN(const WaitTask task, read_task(exchange, run + "-" + std::to_string(system_clock().now_ms()) +
