@@ -86,8 +86,7 @@ class ChainCheck {
   std::unique_ptr<forge::Project> look_at_repository(const ChainQuestion& question) {
     auto found = ports_.forges.project(question.name_space, question.repository);
     if (!found.ok()) {
-      findings_.bad("forge", found.error().message(),
-                    "`ez forge add URL` connects one. For Jira and Linear, use `ez tracker add URL`.");
+      findings_.bad("forge", found.error().message(), "For Jira and Linear, use `ez tracker add URL`.");
       return nullptr;
     }
     forge::Project& project = **found;
@@ -128,8 +127,8 @@ class ChainCheck {
                           of_issues && tracker.empty() && forge::list_at(spec.forge, "allow").empty()});
     const std::string name =
         spec.name + (spec.name_space == "default" ? "" : " --namespace " + spec.name_space);
-    const std::string problem =
-        forge::text_at(services_.teamwork->intake().view(spec.name_space, spec.name), "problem");
+    const Value watch = services_.teamwork->intake().view(spec.name_space, spec.name);
+    const std::string problem = forge::text_at(watch, "problem");
     const auto state = services_.triggers->find(spec.name_space, spec.name);
     if (spec.paused) {
       findings_.notice("trigger", spec.name + " is paused", "Run `ez trigger resume " + name + "`.");
@@ -141,6 +140,10 @@ class ChainCheck {
     } else {
       findings_.ok("trigger", spec.name + " watches " + (tracker.empty() ? repository : tracker));
     }
+    if (const std::string refused = forge::text_at(watch, "last_refused");
+        !refused.empty() && !tracker.empty())
+      findings_.notice("trigger", spec.name + " last refused " + refused,
+                       "docs/forges/trackers.md says who may start work, and on which tickets.");
     look_at_workflow(spec);
   }
 

@@ -56,9 +56,10 @@ struct Issue {
   bool open = true;
   std::vector<std::string> assignees{};
   std::int64_t comments = 0;
-  std::string key{};  // "ENG-12"; this and the next two only at a tracker
+  std::string key{};  // "ENG-12"; this and the next three only at a tracker
   std::string state{};
-  bool moved = false;  // to another project, where it has that key and number
+  bool moved = false;       // to another project, where it has that key and number
+  bool restricted = false;  // it has a security level, so its text must reach no agent
 };
 
 // A file that somebody has put on the forge.
@@ -78,6 +79,7 @@ struct IssueEvent {
   std::int64_t id = 0;  // 0: there is none
   Person actor;
   std::int64_t at_ms = 0;
+  bool restricted = false;  // the ticket is so now; a list may lag
 };
 
 [[nodiscard]] bool passes_filter(const Issue& issue, const IssueFilter& filter);

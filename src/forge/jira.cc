@@ -123,8 +123,8 @@ class JiraProject final : public Tracker {
     const auto found = get(path_of(number) + "?expand=changelog&fields=" + kJiraFields);
     if (!found.ok() && found.error().code() == Code::ForgeNotFound) return IssueEvent();
     EZ_TRY(found);
-    if (const Issue now = issue_of(*found); !now.open || now.number != number || !passes_filter(now, filter))
-      return IssueEvent();
+    const Issue now = issue_of(*found);
+    if (!now.open || now.number != number || !passes_filter(now, filter)) return IssueEvent();
     Value::List changes = list_at(*found, "changelog.histories");
     if (cloud_ && member_at(*found, "changelog").int_or("total", 0) > std::ssize(changes)) {
       EZ_ASSIGN(changes, pages(path_of(number) + "/changelog?", "values"));
@@ -137,6 +137,7 @@ class JiraProject final : public Tracker {
           std::ranges::any_of(list_at(change, "items"), satisfies))
         last = event_of(number, person_of(member_at(change, "author")), jira_time(change, "created"));
     }
+    last.restricted = now.restricted;
     return last;
   }
 
@@ -305,16 +306,14 @@ class JiraProject final : public Tracker {
     out.updated_ms = jira_time(fields, "updated");
     out.open = text_at(fields, "status.statusCategory.key") != "done";
     out.state = text_at(fields, "status.name");
+    out.restricted = !member_at(fields, "security").is_null();
     out.assignees.push_back(person_of(member_at(fields, "assignee")).login);
     return out;
   }
 
-  // Without those that have a security level, whose text must not get into a pull request.
   [[nodiscard]] std::vector<Issue> issues_of(const Value::List& tickets) const {
     std::vector<Issue> out;
-    for (const Value& ticket : tickets) {
-      if (member_at(ticket, "fields.security").is_null()) out.push_back(issue_of(ticket));
-    }
+    for (const Value& ticket : tickets) out.push_back(issue_of(ticket));
     return out;
   }
 

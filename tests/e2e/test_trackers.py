@@ -196,6 +196,7 @@ class EveryTracker:
         tracker = self.tracker
         self.up(self.stand_in(AdministeredGitHub))
         self.assertIn("ez tracker add", self.watch("--label", "ez", status=2))
+        self.assertIn("ez tracker add", self.ez("tracker", "watch", tracker.address, self.forge.address, status=2))
         self.assertIn("has not expired", self.add("lin_api_another", tracker.address, status=5))
         self.assertIn("NOPE does not exist", self.add(tracker.token, tracker.address.replace("ENG", "NOPE"), status=1))
         page = {"jira": "/jira/software/c/projects/ENG/boards/1?x=y", "jira-dc": "/browse/eng-7", "linear": "/team/ENG/active"}[tracker.kind]
@@ -213,6 +214,10 @@ class EveryTracker:
         self.server.start()
         self.told(ticket, "ready for review")
         self.assertEqual(self.published(self.forge.requests[0], "one.txt"), ["one"])
+        name = self.server.call("GET", "/v1/triggers")["items"][0]["name"]
+        self.ez("trigger", "set", name, "--tracker", tracker.address, "--label", "ez", "--workflow", name, "--repository", self.forge.address.replace("/app", "/other"),
+                "--input", "repo=a", "--input", "title=b", "--input", "body=c")
+        self.assertIn("already start work in", self.ez("tracker", "watch", tracker.address, self.forge.address, "--verify", "true", "--agent", "author", status=2))
 
 
 class EveryJira(EveryTracker):
@@ -221,10 +226,14 @@ class EveryJira(EveryTracker):
         self.serve("--label", "ez")
         tracker.required["In Progress"] = "timetracking"
         with tracker.lock:
-            tracker.file("bob", labels=["ez"], secured=True)
+            secured = tracker.file("bob", labels=["ez"], secured=True)
             ticket = tracker.file("bob", labels=["ez"])
         self.assertIn("timetracking", self.told(ticket, "could not move")[0])
         self.assertEqual((ticket.state, self.runs()), ("Backlog", [("ENG-2", "running")]))
+        self.told(secured, "security level")
+        self.polls(2)
+        self.assertEqual(len(secured.remarks), 1)
+        self.assertIn("ENG-1: the ticket has a security level", self.ez("trigger", "show", "bugs"))
         self.register([CHANGE], inputs={"wish": {"type": "string"}})
         self.provider.plan = [Step("true")]
         with tracker.lock:

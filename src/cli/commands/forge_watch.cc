@@ -66,6 +66,16 @@ Status choose_watch_check(const Arguments& arguments, const std::string& top, co
                "Name a check with --verify; with `--verify true`, pull requests are opened unchecked.");
 }
 
+// The name of a tracker's trigger does not depend on the repository, so a second one would replace the first.
+Status refuse_second_repository(Api& api, const std::string& name, const std::string& address) {
+  const auto known = api.get("/v1/triggers/" + name);
+  const Value* source = known.ok() ? known->find("forge") : nullptr;
+  const std::string present(source == nullptr ? "" : source->string_or("repository", ""));
+  if (present.empty() || lower(present) == lower(address)) return {};
+  return Error(Code::InvalidArgument, "these tickets already start work in " + present,
+               "Choose another --label for this repository, or run `ez trigger remove " + name + "` first.");
+}
+
 // Gives the trigger.
 Result<Value> register_watch(Api& api, const Arguments& arguments, const std::string& name,
                              const planning::DoWorkflow& about, const Value& source) {
@@ -131,6 +141,9 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   if (of_tickets) {
     EZ_ASSIGN(const Value tried,
               api->post("/v1/forges/check", Value::Map{{"repository", arguments.text("PROJECT")}}));
+    if (tried.find("repository") == nullptr)
+      return Error(Code::InvalidArgument, "the address names no project of a connected tracker",
+                   "Run `ez tracker add URL` first. A project's address ends with /browse/KEY or /team/KEY.");
     if (!tried.bool_or("healthy", false)) return print_findings(session, arguments, tried);
     source.set("tracker", tried.string_or("repository", ""));
   }
@@ -146,6 +159,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   about.agent_model = agent.model;
   const std::string watched(source.string_or("tracker", address));
   const std::string name = watch_name(watched, cause);
+  if (of_tickets) EZ_TRY(refuse_second_repository(*api, name, address));
   source.set("repository", address);
   if (!of_tickets)
     EZ_TRY(api->post("/v1/forges/labels", Value::Map{{"repository", address}, {"name", cause}}));
@@ -154,8 +168,9 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   print_findings(session, arguments, report);
   if (arguments.has("json")) return kExitOk;
   session.out << "\ncheck    " << printable(about.verify) << "\nagent    " << printable(agent.text)
-              << "\nbudget   " << money_text(about.budget_microusd) << " for each issue\n"
-              << ticket_states_text(trigger) << "\nGive an issue of " << printable(watched) << " the "
+              << "\nbudget   " << money_text(about.budget_microusd)
+              << (of_tickets ? " for each ticket\n" : " for each issue\n") << ticket_states_text(trigger)
+              << (of_tickets ? "\nGive a ticket of " : "\nGive an issue of ") << printable(watched) << " the "
               << (arguments.has("assignee") ? "assignee" : source.string_or("on", "")) << " "
               << printable(cause) << ", and ez opens a pull request for it.\n`ez trigger remove " << name
               << "` stops that.\n";

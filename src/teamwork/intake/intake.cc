@@ -200,11 +200,13 @@ class Intake::Watch {
       EZ_ASSIGN(const auto worked_on,
                 tracker->issues_among(owner_.runs_.numbers(trigger_.name_space, trigger_.name)));
       for (const forge::Issue& issue : worked_on) {
-        if (issue.open && !issue.moved) listing.issues[issue.number] = {issue.updated_ms, issue.comments};
+        if (issue.open && !issue.moved && !issue.restricted)
+          listing.issues[issue.number] = {issue.updated_ms, issue.comments};
       }
     }
-    for (const forge::Issue& issue : issues)
-      listing.issues[issue.number] = {issue.updated_ms, issue.comments};
+    for (const forge::Issue& issue : issues) {
+      if (!issue.restricted) listing.issues[issue.number] = {issue.updated_ms, issue.comments};
+    }
     owner_.runs_.listed(trigger_.name_space, trigger_.name,
                         std::make_shared<IssueListing>(std::move(listing)));
     const std::int64_t since = forge::time_at(cursor_, "since") / 1000 * 1000;
@@ -229,7 +231,8 @@ class Intake::Watch {
     if (event.id <= cursor_.int_or("forgotten", 0) || std::ranges::count(handled, Value(event.id)) > 0)
       return {};
     const std::vector<std::string> allowed = texts_at(trigger_.source, "allow");
-    EZ_ASSIGN(const bool may, forge::is_trusted(*project_, event.actor, allowed));
+    EZ_ASSIGN(const bool is_entitled, forge::is_trusted(*project_, event.actor, allowed));
+    const bool may = is_entitled && !event.restricted;
     EZ_TRY(owner_.ports_.authorizer.audit().record(
         {.principal = security::forge_principal(project_->settings().name, event.actor.login),
          .action = "trigger.fire",
@@ -255,8 +258,10 @@ class Intake::Watch {
           std::to_string(event.id),
           Value::Map{{"forge", project_->settings().name}, {"actor", event.actor.login}, {"issue", shown}}));
     } else {
+      if (is_entitled) EZ_TRY(explain_restriction(issue, event));
       view_.set("refused", view_.int_or("refused", 0) + 1);
-      view_.set("last_refused", single_line(event.actor.shown(), 100) + " at " + issue.url);
+      view_.set("last_refused", single_line(event.actor.shown(), 100) + " at " + issue.url +
+                                    (is_entitled ? ": the ticket has a security level" : ""));
     }
     handled.emplace_back(event.id);
     std::ranges::sort(handled, {}, &Value::as_int);
@@ -266,6 +271,20 @@ class Intake::Watch {
     }
     cursor_.set("events", handled);
     return keep(cursor_);
+  }
+
+  // A comment that the tracker refuses holds no other ticket back.
+  Status explain_restriction(const forge::Issue& issue, const forge::IssueEvent& event) {
+    const std::string key = "restricted " + std::to_string(event.id);
+    EZ_ASSIGN(const std::string account, project_->connection().account());
+    const auto comments = project_->issue_comments(issue.number);
+    if (comments.ok() && has_mark(*comments, account, key)) return {};
+    const std::string text =
+        "ez does not work on a ticket with a security level, because its text could get into a pull request. "
+        "Remove the level and start the work again, or file a ticket without one.";
+    const Status sent = comments.ok() ? project_->comment_on_issue(issue.number, with_mark(text, key))
+                                      : Status(comments.error());
+    return sent.ok() || sent.error().retry() ? sent : Status();
   }
 
   Status add_comments(Value& issue, const std::vector<std::string>& allowed) {
