@@ -140,8 +140,11 @@ class GapFinder {
                             ? name.empty() || !contains(changed_tests_, name)
                             : contains(earlier.details, hunks.name(suspect.size()) + "\n"));
     }
-    return try_hunks(place_.job(), {changes_, examined_, hunks, std::move(suspect),
-                                    began_ + budget_ - place_time_, strong_});
+    // The last workspace has to be removed within the budget too.
+    const auto closing = std::clamp(examined_.work_time - examined_.work.process.duration, {},
+                                    std::max(place_time_, check_time_ / 3));
+    return try_hunks(place_.job(),
+                     {changes_, examined_, hunks, std::move(suspect), began_ + budget_ - closing, strong_});
   }
 
   void remark(const char* kind, const std::string& text) {
@@ -225,8 +228,11 @@ class GapFinder {
 Gaps find_gaps(const Workplace& place, const orchestration::CheckRules& rules, const WorkChanges& changes,
                const Gaps& earlier, Examination& examined) {
   // A build or a linter is not meant to notice hunks, and a scenario is too slow to be repeated.
-  const bool is_test = examined.work.tests || examined.evidence.bool_or("red_before", false) ||
-                       !changes.tests().added.empty() || !examined.work.mutation_reports.empty();
+  const bool is_test =
+      examined.work.tests || examined.evidence.bool_or("red_before", false) ||
+      !changes.tests().added.empty() ||
+      !changes.paths([](const WorkFile& file) { return file.role == FileRole::kTest; }).empty() ||
+      !examined.work.mutation_reports.empty();
   if (!rules.strong && (!is_test || !rules.scenarios.empty())) return {};
   Result<Gaps> gaps = GapFinder(place, rules.strong, changes, examined).find(earlier);
   if (gaps.ok()) return std::move(*gaps);

@@ -59,7 +59,7 @@ class HunkTrials {
     const std::lock_guard lock(mutex_);
     if (job_.cancel.cancelled() || left() <= full_run_ * 4 / 5 || (borrowed && borrowed->count() < 0))
       return std::nullopt;
-    return search_.next(left() < full_run_ * 5 / 4 + narrow_run_);
+    return search_.next(left() < full_run_ * 5 / 4 + narrow_run_ || narrow_run_ > full_run_ / 2);
   }
 
   void run_lane(const IdleSlots* borrowed) {
@@ -142,11 +142,11 @@ class HunkTrials {
       return {};
     }
     HunkVerdict verdict = hunk_verdict(job_, ran, work_);
+    if (trial.narrow) narrow_run_ = ran.process.duration;
     if (trial.narrow && ran.tests && work_.tests &&
         ran.tests->count(TestOutcome::kPassed) >= work_.tests->count(TestOutcome::kPassed))
       trial.narrow = false;  // this runner cannot be told which tests to run
     if (trial.narrow) {
-      narrow_run_ = ran.process.duration;
       // For example a threshold of coverage: the full run decides.
       if (verdict == HunkVerdict::kUnknown && !ran.did_not_build()) verdict = HunkVerdict::kUntested;
     } else if (verdict != HunkVerdict::kUnknown) {

@@ -16,15 +16,16 @@ HunkSearch::HunkSearch(const std::vector<bool>& suspect, bool narrow)
       if (suspect[hunk] == wanted) singles_.push_back(hunk);
     }
   }
-  if (narrow || suspect.size() <= kFewHunks) return;
+  if (suspect.size() <= kFewHunks || !suspect[singles_.front()]) return;
   // Some hunk makes the check pass, so undoing all of them would tell nothing.
   const std::size_t most = suspect[singles_.back()] ? suspect.size() / 2 : suspect.size();
-  for (; pool_.size() < most && suspect[singles_.front()]; singles_.pop_front())
-    pool_.push_back(singles_.front());
+  for (; suspects_.size() < most && suspect[singles_.front()]; singles_.pop_front())
+    suspects_.push_back(singles_.front());
+  parts_.push_back(suspects_);
 }
 
-std::optional<HunkTrial> HunkSearch::next(bool last) {
-  HunkTrial trial{{}, narrow_ && !last && !singles_.empty()};
+std::optional<HunkTrial> HunkSearch::next(bool full) {
+  HunkTrial trial{{}, narrow_ && !full && parts_.empty() && !singles_.empty()};
   if (!trial.narrow && !parts_.empty()) {
     trial.hunks = std::move(parts_.back());
     parts_.pop_back();
@@ -45,6 +46,9 @@ void HunkSearch::record(const HunkTrial& trial, HunkVerdict verdict) {
     pool_.push_back(hunks.front());
   } else if (hunks.size() == 1 || verdict == HunkVerdict::kUntested) {
     for (const std::size_t hunk : hunks) verdicts_[hunk] = verdict;
+  } else if (narrow_ && hunks == suspects_) {
+    singles_.insert(singles_.begin(), hunks.begin(), hunks.end());
+    suspects_.clear();
   } else if (hunks.size() <= kFewHunks) {
     for (std::size_t i = hunks.size(); i > 0; --i) parts_.push_back({hunks[i - 1]});
   } else {

@@ -20,8 +20,8 @@ class HunkSearch {
   // `suspect`: for each hunk, whether it is likely to be untested.
   HunkSearch(const std::vector<bool>& suspect, bool narrow);
 
-  // Nullopt: there is none until a running trial is recorded. `last`: there is time for one full run only.
-  [[nodiscard]] std::optional<HunkTrial> next(bool last);
+  // Nullopt: there is none until a running trial is recorded. `full`: a narrow one is not worth its time.
+  [[nodiscard]] std::optional<HunkTrial> next(bool full);
   void record(const HunkTrial& trial, HunkVerdict verdict);
   [[nodiscard]] const std::vector<HunkVerdict>& verdicts() const { return verdicts_; }
 
@@ -29,7 +29,8 @@ class HunkSearch {
   bool narrow_;
   std::vector<HunkVerdict> verdicts_;
   std::deque<std::size_t> singles_;
-  std::vector<std::size_t> pool_;
+  std::vector<std::size_t> suspects_;            // the first group
+  std::vector<std::size_t> pool_;                // that no narrow trial has noticed
   std::vector<std::vector<std::size_t>> parts_;  // of groups that failed; the last one is next
 };
 
