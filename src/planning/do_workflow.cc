@@ -87,7 +87,7 @@ std::string baseline_lines(const DoWorkflow& about) {
   for (const DoTask& task : about.tasks) asked += task.sentence + "\n";
   return "  # Before an agent is paid: can the check run here, and does it pass?\n  - id: " +
          std::string(kBaselineTask) +
-         "\n    workspace: read\n    retry: {max_attempts: 1}\n    env:\n      CHECK: " +
+         "\n    workspace: read\n    retry: {max_attempts: 1, lost: retry}\n    env:\n      CHECK: " +
          literal_template(about.verify) + "\n      ASKED: " + literal_template(asked) +
          std::string(kBaselineScript);
 }
