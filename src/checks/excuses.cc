@@ -57,11 +57,16 @@ class Settler {
     }
     run_.retried = retried_;
     if (!run_.passed()) {
-      run_.text.insert(0, hint_);
+      // The runner cannot go on, or something after it has failed.
+      if (run_.first_failure.empty() && !run_.excused.empty()) {
+        run_.excused.clear();
+        run_.name_failures(old_);
+        hint_ += "The check also fails when its runner is asked to go on past these tests; see the end.\n";
+      }
+      run_.text.insert(run_.named_bytes, hint_);
       return std::move(run_);
     }
-    for (const TestResult& test : old_)
-      (outcome_in(run_, test) == TestOutcome::kPassed ? flaky_ : run_.old_failures).push_back(test);
+    run_.old_failures = old_;
     for (const TestResult& test : flaky_) remember_flaky(job_, test);
     run_.flaky = flaky_;
     return std::move(run_);
@@ -77,6 +82,20 @@ class Settler {
     return std::move(*ran);
   }
 
+  // A runner that stops at its first failure may not get to these tests at once.
+  void run_before(const TestList& failed) {
+    TestList passed_over = excused_;
+    for (int round = 0; round < kExcuseRounds; ++round) {
+      before_ = extra({true, {}, passed_over});
+      if (!before_ || before_->first_failure.empty() || before_->tests->broken) return;
+      const auto is_there = [this](const TestResult& test) { return before_->tests->find(test) != nullptr; };
+      if (std::ranges::all_of(failed, is_there) ||
+          before_->tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
+        return;
+      passed_over = before_->tests->with(TestOutcome::kFailed);
+    }
+  }
+
   // True: each failure of run_ has an excuse, and one of these is new.
   bool excuse_failures() {
     if (!run_.tests || run_.tests->broken || run_.tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
@@ -84,11 +103,13 @@ class Settler {
     TestList failed = run_.tests->with(TestOutcome::kFailed);
     std::erase_if(failed, [&](const TestResult& test) { return lists_test(excused_, test); });
     if (failed.empty() || (!excuses_.may_stay && failed.size() > kMaxRetriedTests)) return false;
-    if (excuses_.of_change && excuses_.has_before) before_ = extra({true, {}, excused_});
+    if (excuses_.of_change && excuses_.has_before) run_before(failed);
     TestList suspects, old;
     for (const TestResult& test : failed) {
       const bool was_red = before_ && outcome_in(*before_, test) == TestOutcome::kFailed;
-      const bool stays = excuses_.may_stay && (was_red || !excuses_.of_change) &&
+      // That a flaky test failed before may be chance, so it has to pass once.
+      const bool is_steady = is_agreed_failure(job_, test) || !is_known_flaky(job_, test);
+      const bool stays = excuses_.may_stay && is_steady && (was_red || !excuses_.of_change) &&
                          excuses_.may_stay(test, was_red ? before_->tests->find(test) : nullptr);
       (stays ? old : suspects).push_back(test);
     }

@@ -62,6 +62,11 @@ class DoTest(unittest.TestCase):
         self.assertIn("VERIFY_FAILED", said)
         self.assertEqual(git(self.repository, "rev-parse", "HEAD"), head)
 
+    def test_an_old_failure_is_told_and_does_not_stop_a_tested_change(self):
+        self.commit({"test_old.py": PROJECT["test_shop.py"].replace("1)", "0)")})
+        said = self.ez("do", "Taxes by: echo TAX = 1 >> shop.py; sed 's/TOTAL/TAX/; s/_it/_tax/' test_shop.py > test_tax.py")
+        self.assertRegex(said, r"(?s)passes except for tests that failed before.*test_old.T::test_it")
+
     def apply_after(self, meanwhile, sentence, option="--apply", status=0):
         """The person's commands run after the work has been checked, when `ez do` looks at their branch again."""
         folder = self.box.root / "bin"

@@ -48,8 +48,8 @@ class ReportPieces {
 std::vector<std::string> report_candidates(const std::string& tree, std::string_view commands) {
   static const RE2 kNamed(R"((?:\./|/workspace/)?(\w[\w./-]*\.(?:xml|tap|jsonl?)))");
   static const RE2 kUsual(R"((?i).*(?:junit|report|result|test).*\.xml|.*\.tap)");
-  static const RE2 kFolder(
-      R"((?:^|/)(?:target|build|(?:surefire-|failsafe-|test-)?reports|(?:test-results|nextest)(?:/[^/]+)?)$)");
+  static const RE2 kFolder(R"((?:^|/)(?:target|build|(?:surefire-|failsafe-|test-)?reports)"
+                           R"(|(?:test-results|nextest)(?:/[^/]+)?)$)");
   std::set<std::string> found;
   for (const std::string_view word : words_of(commands, " \t\r\n;&|()<>\"'=:,")) {
     if (std::string path; RE2::FullMatch(re2_text(word), kNamed, &path) && !contains(path, ".."))

@@ -19,8 +19,8 @@ struct ScriptCommand {
 // Empty: the script has something that may lead a command's output elsewhere, or is beyond this reader.
 std::vector<ScriptCommand> commands_in_script(std::string_view script) {
   static const RE2 kBeyond(R"(<<|`|[<>=]\(|\(\s*\)|\b(?:exec|function|alias|coproc|case)\s)");
-  static const RE2 kToken(
-      R"((?s)([ \t]+|\\\n|#[^\n]*|2>&1)|(&&|\|\||[;\n()])|([|&<>])|((?:\$\([^()]*\)|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s;&|()<>'"\\])+))");
+  static const RE2 kToken(R"((?s)([ \t]+|\\\n|#[^\n]*|2>&1)|(&&|\|\||[;\n()])|([|&<>]))"
+                          R"(|((?:\$\([^()]*\)|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s;&|()<>'"\\])+))");
   if (RE2::PartialMatch(re2_text(script), kBeyond)) return {};
   std::vector<ScriptCommand> commands(1);
   re2::StringPiece rest = re2_text(script), blank, separator, redirection, word;
@@ -93,7 +93,8 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
 
 bool may_run_no_tests(std::string_view commands) {
   static const RE2 kMeant(
-      R"(passWithNoTests|skipTests|test\.skip|\s--?(?:list|bench|fuzz)\b|-run[ =]['"]?(?:\^\$|NONE|XXX|xxx)|-eq 5\b|= 5\b|\|\| *(?:true|:))");
+      R"(passWithNoTests|skipTests|test\.skip|\s--?(?:list|bench|fuzz)\b|-run[ =]['"]?(?:\^\$|NONE|[Xx]{3}))"
+      R"(|-eq 5\b|= 5\b|\|\| *(?:true|:))");
   return RE2::PartialMatch(re2_text(commands), kMeant);
 }
 

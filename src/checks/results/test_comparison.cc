@@ -111,10 +111,11 @@ bool is_about_test(std::string_view task, const TestResult& test) {
 }
 
 bool asks_for_green(std::string_view task) {
-  static const RE2 kGreen(
-      R"((?i)\b(?:(?:failing|failed|broken|red|fix|repair) (?:\w+ ){0,2}(?:tests?|specs?|suite|build|ci|checks?))"
-      R"(|(?:tests?|specs?|suite|build|ci|checks?|pytest|everything|it) (?:\w+ ){0,3}(?:pass|passes|passing|green))"
-      R"(|(?:tests?|specs?|suite|build|ci) (?:is |are )?(?:fail\w*|red|broken))\b)");
+  static const RE2 kGreen(R"((?i)\b(?:(?:failing|failed|broken|red|fix|repair) (?:\w+ ){0,2})"
+                          R"((?:tests?|specs?|suite|build|ci|checks?))"
+                          R"(|(?:tests?|specs?|suite|build|ci|checks?|pytest|everything|it) (?:\w+ ){0,3})"
+                          R"((?:pass|passes|passing|green))"
+                          R"(|(?:tests?|specs?|suite|build|ci) (?:is |are )?(?:fail\w*|red|broken))\b)");
   return RE2::PartialMatch(re2_text(task), kGreen);
 }
 

@@ -138,7 +138,8 @@ std::string failures_text(const TestList& failed) {
 
 bool tells_of_build_failure(std::string_view output) {
   static const RE2 kWords(
-      R"(\b(?:Syntax|Indentation|Tab|Import|ModuleNotFound)Error\b|\[(?:build|setup) failed\]|could not compile)"
+      R"(\b(?:Syntax|Indentation|Tab|Import|ModuleNotFound)Error\b|\[(?:build|setup) failed\])"
+      R"(|could not compile)"
       R"(|COMPILATION ERROR|Compilation fail|\berror (?:TS|CS)\d+|\w:\d+(?::\d+)?: (?:fatal )?error: )"
       R"(|undefined reference to|Cannot find module|[Ss]yntax error)");
   return RE2::PartialMatch(re2_text(output), kWords);

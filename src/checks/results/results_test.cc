@@ -1,0 +1,49 @@
+#include <gmock/gmock.h>
+
+#include "checks/results/runner_commands.h"
+
+namespace ez::agents::checks {
+namespace {
+
+TestResults results_in_output(std::string_view output) {
+  OutputReader reader;
+  for (const char& byte : output) EXPECT_EQ(reader.read({&byte, 1}), std::string(1, byte));
+  EXPECT_EQ(reader.end(), "");
+  return reader.listed.finish();
+}
+
+TEST(RunnerCommands, OutputThatTheScriptReadsStaysAsItIs) {
+  for (const char* script :
+       {"go test | grep ok", "go test > out", "(go test; true) | cat", "x=$(cd a; go test)",
+        "{ true; go test; } > out", "echo 'a; go test '", "t() {\ngo test\n}\nt | cat", "cat <<E\ngo test\nE",
+        "for a in b; do\ngo test\ndone | cat", "exec > out; go test", "! go test", "# go test"})
+    EXPECT_EQ(ask_runners(script, {}, true).text, script);
+  EXPECT_EQ(ask_runners("cd a && X=1 go test $(go list) 2>&1", {{"a", "TestB/c"}}, false).text,
+            "cd a && X=1 go test -json -run '^(TestB)$' $(go list) 2>&1");
+  EXPECT_EQ(ask_runners("go test", {{"a", "Test'; ls '"}}, false).text, "go test -json");
+}
+
+TEST(TestOutput, TapNeedsAPlanAndKeepsEqualNamesApart) {
+  EXPECT_TRUE(results_in_output("ok 1\nok then\n").tests.empty());
+  const TestResults results = results_in_output("1..4\r\nok 1 - a\r\nnot ok 2 - a\r\nnot ok 3 b # skip\r\n");
+  EXPECT_THAT(ids_of(results.with(TestOutcome::kFailed)), testing::ElementsAre("a (2)"));
+  EXPECT_EQ(results.count(TestOutcome::kSkipped), 1U);
+  EXPECT_TRUE(results.unfinished);
+}
+
+TEST(TestOutput, TestsThatAreNotListedHaveRun) {
+  EXPECT_FALSE(results_in_output("?   \ta\t[no test files]\nok  \tb\t0.1s\n").ran_none());
+  EXPECT_TRUE(results_in_output("ok  \tb\t0.1s [no tests to run]\n").ran_none());
+  EXPECT_FALSE(
+      results_in_output("running 1 test\n.\ntest result: ok. 1 passed; 0 failed; 0 ignored; 0 measured")
+          .ran_none());
+}
+
+TEST(TestOutput, ACrashIsNoFailedTest) {
+  EXPECT_TRUE(results_in_output("Running a.rs (t/a-1)\nrunning 2 tests\ntest a ... FAILED\n").unfinished);
+  EXPECT_TRUE(results_in_output(R"({"Action":"fail","Package":"a"})").unfinished);
+  EXPECT_TRUE(results_in_output("FAIL\ta [build failed]\n").broken);
+}
+
+}  // namespace
+}  // namespace ez::agents::checks
