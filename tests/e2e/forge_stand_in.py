@@ -89,6 +89,8 @@ class Item:
     notes: list[Note] = field(default_factory=list)
     events: list[Json] = field(default_factory=list)
     from_fork: bool = False
+    merged_as: str | None = None  # the last commit that it put on the base
+    created_at: str = field(default_factory=lambda: stamp())
 
     @property
     def assignees(self) -> list[str]:

@@ -1,6 +1,7 @@
 """A real Gitea with the private repository ada/app, which the account `bot` administers and `mallory` may read."""
 import base64
 import getpass
+import html
 import json
 import re
 import subprocess
@@ -96,14 +97,26 @@ class Gitea:
         with urllib.request.urlopen(request, timeout=90) as answer:
             return json.load(answer)["uuid"]
 
-    def page(self, address: str, user: str) -> bytes:
-        """What a browser gets in which that user has signed in."""
+    def browser(self, user: str) -> urllib.request.OpenerDirector:
+        """One in which that user has signed in."""
         browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
         with browser.open(self.url + "/user/login", timeout=90) as form:
             token = re.findall(r'name="_csrf" value="([^"]*)"', form.read().decode())[0]
         browser.open(self.url + "/user/login", urlencode({"_csrf": token, "user_name": user, "password": PASSWORD}).encode(), timeout=90).close()
-        with browser.open(urljoin(self.url, address), timeout=90) as answer:
+        return browser
+
+    def page(self, address: str, user: str) -> bytes:
+        with self.browser(user).open(urljoin(self.url, address), timeout=90) as answer:
             return answer.read()
+
+    def press_revert(self, commit: str) -> None:
+        """Sends the form of the Revert button as Gitea fills it in."""
+        browser, address = self.browser("ada"), f"{self.address}/_cherrypick/{commit}/main"
+        with browser.open(address + "?cherry-pick-type=revert", timeout=90) as answer:
+            page = answer.read().decode()
+        form = dict(re.findall(r'name="(_csrf|last_commit|revert|commit_summary)"[^>]* value="([^"]*)"', page))
+        form |= {"commit_choice": "direct", "commit_message": html.unescape(re.findall(r'name="commit_message"[^>]*>([^<]*)', page)[0])}
+        browser.open(address, urlencode(form).encode(), timeout=90).close()
 
     def call(self, method: str, path: str, body: Any = None, user: str = "ada") -> Any:
         request = urllib.request.Request(

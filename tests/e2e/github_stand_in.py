@@ -106,6 +106,7 @@ class GitHub(StandIn):
         return {"number": one.number, "html_url": f"{self.address}/pull/{one.number}", "user": user(one.author), "body": one.body,
                 "state": "open" if one.state == "open" else "closed", "merged_at": self.updated_at(one) if one.state == "merged" else None,
                 "title": one.title, "draft": one.draft, "updated_at": self.updated_at(one), "base": {"ref": one.base, "repo": self.facts(False)},
+                "created_at": one.created_at, "merge_commit_sha": one.merged_as,
                 "head": {"ref": one.branch, "sha": self.head(one), "repo": self.facts(one.from_fork)}}
 
     def shown_issue(self, one: Item) -> Json:

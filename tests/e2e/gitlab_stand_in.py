@@ -81,6 +81,7 @@ class GitLab(StandIn):
                 "author": user(one.author), "description": one.body, "state": "opened" if one.state == "open" else one.state,
                 "source_branch": one.branch, "target_branch": one.base, "sha": self.head(one), "has_conflicts": self.conflicts(one),
                 "title": "Draft: " * one.draft + one.title, "updated_at": self.updated_at(one),
+                "created_at": one.created_at, "merge_commit_sha": None, "squash_commit_sha": one.merged_as,
                 "draft": one.draft, "source_project_id": 1 + one.from_fork, "target_project_id": 1, "reviewers": [user(login) for login in one.reviewers]}
 
     @route("GET /user")
