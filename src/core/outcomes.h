@@ -5,13 +5,15 @@
 #pragma once
 
 #include "core/experience.h"
-#include "core/selection.pb.h"
 
 namespace ez::core {
 
 namespace pb {
+class CheckEstimate;
 class Command;
-}
+class SelectAgents;
+enum PullOutcome : int;
+}  // namespace pb
 
 // How far an outcome counts as right work, and as wrong work.
 struct OutcomeWeights {

@@ -4,6 +4,7 @@
 
 #include "base/sha256.h"
 #include "config/repository_source.h"
+#include "core/selection.pb.h"
 #include "core/variables.h"
 
 namespace ez::engine {

@@ -1,8 +1,12 @@
 // How much wrong work a check accepts, estimated from the outcomes of pull requests that passed it. Pure.
 #pragma once
 
-#include "core/selection.pb.h"
 #include "engine/selection/scorebook.h"
+
+namespace ez::core::pb {
+class CheckEstimate;
+enum CheckBefore : int;
+}  // namespace ez::core::pb
 
 namespace ez::engine {
 

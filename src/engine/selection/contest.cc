@@ -117,8 +117,8 @@ Contest contest_for(Survey& survey, const core::Run& run, const core::Task& task
   if (run.budget_microusd != 0 && definition.on_failure != orchestration::OnFailure::kContinue) {
     // The run needs every task: each attempt leaves a share for every other open task and one for bad luck,
     // and no task is given up for its share.
-    const auto others = static_cast<double>(std::max<std::int64_t>(remaining.paid_tasks() - 1, 0));
-    terms.stake_usd = others * terms.worth_usd + to_usd(run.cost_microusd - past.spent_microusd());
+    const auto others = static_cast<double>(std::max<std::int64_t>(remaining.all_paid_tasks() - 1, 0));
+    terms.stake_usd = others * terms.worth_usd;
     terms.room_usd = contest.task_room_usd = to_usd(run.budget_microusd - run.cost_microusd);
     const double share_usd = terms.room_usd / static_cast<double>(remaining.paid_tasks() + 1);
     terms.room_usd = past.refused().empty() ? share_usd : std::max(share_usd, cheapest_choice_usd(contest));

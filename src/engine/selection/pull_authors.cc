@@ -7,6 +7,7 @@
 #include "base/value_members.h"
 #include "core/outcomes.h"
 #include "core/selection.h"
+#include "core/selection.pb.h"
 #include "engine/selection/check_trust.h"
 #include "orchestration/publishing.h"
 

@@ -1,7 +1,6 @@
 // The link between a task and the pull request that has its work. Pure.
 #pragma once
 
-#include "core/selection.pb.h"
 #include "engine/selection/contest.h"
 
 namespace ez::engine {

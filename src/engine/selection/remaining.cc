@@ -16,8 +16,11 @@ std::uint32_t open_instances(const core::Run& run, std::uint32_t definition) {
 Remaining::Remaining(const core::State& state, const core::Run& run, std::int64_t now_ms)
     : run_(run), now_ms_(now_ms) {
   const auto& tasks = run.definition().tasks;
-  for (std::uint32_t i = 0; i < tasks.size(); ++i)
-    paid_tasks_ += tasks[i].prompt ? open_instances(run, i) : 0;
+  for (std::uint32_t i = 0; i < tasks.size(); ++i) {
+    if (!tasks[i].prompt) continue;
+    paid_tasks_ += open_instances(run, i);
+    all_paid_tasks_ += std::max(1U, open_instances(run, i));
+  }
   if (run.deadline_ms == 0) return;
   paths_.resize(tasks.size());
   const std::vector<std::uint32_t> order = orchestration::topological_order(tasks);

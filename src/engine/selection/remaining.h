@@ -18,6 +18,8 @@ class Remaining {
 
   // Open tasks with a prompt.
   [[nodiscard]] std::int64_t paid_tasks() const { return paid_tasks_; }
+  // Finished ones too.
+  [[nodiscard]] std::int64_t all_paid_tasks() const { return all_paid_tasks_; }
   // For the next attempt at a task that has cost so much.
   [[nodiscard]] double room_usd(std::int64_t spent_microusd) const;
   // `quickest_hours`: for an accepted result, by an agent that has so many places.
@@ -33,6 +35,7 @@ class Remaining {
   const core::Run& run_;
   const std::int64_t now_ms_;
   std::int64_t paid_tasks_ = 0;
+  std::int64_t all_paid_tasks_ = 0;
   std::vector<Path> paths_;  // of a run with a deadline
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "core/selection.pb.h"
 #include "teamwork/outcomes/past.h"
 
 namespace ez::teamwork {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/selection.pb.h"
 #include "git/mirror/bare.h"
 #include "teamwork/outcomes/reverts.h"
 

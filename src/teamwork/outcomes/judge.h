@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "core/selection.pb.h"
+#include "core/experience.h"
 #include "git/workspace/git.h"
 
 namespace ez::teamwork {

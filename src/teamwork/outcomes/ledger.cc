@@ -2,6 +2,7 @@
 
 #include "base/future.h"
 #include "core/outcomes.h"
+#include "core/selection.pb.h"
 #include "engine/engine.h"
 
 namespace ez::teamwork {

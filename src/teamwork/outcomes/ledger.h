@@ -2,12 +2,8 @@
 // wait for the engine, and have its errors.
 #pragma once
 
-#include "core/selection.pb.h"
+#include "core/experience.h"
 #include "teamwork/ports.h"
-
-namespace ez::core {
-class State;
-}
 
 namespace ez::teamwork {
 

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/clock.h"
+#include "core/selection.pb.h"
 #include "core/state.h"
 #include "teamwork/outcomes/judge.h"
 #include "teamwork/outcomes/past.h"

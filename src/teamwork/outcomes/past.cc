@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "core/selection.pb.h"
 #include "teamwork/outcomes/reverts.h"
 
 namespace ez::teamwork {
@@ -77,7 +78,10 @@ Result<core::pb::RepositoryPast> read_past(const agents::Git& git, const std::st
       times.push_back(std::max<std::int64_t>(at_ms - first->authored_ms, 0));
     }
   }
-  if (squashed.size() > times.size()) EZ_TRY(add_forge_times(project, squashed, times));
+  if (squashed.size() > times.size()) {
+    times.clear();  // the few merges are then those of long-lived branches
+    EZ_TRY(add_forge_times(project, squashed, times));
+  }
   past.set_timed(std::ssize(times));
   past.set_median_merge_ms(median_ms(std::move(times)));
   return past;

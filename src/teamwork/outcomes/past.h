@@ -1,7 +1,7 @@
 // What a repository's history says about the time before ez. Blocks.
 #pragma once
 
-#include "core/selection.pb.h"
+#include "core/experience.h"
 #include "forge/project.h"
 #include "git/workspace/git.h"
 

@@ -15,8 +15,8 @@ std::vector<std::string> reverted_names(const LoggedCommit& commit) {
   static const RE2 gitea(R"((?i)^revert(?: commit)? ([0-9a-f]{7,64})\b)");
   static const RE2 sentence(R"((?m)^(?:\* )?This reverts commits?\s((?:[0-9a-f]{7,64}\b(?:,|\s|and)*)+))");
   static const RE2 id("([0-9a-f]{7,64})");
-  static const RE2 request(
-      R"((?m)^(?:This reverts merge request \S*!|Reverts [\w./-]*#|Merge pull request #\d+ from \S+/revert-)(\d+)\b)");
+  static const RE2 request(R"((?m)^(?:This reverts merge request \S*!|Reverts [\w./-]*#|)"
+                           R"(Merge pull request #\d+ from \S+/revert-)(\d+)\b)");
   static const RE2 quoted(R"re(^Revert "(.+)")re");
   std::string found;
   if (RE2::PartialMatch(commit.message, gitea, &found)) return {found};  // the old message follows

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/selection.pb.h"
 #include "engine/selection/pull_authors.h"
 #include "orchestration/own_workflows.h"
 #include "orchestration/publishing.h"
