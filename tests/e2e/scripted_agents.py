@@ -22,6 +22,7 @@ def answers(output: dict[str, Any]) -> str:
 
 class ScriptedAgents(unittest.TestCase):
     shown: tuple[str, ...] = ()
+    patience = 180
     numbers = itertools.count()
 
     @classmethod
@@ -61,7 +62,7 @@ class ScriptedAgents(unittest.TestCase):
         def task() -> dict[str, Any] | None:
             view = self.server.run(self.run_id)["tasks"][0]
             return view if view["state"] in ("succeeded", "failed", "conflict") else None
-        return wait_until(task, f"the end of {self.task}", 180)
+        return wait_until(task, f"the end of {self.task}", self.patience)
 
     def ez(self, *arguments: str, status: int = 0) -> str:
         done = ez(*arguments, data=self.box.data, timeout=300)

@@ -167,6 +167,8 @@ class RulesTest(Shop):
 
 
 class RunnersTest(Shop):
+    patience = 900
+
     @classmethod
     def setUpClass(cls) -> None:
         pinned = HERE / "runner_packages.txt"

@@ -63,9 +63,10 @@ def pytest_plugin(report: Report) -> object:
             if report.failed:
                 write("broken")
 
-        @pytest.hookimpl(tryfirst=True)
-        def pytest_runtest_logreport(self, report: Any) -> None:
-            note(report)
+        @pytest.hookimpl(hookwrapper=True)
+        def pytest_runtest_logreport(self, report: Any) -> Any:
+            note(report)  # before the session counts it
+            yield
 
     def note(phase: Any) -> None:
         test = phase.nodeid
