@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Replays real commits, each as it is and with its new tests weakened, and counts those in which ez finds an untested hunk.
 
-FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest, mock and
-pyyaml, into which `npm install --prefix` has put tape 5, mocha 10 and chai 4. Of each clone the newest commits are taken that
+FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest and
+mock, into which `npm install --prefix` has put tape 5, mocha 3 and chai 3. Of each clone the newest commits are taken that
 change code, add an assertion, and pass their check in both forms. The seed picks one way to weaken each:
 
   dropped    no new assertion runs
@@ -18,12 +18,13 @@ import statistics
 import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests/e2e"))
-from harness import Sandbox, Server, git, make_repository, wait_until
+from harness import Problem, Sandbox, Server, git, make_repository, wait_until
 
 PYTEST = "{tools}/bin/python -m pytest -q -c /dev/null --rootdir . --assert=plain --tb=line -p no:cacheprovider"
 CHECKS = {
@@ -31,7 +32,7 @@ CHECKS = {
     "mustache.js": "{tools}/node_modules/.bin/_mocha -R dot $(ls test/*[-_]test.js | grep -v cli)",  # janl/mustache.js
     "parse": PYTEST,  # r1chardj0n3s/parse
     "schema": PYTEST + " test_schema.py",  # keleshev/schema
-    "tinydb": PYTEST + " tests",  # msiemens/tinydb
+    "cachetools": "PYTHONPATH=src {tools}/bin/python -m unittest",  # tkem/cachetools
     "sample": "python3 test_sample.py",  # made here, to try this program
 }
 WAYS = ("dropped", "unchecked", "half")
@@ -110,8 +111,9 @@ def evidence_of(server: Server, clone: Path, options: argparse.Namespace) -> dic
     def judged() -> dict | None:
         task = server.run(run)["tasks"][0]
         return task if task.get("evidence") or task["state"] in ("succeeded", "failed", "conflict") else None
-    task = wait_until(judged, f"the verdict of {run}", 1800, pause_s=0.2)
-    server.call("POST", f"/v1/runs/{run}/cancel", {})
+    task = wait_until(judged, f"the verdict of {run}", 1800, pause_s=0.4)
+    with suppress(Problem):  # it may have ended
+        server.call("POST", f"/v1/runs/{run}/cancel", {})
     return task.get("evidence") if task["state"] != "failed" else None
 
 
@@ -164,7 +166,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("folder", type=Path)
     parser.add_argument("names", nargs="+", choices=CHECKS)
-    parser.add_argument("--commits", type=int, default=26, help="of each clone")
+    parser.add_argument("--commits", type=int, default=21, help="of each clone")
     parser.add_argument("--tools", default="")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--proof", default="green", choices=("green", "strong"))

@@ -195,6 +195,18 @@ class ModelReviewTest(unittest.TestCase):
         self.assertIn("BUDGET_EXCEEDED", ez("logs", run, "a", data=box.data).stdout)
         self.assertEqual(error["code"], "REVIEW_NEEDED")
 
+    def test_work_with_gaps_is_merged_when_the_budget_is_used_up(self) -> None:
+        def costly(turn: int, name: str, arguments: dict) -> str:
+            return messages_stream(turn, name, arguments).replace('"output_tokens": 20', '"output_tokens": 1000')
+
+        box, server = self.serve(Provider([("run_command", {"command": "echo x = 1 > a.py; echo true > test_a.sh"}),
+                                           ("finish", {"summary": "written"})], costly))
+        server.register(f"name: x\nrepository: {make_repository(box.root / 'repo')}\ntasks:\n"
+                        "- {id: a, agent: {type: own}, prompt: Write it., verify: sh test_a.sh, on_failure: fail, budget: {cost_usd: 0.03}}\n")
+        run = server.wait_for_run(server.start_run("x"), 180)
+        self.assertRegex(ez("logs", run["id"], "a", data=box.data).stdout, "(?s)a.py:1.*kept as it passed.*cost")
+        self.assertEqual((run["state"], run["tasks"][0]["output"]["summary"]), ("succeeded", "written"))
+
     def test_vendors_without_a_provider_are_passed_over_and_the_task_pays(self) -> None:
         box, server = self.serve(Provider([("write_file", {"path": "word", "content": "good\n"}), ("finish", {"summary": "written"}),
                                            ("finish", {"summary": "read", "output": {"approved": True, "findings": []}})]))
