@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replays real commits, each as it is and with its new tests weakened, and counts those in which ez finds an untested hunk.
 
-FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest and
+FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest, pyyaml and
 mock, into which `npm install --prefix` has put tape 5, mocha 3 and chai 3. Of each clone the newest commits are taken that
 change code, add an assertion, and pass their check in both forms. The seed picks one way to weaken each:
 
@@ -33,6 +33,7 @@ CHECKS = {
     "parse": PYTEST,  # r1chardj0n3s/parse
     "schema": PYTEST + " test_schema.py",  # keleshev/schema
     "cachetools": "PYTHONPATH=src {tools}/bin/python -m unittest",  # tkem/cachetools
+    "tinydb": PYTEST + " tests",  # msiemens/tinydb
     "sample": "python3 test_sample.py",  # made here, to try this program
 }
 WAYS = ("dropped", "unchecked", "half")

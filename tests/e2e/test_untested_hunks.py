@@ -92,9 +92,9 @@ class MoreGapsTest(ScriptedAgents):
         self.assertEqual(counts(task), {"tested": 1})
 
     def test_indentation_deleted_statements_and_unknown_languages_count(self) -> None:
-        before = {**PROJECT, "a.py": "if x:\n    f()\n    g()\n", "b.c": "int f() {\n  lock();\n  return 1;\n}\n"}
-        after = {"cart.py": FIXED, **TOTAL, "a.py": "if x:\n    f()\ng()\n", "b.c": "int f() {\n  return 1;\n}\n", "c.tcl": "puts 1"}
-        self.assertEqual(self.strong(before, after)["evidence"]["hunks"]["gaps"], ["a.py:3", "b.c:2 (f)", "c.tcl:1"])
+        before = {**PROJECT, "a.py": "if x:\n    f()\n    g()\n", "b.c": "int f() {\n  switch (x) {\n  case 1: g();\n  }\n}\n"}
+        after = {"cart.py": FIXED, **TOTAL, "a.py": "if x:\n    f()\ng()\n", "b.c": "int f() {\n  switch (x) {\n  }\n}\n", "c.tcl": "puts 1"}
+        self.assertEqual(self.strong(before, after)["evidence"]["hunks"]["gaps"], ["a.py:3", "b.c:3 (f)", "c.tcl:1"])
 
     def test_a_removal_that_does_not_load_or_compile_is_unknown(self) -> None:
         task = self.strong(PROJECT, {"tax.py": "def rate():\n    return 7\n\n\ndef spare():\n    return 0\n",

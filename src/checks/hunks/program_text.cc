@@ -140,7 +140,7 @@ void ProgramText::find_blocks(std::string_view path, Language language, LineSpan
       if (RE2::PartialMatch(statement, language == Language::kShell ? kShellFunction : kAssigned,
                             &found.name))
         found.kind = DefinitionKind::kFunction;
-      const bool is_function = found.kind == DefinitionKind::kFunction;
+      const bool is_function = found.kind == DefinitionKind::kFunction && !found.name.starts_with("case ");
       if ((is_function || found.kind == DefinitionKind::kGroup) && open.size() < kMaxBlockDepth) {
         std::size_t first = at;
         while (first > 0 && source[first - 1].indent == line.indent &&
