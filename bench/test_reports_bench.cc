@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <ctime>
 #include <fstream>
 #include <iostream>
 
@@ -48,6 +49,7 @@ int main(int argc, char** argv) {
   write_reports(folder.path(), count);
   for (const std::string name : {"junit.xml", "node.tap", "go.json", "hooks"}) {
     const auto began = std::chrono::steady_clock::now();
+    const std::clock_t cpu = std::clock();
     checks::TestCollector all;
     const bool read = name == "hooks" ? checks::read_hook_report(folder.path(), name, all).ok()
                                       : checks::read_report(folder.path(), name, 0, {}, all).ok();
@@ -56,7 +58,8 @@ int main(int argc, char** argv) {
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);
     std::cout << R"({"report":")" << name << R"(","tests":)" << found << R"(,"read_ms":)" << took.count()
-              << R"(,"peak_mb":)" << usage.ru_maxrss / 1024 << "}\n";
+              << R"(,"cpu_ms":)" << (std::clock() - cpu) * 1000 / CLOCKS_PER_SEC << R"(,"peak_mb":)"
+              << usage.ru_maxrss / 1024 << "}\n";
     if (!read || found != count) return 1;
   }
 }

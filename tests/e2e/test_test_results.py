@@ -57,8 +57,8 @@ class Shop(ScriptedAgents):
         wait_until(lambda: self.server.run(self.run_id)["state"] in ("succeeded", "failed"), "the end of the run", 180)
         return self.server.run(self.run_id)
 
-    def assert_tells_each_test(self, files: dict[str, str], verify: str, **keys: Any) -> None:
-        task = self.shop(files, verify, luck=FLAKY, **keys)
+    def assert_tells_each_test(self, files: dict[str, str], verify: str, luck: str = FLAKY, **keys: Any) -> None:
+        task = self.shop(files, verify, luck=luck, **keys)
         self.assert_merged(task)
         tests = task["evidence"]["tests"]
         for kind, name in (("red_before", "total"), ("old_failures", "legacy"), ("flaky", "dice")):
@@ -112,12 +112,13 @@ class RulesTest(Shop):
             self.server.register(json.dumps({"name": "two", "repository": str(self.repository), "tasks": tasks + last, **gate}))
             self.run_id = self.server.start_run("two")
             self.assertEqual(self.end()["state"], "succeeded")
-        proof = str(self.box.root / "proof.json")
-        self.assertRegex(self.ez("proof", self.run_id, "--output", proof, "--rerun"), "(?s)final tree +passed.*still fail +test_shop.Shop::test_legacy")
-        self.assertIn("passes except for", self.ez("proof", proof, "--rerun", "--repository", str(self.repository)))
-        self.ez("test", self.run_id)
+        proof, show = str(self.box.root / "proof.json"), f"--show={self.scripts}"
+        self.assertRegex(self.ez("proof", self.run_id, "--output", proof, "--rerun", show),
+                         "(?s)final tree +passed.*still fail +test_shop.Shop::test_legacy")
+        self.assertIn("passes except for", self.ez("proof", proof, "--rerun", show, "--repository", str(self.repository)))
+        self.ez("test", self.run_id, show)
         self.set_luck("F" * 50)
-        self.assertIn("test_dice", self.ez("test", self.run_id, status=1))
+        self.assertIn("test_dice", self.ez("test", self.run_id, show, status=1))
 
     def test_flakiness_that_the_work_brings_fails(self) -> None:
         self.assert_stopped(self.shop(GREEN, UNITTEST, luck="F" "P" "FP"), "VERIFY_FAILED", "test_dice")
@@ -204,7 +205,8 @@ class RunnersTest(Shop):
 
     @unittest.skipUnless(shutil.which("mvn"), "Maven is not installed")
     def test_maven(self) -> None:
-        self.assert_tells_each_test({**projects.MAVEN, "pom.xml": POM}, "mvn -B -q test")
+        self.assert_tells_each_test({**projects.MAVEN, "pom.xml": POM}, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 mvn -B -q test",
+                                    luck="P" + FLAKY)  # the setup runs the tests too
 
 
 if __name__ == "__main__":

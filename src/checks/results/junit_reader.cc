@@ -55,7 +55,7 @@ struct JunitState {
     if (test->message == "collection failure") {  // pytest's word for a file that does not load
       out.results.broken = true;
     } else {
-      out.add(test->suite, test->name, test->outcome, test->message);
+      out.add(test->suite, test->name, test->outcome, test->message.substr(0, test->message.find("\n\tat ")));
     }
     test.reset();
   }

@@ -242,6 +242,11 @@ void GoLines::read(std::string_view line) {
 
 bool GoLines::read_event(std::string_view line, bool verbose, std::string& shown) {
   if (!line.starts_with('{') || !contains(line, "\"Action\"")) return false;
+  // Half of all events only frame a test.
+  if (const std::size_t at = line.find(R"(Output":")"); !verbose && at != std::string_view::npos) {
+    if (line.substr(at + 9).starts_with("=== RUN ") || line.substr(at + 9).starts_with("--- PASS: "))
+      return true;
+  }
   const Value event = parsed_or_null(line);
   const std::string_view action = event.string_or("Action", "");
   const std::string_view test = event.string_or("Test", "");
