@@ -54,7 +54,7 @@ ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc to
 ez_client_part(git file_lock.cc git.cc git_locks.cc spool.cc)
 ez_client_part(checks check_text.cc language.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
-ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc
+ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc compare_history.cc history/*.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment.cc flaky.cc goal_start.cc goal_files.cc mcp.cc new.cc new_*.cc operator.cc prices.cc
                forge_watch.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app main_portable.cc)

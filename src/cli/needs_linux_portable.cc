@@ -1,5 +1,6 @@
 // What the client has in place of the parts that cmake/EzClient.cmake leaves out: each says NEEDS_LINUX.
 #include "cli/commands/commands.h"
+#include "cli/commands/compare_history.h"
 #include "cli/commands/forge.h"
 #include "cli/embedded_server.h"
 #include "cli/run_checks.h"
@@ -64,6 +65,8 @@ Result<int> check_run(Session&, const Arguments&, const std::string&, RunCheck) 
 Result<int> validate_listed(Session&, const Arguments&, const Value&, const Value::List&) {
   return needs_linux("repeating checks");
 }
+
+Result<int> compare_on_history(Session&, const Arguments&) { return needs_linux("--history"); }
 
 std::string_view sbom_text() { return {}; }
 

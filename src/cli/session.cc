@@ -144,6 +144,12 @@ Result<std::unique_ptr<Api>> Session::connect_if_running(const Arguments& argume
 }
 
 Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
+  return connect(arguments, {}, {});
+}
+
+Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
+                                              const std::vector<std::string>& agent_types,
+                                              const std::vector<std::string>& shown) {
   auto found = endpoint(arguments);
   if (found.ok()) return connect(*found);
   if (found.error().code() != Code::ServerUnreachable || when_idle == WhenIdle::kRefuse) return found.error();
@@ -155,7 +161,7 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments) {
                  "`ez run FILE --follow` runs a workflow; `ez up` starts a server that stays.");
   }
   if (when_idle != WhenIdle::kRead) {
-    EZ_ASSIGN(started_, start_server(data, {}));
+    EZ_ASSIGN(started_, start_server(data, agent_types, shown));
     EZ_ASSIGN(found, endpoint(arguments));
     return connect(*found);
   }

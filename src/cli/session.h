@@ -44,6 +44,10 @@ class Session {
   // SERVER_UNREACHABLE when no server is named and none runs on the data directory.
   [[nodiscard]] static Result<config::Endpoint> endpoint(const Arguments& arguments);
   [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Arguments& arguments);
+  // The same; a server that it starts serves these agent types, and shows these paths to its tasks.
+  [[nodiscard]] Result<std::unique_ptr<Api>> connect(const Arguments& arguments,
+                                                     const std::vector<std::string>& agent_types,
+                                                     const std::vector<std::string>& shown);
   // Null when no server is named and none runs on the data directory.
   [[nodiscard]] Result<std::unique_ptr<Api>> connect_if_running(const Arguments& arguments) const;
   // All requests are in the endpoint's namespace.

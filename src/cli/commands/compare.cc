@@ -2,23 +2,21 @@
 #include <algorithm>
 #include <fstream>
 #include <sstream>
-#include <thread>
 
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/input_file.h"
-#include "base/json.h"
 #include "base/stop_signals.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/compare_history.h"
+#include "cli/comparison.h"
 #include "cli/run_repository.h"
 #include "cli/run_terms.h"
 #include "cli/saved_text.h"
-#include "cli/selection_text.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
 #include "cli/view_items.h"
 #include "cli/workflow_file.h"
-#include "orchestration/selection/intervals.h"
 #include "orchestration/selection/outcomes.h"
 
 namespace ez::cli {
@@ -27,8 +25,6 @@ namespace {
 namespace selection = orchestration::selection;
 
 constexpr std::size_t kMaxComparedTasks = 10'000;
-constexpr std::size_t kMaxComparedAgents = 16;
-constexpr std::chrono::milliseconds kComparePause{200};
 
 // The inputs of one run for each line.
 Result<Value::List> read_compared_tasks(const orchestration::Workflow& workflow, const Arguments& arguments,
@@ -64,15 +60,7 @@ Result<Value::List> read_compared_tasks(const orchestration::Workflow& workflow,
 }
 
 Status check_comparison(const orchestration::Workflow& workflow, const std::vector<std::string>& agents) {
-  if (agents.empty() || agents.size() > kMaxComparedAgents)
-    return Error(Code::InvalidArgument,
-                 "--agents names 1 to " + std::to_string(kMaxComparedAgents) + " agents");
-  for (const std::string& agent : agents) {
-    if (agent != orchestration::kAutoType && !orchestration::is_agent_choice(agent))
-      return Error(Code::InvalidArgument, "an agent is a type, type/model or auto, not " + printable(agent));
-    if (std::count(agents.begin(), agents.end(), agent) > 1)
-      return Error(Code::InvalidArgument, agent + " is named twice");
-  }
+  EZ_TRY(check_compared_agents(agents));
   if (workflow.branch)
     return Error(Code::InvalidArgument, "with `branch` each run would see the work of the others",
                  "Remove it.");
@@ -81,29 +69,6 @@ Status check_comparison(const orchestration::Workflow& workflow, const std::vect
     return Error(Code::InvalidArgument, "the workflow has no task with a `prompt`");
   return {};
 }
-
-// Before anything is paid for; the workers of a server that has just started are waited for.
-Status await_compared_agents(Api& api, std::vector<std::string> missing) {
-  std::erase(missing, orchestration::kAutoType);
-  for (int i = 0; i < 25; ++i) {
-    EZ_ASSIGN(const Value::List workers, list_all(api, "/v1/agents", 20'000));
-    for (const Value& worker : workers) {
-      std::erase_if(missing, [&](const std::string& agent) {
-        return agent.substr(0, agent.find('/')) == worker.string_or("type", "");
-      });
-    }
-    if (missing.empty()) return {};
-    std::this_thread::sleep_for(kComparePause);
-  }
-  return Error(Code::AgentNotFound, "no worker serves " + missing[0], "`ez agents` shows who works here.");
-}
-
-struct AgentSample {
-  std::size_t solved = 0;
-  std::int64_t undecided = 0;  // the agent was not to be had, or somebody cancelled the run
-  std::vector<double> costs_usd, seconds;
-  Value::List runs;
-};
 
 class Comparison {
  public:
@@ -129,7 +94,7 @@ class Comparison {
     return true;
   }
 
-  std::map<std::string, AgentSample> samples;
+  AgentSamples samples;
 
  private:
   struct Trial {
@@ -204,42 +169,15 @@ class Comparison {
   std::vector<Trial> live_;
 };
 
-std::string comparison_text(const std::map<std::string, AgentSample>& samples, bool as_json) {
-  Value::List views;
-  std::vector<std::vector<std::string>> rows{{"AGENT", "SOLVED", "PERCENT", "USD A TASK", "SECONDS"}};
-  for (const auto& [agent, sample] : samples) {
-    const std::size_t count = sample.costs_usd.size();
-    views.emplace_back(Value::Map{{"agent", agent},
-                                  {"tasks", static_cast<std::int64_t>(count)},
-                                  {"solved", static_cast<std::int64_t>(sample.solved)},
-                                  {"not_counted", sample.undecided},
-                                  {"runs", sample.runs}});
-    rows.push_back({agent, std::to_string(sample.solved) + "/" + std::to_string(count)});
-    const auto add = [&](std::string_view key, const selection::SampleMean& of, double unit, int decimals) {
-      Value view(Value::Map{{"mean", of.mean * unit}, {"low", nullptr}, {"high", nullptr}});
-      std::string text = decimal_text(of.mean * unit, decimals);
-      if (of.interval) {
-        view.set("low", of.interval->low * unit);
-        view.set("high", of.interval->high * unit);
-        text += " (" + decimal_text(of.interval->low * unit, decimals) + " to " +
-                decimal_text(of.interval->high * unit, decimals) + ")";
-      }
-      views.back().set(key, std::move(view));
-      rows.back().push_back(std::move(text));
-    };
-    if (count > 0) {
-      add("solved_percent", selection::share_of(sample.solved, count), 100, 0);
-      add("cost_usd", selection::mean_of(sample.costs_usd), 1, 3);
-      add("seconds", selection::mean_of(sample.seconds), 1, 1);
-    }
-    rows.back().resize(rows[0].size(), "-");
-  }
-  if (as_json) return to_json(Value(Value::Map{{"agents", std::move(views)}})) + "\n";
-  return table_text(rows) +
-         "In brackets: 95 % intervals. Where they overlap much, it takes more tasks to tell.\n";
-}
-
 Result<int> run_compare(Session& session, const Arguments& arguments) {
+  if (arguments.has("history")) return compare_on_history(session, arguments);
+  if (!arguments.has("WORKFLOW"))
+    return Error(Code::InvalidArgument, "WORKFLOW is required, or --history N",
+                 "`ez compare --history 30` takes its tasks from the commits of the repository here.");
+  for (const char* name : {"verify", "show", "yes", "dry-run"}) {
+    if (arguments.has(name))
+      return Error(Code::InvalidArgument, std::string("--") + name + " goes together with --history");
+  }
   if (!arguments.has("tasks")) return Error(Code::InvalidArgument, "--tasks FILE is required");
   EZ_ASSIGN(const std::int64_t parallel, arguments.number("parallel", 2, 1, 100));
   EZ_ASSIGN(const WorkflowFile file, read_workflow_file(arguments.text("WORKFLOW")));
@@ -263,7 +201,10 @@ Result<int> run_compare(Session& session, const Arguments& arguments) {
   if (!(csv << selection::kOutcomesHead)) return unwritten;
   Comparison comparison(*api, std::move(start), session.err, csv);
   const Result<bool> whole = comparison.run(tasks, agents, static_cast<std::size_t>(parallel));
-  if (!comparison.samples.empty()) session.out << comparison_text(comparison.samples, arguments.has("json"));
+  if (!comparison.samples.empty()) {
+    const ComparisonReport report = comparison_report(comparison.samples, false);
+    session.print_answer(arguments, report.view, report.text);
+  }
   if (!whole.ok()) return whole.error();
   if (!csv) return unwritten;
   return *whole ? kExitOk : kExitInterrupted;
@@ -274,16 +215,22 @@ Result<int> run_compare(Session& session, const Arguments& arguments) {
 Command compare_command() {
   return {"compare",
           "Run the same tasks by several agents; show what each solved, cost and took",
+          "  ez compare --history 30\n"
           "  ez compare fix.yaml --agents deepseek,claude,auto --tasks bugs.jsonl --budget 2\n",
           {{"--agents", "NAMES", "types, type/model or auto, with commas between", true},
+           {"--history", "N", "take up to N tasks from the commits of the repository here"},
+           {"--verify", "COMMAND", "with --history: the check, in place of the tests that are found"},
+           {"--show", "A,B", "with --history: more folders or programs that tasks see", true},
+           {"--dry-run", "", "with --history: show the tasks and the price, and start no agent"},
+           {"-y,--yes", "", "with --history: do not ask before spending"},
            {"--tasks", "FILE", "one task a line: a JSON object with inputs of the workflow"},
            {"-i,--input", "NAME=VALUE", "an input of all tasks", true},
-           {"--budget", "USD", "of each run"},
+           {"--budget", "USD", "of each run; with --history, of all runs together"},
            {"--deadline", "TIME", "of each run"},
            {"--parallel", "N", "runs at a time (default 2)"},
            {"--csv", "FILE", "write the outcomes there, for `ez select replay`"},
            {"--json", "", "as JSON"}},
-          {{"WORKFLOW", "workflow file"}},
+          {{"WORKFLOW", "workflow file; not with --history", false}},
           true,
           run_compare,
           WhenIdle::kStart};
