@@ -141,7 +141,8 @@ bool may_have_hunks(std::string_view path) {
       R"((?i)^(?:docs?|examples?|samples?|bench|benches|benchmarks?|dist|vendor|third_party)/|(?:^|/)\.)"
       R"(|^setup\.py$|(?:^|/)dockerfile\.\w+$)"
       R"(|\.(?:min\.js|d\.[cm]?ts|pyi|pb\.\w+|json\w?|ya?ml|toml|ini|cfg|conf|env|properties|xml|[ct]sv|lock)"
-      R"(|log|out|in|dat|map|svg|html?|s?css|less|mdx|adoc|rdoc|org|tex|pot?|patch|diff|example|typed|\d+)$)");
+      R"(|log|out|in|dat|map)"
+      R"(|svg|html?|s?css|less|mdx|adoc|rdoc|org|tex|pot?|patch|diff|example|typed|\d+)$)");
   return language_of(path) != Language::kProse && !RE2::PartialMatch(re2_text(path), kNoProgram);
 }
 
