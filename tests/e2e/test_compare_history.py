@@ -146,9 +146,9 @@ class Slow(History):
 
     def test_ctrl_c_gives_the_results_so_far(self):
         self.agents(good=agent(SOLVE), endless=agent("tail -f /dev/null"))
-        self.add("one")
-        with subprocess.Popen([EZ, "compare", "--history", "1", *CHECK, "--yes", "--agents", "good,endless"], cwd=self.repository,
-                              env=self.variables, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+        self.add("one", "two")
+        with subprocess.Popen([EZ, "compare", "--history", "2", *CHECK, "--yes", "--agents", "good,endless", "--budget", "100"],
+                              cwd=self.repository, env=self.variables, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             assert process.stdout is not None
             next(line for line in process.stdout if " by good" in line)
             process.send_signal(signal.SIGINT)

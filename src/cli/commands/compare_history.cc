@@ -59,10 +59,10 @@ class HistoryCommand {
     EZ_ASSIGN(const history::Trees trees, history::Trees::open(source, folder + "/scratch.git"));
     history::LocalChecks local(data_, shown_, arguments_.text("token-file"), cancel_);
     EZ_TRY(local.probe());
+    session_.err << "Running the tests of past commits. This costs nothing, and is kept for the next time.\n";
     const auto search = [&] { return history::mine(trees, local, mining_, cancel_, session_.err); };
     EZ_ASSIGN(mined_, interruptibly(cancel_, search));
     if (mined_.tasks.empty() && !cancel_.cancelled()) {
-      if (!mined_.first_failure.empty()) session_.err << mined_.first_failure << "\n";
       return Error(Code::NothingToCheck, "the history has no task: " + mined_.summary(), mined_.advice());
     }
     show_price();
@@ -197,6 +197,11 @@ class HistoryCommand {
       EZ_TRY(file->finish());
     }
     if (cancel_.cancelled()) return kExitInterrupted;
+    if (!results.end.ok() && !results.outcomes.empty() && arguments_.has("json")) {
+      // The report stays the only JSON document.
+      session_.err << "ez: " << printable(results.end.error().to_string()) << "\n";
+      return info(results.end.error().code()).exit_status;
+    }
     EZ_TRY(results.end);
     const auto counts = [](const history::TrialOutcome& outcome) { return outcome.not_counted.empty(); };
     return std::ranges::any_of(results.outcomes, counts) ? kExitOk : kExitNegative;

@@ -200,9 +200,11 @@ class Miner {
     return found;
   }
 
+  // At once, so that nobody waits for a search with a check that cannot work.
   void note_failure(const MinedTask& task, std::string_view text) {
-    if (mined.first_failure.empty())
-      mined.first_failure = "The check of " + task.name() + " failed:\n" + shortened(strip(text), 1'500);
+    if (!mined.tasks.empty() || std::exchange(told_failure_, true)) return;
+    progress_ << "The check fails on " << task.name() << " (--verify names another):\n"
+              << shortened(strip(text), 1'500) << std::endl;
   }
 
   // Excuses the tests that fail on the commit itself.
@@ -255,6 +257,7 @@ class Miner {
   std::deque<PastChange> open_;
   int broken_ = 0;  // both in a row, of the commits whose check was run
   int unusable_ = 0;
+  bool told_failure_ = false;
 };
 
 }  // namespace

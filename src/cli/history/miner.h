@@ -39,8 +39,7 @@ struct Mined {
   std::int64_t commits = 0;
   std::int64_t reused = 0;  // verdicts of an earlier search
   bool shallow = false;
-  std::string gave_up;        // why the search ended early; empty: it did not
-  std::string first_failure;  // what the newest check that failed on its own commit printed
+  std::string gave_up;  // why the search ended early; empty: it did not
 
   [[nodiscard]] std::string summary() const;
   // How to get more tasks.
