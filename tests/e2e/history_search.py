@@ -23,6 +23,8 @@ def leaks(repository: Path, data: Path, outcome: dict) -> set[str]:
     own = Path(json.loads(ez("show", outcome["run"], "--json", data=data).stdout)["repository"])
     seen = set(git(own, "show", git(own, "rev-list", "-1", "--all", "--", "seen.md").strip() + ":seen.md").split())
     start = objects(commit + "^^{tree}")
-    assert start <= seen, "the search misses even the files that the agent was given"
+    assert set(git(repository, "ls-tree", "-r", "--format=%(objectname)", commit + "^").split()) <= seen, "the search is blind"
+    # A commit without an environment file is given that of HEAD.
+    start |= set(git(repository, "ls-tree", "-rt", "--format=%(objectname)", "HEAD", ".ez/environment.yaml").split())
     parent = git(repository, "rev-parse", commit + "^").strip()
     return (seen & (objects("--all", "^" + parent) - start)) | {word for word in seen if commit.startswith(word) or parent.startswith(word)}

@@ -73,6 +73,7 @@ class Quick(History):
         self.repository = self.box.root / "shallow"
         self.assertRegex(self.compare(*CHECK, status=3), "(?s)0 usable of 1 commit in a shallow clone.*--unshallow")
         self.assertIn("takes no WORKFLOW", self.compare("fix.yaml", status=2))
+        self.assertIn("not auto", self.compare("--agents", "auto", status=2))
         self.assertIn("--deadline takes", self.compare("--deadline", "soon", status=2))
 
 

@@ -97,6 +97,9 @@ class HistoryCommand {
     if (arguments_.has("deadline") && config::parse_duration_ms(terms_.deadline).value_or(0) <= 0)
       return Error(Code::InvalidArgument, "--deadline takes a time such as 20m");
     if (arguments_.has("agents")) EZ_TRY(check_compared_agents(arguments_.list("agents")));
+    if (std::ranges::count(arguments_.list("agents"), orchestration::kAutoType) > 0)
+      return Error(Code::InvalidArgument, "--history compares single agents, not auto",
+                   "`ez select replay` shows what auto would make of the outcomes that --csv writes.");
     // Only tried here, so that Ctrl-C at the question leaves no unfinished file. A pipe opens only once.
     if (std::error_code failed;
         arguments_.has("csv") && !std::filesystem::is_fifo(arguments_.text("csv"), failed))
@@ -174,7 +177,7 @@ class HistoryCommand {
     for (const history::Entrant& entrant : terms_.entrants) {
       names.push_back(entrant.agent);
       const std::string type = entrant.agent.substr(0, entrant.agent.find('/'));
-      if (type != orchestration::kAutoType && std::ranges::count(types, type) == 0) types.push_back(type);
+      if (std::ranges::count(types, type) == 0) types.push_back(type);
     }
     session_.when_idle = WhenIdle::kCreate;
     EZ_ASSIGN(auto api, session_.connect(arguments_, types, shown_));

@@ -51,8 +51,7 @@ std::int64_t Entrant::ample_microusd() const {
 Result<std::vector<Entrant>> find_entrants(std::vector<std::string> named, const std::string& data,
                                            Api* server) {
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
-  for (const std::string& agent : named)
-    EZ_TRY(find_agent(agent == orchestration::kAutoType ? "" : agent, data, server));
+  for (const std::string& agent : named) EZ_TRY(find_agent(agent, data, server));
   if (named.empty()) {
     EZ_ASSIGN(named, agents_at_hand(types, data, server));
   }

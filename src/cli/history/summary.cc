@@ -4,7 +4,6 @@
 
 #include "cli/selection_text.h"
 #include "cli/text.h"
-#include "orchestration/file/definition.h"
 #include "orchestration/selection/intervals.h"
 #include "orchestration/selection/outcomes.h"
 
@@ -81,7 +80,7 @@ Value::List ratings_of(const std::vector<TrialOutcome>& outcomes) {
   };
   Value::List ratings;
   for (const auto& [agent, sample] : samples_of(outcomes)) {
-    if (agent == orchestration::kAutoType || sample.seconds.empty()) continue;
+    if (sample.seconds.empty()) continue;
     ratings.emplace_back(Value::Map{{"agent", agent},
                                     {"tasks", static_cast<std::int64_t>(sample.seconds.size())},
                                     {"solved", static_cast<std::int64_t>(sample.solved)},

@@ -45,8 +45,9 @@ std::string trial_workflow(const std::string& agent, const HiddenCheck& check) {
                  {"verify", Template::escape(check.verify)},
                  {"knowledge", "off"},
                  {"conversation", Value::Map{{"questions", 0}}},
+                 {"retry", Value::Map{{"max_attempts", 1}}},
+                 {"timeout", Value::Map{{"schedule_to_start", "2h"}}},
                  {"on_failure", "fail"}});
-  if (agent != orchestration::kAutoType) task.set("retry", Value::Map{{"max_attempts", 1}});
   if (!check.excused.empty()) task.set("old_failures", "accept");
   if (!check.environment.is_null()) task.set("environment", check.environment);
   return to_json(Value(Value::Map{
@@ -61,12 +62,10 @@ std::string error_part(const Value& run, std::string_view key) {
   return error == nullptr || !error->is_map() ? "" : std::string(error->string_or(key, ""));
 }
 
-// Without the wait for a worker.
+// Without the wait for a worker; 0: none came.
 std::int64_t working_ms(const Value& run) {
   const auto tasks = view_items(run, "tasks");
-  const std::int64_t began = parse_time(tasks.empty() || run.bool_or("chooses_agents", false)
-                                            ? run.string_or("created_at", "")
-                                            : tasks[0].string_or("started_at", ""));
+  const std::int64_t began = tasks.empty() ? 0 : parse_time(tasks[0].string_or("started_at", ""));
   const std::int64_t ended = parse_time(run.string_or("finished_at", ""));
   return began == 0 ? 0 : std::max<std::int64_t>((ended == 0 ? system_clock().now_ms() : ended) - began, 0);
 }
@@ -206,7 +205,7 @@ class Trials {
     } else if (code == "BUDGET_EXCEEDED" && trial.has_last_money) {
       ran_dry_ = true;
       outcome.not_counted = "the budget ran out";
-    } else if (state == "failed" && blame_for(code) != Blame::kAgent) {
+    } else if (state == "failed" && (blame_for(code) != Blame::kAgent || outcome.duration_ms == 0)) {
       outcome.not_counted = code + ": " + error_part(view, "message");
     } else if (const Result<bool> solved = judge(trial, view); solved.ok()) {
       outcome.solved = *solved;
