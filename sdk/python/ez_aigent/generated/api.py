@@ -263,6 +263,10 @@ class Api:
         """Take over what an attempt of an imported run printed."""
         return cast("T.ImportLogAnswer", self._transport.call("POST", "/v1/imports/logs", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def start_job(self, body: T.StartJobBody, *, namespace: str | None = None, repeatable: bool = False) -> T.StartedJob:
+        """Start tasks or a goal without a workflow."""
+        return cast("T.StartedJob", self._transport.call("POST", "/v1/jobs", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def join_worker(self, body: T.JoinWorkerBody, *, repeatable: bool = False) -> T.JoinWorkerAnswer:
         """Join as a worker."""
         return cast("T.JoinWorkerAnswer", self._transport.call("POST", "/v1/join", body, query={}, repeatable=repeatable))
@@ -307,9 +311,33 @@ class Api:
         """Query the knowledge graph."""
         return cast("T.QueryKnowledgeAnswer", self._transport.call("POST", "/v1/knowledge/query", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def revoke_mcp_trust(self, *, repository: str, namespace: str | None = None, repeatable: bool = False) -> T.McpTrust:
+        """Revoke the trust in a repository's .mcp.json."""
+        return cast("T.McpTrust", self._transport.call("DELETE", "/v1/mcp-trust", query={"repository": repository, "namespace": namespace}, repeatable=repeatable))
+
+    def list_mcp_trust(self, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListMcpTrustAnswer:
+        """List the repositories whose .mcp.json is trusted."""
+        return cast("T.ListMcpTrustAnswer", self._transport.call("GET", "/v1/mcp-trust", query={"limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
+
+    def give_mcp_trust(self, body: T.GiveMcpTrustBody, *, namespace: str | None = None, repeatable: bool = False) -> T.McpTrust:
+        """Trust the .mcp.json of a repository."""
+        return cast("T.McpTrust", self._transport.call("POST", "/v1/mcp-trust", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def show_own_account(self, *, repeatable: bool = False) -> T.ShowOwnAccountAnswer:
         """Show your account."""
         return cast("T.ShowOwnAccountAnswer", self._transport.call("GET", "/v1/me", query={}, repeatable=repeatable))
+
+    def disconnect_client(self, id: str, *, repeatable: bool = False) -> dict[str, Any]:
+        """Disconnect an MCP client."""
+        return cast("dict[str, Any]", self._transport.call("DELETE", f"/v1/me/clients/{segment(id)}", query={}, repeatable=repeatable))
+
+    def look_up_consent(self, body: T.LookUpConsentBody, *, repeatable: bool = False) -> T.LookUpConsentAnswer:
+        """Check the authorization request of an MCP client."""
+        return cast("T.LookUpConsentAnswer", self._transport.call("POST", "/v1/me/consent", body, query={}, repeatable=repeatable))
+
+    def decide_consent(self, body: T.DecideConsentBody, *, repeatable: bool = False) -> T.DecideConsentAnswer:
+        """Allow or deny an MCP client."""
+        return cast("T.DecideConsentAnswer", self._transport.call("POST", "/v1/me/consent/decide", body, query={}, repeatable=repeatable))
 
     def step_up_by_code(self, body: T.StepUpByCodeBody, *, repeatable: bool = False) -> dict[str, Any]:
         """Show a code as a second factor."""
@@ -378,6 +406,10 @@ class Api:
     def set_namespace(self, name: str, body: T.SetNamespaceBody, *, namespace: str | None = None, repeatable: bool = False) -> T.Namespace:
         """Set the share and the limit of a namespace."""
         return cast("T.Namespace", self._transport.call("POST", f"/v1/namespaces/{segment(name)}", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def list_outcomes(self, *, workflow: str | None = None, started_by: str | None = None, created_from: str | None = None, created_before: str | None = None, finished_from: str | None = None, finished_before: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListOutcomesAnswer:
+        """What became of pull requests, by repository."""
+        return cast("T.ListOutcomesAnswer", self._transport.call("GET", "/v1/outcomes", query={"workflow": workflow, "started_by": started_by, "created_from": created_from, "created_before": created_before, "finished_from": finished_from, "finished_before": finished_before, "namespace": namespace}, repeatable=repeatable))
 
     def pause(self, body: T.PauseBody, *, namespace: str | None = None, repeatable: bool = False) -> T.PauseAnswer:
         """Pause a workflow, an agent type or a namespace."""
@@ -714,6 +746,10 @@ class Api:
     def get_scores(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetScoresAnswer:
         """What a namespace has learned about agents."""
         return cast("T.GetScoresAnswer", self._transport.call("GET", "/v1/scores", query={"namespace": namespace}, repeatable=repeatable))
+
+    def set_starting_scores(self, body: T.SetStartingScoresBody, *, namespace: str | None = None, repeatable: bool = False) -> T.SetStartingScoresAnswer:
+        """Set starting ratings from a comparison."""
+        return cast("T.SetStartingScoresAnswer", self._transport.call("POST", "/v1/scores", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def rekey_secrets(self, *, namespace: str | None = None, repeatable: bool = False) -> T.RekeySecretsAnswer:
         """Seal all secrets with a new key."""

@@ -239,8 +239,9 @@ AddForgeBody = TypedDict("AddForgeBody", {
     "repositories": NotRequired["list[str]"],
     "repository": NotRequired["str"],
     "token": "str",
-    "type": NotRequired["Literal['github', 'gitlab', 'gitea', 'forgejo']"],
+    "type": NotRequired["Literal['github', 'gitlab', 'gitea', 'forgejo', 'jira', 'jira-dc', 'linear']"],
     "url": "str",
+    "user": NotRequired["str"],
 })
 AddLessonsAnswer = TypedDict("AddLessonsAnswer", {
     "items": "list[KnowledgeNode]",
@@ -659,6 +660,13 @@ DeadLetter = TypedDict("DeadLetter", {
     "reason": "str",
     "topic": "str",
 })
+DecideConsentAnswer = TypedDict("DecideConsentAnswer", {
+    "url": "str",
+})
+DecideConsentBody = TypedDict("DecideConsentBody", {
+    "allow": NotRequired["bool"],
+    "ticket": "str",
+})
 DecideTerminalBody = TypedDict("DecideTerminalBody", {
     "code": "str",
     "confirm": NotRequired["bool"],
@@ -815,15 +823,24 @@ ForgeReport = TypedDict("ForgeReport", {
     "name": NotRequired["str"],
     "repository": NotRequired["str"],
 })
+ForgeSource_States = TypedDict("ForgeSource_States", {
+    "done": NotRequired["str"],
+    "failed": NotRequired["str"],
+    "review": NotRequired["str"],
+    "started": NotRequired["str"],
+})
 ForgeSource = TypedDict("ForgeSource", {
     "allow": NotRequired["list[str]"],
     "assignee": NotRequired["str"],
     "branch": NotRequired["str"],
     "cron": NotRequired["str"],
     "label": NotRequired["str"],
-    "on": "Literal['label', 'assignment', 'push', 'schedule']",
+    "on": "Literal['label', 'assignment', 'state', 'push', 'schedule']",
     "repository": "str",
     "since": NotRequired["str"],
+    "state": NotRequired["str"],
+    "states": NotRequired["ForgeSource_States"],
+    "tracker": NotRequired["str"],
 })
 ForgetKnowledgeAnswer = TypedDict("ForgetKnowledgeAnswer", {
     "forgotten": "str",
@@ -1069,6 +1086,7 @@ GetScoresAnswer_Items_Item = TypedDict("GetScoresAnswer_Items_Item", {
     "attempts_of_version": NotRequired["int"],
     "contracts": NotRequired["GetScoresAnswer_Items_Item_Contracts"],
     "cost_microusd": NotRequired["int"],
+    "pull_requests": NotRequired["int"],
     "rating": NotRequired["float"],
     "solves_percent": NotRequired["int"],
     "state": NotRequired["Literal['ready', 'suspended', 'absent']"],
@@ -1100,6 +1118,10 @@ GetTlsAnswer = TypedDict("GetTlsAnswer", {
     "authority": NotRequired["str"],
     "enabled": "bool",
     "workers": "list[GetTlsAnswer_Workers_Item]",
+})
+GiveMcpTrustBody = TypedDict("GiveMcpTrustBody", {
+    "content": "str",
+    "repository": "str",
 })
 Goal_History_Item = TypedDict("Goal_History_Item", {
     "at": "str",
@@ -1308,7 +1330,7 @@ ListForgesAnswer_Items_Item = TypedDict("ListForgesAnswer_Items_Item", {
     "name": "str",
     "namespaces": "list[str]",
     "repositories": "list[str]",
-    "type": "Literal['github', 'gitlab', 'gitea']",
+    "type": "Literal['github', 'gitlab', 'gitea', 'jira', 'jira-dc', 'linear']",
     "url": "str",
     "webhook": "bool",
 })
@@ -1321,6 +1343,10 @@ ListGatewayKeysAnswer = TypedDict("ListGatewayKeysAnswer", {
 })
 ListKnowledgeAnswer = TypedDict("ListKnowledgeAnswer", {
     "items": "list[KnowledgeNode]",
+    "next_cursor": "str | None",
+})
+ListMcpTrustAnswer = TypedDict("ListMcpTrustAnswer", {
+    "items": "list[McpTrust]",
     "next_cursor": "str | None",
 })
 ListNamespacesAnswer = TypedDict("ListNamespacesAnswer", {
@@ -1344,6 +1370,33 @@ ListOffersAnswer_Items_Item = TypedDict("ListOffersAnswer_Items_Item", {
 ListOffersAnswer = TypedDict("ListOffersAnswer", {
     "items": NotRequired["list[ListOffersAnswer_Items_Item]"],
     "next_cursor": NotRequired["str | None"],
+})
+ListOutcomesAnswer_Items_Item_Reverted = TypedDict("ListOutcomesAnswer_Items_Item_Reverted", {
+    "count": NotRequired["int"],
+    "of": NotRequired["int"],
+    "share": NotRequired["float | None"],
+})
+ListOutcomesAnswer_Items_Item_WithoutPush = TypedDict("ListOutcomesAnswer_Items_Item_WithoutPush", {
+    "count": NotRequired["int"],
+    "of": NotRequired["int"],
+    "share": NotRequired["float | None"],
+})
+ListOutcomesAnswer_Items_Item = TypedDict("ListOutcomesAnswer_Items_Item", {
+    "before_ez": NotRequired["dict[str, Any] | None"],
+    "cost_per_merged_microusd": NotRequired["int | None"],
+    "merged": NotRequired["int"],
+    "merged_per_week": NotRequired["float"],
+    "namespace": NotRequired["str"],
+    "open": NotRequired["int"],
+    "rejected": NotRequired["int"],
+    "repository": NotRequired["str"],
+    "reverted": NotRequired["ListOutcomesAnswer_Items_Item_Reverted"],
+    "time_to_merge_ms": NotRequired["int | None"],
+    "without_push": NotRequired["ListOutcomesAnswer_Items_Item_WithoutPush"],
+})
+ListOutcomesAnswer = TypedDict("ListOutcomesAnswer", {
+    "items": NotRequired["list[ListOutcomesAnswer_Items_Item]"],
+    "next_cursor": NotRequired["None"],
 })
 ListPausesAnswer = TypedDict("ListPausesAnswer", {
     "items": "list[Pause]",
@@ -1429,6 +1482,17 @@ ListWorkflowsAnswer = TypedDict("ListWorkflowsAnswer", {
     "items": "list[Workflow]",
     "next_cursor": "str | None",
 })
+LookUpConsentAnswer = TypedDict("LookUpConsentAnswer", {
+    "client": "str",
+    "ends_at": "str",
+    "extendable": "bool",
+    "publisher": "str",
+    "redirect_uri": "str",
+    "ticket": "str",
+})
+LookUpConsentBody = TypedDict("LookUpConsentBody", {
+    "query": "str",
+})
 LookUpTerminalAnswer = TypedDict("LookUpTerminalAnswer", {
     "address": "str",
     "asked_at": "str",
@@ -1443,6 +1507,13 @@ LookUpTerminalBody = TypedDict("LookUpTerminalBody", {
 MarkCommentsSentBody = TypedDict("MarkCommentsSentBody", {
     "ids": "list[int]",
     "to": NotRequired["str"],
+})
+McpTrust = TypedDict("McpTrust", {
+    "repository": "str",
+    "servers": "list[str]",
+    "sha256": "str",
+    "trusted_at": "str",
+    "trusted_by": "str",
 })
 MergeQueue = TypedDict("MergeQueue", {
     "changes": "list[MergeQueueEntry]",
@@ -2145,6 +2216,7 @@ Run_FinalCheck_1 = TypedDict("Run_FinalCheck_1", {
     "task": NotRequired["str | None"],
 })
 Run_Issue_1 = TypedDict("Run_Issue_1", {
+    "key": NotRequired["str"],
     "number": "int",
     "url": "str",
 })
@@ -2246,6 +2318,7 @@ RunFull_FinalCheck_1 = TypedDict("RunFull_FinalCheck_1", {
     "task": NotRequired["str | None"],
 })
 RunFull_Issue_1 = TypedDict("RunFull_Issue_1", {
+    "key": NotRequired["str"],
     "number": "int",
     "url": "str",
 })
@@ -2448,6 +2521,21 @@ SetSecretBody = TypedDict("SetSecretBody", {
     "random": NotRequired["bool"],
     "value": NotRequired["str"],
 })
+SetStartingScoresAnswer = TypedDict("SetStartingScoresAnswer", {
+    "items": NotRequired["list[dict[str, Any]]"],
+    "next_cursor": NotRequired["None"],
+})
+SetStartingScoresBody_Agents_Item = TypedDict("SetStartingScoresBody_Agents_Item", {
+    "agent": "str",
+    "cost_microusd": NotRequired["int"],
+    "solved": "int",
+    "tasks": "int",
+    "time_ms": NotRequired["int"],
+})
+SetStartingScoresBody = TypedDict("SetStartingScoresBody", {
+    "agents": "list[SetStartingScoresBody_Agents_Item]",
+    "id": "str",
+})
 SetTriggerBody = TypedDict("SetTriggerBody", {
     "forge": NotRequired["ForgeSource"],
     "inputs": NotRequired["dict[str, str]"],
@@ -2502,6 +2590,12 @@ ShowCallerAnswer = TypedDict("ShowCallerAnswer", {
     "second_factor_at": "str | None",
     "with_second_factor": "list[str]",
 })
+ShowOwnAccountAnswer_Clients_Item = TypedDict("ShowOwnAccountAnswer_Clients_Item", {
+    "address": "str",
+    "ends_at": "str",
+    "id": "str",
+    "name": "str",
+})
 ShowOwnAccountAnswer_Passkeys_Item = TypedDict("ShowOwnAccountAnswer_Passkeys_Item", {
     "created_at": "str",
     "id": "str",
@@ -2517,6 +2611,7 @@ ShowOwnAccountAnswer_Sessions_Item = TypedDict("ShowOwnAccountAnswer_Sessions_It
 })
 ShowOwnAccountAnswer = TypedDict("ShowOwnAccountAnswer", {
     "account": NotRequired["Account"],
+    "clients": NotRequired["list[ShowOwnAccountAnswer_Clients_Item]"],
     "passkeys": NotRequired["list[ShowOwnAccountAnswer_Passkeys_Item]"],
     "principal": "str",
     "recovery_codes_left": NotRequired["int"],
@@ -2603,6 +2698,23 @@ StartGoalBody = TypedDict("StartGoalBody", {
     "suite": NotRequired["str"],
     "yes": NotRequired["bool"],
 })
+StartJobBody_Tasks_Item = TypedDict("StartJobBody_Tasks_Item", {
+    "after": NotRequired["list[str]"],
+    "id": NotRequired["str"],
+    "prompt": "str",
+    "verify": NotRequired["str"],
+})
+StartJobBody = TypedDict("StartJobBody", {
+    "again": NotRequired["bool"],
+    "agent": NotRequired["str"],
+    "cost_budget": NotRequired["float"],
+    "dry_run": NotRequired["bool"],
+    "goal": NotRequired["str"],
+    "repository": "str",
+    "tasks": NotRequired["list[StartJobBody_Tasks_Item]"],
+    "verify": NotRequired["str"],
+    "with_changes": NotRequired["bool"],
+})
 StartRunBody = TypedDict("StartRunBody", {
     "agent": NotRequired["str"],
     "cost_budget": NotRequired["float"],
@@ -2629,6 +2741,14 @@ StartRunsBody = TypedDict("StartRunsBody", {
 Started = TypedDict("Started", {
     "created": "bool",
     "run": "str",
+})
+StartedJob = TypedDict("StartedJob", {
+    "agent": NotRequired["str"],
+    "budget_microusd": NotRequired["int"],
+    "created": "bool",
+    "notes": NotRequired["list[str]"],
+    "run": NotRequired["str"],
+    "verify": NotRequired["str"],
 })
 Status = TypedDict("Status", {
     "agents": NotRequired["dict[str, int]"],
@@ -2728,6 +2848,11 @@ Task_Selection_Choices_Item_Contract = TypedDict("Task_Selection_Choices_Item_Co
     "price_microusd": NotRequired["int"],
     "time_ms": NotRequired["int"],
 })
+Task_Selection_Choices_Item_Trust = TypedDict("Task_Selection_Choices_Item_Trust", {
+    "accepts_wrong_percent": NotRequired["int"],
+    "assumed_percent": NotRequired["int"],
+    "pull_requests": NotRequired["int"],
+})
 Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
     "agents": NotRequired["list[Task_Selection_Choices_Item_Agents_Item]"],
     "attempt": NotRequired["int | None"],
@@ -2735,6 +2860,7 @@ Task_Selection_Choices_Item = TypedDict("Task_Selection_Choices_Item", {
     "reason": NotRequired["str"],
     "reserve_microusd": NotRequired["int"],
     "spent_microusd": NotRequired["int"],
+    "trust": NotRequired["Task_Selection_Choices_Item_Trust"],
 })
 Task_Selection = TypedDict("Task_Selection", {
     "agent": NotRequired["str | None"],

@@ -320,6 +320,11 @@ export class Api {
     return this.transport.call("POST", `/v1/imports/logs`, { body, query, ...options });
   }
 
+  /** Start tasks or a goal without a workflow. */
+  startJob(body: T.StartJobBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.StartedJob> {
+    return this.transport.call("POST", `/v1/jobs`, { body, query, ...options });
+  }
+
   /** Join as a worker. */
   joinWorker(body: T.JoinWorkerBody, options?: CallOptions): Promise<T.JoinWorkerAnswer> {
     return this.transport.call("POST", `/v1/join`, { body, ...options });
@@ -375,9 +380,39 @@ export class Api {
     return this.transport.call("POST", `/v1/knowledge/query`, { body, query, ...options });
   }
 
+  /** Revoke the trust in a repository's .mcp.json. */
+  revokeMcpTrust(query: { repository: string; namespace?: string; }, options?: CallOptions): Promise<T.McpTrust> {
+    return this.transport.call("DELETE", `/v1/mcp-trust`, { query, ...options });
+  }
+
+  /** List the repositories whose .mcp.json is trusted. */
+  listMcpTrust(query: { limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListMcpTrustAnswer> {
+    return this.transport.call("GET", `/v1/mcp-trust`, { query, ...options });
+  }
+
+  /** Trust the .mcp.json of a repository. */
+  giveMcpTrust(body: T.GiveMcpTrustBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.McpTrust> {
+    return this.transport.call("POST", `/v1/mcp-trust`, { body, query, ...options });
+  }
+
   /** Show your account. */
   showOwnAccount(options?: CallOptions): Promise<T.ShowOwnAccountAnswer> {
     return this.transport.call("GET", `/v1/me`, { ...options });
+  }
+
+  /** Disconnect an MCP client. */
+  disconnectClient(id: string, options?: CallOptions): Promise<Record<string, unknown>> {
+    return this.transport.call("DELETE", `/v1/me/clients/${segment(id)}`, { ...options });
+  }
+
+  /** Check the authorization request of an MCP client. */
+  lookUpConsent(body: T.LookUpConsentBody, options?: CallOptions): Promise<T.LookUpConsentAnswer> {
+    return this.transport.call("POST", `/v1/me/consent`, { body, ...options });
+  }
+
+  /** Allow or deny an MCP client. */
+  decideConsent(body: T.DecideConsentBody, options?: CallOptions): Promise<T.DecideConsentAnswer> {
+    return this.transport.call("POST", `/v1/me/consent/decide`, { body, ...options });
   }
 
   /** Show a code as a second factor. */
@@ -463,6 +498,11 @@ export class Api {
   /** Set the share and the limit of a namespace. */
   setNamespace(name: string, body: T.SetNamespaceBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Namespace> {
     return this.transport.call("POST", `/v1/namespaces/${segment(name)}`, { body, query, ...options });
+  }
+
+  /** What became of pull requests, by repository. */
+  listOutcomes(query: { workflow?: string; started_by?: string; created_from?: string; created_before?: string; finished_from?: string; finished_before?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListOutcomesAnswer> {
+    return this.transport.call("GET", `/v1/outcomes`, { query, ...options });
   }
 
   /** Pause a workflow, an agent type or a namespace. */
@@ -883,6 +923,11 @@ export class Api {
   /** What a namespace has learned about agents. */
   getScores(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetScoresAnswer> {
     return this.transport.call("GET", `/v1/scores`, { query, ...options });
+  }
+
+  /** Set starting ratings from a comparison. */
+  setStartingScores(body: T.SetStartingScoresBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.SetStartingScoresAnswer> {
+    return this.transport.call("POST", `/v1/scores`, { body, query, ...options });
   }
 
   /** Seal all secrets with a new key. */

@@ -257,8 +257,10 @@ export type AddForgeBody = {
   /** An address at which the token's rights are tried. */
   repository?: string;
   token: string;
-  type?: "github" | "gitlab" | "gitea" | "forgejo";
+  type?: "github" | "gitlab" | "gitea" | "forgejo" | "jira" | "jira-dc" | "linear";
   url: string;
+  /** At Jira Cloud: the mail address of the token's account. */
+  user?: string;
 };
 
 export type AddLessonsAnswer = {
@@ -579,7 +581,7 @@ export type BeginAtProviderBody = {
   /** The person has to sign in anew, with a second factor. */
   mfa?: boolean;
   provider: string;
-  /** The session will confirm a terminal, which needs a refresh token. */
+  /** The session will confirm a terminal or an MCP client, which needs a refresh token. */
   terminal?: boolean;
 };
 
@@ -813,6 +815,15 @@ export type DeadLetter = {
   topic: string;
 };
 
+export type DecideConsentAnswer = {
+  url: string;
+};
+
+export type DecideConsentBody = {
+  allow?: boolean;
+  ticket: string;
+};
+
 export type DecideTerminalBody = {
   code: string;
   confirm?: boolean;
@@ -1017,10 +1028,21 @@ export type ForgeSource = {
   branch?: string;
   cron?: string;
   label?: string;
-  on: "label" | "assignment" | "push" | "schedule";
+  on: "label" | "assignment" | "state" | "push" | "schedule";
+  /** With `tracker` it is only passed on in the event, and may be empty. */
   repository: string;
   /** Set by the server: what happened earlier starts nothing. */
   since?: string;
+  state?: string;
+  /** The state to which a ticket moves at each stage of its run, or `none`. */
+  states?: {
+    done?: string;
+    failed?: string;
+    review?: string;
+    started?: string;
+  };
+  /** The address of a Jira project or a Linear team. */
+  tracker?: string;
 };
 
 export type ForgetKnowledgeAnswer = {
@@ -1299,6 +1321,8 @@ export type GetScoresAnswer = {
       penalties_microusd?: number;
     };
     cost_microusd?: number;
+    /** Those whose outcomes the rating includes. */
+    pull_requests?: number;
     rating?: number;
     solves_percent?: number;
     state?: "ready" | "suspended" | "absent";
@@ -1331,6 +1355,13 @@ export type GetTlsAnswer = {
     name: string;
     state: "invited" | "joined";
   }>;
+};
+
+export type GiveMcpTrustBody = {
+  /** The text of .mcp.json. */
+  content: string;
+  /** A path or an address, as runs name it. */
+  repository: string;
 };
 
 export type Goal = {
@@ -1605,7 +1636,7 @@ export type ListForgesAnswer = {
     name: string;
     namespaces: Array<string>;
     repositories: Array<string>;
-    type: "github" | "gitlab" | "gitea";
+    type: "github" | "gitlab" | "gitea" | "jira" | "jira-dc" | "linear";
     url: string;
     webhook: boolean;
   }>;
@@ -1618,6 +1649,11 @@ export type ListGatewayKeysAnswer = {
 
 export type ListKnowledgeAnswer = {
   items: Array<KnowledgeNode>;
+  next_cursor: string | null;
+};
+
+export type ListMcpTrustAnswer = {
+  items: Array<McpTrust>;
   next_cursor: string | null;
 };
 
@@ -1643,6 +1679,33 @@ export type ListOffersAnswer = {
     worth_microusd?: number;
   }>;
   next_cursor?: string | null;
+};
+
+export type ListOutcomesAnswer = {
+  items?: Array<{
+    /** from, to, merged, merged_per_week, without_push, reverted and time_to_merge_ms. */
+    before_ez?: Record<string, unknown> | null;
+    cost_per_merged_microusd?: number | null;
+    merged?: number;
+    merged_per_week?: number;
+    namespace?: string;
+    open?: number;
+    rejected?: number;
+    repository?: string;
+    reverted?: {
+      count?: number;
+      of?: number;
+      share?: number | null;
+    };
+    /** The median. */
+    time_to_merge_ms?: number | null;
+    without_push?: {
+      count?: number;
+      of?: number;
+      share?: number | null;
+    };
+  }>;
+  next_cursor?: null;
 };
 
 export type ListPausesAnswer = {
@@ -1752,6 +1815,21 @@ export type ListWorkflowsAnswer = {
   next_cursor: string | null;
 };
 
+export type LookUpConsentAnswer = {
+  /** The name that it gives itself. */
+  client: string;
+  ends_at: string;
+  extendable: boolean;
+  /** The host of its metadata document; empty when it has registered. */
+  publisher: string;
+  redirect_uri: string;
+  ticket: string;
+};
+
+export type LookUpConsentBody = {
+  query: string;
+};
+
 export type LookUpTerminalAnswer = {
   address: string;
   asked_at: string;
@@ -1770,6 +1848,15 @@ export type MarkCommentsSentBody = {
   ids: Array<number>;
   /** The run that the retry started; the other unsent comments move there. */
   to?: string;
+};
+
+export type McpTrust = {
+  repository: string;
+  servers: Array<string>;
+  /** Of the servers' definitions, whatever the layout of the file. */
+  sha256: string;
+  trusted_at: string;
+  trusted_by: string;
 };
 
 export type MergeQueue = {
@@ -2760,6 +2847,7 @@ export type Run = {
   /** r1, r2 … */
   id: string;
   issue?: {
+    key?: string;
     number: number;
     url: string;
   } | null;
@@ -3027,6 +3115,26 @@ export type SetSecretBody = {
   value?: string;
 };
 
+export type SetStartingScoresAnswer = {
+  items?: Array<Record<string, unknown>>;
+  next_cursor?: null;
+};
+
+export type SetStartingScoresBody = {
+  agents: Array<{
+    /** type/model, or a type for its first model. */
+    agent: string;
+    /** The mean of a task. */
+    cost_microusd?: number;
+    solved: number;
+    tasks: number;
+    /** The mean of a task. */
+    time_ms?: number;
+  }>;
+  /** Names the comparison. Repeating an agent's latest one changes nothing. */
+  id: string;
+};
+
 export type SetTriggerBody = {
   forge?: ForgeSource;
   /** Texts with ${{ }} over `message`. */
@@ -3093,6 +3201,13 @@ export type ShowCallerAnswer = {
 
 export type ShowOwnAccountAnswer = {
   account?: Account;
+  /** The MCP clients that you have allowed, if any. */
+  clients?: Array<{
+    address: string;
+    ends_at: string;
+    id: string;
+    name: string;
+  }>;
   passkeys?: Array<{
     created_at: string;
     id: string;
@@ -3223,6 +3338,34 @@ export type StartGoalBody = {
   yes?: boolean;
 };
 
+export type StartJobBody = {
+  /** Starts a new run although an equal one has just ended. */
+  again?: boolean;
+  /** A type, or type/model; absent: the first that a worker can run. */
+  agent?: string;
+  /** Dollars. */
+  cost_budget?: number;
+  /** Only validates. */
+  dry_run?: boolean;
+  /** In place of tasks. */
+  goal?: string;
+  /** A path on the server, or an address. */
+  repository: string;
+  /** At most 20, with 60,000 bytes of prompts together. */
+  tasks?: Array<{
+    /** The ids of its dependencies. */
+    after?: Array<string>;
+    id?: string;
+    prompt: string;
+    /** An additional check. */
+    verify?: string;
+  }>;
+  /** The check; absent: the tests found in the working tree. Required without one. */
+  verify?: string;
+  /** Includes uncommitted changes. */
+  with_changes?: boolean;
+};
+
 export type StartRunBody = {
   /** A type or type/model that does all tasks with a prompt. */
   agent?: string;
@@ -3260,6 +3403,17 @@ export type Started = {
   /** false: an earlier request with the same idempotency key started it. */
   created: boolean;
   run: string;
+};
+
+export type StartedJob = {
+  agent?: string;
+  budget_microusd?: number;
+  created: boolean;
+  notes?: Array<string>;
+  /** Absent in a dry run. */
+  run?: string;
+  /** Empty when no tests were found. */
+  verify?: string;
 };
 
 export type Status = {
@@ -3447,6 +3601,12 @@ export type Task = {
       reason?: string;
       reserve_microusd?: number;
       spent_microusd?: number;
+      /** What the outcomes of pull requests had told about the check. */
+      trust?: {
+        accepts_wrong_percent?: number;
+        assumed_percent?: number;
+        pull_requests?: number;
+      };
     }>;
     text?: string;
   };
@@ -3685,7 +3845,7 @@ export type WorkItem = {
   goal?: Record<string, unknown>;
   index?: number;
   inputs?: Record<string, unknown>;
-  /** add, omit and text, as in the workflow. */
+  /** add, omit and text, as in the workflow; mcp_trust: repository and sha256 of a trusted .mcp.json. */
   instructions?: Record<string, unknown>;
   /** Of a for_each instance. */
   item?: unknown;
