@@ -128,6 +128,7 @@ class PullRequestTest(ForgeCase):
             [lease] = self.until(lambda: list(self.box.data.glob(f"*/sessions/{self.run_id}-*/lease.json")))
             item = json.loads(json.loads(lease.read_text())["item"])
             del item["conversation"]["untrusted"]  # what came from the review
+            del item["instructions"]["mcp_trust"]  # and from the server
             self.assertEqual({key: item.get(key) for key in rules}, rules)
             self.ez("cancel", self.run_id)
 
