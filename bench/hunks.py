@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Replays real commits, each as it is and with its new tests weakened, and counts those in which ez finds an untested hunk.
+"""Replays real commits, each as it is and with its new tests weakened, and counts those in which ez finds a gap.
 
-FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest, pyyaml and
-mock, into which `npm install --prefix` has put tape 5, mocha 3 and chai 3. Of each clone the newest commits are taken that
-change code, add an assertion, and pass their check in both forms. The seed picks one way to weaken each:
+FOLDER holds clones with the names in CHECKS, which are only read. --tools is a virtual environment with pytest, pyyaml, pytz,
+wcwidth and mock, into which `npm install --prefix` has put tape 5, mocha 3, chai 3 and what the tests of qs require.
+Of each clone the newest commits are taken that change code,
+add an assertion, and pass their check in both forms. The seed picks one way to weaken each:
 
   dropped    no new assertion runs
   unchecked  the new assertions call the code, and ignore its result
@@ -34,6 +35,10 @@ CHECKS = {
     "schema": PYTEST + " test_schema.py",  # keleshev/schema
     "cachetools": "PYTHONPATH=src {tools}/bin/python -m unittest",  # tkem/cachetools
     "tinydb": PYTEST + " tests",  # msiemens/tinydb
+    "qs": "{tools}/node_modules/.bin/tape test/parse.js test/stringify.js test/utils.js",  # ljharb/qs
+    "toolz": PYTEST + " toolz/tests/test_*toolz.py",  # pytoolz/toolz
+    "schedule": "{tools}/bin/python -m unittest",  # dbader/schedule
+    "sqlparse": PYTEST + " tests --ignore tests/test_cli.py --ignore tests/test_dos_prevention.py",  # andialbrecht/sqlparse
     "sample": "python3 test_sample.py",  # made here, to try this program
 }
 WAYS = ("dropped", "unchecked", "half")
@@ -131,7 +136,8 @@ def pairs_of(server: Server, clone: Path, options: argparse.Namespace) -> Iterat
         git(clone, "checkout", "-qf", commit)
         if whole := weakened and evidence_of(server, clone, options):
             pair = {"repository": clone.name, "commit": commit[:10], "way": way, **{
-                form: {"red_before": evidence["red_before"], "process_ms": evidence["runs"][0]["duration_ms"], **evidence.get("hunks", {})}
+                form: {"red_before": evidence["red_before"], "process_ms": evidence["runs"][0]["duration_ms"], **evidence.get("hunks", {}),
+                       "without_assertion": len(evidence.get("tests_without_assertion", []))}
                 for form, evidence in (("whole", whole), ("weakened", weakened))}}
             if options.verbose:
                 print(json.dumps(pair) + "\n", end="", flush=True)
@@ -143,7 +149,8 @@ def report(pairs: list[dict]) -> None:
     for name, group in groups.items():
         figures = {"of": name, "commits": len(group)}
         for form in ("weakened", "whole"):
-            figures[f"{form}_flagged"] = sum(pair[form].get("untested", 0) > 0 for pair in group)
+            figures[f"{form}_flagged"] = sum(pair[form].get("untested", 0) + pair[form]["without_assertion"] > 0 for pair in group)
+            figures[f"{form}_by_hunks"] = sum(pair[form].get("untested", 0) > 0 for pair in group)
             figures[f"{form}_not_red_before"] = sum(not pair[form]["red_before"] for pair in group)
         if group:
             print(json.dumps(figures))

@@ -1,10 +1,13 @@
 #include "checks/gaps.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "base/shortened.h"
 #include "checks/hunk_trials.h"
 #include "checks/reading/check_text.h"
+#include "checks/results/test_comparison.h"
 #include "git/workspace/changes.h"
 
 namespace ez::agents::checks {
@@ -16,6 +19,7 @@ constexpr std::chrono::minutes kLeastStrongBudget{5};
 // Of making and removing the check's workspace; the setup of an environment is not the check's own time.
 constexpr std::chrono::milliseconds kMaxPlaceTime{250};
 constexpr std::size_t kMaxHunkFiles = 200;
+constexpr std::size_t kMaxTestsWithoutAssertion = 100;
 constexpr std::size_t kMaxProgramBytes = 1 << 20;
 constexpr std::size_t kMaxGapDiffBytes = 1'000;
 constexpr std::size_t kMaxGapDetailBytes = 6 * 1024;
@@ -49,10 +53,13 @@ class GapFinder {
 
   Result<Gaps> find(const Gaps& earlier) {
     EZ_ASSIGN(std::vector<ChangedProgram> programs, read_programs());
-    const HunkSet hunks(std::move(programs));
+    HunkSet hunks(std::move(programs));
+    // Only results by test tell a failing test from a formatter that objects to the stub.
+    if (examined_.work.tests) hunks.stub_new_functions();
     gaps_.hunks = hunks.hunks().size() + unread_;
     if (gaps_.hunks > 0) report(hunks, judge(hunks, earlier));
     read_mutants(hunks);
+    name_tests_without_assertion();
     gaps_.details = shortened(gaps_.details, kMaxGapDetailBytes);
     if (strong_ && !gaps_.summary.empty()) {
       examined_.doubts.push_back(gaps_.summary);
@@ -127,7 +134,8 @@ class GapFinder {
       const auto may_matter = [](const WorkFile& file) {
         return file.role != FileRole::kTest && language_of(file.path) != Language::kProse;
       };
-      const bool is_alone = !strong_ && gaps_.hunks == 1 && changes_.paths(may_matter).size() == 1;
+      const bool is_alone = !strong_ && gaps_.hunks == 1 && hunks.hunks()[0].stubs.empty() &&
+                            changes_.paths(may_matter).size() == 1;
       if (verdict == HunkVerdict::kUntested || is_alone) return all(verdict);
     }
     // Where the environment is made from the sources, each trial would cost a setup.
@@ -186,6 +194,25 @@ class GapFinder {
     if (strong_ && untried > 0)
       examined_.doubts.push_back(std::to_string(untried) + of_all +
                                  " could not be tried, and may be untested");
+  }
+
+  // Such a test is worth having when the earlier code crashed in it, but not when it only lacked a name.
+  void name_tests_without_assertion() {
+    static const RE2 kLacksName(
+        R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|is not a (?:function|constructor))"
+        R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute|positional arguments? but)");
+    std::vector<std::string> names = changes_.tests().without_assertion;
+    const std::optional<CheckRun>& without = examined_.without_work;
+    if (!without || (!without->tests && !without->passed() && !without->did_not_build())) return;
+    names.resize(std::min(names.size(), kMaxTestsWithoutAssertion));
+    for (const TestResult& test : without->tests ? without->tests->with(TestOutcome::kFailed) : TestList()) {
+      if (RE2::PartialMatch(test.message, kLacksName) && !contains(test.message, "'NoneType'")) continue;
+      std::erase_if(names, [&](const std::string& title) { return names_test(title, test); });
+    }
+    if (names.empty()) return;
+    examined_.evidence.set("tests_without_assertion", gap_values(names));
+    add_gaps("tests_without_assertion", "new tests assert nothing: " + name_list(names));
+    for (const std::string& name : names) gaps_.details += "asserts nothing: " + name + "\n";
   }
 
   void read_mutants(const HunkSet& hunks) {

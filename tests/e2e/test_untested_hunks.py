@@ -97,13 +97,31 @@ class MoreGapsTest(ScriptedAgents):
         self.assertEqual(self.strong(before, after)["evidence"]["hunks"]["gaps"], ["a.py:3", "b.c:3 (f)", "c.tcl:1"])
 
     def test_a_removal_that_does_not_load_or_compile_is_unknown(self) -> None:
-        task = self.strong(PROJECT, {"tax.py": "def rate():\n    return 7\n\n\ndef spare():\n    return 0\n",
-                                     **case("tax", "rate() == 7", "from tax import rate")})
+        task = self.strong(PROJECT, {"tax.py": "RATE = 7\n\n\n\ndef spare():\n    return 0\n",
+                                     **case("tax", "RATE == 7", "from tax import RATE")})
         self.assertEqual((counts(task), task["evidence"]["hunks"]["gaps"]), ({"unknown": 1, "untested": 1}, ["tax.py:5-6 (spare)"]))
         task = self.strong({"a.c": "int main() {\n  return 1;\n}\n"}, {"a.c": "int zero() {\n  return 0;\n}\nint main() {\n  return zero();\n}\n"},
                            "gcc -o /tmp/a a.c; /tmp/a")
         self.assert_merged(task)
         self.assertEqual(counts(task), {"tested": 1, "unknown": 1})
+
+    def test_a_new_function_is_tested_only_by_what_it_does(self) -> None:
+        tax = 'def rate(\n):\n    """Of food."""\n    return 7\n\n\nclass Till:\n    def total(self):\n        return 1\n'
+        script = "exports.rate = function () {\n  return 7;\n};\n\nexports.total = () => {\n  return 1;\n};\n"
+        test = "const tax = require('./tax');\nrequire('node:test')('tax', () => { tax.total(); require('assert').equal(tax.rate(), 7); });\n"
+        for files, verify, gap in (
+                ({"tax.py": tax, **case("tax", "[Till().total()] and rate() == 7", "from tax import rate, Till")}, VERIFY, "tax.py:7-9 (Till)"),
+                ({"tax.js": script, "tax.test.js": test}, "node --test", "tax.js:5-7 (exports.total)")):
+            task = self.strong(PROJECT, files, verify)
+            self.assertEqual((counts(task), task["evidence"]["hunks"]["gaps"]), ({"tested": 1, "untested": 1}, [gap]))
+
+    def test_a_test_without_an_assertion_is_a_gap_unless_the_earlier_code_crashed_in_it(self) -> None:
+        calls = {"texts": "total('a', 'b')", "numbers": "total(1, 2)", "keyword": "total(1, 2, tip=1)"}
+        tests = "import unittest\nimport cart\n\n\nclass T(unittest.TestCase):\n" + "".join(
+            f"    def test_{name}(self):\n        cart.{call}\n\n" for name, call in calls.items())
+        task = self.strong(PROJECT, {"cart.py": FIXED.replace("a, b", "a, b, tip=0"), "test_calls.py": tests})
+        self.assert_stopped(task, "REVIEW_NEEDED", "new tests assert nothing")
+        self.assertEqual(task["evidence"]["tests_without_assertion"], ["test_calls.py::test_numbers", "test_calls.py::test_keyword"])
 
     def test_earlier_code_gets_its_imports_back(self) -> None:
         before = {**PROJECT, "cart.py": "from math import floor\n\n\n" + CART.replace("return 1", "return floor(2.5)"), **FEE}

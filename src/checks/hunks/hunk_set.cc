@@ -88,6 +88,17 @@ bool imports_for(std::string_view imports, std::string_view others, const WordSe
                              [&](const auto& word) { return !known.contains(word) && code.contains(word); });
 }
 
+// The condition keeps linters and type checkers from objecting to unreachable code.
+std::string early_return(const ChangedProgram& file, std::size_t line) {
+  static const RE2 kTyped(R"(\.[cm]?tsx?$)");
+  const std::string_view text = file.after.text({line, line + 1});
+  const std::string indent(text.substr(0, text.find_first_not_of(" \t")));
+  if (language_of(file.path) == Language::kPython)
+    return indent + "if __name__:\n" + indent + "    return None  # type: ignore\n";
+  return indent + "if (Math.PI) return undefined" +
+         (RE2::PartialMatch(file.path, kTyped) ? " as never;\n" : ";\n");
+}
+
 std::string with_edits_undone(const ChangedProgram& file, std::vector<LineEdit> edits) {
   std::ranges::sort(edits, {}, [](const LineEdit& edit) {
     return std::tuple(edit.after.begin, edit.after.end, edit.before.begin);
@@ -101,6 +112,7 @@ std::string with_edits_undone(const ChangedProgram& file, std::vector<LineEdit> 
   for (const LineEdit& edit : edits) {
     append(file.after.text({at, edit.after.begin}));
     append(file.before.text(edit.before));
+    if (edit.returns) append(early_return(file, edit.after.begin));
     at = edit.after.end;
   }
   append(file.after.text({at, file.after.size()}));
@@ -210,6 +222,22 @@ void HunkSet::drop_moves_between_files() {
   });
 }
 
+void HunkSet::stub_new_functions() {
+  for (CodeHunk& hunk : hunks_) {
+    const ChangedProgram& file = files_[hunk.file];
+    if (hunk.edits.size() > 1 || !file.before.trimmed(hunk.edits[0].before).empty()) continue;
+    const LineRange lines = file.after.trimmed(hunk.edits[0].after);
+    const ProgramText::Block* whole = file.after.block_around(lines);
+    if (whole == nullptr || file.after.trimmed(whole->lines).begin != lines.begin ||
+        whole->lines.end != lines.end)
+      continue;
+    for (const auto& block : std::span(whole, std::to_address(file.after.blocks().end()))) {
+      if (block.lines.begin >= lines.end) break;
+      if (block.body > 0) hunk.stubs.push_back({{}, {block.body, block.body}, true});
+    }
+  }
+}
+
 std::string HunkSet::name(std::size_t hunk) const {
   const CodeHunk& one = hunks_[hunk];
   const ChangedProgram& file = files_[one.file];
@@ -233,8 +261,10 @@ std::string HunkSet::diff(std::size_t hunk) const {
 
 std::map<std::string, std::string> HunkSet::undone(const std::vector<std::size_t>& which) const {
   std::map<std::size_t, std::vector<LineEdit>> by_file;
-  for (const std::size_t hunk : which)
-    std::ranges::copy(hunks_[hunk].edits, std::back_inserter(by_file[hunks_[hunk].file]));
+  for (const std::size_t index : which) {
+    const CodeHunk& hunk = hunks_[index];
+    std::ranges::copy(hunk.stubs.empty() ? hunk.edits : hunk.stubs, std::back_inserter(by_file[hunk.file]));
+  }
   std::map<std::string, std::string> texts;
   for (auto& [index, edits] : by_file) {
     const ChangedProgram& file = files_[index];

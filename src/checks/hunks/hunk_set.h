@@ -22,18 +22,24 @@ struct ChangedProgram {
 struct LineEdit {
   LineRange before;
   LineRange after;
+  bool returns = false;  // undoing it puts a `return` before that line
 };
 [[nodiscard]] std::vector<LineEdit> edits_of_patch(const ChangedProgram& file);
 
 struct CodeHunk {
   std::size_t file = 0;
   std::vector<LineEdit> edits;
-  std::string function;  // or class, that it lies in; may be empty
+  std::string function;              // or class, that it lies in; may be empty
+  std::vector<LineEdit> stubs = {};  // not empty: undone in place of `edits`
 };
 
 class HunkSet {
  public:
   explicit HunkSet(std::vector<ChangedProgram> files);
+
+  // New functions of Python and JavaScript then return at once, and are not removed. Any import or call would
+  // notice their removal, whether or not a test looks at what they do.
+  void stub_new_functions();
 
   [[nodiscard]] const std::vector<ChangedProgram>& files() const { return files_; }
   [[nodiscard]] const std::vector<CodeHunk>& hunks() const { return hunks_; }

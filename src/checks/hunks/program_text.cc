@@ -123,6 +123,23 @@ void ProgramText::read_statements(Language language, LineSpan source) {
   }
 }
 
+std::size_t ProgramText::body_after(std::size_t head, Language language, LineSpan source) const {
+  static const RE2 kOpensBody(R"((?:\)(?::[^{]*[\w>\]])?|=>) *\{$)");
+  static const RE2 kDoesNothing(R"(pass|\.\.\.|return(?: None| undefined)?;?|raise NotImplementedError.*)");
+  std::size_t at = head + 1;
+  if (language == Language::kPython) {
+    at = after_statement(source, head);
+    if (!source[at - 1].statement().ends_with(':')) return 0;
+  } else if (language != Language::kJavaScript ||
+             !RE2::PartialMatch(re2_text(source[head].statement()), kOpensBody)) {
+    return 0;
+  }
+  while (at < size() && kind(at) == Kind::kInert) ++at;
+  const bool has_body = at < size() && source[at].indent > source[head].indent &&
+                        !RE2::FullMatch(re2_text(source[at].statement()), kDoesNothing);
+  return has_body ? at : 0;
+}
+
 void ProgramText::find_blocks(std::string_view path, Language language, LineSpan source) {
   static const RE2 kAssigned(R"(^(?:(?:export|const|let|var|local) )*([\w.$]+) *[=:] *(?:async )?)"
                              R"((?:function\b|(?:\([^()]*\)|\w+) *=>))");
@@ -148,7 +165,8 @@ void ProgramText::find_blocks(std::string_view path, Language language, LineSpan
                 source[first - 1].trimmed().starts_with("#[")))
           --first;
         open.emplace_back(blocks_.size(), line.indent);
-        blocks_.push_back({std::move(found.name), {first, at}});
+        blocks_.push_back(
+            {std::move(found.name), {first, at}, is_function ? body_after(at, language, source) : 0});
       }
     }
     for (const auto& block : open) blocks_[block.first].lines.end = at + 1;

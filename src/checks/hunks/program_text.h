@@ -24,6 +24,7 @@ class ProgramText {
   struct Block {
     std::string name;
     LineRange lines;
+    std::size_t body = 0;  // of a function of Python or JavaScript that does anything: its first statement
   };
 
   ProgramText(std::string_view path, std::string text);
@@ -51,6 +52,7 @@ class ProgramText {
   void leave_out_tests(std::string_view path);
   void leave_out_annotations(TextSpan signature);
   void read_statements(Language language, LineSpan source);
+  [[nodiscard]] std::size_t body_after(std::size_t head, Language language, LineSpan source) const;
   void find_blocks(std::string_view path, Language language, LineSpan source);
 
   std::string text_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/re2_text.h"
+#include "checks/reading/assertion_search.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/rewritten_tests.h"
 
@@ -86,6 +87,7 @@ class TestComparison {
         return has_left_its_region({&before_[i], &test});
       });
       for (const TestCase& test : before_[i].outline.cases) judge({&before_[i], &test}, after_[i], strays);
+      const AssertionSearch search(after_[i]);
       for (const TestCase& test : after_[i].outline.cases) {
         const bool whole =
             test.kind == TestKind::kSupport && before_[i].text.empty() && is_test_program(after_[i]);
@@ -93,6 +95,7 @@ class TestComparison {
         const auto origin = origins_.find(&test);
         const bool is_new = origin == origins_.end();
         if (is_new && (named || whole)) out_.added.push_back(PlacedTest{&after_[i], &test}.title());
+        if (is_new && search.asserts_nothing(test)) out_.without_assertion.push_back(out_.added.back());
         if (named && after_[i].host == TestHost::kSource && (is_new || origin->second->body() != test.body()))
           out_.added_in_source = true;
       }

@@ -38,6 +38,7 @@ using TestMatches = std::map<const TestCase*, PlacedTest>;
 // A test that moved to another file is in none of the lists of names.
 struct TestChanges {
   std::vector<std::string> added;
+  std::vector<std::string> without_assertion;  // of those that were added
   std::vector<std::string> renamed;  // or extended, split, or made part of another test or a row of its table
   std::vector<std::string> deleted;
   std::vector<std::string> skipped;

@@ -42,6 +42,31 @@ std::string verdict_of(const std::string& path, const std::string& before, const
   return verdict_of(compare_tests({file_of_test(path, before)}, {file_of_test(path, after)}));
 }
 
+TEST(TestCases, NewTestsWithoutAnAssertionAreNamed) {
+  const std::tuple<const char*, const char*, bool> forms[] = {
+      {"a.py", "def test_a():\n    total(1)\n", true},
+      {"a.py", "def test_a():\n    total(1)\n    assert True\n", true},
+      {"a.py", "def test_a():\n    assert total(1)\n", false},
+      {"a.py", "def test_a_does_not_raise():\n    total(1)\n", false},
+      {"a.py", "def same(x):\n    assert x\n\ndef test_a():\n    same(total(1))\n", false},
+      {"a.py", "from .tools import same\n\ndef test_a():\n    same(total(1))\n", false},
+      {"a.py", "def test_a(same):\n    same(total(1))\n", false},
+      {"a.js", "it('a', () => {\n  total(1);\n  expect(true).toBe(true);\n});\n", true},
+      {"a.js", "test('a', function (t) {\n  total(1);\n  t.end();\n});\n", true},
+      {"a.js", "test('a', function (t) {\n  t.same(total(1), 1);\n});\n", false},
+      {"a_test.go", "func TestA(t *testing.T) {\n\tTotal(1)\n}\n", true},
+      {"a_test.go", "func TestA(t *testing.T) {\n\tsame(t, Total(1))\n}\n", false},
+      {"a.rs", "#[test]\nfn a() {\n    total(1);\n}\n", true},
+      {"a.rs", "#[test]\n#[should_panic]\nfn a() {\n    total(1);\n}\n", false},
+  };
+  for (const auto& [name, text, named] : forms) {
+    const std::string path = std::string("tests/") + name;
+    const TestChanges changes = compare_tests({file_of_test(path, "")}, {file_of_test(path, text)});
+    EXPECT_EQ(changes.added.size(), 1U) << text;
+    EXPECT_EQ(!changes.without_assertion.empty(), named) << text;
+  }
+}
+
 // A file with code, in which 7 stands, and one test, which expects 42.
 struct TestForm {
   std::string path, text, name;

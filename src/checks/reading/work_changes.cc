@@ -218,6 +218,7 @@ Status WorkChanges::examine_tests() {
   tests_ = compare_tests(guarded[0], guarded[1]);
   const TestChanges more = compare_tests(freed[0], freed[1]);
   tests_.added.insert(tests_.added.end(), more.added.begin(), more.added.end());
+  std::ranges::copy(more.without_assertion, std::back_inserter(tests_.without_assertion));
   tests_.added_in_source = tests_.added_in_source || more.added_in_source;
   RetiredTests retired = retired_tests(guarded[0], guarded[1], tests_);
   if (retired.names.empty()) return {};

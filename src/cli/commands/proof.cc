@@ -203,6 +203,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
                         std::to_string(mutants->int_or("survived", 0)) + " survived in the changed lines");
     line("survived", proof_names(*mutants, "gaps"));
   }
+  line("no assertion", proof_names(evidence, "tests_without_assertion"));
   line("doubts", proof_names(evidence, "doubts"));
   for (const Value& review : proof_items(evidence, "reviews"))
     line("review", std::string(review.string_or("agent_type", "")) + ": " +

@@ -150,7 +150,8 @@ std::string task_row(const core::Run& run, std::uint32_t index) {
 }
 
 bool names_gaps(const core::Remark& remark) {
-  return remark.kind == "hunks_untested" || remark.kind == "mutants_survived";
+  return remark.kind == "hunks_untested" || remark.kind == "mutants_survived" ||
+         remark.kind == "tests_without_assertion";
 }
 
 std::string task_gaps(const core::Run& run, std::uint32_t index) {

@@ -12,6 +12,7 @@ export function Gaps({ task }: { task: Task }) {
   const gaps = [
     ...listOf(hunks["gaps"]).map((gap) => `Untested: ${textOf(gap)}`),
     ...listOf(mapOf(mapOf(task.evidence)["mutants"])["gaps"]).map((gap) => `Surviving mutant: ${textOf(gap)}`),
+    ...listOf(mapOf(task.evidence)["tests_without_assertion"]).map((test) => `Asserts nothing: ${textOf(test)}`),
   ];
   return (
     <>

@@ -1,0 +1,86 @@
+#include "checks/reading/assertion_search.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "base/re2_text.h"
+
+namespace ez::agents::checks {
+namespace {
+
+std::set<std::string> captures_in(std::string_view text, const RE2& pattern) {
+  std::set<std::string> all;
+  re2::StringPiece rest = re2_text(text);
+  for (std::string one; RE2::FindAndConsume(&rest, pattern, &one);) all.insert(one);
+  return all;
+}
+
+std::set<std::string> identifiers_in(std::string_view text) {
+  static const RE2 kName(R"((\w+))");
+  return captures_in(text, kName);
+}
+
+bool may_assert(const Statement& statement) {
+  static const RE2 kNeverFails(R"((?i)assert true$|\b(?:assert(?:true|!)?|\w+\.ok)\(true\))"
+                               R"(|expect\(true\)\.tobe(?:\(true\)|truthy\(\)))"
+                               R"(|\bt\.(?:end|plan|pass|parallel|logf?)\(|\(t ?\*testing\.t\))"
+                               R"(|(?:function\(t\)|\bt=>))");
+  static const RE2 kCanFail(
+      R"((?i:assert|should|raise|throw|panic|reject|snapshot|warns|unwrap|approv)"
+      R"(|(?:expect|fail|verify|check|ensure|must|match|compare|equal|[a-z_]test|test_)\w*[(.!<]))"
+      R"(|\bs?t[.,)]|\b(?:self|this)\.[a-z_]\w*\(|\b(?:ok|is|eq|then|super|(?:get|find)(?:All)?By\w+)\()"
+      R"(|^with [\w.]+:|\(expected=|\bdone\b|\?$)");
+  std::string text = statement.text;
+  const bool is_constant = RE2::GlobalReplace(&text, kNeverFails, "") > 0;
+  return (statement.asserts && !is_constant) || RE2::PartialMatch(text, kCanFail);
+}
+
+// Elsewhere each command or macro may be an assertion.
+bool has_known_assertions(Language language) {
+  return language == Language::kPython || language == Language::kJavaScript || language == Language::kGo ||
+         language == Language::kJava || language == Language::kRust;
+}
+
+}  // namespace
+
+AssertionSearch::AssertionSearch(const TestFile& file)
+    : readable_(has_known_assertions(language_of(file.path))) {
+  static const RE2 kDefined(R"(\b(?:def|function|func|fn|fun|void|const|let|var|macro_rules!) ?(\w+))");
+  static const RE2 kImported(
+      R"((?m)^(from (?:\.|\S*(?:test|helper|util))\S* import (?:\([^)]*|.*))"
+      R"(|(?:import|const|var|let) [\w\s{},*]+(?:from |= require\()['"][^'"]*(?:test|helper|util|support))"
+      R"(|(?:use|import) .*(?:[tT]est|[hH]elper|[uU]til|common).*))");
+  for (const std::string& line : captures_in(file.text, kImported)) helpers_.merge(identifiers_in(line));
+  for (const char* word : {"from", "import", "const", "var", "let", "as", "test", "it", "Test"})
+    helpers_.erase(word);
+  for (const TestCase& code : file.outline.cases) {
+    if (code.kind != TestKind::kSupport || std::ranges::none_of(code.statements, may_assert)) continue;
+    for (const Statement& statement : code.statements) helpers_.merge(captures_in(statement.text, kDefined));
+  }
+}
+
+bool AssertionSearch::asserts_nothing(const TestCase& test) const {
+  static const RE2 kLooksForCrash(
+      R"((?i)smoke|^(?:benchmark|example|fuzz|testmain$)|accept|allow|compile)"
+      R"(|(?:no|not|n'?t|never|without)[ _]?(?:raise|throw|crash|panic|fail|err|exc|hang))");
+  static const RE2 kCalled(R"((?:^|[^\w.])(\w+)[(!])");
+  static const RE2 kUsed(R"((\w+)[(!.])");
+  if (!readable_ || test.kind != TestKind::kCase || !test.marks.empty() ||
+      RE2::PartialMatch(test.name, kLooksForCrash))
+    return false;
+  std::set<std::string> fixtures;
+  const auto has_any = [](const std::set<std::string>& names, const std::set<std::string>& wanted) {
+    return std::ranges::any_of(wanted, [&](const std::string& name) { return names.contains(name); });
+  };
+  for (const Statement& statement : test.statements) {
+    if (may_assert(statement) || has_any(helpers_, captures_in(statement.text, kUsed)) ||
+        has_any(fixtures, captures_in(statement.text, kCalled)))
+      return false;
+    if (statement.text.starts_with("def(") || statement.text.starts_with("async def("))
+      fixtures = identifiers_in(statement.text);
+  }
+  return true;
+}
+
+}  // namespace ez::agents::checks
