@@ -189,6 +189,48 @@ class EveryWay(OutcomeCase):
         self.until(lambda: self.figures()["merged"] == 2 and self.score("other")["pull_requests"] == 1)
         self.assertRegex(self.ends(MERGED), r"rating of author\S* by \+")
 
+    def test_work_that_was_squashed_by_hand_and_closed_is_merged(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.open("one", "two")
+        self.forge.requests[0].state = "closed"
+        self.ends(REJECTED)
+        self.commit_by_hand("main", "base.txt")
+        self.on("main")
+        self.git("merge", "--squash", f"origin/{self.forge.requests[0].branch}")
+        self.git("commit", "-qm", "Take both")
+        squashed = self.push()
+        self.ends(MERGED)
+        self.revert(squashed)
+        self.ends(REVERTED)
+
+    def test_landings_behind_a_second_parent_keep_their_own_outcomes(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.open("kept")
+        self.merge()
+        self.open("bad")
+        self.revert(self.merge("squash").merged_as)
+        self.edit("other.txt")
+        other = self.push()
+        self.git("checkout", "-q", "HEAD~4")
+        self.edit("local.txt")
+        self.git("merge", "--no-edit", other)  # as `git pull` does
+        self.push()
+        self.revert(other)
+        self.open("updated")
+        self.on("main")
+        self.edit("base.txt")
+        other = self.push()
+        self.on(self.forge.requests[-1].branch)
+        self.git("merge", "--no-edit", other)
+        self.push(self.forge.requests[-1].branch)
+        self.merge("forward")
+        self.revert(other)
+        self.ends("The pull request")
+        self.open("last")
+        self.revert(self.merge().merged_as)
+        self.ends(REVERTED)
+        self.assertEqual(self.figures()["reverted"], {"count": 2, "of": 4, "share": 0.5})
+
     def test_a_renamed_repository_counts_once(self) -> None:
         self.up(self.stand_in(GitHub))
         self.open("one", followed=True)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "core/selection.pb.h"
 #include "git/mirror/bare.h"
@@ -38,8 +39,8 @@ class PullLocator {
     if (!last) return {};
     const LoggedCommit& top = line_[*last].top();
     const bool is_merge = top.parents.size() > 1 && top.id != pull.head();
-    const bool is_several =
-        !is_merge && !own.empty() && own[0] < *last && *last - own[0] < kMaxRebasedCommits;
+    const bool is_several = !is_merge && !own.empty() && own[0] < *last &&
+                            *last - own[0] < line_[*last].unfolded + kMaxRebasedCommits;
     return LandedSpan{is_several ? own[0] : *last, *last, pull.number()};
   }
 
@@ -70,6 +71,38 @@ std::optional<LandedSpan> span_of_stack(const PullLocator& locator, const PullRe
     if (const auto span = locator.find(above)) return span;
   }
   return {};
+}
+
+// After someone has pushed the merge of a `git pull`, or a branch that was updated from the base, the base's
+// earlier landings lie behind a second parent.
+Result<Mainline> landings_of(const JudgedBase& base, const std::vector<PullRecord>& pulls) {
+  const std::string& known = std::ranges::min_element(pulls, {}, &PullRecord::number)->base_commit();
+  EZ_ASSIGN(Mainline line, read_mainline(base.git, base.tip, known, kMaxJudgedLandings));
+  std::set<std::string> merges, heads;
+  for (const PullRecord& pull : pulls) {
+    merges.insert(pull.merge_commit());
+    heads.insert(pull.head());
+  }
+  const auto hides_landings = [&](const Landing& landing) {
+    const auto is_merge = [&](const LoggedCommit& commit) { return merges.contains(commit.id); };
+    return heads.contains(landing.top().id) ||
+           (!is_merge(landing.top()) && std::ranges::any_of(landing.commits, is_merge));
+  };
+  EZ_TRY(unfold_merges(base.git, line, hides_landings));
+  return line;
+}
+
+// Maintainers and merge bots squash a branch themselves, and close its pull request.
+std::optional<LandedSpan> span_of_same_files(const JudgedBase& base, const Mainline& line,
+                                             const PullRecord& pull, const std::vector<LandedSpan>& taken) {
+  const auto effect = effect_of_branch(base.git, base.tip, pull.pushed());
+  if (!effect.ok() || *effect == 0) return {};  // git may have collected the branch
+  std::optional<LandedSpan> found;
+  for (std::size_t i = line.size(); i-- > 0 && line[i].top().id != pull.base_commit();) {
+    if (line[i].effect == *effect) found = LandedSpan{i, i, pull.number()};
+  }
+  if (found && std::ranges::count(taken, found->last, &LandedSpan::last) > 0) return {};
+  return found;
 }
 
 // Whether `after` is more than `before` brought up to date with `onto`. Resolving conflicts is no change.
@@ -136,6 +169,7 @@ Status judge_pull(const JudgedBase& base, const Mainline& line, const std::vecto
   pull.set_outcome(pull.changed_by_person() ? core::pb::PULL_CHANGED : core::pb::PULL_MERGED);
   if (!span) return {};
   for (std::size_t i = span->first; i <= span->last; ++i) {
+    if (line[i].depth != line[span->last].depth) continue;
     const auto is_that_revert = [&](const Landing& each) { return each.top().id == reverts[i].reverted_by; };
     // A pull request may take back one of its own commits.
     if (reverts[i].reverted_by.empty() || std::any_of(&line[i], &line[span->last] + 1, is_that_revert))
@@ -150,14 +184,18 @@ Status judge_pull(const JudgedBase& base, const Mainline& line, const std::vecto
 
 Status judge_pulls(const JudgedBase& base, std::vector<PullRecord>& pulls) {
   if (pulls.empty()) return {};
-  const std::string& known = std::ranges::min_element(pulls, {}, &PullRecord::number)->base_commit();
-  EZ_ASSIGN(const Mainline line, read_mainline(base.git, base.tip, known, kMaxJudgedLandings));
+  EZ_ASSIGN(const Mainline line, landings_of(base, pulls));
   const PullLocator locator(line);
   std::vector<std::optional<LandedSpan>> spans;
   std::vector<LandedSpan> landed;
   for (const PullRecord& pull : pulls) {
     auto& span = spans.emplace_back(locator.find(pull));
     if (!span && pull.stacked()) span = span_of_stack(locator, pull, pulls);
+    if (span) landed.push_back(*span);
+  }
+  for (std::size_t i = 0; i < pulls.size(); ++i) {
+    if (spans[i] || pulls[i].state() == "merged") continue;
+    const auto& span = spans[i] = span_of_same_files(base, line, pulls[i], landed);
     if (span) landed.push_back(*span);
   }
   const std::vector<RevertState> reverts = find_reverts(line, landed);

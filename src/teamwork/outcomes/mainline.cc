@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/sha256.h"
 #include "base/split.h"
@@ -13,6 +14,7 @@ namespace {
 
 constexpr std::size_t kMaxGitLogBytes = 64 * 1024 * 1024;
 constexpr std::size_t kCommitsPerLanding = 8;
+constexpr std::size_t kMaxUnfoldedMerges = 200;
 constexpr std::int64_t kLastCommitSecond = 253'402'300'799;  // of the year 9999
 
 std::uint64_t stable_hash(const std::string& text) {
@@ -114,6 +116,46 @@ Result<Mainline> read_mainline(const agents::Git& git, const std::string& tip, c
     landing.number = named_request(landing.top().message);
   }
   return line;
+}
+
+Status unfold_merges(const agents::Git& git, Mainline& line,
+                     const std::function<bool(const Landing&)>& which) {
+  Mainline done;  // newest first
+  for (std::size_t merges = 0; !line.empty();) {
+    Landing& merge = done.emplace_back(std::move(line.back()));
+    line.pop_back();
+    if (merges == kMaxUnfoldedMerges || merge.top().parents.size() != 2 || !which(merge)) continue;
+    ++merges;
+    EZ_ASSIGN(Mainline inner,
+              read_mainline(git, merge.top().parents[1], merge.top().parents[0], merge.commits.size()));
+    std::set<std::string> brought;
+    for (const LoggedCommit& commit : merge.commits) brought.insert(commit.id);
+    for (Landing& landing : inner) {
+      if (!brought.contains(landing.top().id)) continue;
+      std::erase_if(landing.commits,
+                    [&](const LoggedCommit& commit) { return !brought.contains(commit.id); });
+      landing.depth = merge.depth + 1;
+      line.push_back(std::move(landing));
+    }
+    merge.commits.resize(1);
+    merge.effect = 0;
+  }
+  line.assign(std::make_move_iterator(done.rbegin()), std::make_move_iterator(done.rend()));
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    for (std::size_t at = i; at > 0 && line[at - 1].depth > line[i].depth; --at) ++line[i].unfolded;
+  }
+  return {};
+}
+
+Result<std::uint64_t> effect_of_branch(const agents::Git& git, const std::string& base,
+                                       const std::string& head) {
+  EZ_ASSIGN(const std::string files,
+            git.text({"diff-tree", "-r", "--no-abbrev", "--no-renames", "--merge-base", base, head, "--"}));
+  std::uint64_t effect = 0;
+  for (const std::string_view line : split_between<std::string_view>(files, '\n')) {
+    if (line.starts_with(':')) effect += effect_of_file(line);
+  }
+  return effect;
 }
 
 }  // namespace ez::teamwork

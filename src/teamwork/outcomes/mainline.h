@@ -2,6 +2,8 @@
 // Blocks. Errors: GIT_FAILED.
 #pragma once
 
+#include <functional>
+
 #include "git/workspace/git.h"
 
 namespace ez::teamwork {
@@ -24,6 +26,10 @@ struct Landing {
   // A hash of the files after it, less that of the files before. Those of successive landings add up, and
   // an exact undo has the negative.
   std::uint64_t effect = 0;
+  // Of unfold_merges(): how many such merges it lies in; and for one of them, the landings just before it
+  // that it brought.
+  std::size_t depth = 0;
+  std::size_t unfolded = 0;
 
   [[nodiscard]] const LoggedCommit& top() const { return commits.front(); }
 };
@@ -34,5 +40,11 @@ using Mainline = std::vector<Landing>;  // oldest first
                                                              const std::string& known, std::size_t most);
 [[nodiscard]] Result<Mainline> read_mainline(const agents::Git& git, const std::string& tip,
                                              const std::string& known, std::size_t most_landings);
+// Lists the landings of the branch that such a merge brought, followed by the merge without an effect.
+[[nodiscard]] Status unfold_merges(const agents::Git& git, Mainline& line,
+                                   const std::function<bool(const Landing&)>& which);
+// The Landing::effect of squashing `head` onto `base`, if that has not changed its files since they parted.
+[[nodiscard]] Result<std::uint64_t> effect_of_branch(const agents::Git& git, const std::string& base,
+                                                     const std::string& head);
 
 }  // namespace ez::teamwork

@@ -81,10 +81,17 @@ std::vector<RevertState> find_reverts(const Mainline& line, const std::vector<La
     for (const std::size_t revert : named) {
       for (const std::size_t original : undone[revert]) undone[i].erase(original);
     }
+    for (const std::size_t merge : std::set(undone[i])) {
+      for (std::size_t part = merge - line[merge].unfolded; part < merge; ++part) {
+        if (undone[part].empty() && !spans.contains(merge)) undone[i].insert(part);
+      }
+    }
     index.add(line[i], i);
     for (auto [at, end] = spans.equal_range(i); at != end; ++at) {
       std::uint64_t effect = 0;
-      for (std::size_t part = at->second.first; part <= i; ++part) effect += line[part].effect;
+      for (std::size_t part = at->second.first; part <= i; ++part) {
+        if (line[part].depth == line[i].depth) effect += line[part].effect;
+      }
       index.add(at->second.number, effect, i);
     }
   }
