@@ -46,6 +46,27 @@ class Look {
     return found;
   }
 
+  std::vector<Project> plainer() {
+    const Project own = by_language();
+    if (own.test.empty() || own.only_builds || own.language == "shell") return {};
+    std::vector<Project> all{own};
+    if (own.known_by == "package.json") {
+      for (const std::string& command : node_test_commands(own.manager))
+        all.emplace_back(own).verify = command;
+    } else if (own.language == "Python") {
+      Project& plain = all.emplace_back(own);
+      plain.verify = "python3 -m pytest -o addopts=";  // these often need plugins, or demand coverage
+      if (own.manager != "pip") {
+        with_pip(plain, true, python_lists());
+        plain.setup = plain.test;
+      }
+    }
+    if (describes_environment()) {
+      for (Project& one : all) one.setup.clear();
+    }
+    return all;
+  }
+
  private:
   [[nodiscard]] bool has(const std::string& name) const {
     std::error_code failed;
@@ -303,6 +324,31 @@ class Look {
     return out;
   }
 
+  [[nodiscard]] std::vector<std::string> node_test_commands(const std::string& manager) const {
+    const auto file = parse_json(text("package.json"));
+    const auto lists = [&](const char* list, const std::string& name) {
+      const Value* names = file.ok() ? file->find(list) : nullptr;
+      return names != nullptr && names->is_map() && names->find(name) != nullptr;
+    };
+    std::vector<std::string> commands;
+    for (const char* script : {"tests-only", "test-only", "test:only", "test:unit", "test-unit", "unit"}) {
+      if (commands.empty() && lists("scripts", script)) commands.push_back(manager + " run " + script);
+    }
+    if (commands.empty() && (lists("scripts", "pretest") || lists("scripts", "posttest")))
+      commands.emplace_back("npm test --ignore-scripts");
+    for (const std::string runner : {"vitest run", "jest", "mocha", "ava"}) {
+      if (lists("devDependencies", runner.substr(0, runner.find(' '))))
+        commands.push_back("npx --no-install " + runner);
+    }
+    return commands;
+  }
+
+  [[nodiscard]] environments::PythonPackages python_lists() const {
+    return environments::python_packages(
+        {[this](const std::string& name) { return has(name); },
+         [this](const std::string& name) { return has(name) ? text(name) : ""; }});
+  }
+
   // Whether `unittest discover`, begun in `top`, runs this file's tests. What it does not find, it passes.
   [[nodiscard]] bool discovered(const fs::path& file, const fs::path& top) const {
     for (fs::path at = file.parent_path(); at != top; at = at.parent_path()) {
@@ -332,9 +378,7 @@ class Look {
     const std::string unittest = single.empty()           ? unittest_command()
                                  : discovered(single, "") ? "-m unittest discover"
                                                           : "";
-    const environments::PythonPackages packages = environments::python_packages(
-        {[this](const std::string& name) { return has(name); },
-         [this](const std::string& name) { return has(name) ? text(name) : ""; }});
+    const environments::PythonPackages packages = python_lists();
     const bool pytest = unittest.empty() || packages.names_pytest;
     out.passes_empty = !pytest;
     const std::string runner =
@@ -375,5 +419,7 @@ class Look {
 }  // namespace
 
 Project look_at_project(const std::string& folder) { return Look(folder).look(true); }
+
+std::vector<Project> plainer_checks(const std::string& folder) { return Look(folder).plainer(); }
 
 }  // namespace ez::planning

@@ -27,5 +27,8 @@ struct Project {
 };
 
 [[nodiscard]] Project look_at_project(const std::string& folder);
+// Other ways to run its tests, for when the usual check cannot pass here: without make, linters, uv or
+// Poetry.
+[[nodiscard]] std::vector<Project> plainer_checks(const std::string& folder);
 
 }  // namespace ez::planning

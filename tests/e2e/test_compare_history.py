@@ -101,6 +101,47 @@ class Slow(History):
         git(self.repository, "merge", "--no-ff", "--no-edit", "develop")
         self.assertEqual([task["prompt"] for task in self.compare(*CHECK, "--dry-run", "--json")["history"]["tasks"]], ["Add the word one"])
 
+    def test_reverts_are_no_tasks_also_in_a_shallow_clone(self):
+        self.commit("wip", {"one.sh": "echo 1\n", "tests/one.sh": "sh one.sh | grep 1\n"})
+        self.add("one")
+        for _ in range(2):
+            git(self.repository, "revert", "--no-edit", "HEAD")
+        git(self.box.root, "clone", "-q", "--depth=4", self.repository.as_uri(), "shallow")
+        self.repository = self.box.root / "shallow"
+        report = self.compare(*CHECK, "--yes", "--json", "--agents", "good")
+        self.assertEqual((report["history"]["skipped"], [one["solved"] for one in report["outcomes"]]), ({"no_parent": 1, "revert": 2}, [True]))
+
+    def test_a_plainer_check_replaces_one_that_cannot_pass_here(self):
+        self.variables["PATH"] = os.environ["PATH"]
+        self.commit("wip", {"Makefile": "test:\n\tno-such-tool\n", "package.json": json.dumps({"scripts": {"test": CHECK[1], "posttest": "false"}})})
+        self.add("one")
+        report = self.compare("--yes", "--json", "--agents", "good")
+        self.assertEqual((report["history"]["tasks"][0]["verify"], report["outcomes"][0]["solved"]), ("npm test --ignore-scripts", True))
+        self.assertIn("`make test` fails", self.compare("--verify", "make test", "--dry-run", status=3))
+
+    def test_a_build_file_of_the_work_does_not_leave_out_the_hidden_tests(self):
+        rules = "SOURCES = a.sh%s\ntest: $(SOURCES)\n\tsh tests/first.sh\n"
+        self.commit("wip", {"Makefile": rules % "", "a.sh": "true\n"})
+        (self.repository / "Makefile").write_text(rules % " one.sh" + "\tsh tests/one.sh\n")
+        self.add("one")
+        listing = "; sed -i '1s/$/ one.sh/' Makefile"
+        self.agents(good=agent(SOLVE + listing), wrong=agent("echo true > one.sh" + listing))
+        self.assertEqual({one["agent"]: one["solved"] for one in self.compare("--yes", "--json")["outcomes"]}, {"good": True, "wrong": False})
+
+    def test_another_test_that_fails_once_does_not_cost_the_task(self):
+        shown = self.box.root / "shown"
+        shown.mkdir()
+        os.mkfifo(shown / "luck")
+        luck = os.open(shown / "luck", os.O_RDWR)
+        self.addCleanup(os.close, luck)
+        os.write(luck, b"not ok\nok\n")
+        self.commit("Add the word one", {"one.sh": "echo one\n", "tests/one.sh": f"""a='not ok' b=ok
+            if test -e one.sh; then a=ok; fi
+            if test -e by-agent; then read b < {shown}/luck; fi
+            printf 'TAP version 13\\n1..2\\n%s 1 - word\\n%s 2 - luck\\n' "$a" "$b"; test "$a$b" = okok\n"""})
+        self.agents(good=agent(SOLVE + "; touch by-agent"))
+        self.assertTrue(self.compare(*CHECK, "--show", str(shown), "--yes", "--json")["outcomes"][0]["solved"])
+
     def test_a_check_that_passes_only_once_is_flaky(self):
         shown = self.box.root / "shown"
         shown.mkdir()

@@ -117,11 +117,13 @@ class HistoryCommand {
     const planning::Project project = planning::look_at_project(top);
     mining_.verify = strip(arguments_.text("verify", project.check()));
     mining_.detects = !arguments_.has("verify");
-    mining_.machine = environments::machine_base(shown_) + tools_text(project, top);
+    const std::string tools = tools_text(project, top);
+    mining_.machine = environments::machine_base(shown_) + tools;
     if (mining_.verify.empty())
       return Error(Code::NothingToCheck, "no tests were found, so no commit can be judged",
                    "--verify names the command that runs them.");
     say("check", mining_.verify);
+    if (!tools.empty()) say("tools", tools);
     return agents::Git::open(top);
   }
 

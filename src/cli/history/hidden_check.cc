@@ -47,12 +47,15 @@ checks::TestList restored_tests(std::span<const Value> list) {
 }  // namespace
 
 bool HiddenCheck::is_met_by(const checks::CheckRun& run) const {
-  return run.passed() && run.shortfall.empty() &&
-         std::ranges::all_of(turned, [&](const checks::TestResult& test) {
-           if (!run.tests) return false;
-           const checks::TestResult* found = run.tests->find(test);
-           return found == nullptr ? run.tests->partial : found->outcome == checks::TestOutcome::kPassed;
-         });
+  return run.passed() && run.shortfall.empty() && has_turned_in(run);
+}
+
+bool HiddenCheck::has_turned_in(const checks::CheckRun& run) const {
+  return std::ranges::all_of(turned, [&](const checks::TestResult& test) {
+    if (!run.tests) return false;
+    const checks::TestResult* found = run.tests->find(test);
+    return found == nullptr ? run.tests->partial : found->outcome == checks::TestOutcome::kPassed;
+  });
 }
 
 Value HiddenCheck::to_value() const {

@@ -17,6 +17,7 @@ struct HiddenCheck {
   std::int64_t usual_ms = 0;         // 0: not known yet
 
   [[nodiscard]] bool is_met_by(const agents::checks::CheckRun& run) const;
+  [[nodiscard]] bool has_turned_in(const agents::checks::CheckRun& run) const;
   [[nodiscard]] Value to_value() const;
   [[nodiscard]] static HiddenCheck from_value(const Value& value);
 };

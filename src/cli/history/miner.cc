@@ -1,7 +1,10 @@
 #include "cli/history/miner.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <deque>
+#include <set>
 
 #include "base/ascii.h"
 #include "base/json.h"
@@ -43,6 +46,7 @@ constexpr FindingWords kFindingWords[] = {{"usable", "usable"},
                                           {"no_code", "without a change to code"},
                                           {"too_large", "too large"},
                                           {"no_message", "without a description"},
+                                          {"revert", "with a revert"},
                                           {"missing_objects", "missing from this partial clone"},
                                           {"no_environment", "with dependencies that cannot be installed"},
                                           {"red_after", "with tests that fail after the change"},
@@ -50,6 +54,15 @@ constexpr FindingWords kFindingWords[] = {{"usable", "usable"},
                                           {"flaky", "flaky"}};
 
 const FindingWords& words_for(Finding finding) { return kFindingWords[static_cast<std::size_t>(finding)]; }
+
+bool is_broken(Finding finding) {
+  return finding == Finding::kRedAfter || finding == Finding::kNoEnvironment;
+}
+
+bool is_prose_file(const std::string& path) {
+  static const RE2 kName(R"(\.(?:md|rst|adoc)$|(?:^|/)(?:AUTHORS|CHANGE(?:S|LOG)|NEWS|README)(?:\.txt)?$)");
+  return RE2::PartialMatch(path, kName);
+}
 
 bool has_outcome(const CheckRun& run, const TestResult& test, TestOutcome outcome) {
   const TestResult* found = run.tests ? run.tests->find(test) : nullptr;
@@ -133,8 +146,7 @@ class Miner {
                                         !file.later_tests_blob.empty() || paths.is_check_script(file.path));
     });
     const auto code = changes.paths([](const checks::WorkFile& file) {
-      return file.role == checks::FileRole::kSource && !file.changes_only_tests &&
-             !file.path.ends_with(".md") && !file.path.ends_with(".rst");
+      return file.role == checks::FileRole::kSource && !file.changes_only_tests && !is_prose_file(file.path);
     });
     if (tests.empty()) return Finding::kNoTests;
     if (code.empty()) return Finding::kNoCode;
@@ -149,15 +161,21 @@ class Miner {
     EZ_ASSIGN(task.request, request_of(trees_.source(), change, messages));
     if (task.request.size() < kShortestWord && task.request.find(' ') == std::string::npos)
       return Finding::kNoMessage;
+    // One needs the history that agents do not get, and the other repeats a task.
+    if (task.request.starts_with("Revert \"") || task.request.starts_with("Reapply \""))
+      return Finding::kRevert;
     EZ_ASSIGN(task.trees.before, trees_.snapshot(change.parents[0]));
     EZ_ASSIGN(task.trees.after, trees_.snapshot(change.commit));
     EZ_ASSIGN(found, verdict_on(task));
-    broken_ = found == Finding::kRedAfter || found == Finding::kNoEnvironment ? broken_ + 1 : 0;
+    broken_ = is_broken(found) ? broken_ + 1 : 0;
+    if (!is_broken(found)) working_.insert(task.check.verify);
     unusable_ = found == Finding::kUsable ? 0 : unusable_ + 1;
     progress_ << task.name() << "  " << padded(clipped(printable(task.subject()), 50), 50) << "  ";
     if (found == Finding::kUsable) {
+      progress_ << "task " << mined.tasks.size() + 1;
+      if (task.check.verify != request_.verify) progress_ << ", checked by " << printable(task.check.verify);
+      progress_ << std::endl;
       mined.tasks.push_back(std::move(task));
-      progress_ << "task " << mined.tasks.size() << std::endl;
     } else {
       progress_ << "skipped, " << words_for(found).text << std::endl;
     }
@@ -175,6 +193,21 @@ class Miner {
     return static_cast<Finding>(words - std::begin(kFindingWords));
   }
 
+  // Those that have worked on a later commit come first.
+  [[nodiscard]] Result<std::vector<HiddenCheck>> checks_of(const MinedTask& task) const {
+    EZ_ASSIGN(const auto ways, trees_.project_at(task.trees.before));
+    std::vector<HiddenCheck> all;
+    for (const planning::Project& project : ways) {
+      const bool has_own = request_.detects && !project.check().empty() && !project.only_builds;
+      HiddenCheck check;
+      check.verify = has_own ? std::string(strip(project.check())) : request_.verify;
+      check.environment = planning::environment_of(project);
+      if (std::ranges::count(all, check.verify, &HiddenCheck::verify) == 0) all.push_back(std::move(check));
+    }
+    std::ranges::stable_partition(all, [&](const HiddenCheck& one) { return working_.contains(one.verify); });
+    return all;
+  }
+
   Result<Finding> verdict_on(MinedTask& task) {
     const Value key(Value::List{task.trees.before, task.trees.after, request_.verify, request_.detects,
                                 request_.machine});
@@ -183,17 +216,23 @@ class Miner {
       ++mined.reused;
       return *known;
     }
-    EZ_ASSIGN(const planning::Project project, trees_.project_at(task.trees.before));
-    const bool has_own = request_.detects && !project.check().empty() && !project.only_builds;
-    task.check.verify = has_own ? std::string(strip(project.check())) : request_.verify;
-    task.check.environment = planning::environment_of(project);
-    Result<Finding> found = try_out(task);
-    if (!found.ok() && found.error().code() == Code::EnvironmentFailed) {
-      note_failure(task, found.error().message());
-      return Finding::kNoEnvironment;
+    EZ_ASSIGN(const std::vector<HiddenCheck> candidates, checks_of(task));
+    Result<Finding> found = Finding::kRedAfter;
+    bool installed = true;
+    for (const HiddenCheck& candidate : candidates) {
+      if (*found == Finding::kNoEnvironment && candidate.environment == task.check.environment) continue;
+      task.check = candidate;
+      found = try_out(task);
+      if (!found.ok() && found.error().code() == Code::EnvironmentFailed) {
+        note_failure(task, found.error().message());
+        found = Finding::kNoEnvironment;
+        installed = false;
+      }
+      if (!found.ok()) return found;
+      if (!is_broken(*found)) break;
     }
-    // Until the check has worked once, its failure may be the machine's.
-    if (!found.ok() || (*found == Finding::kRedAfter && mined.tasks.empty())) return found;
+    // Until a check has worked once, its failure may be the machine's.
+    if (is_broken(*found) && (!installed || mined.tasks.empty())) return found;
     Value stored = task.check.to_value();
     stored.set("finding", words_for(*found).key);
     EZ_TRY(agents::write_file(path, to_json(stored)));
@@ -202,8 +241,9 @@ class Miner {
 
   // At once, so that nobody waits for a search with a check that cannot work.
   void note_failure(const MinedTask& task, std::string_view text) {
-    if (!mined.tasks.empty() || std::exchange(told_failure_, true)) return;
-    progress_ << "The check fails on " << task.name() << " (--verify names another):\n"
+    if (!mined.tasks.empty() || !told_failures_.insert(task.check.verify).second) return;
+    progress_ << "The check `" << printable(task.check.verify) << "` fails on " << task.name()
+              << " (--verify names another):\n"
               << shortened(strip(text), 1'500) << std::endl;
   }
 
@@ -257,7 +297,8 @@ class Miner {
   std::deque<PastChange> open_;
   int broken_ = 0;  // both in a row, of the commits whose check was run
   int unusable_ = 0;
-  bool told_failure_ = false;
+  std::set<std::string> working_;  // both of commands
+  std::set<std::string> told_failures_;
 };
 
 }  // namespace
@@ -275,7 +316,7 @@ std::string Mined::summary() const {
 }
 
 std::string Mined::advice() const {
-  if (shallow) return "`git fetch --unshallow` brings the rest of the history.";
+  if (shallow && gave_up.empty()) return "`git fetch --unshallow` brings the rest of the history.";
   if (skipped.contains(Finding::kMissingObjects)) return "Use a clone that was made without --filter.";
   if (skipped.contains(Finding::kRedAfter) || skipped.contains(Finding::kNoEnvironment))
     return "--verify names another check, and a committed .ez/environment.yaml says what to install.";

@@ -26,6 +26,7 @@ enum class Finding {
   kNoCode,
   kTooLarge,
   kNoMessage,
+  kRevert,
   kMissingObjects,
   kNoEnvironment,
   kRedAfter,

@@ -1,6 +1,7 @@
 #include "cli/history/trees.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
 #include "checks/reading/inline_tests.h"
@@ -68,6 +69,23 @@ Result<std::string> inline_test_entries(const Git& git, const checks::ProtectedP
   return entries;
 }
 
+// Whether the later version of a build file names a new test that the earlier one would not run.
+Result<bool> names_new_test(const Git& git, const checks::ProtectedPaths& paths, const Change& file,
+                            const std::vector<Change>& differences) {
+  if (paths.role_of(file.path) != FileRole::kBuild || !agents::is_file_mode(file.old_mode) ||
+      !agents::is_file_mode(file.new_mode))
+    return false;
+  EZ_ASSIGN(const std::string earlier, git.text({"cat-file", "blob", file.old_blob}));
+  EZ_ASSIGN(const std::string later, git.text({"cat-file", "blob", file.new_blob}));
+  const auto is_new = [&](const std::string& name) {
+    return later.find(name) != std::string::npos && earlier.find(name) == std::string::npos;
+  };
+  return std::ranges::any_of(differences, [&](const Change& test) {
+    return paths.role_of(test.path) == FileRole::kTest &&
+           (is_new(test.path) || is_new(std::filesystem::path(test.path).stem().string()));
+  });
+}
+
 }  // namespace
 
 Result<Trees> Trees::open(const Git& source, const std::string& folder) {
@@ -115,7 +133,7 @@ Result<std::string> Trees::snapshot(const std::string& commit) const {
   return edited(commit, own.empty() ? environment_entry_ : "");
 }
 
-Result<planning::Project> Trees::project_at(const std::string& commit) const {
+Result<std::vector<planning::Project>> Trees::project_at(const std::string& commit) const {
   const agents::TemporaryFolder folder("history");
   if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder for a checkout");
   GitCall call;
@@ -124,7 +142,9 @@ Result<planning::Project> Trees::project_at(const std::string& commit) const {
   EZ_TRY(agents::make_folders(call.work_tree));
   call.arguments = {"read-tree", "--reset", "-u", commit};
   EZ_TRY(scratch_.text(call));
-  return planning::look_at_project(call.work_tree);
+  std::vector<planning::Project> ways = planning::plainer_checks(call.work_tree);
+  ways.insert(ways.begin(), planning::look_at_project(call.work_tree));
+  return ways;
 }
 
 Result<std::string> Trees::with_hidden_tests(const TaskTrees& task, const std::string& work,
@@ -140,7 +160,8 @@ Result<std::string> Trees::with_hidden_tests(const TaskTrees& task, const std::s
   std::vector<Change> sources;
   for (const Change& file : differences) {
     if (paths.role_of(file.path) != FileRole::kSource) {
-      if (std::ranges::count(kept, file.path) == 0) entries += later_entry(file);
+      EZ_ASSIGN(const bool is_needed, names_new_test(scratch_, paths, file, differences));
+      if (is_needed || std::ranges::count(kept, file.path) == 0) entries += later_entry(file);
     } else if (checks::may_hold_tests(paths, file.path)) {
       sources.push_back(file);
     }

@@ -241,7 +241,10 @@ class Trials {
     EZ_ASSIGN(const std::string tested, ports_.trees.with_hidden_tests(task.trees, work, task.check.verify));
     // Not in the scratch repository, where the work's code could read the solution while it is tested.
     EZ_TRY(ports_.trees.send(tested, trial.repository));
-    const auto ran = ports_.local.run(trial.repository, tested, task.check);
+    auto ran = ports_.local.run(trial.repository, tested, task.check);
+    // Only other tests failed, which may be flaky.
+    if (ran.ok() && !ran->passed() && !task.check.turned.empty() && task.check.has_turned_in(*ran))
+      ran = ports_.local.run(trial.repository, tested, task.check);
     if (ran.ok()) return task.check.is_met_by(*ran);
     if (ran.error().code() != Code::EnvironmentFailed) return ran.error();
     // It is the work that broke the setup, unless that fails without it, too.
