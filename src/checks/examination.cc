@@ -128,9 +128,7 @@ class Examiner {
       return extra.before ? run("before", base_, other) : run(tree, commit, other);
     };
     const std::string& task = place_.item().prompt;
-    const auto may_be_flaky = [&](const TestResult& test) {
-      return !(contains_ignoring_case(task, "flak") ? is_about_test(task, test) : names_test(task, test));
-    };
+    const auto may_be_flaky = [&](const TestResult& test) { return !asks_for_steady(task, test); };
     return settle_check(place_.job(), first, {again, true, true, std::move(may_stay), may_be_flaky});
   }
   // With no more old failures than the work has.
@@ -170,11 +168,13 @@ class Examiner {
     EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
     const Result<CheckRun> without = tests_.added.empty() ? run("before", base_) : run("new_tests", commit);
     if (without.ok()) take_red_tests(*without);
-    if (shows_task_done(task, tests_, out_.red_tests)) return {};
-    place_.log().note(
-        "the old failures count: no test shows that the task is done (`old_failures: accept` allows them)");
+    const Result<std::string> why = why_failures_count(place_, changes_, out_.work, out_.red_tests);
+    if (why.ok() && why->empty()) return {};
+    const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());
+    place_.log().note(note + " (`old_failures: accept` allows them)");
     out_.red_tests.clear();
     out_.work = settle("work", changes_.work(), options, first, {});
+    if (!out_.work.passed()) out_.work.text.insert(out_.work.named_bytes, note + "\n\n");
     return {};
   }
 
@@ -460,6 +460,7 @@ class Examiner {
   // Where the work has removed the last test, that is for a reviewer to decide.
   Status demand_tests() {
     if (!retired_files_.empty() || needs_changes_ || !keeps_tests(tests_).ok()) return {};
+    if (tests_.added.empty()) allow_mere_build(place_, out_.work);
     out_.work.demand_tests();
     if (out_.work.passed()) return {};
     out_.failure = out_.work.verdict().error();

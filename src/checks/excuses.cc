@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "checks/clean_check.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/flaky_store.h"
+#include "checks/results/test_watch.h"
 #include "workplace/environment/environments.h"
 
 namespace ez::agents::checks {
@@ -61,6 +63,8 @@ class Settler {
       if (run_.first_failure.empty() && !run_.excused.empty()) {
         run_.excused.clear();
         run_.name_failures(old_);
+        if (!run_.first_failure.empty())
+          run_.first_failure += "; the check also fails when asked to go on past that test";
         hint_ += "The check also fails when its runner is asked to go on past these tests; see the end.\n";
       }
       run_.text.insert(run_.named_bytes, hint_);
@@ -126,13 +130,27 @@ class Settler {
     return before_ && outcome_in(*before_, test) != TestOutcome::kSkipped;
   }
 
+  // A runner may not find a test by its name, and a test may need those before it.
+  [[nodiscard]] static bool can_run_alone(const TestList& tests, const CheckRun& alone) {
+    return std::ranges::all_of(tests, [&](const TestResult& test) {
+      const TestOutcome outcome = outcome_in(alone, test);
+      return outcome == TestOutcome::kPassed ||
+             (outcome == TestOutcome::kFailed && fails_alike(test, *alone.tests->find(test)));
+    });
+  }
+
   // False: one of them has never passed.
   bool retry(const TestList& tests, std::vector<RetriedTest>& tries) {
     for (int round = 1; round <= kTestRetries; ++round) {
-      const std::optional<CheckRun> ran = extra({false, tests, excused_, round});
+      std::optional<CheckRun> ran = extra({false, alone_ ? tests : TestList(), excused_, round});
+      if (ran && alone_ && !can_run_alone(tests, *ran)) {
+        alone_ = false;
+        ran = extra({false, {}, excused_, round});
+      }
       if (!ran) return false;
       retried_ = true;
-      job_.log.note("retried alone: " + name_list(ids_of(tests)) + (ran->passed() ? ": passed" : ": failed"));
+      job_.log.note((alone_ ? "retried alone: " : "retried in the whole check: ") + name_list(ids_of(tests)) +
+                    (ran->passed() ? ": passed" : ": failed"));
       bool decided = true;
       for (std::size_t i = 0; i < tests.size(); ++i) {
         RetriedTest& tried = tries[i];
@@ -155,7 +173,7 @@ class Settler {
     for (int round = 1;
          excuses_.has_before && round <= kFlakyProbes && !std::ranges::all_of(tries, &RetriedTest::proven);
          ++round) {
-      const std::optional<CheckRun> ran = extra({true, tests, excused_, round});
+      const std::optional<CheckRun> ran = extra({true, alone_ ? tests : TestList(), excused_, round});
       if (!ran) return;
       for (std::size_t i = 0; i < tests.size(); ++i) {
         seen[i].passed += outcome_in(*ran, tests[i]) == TestOutcome::kPassed ? 1 : 0;
@@ -195,6 +213,7 @@ class Settler {
   TestList old_;
   TestList flaky_;
   std::string hint_;
+  bool alone_ = true;
   bool retried_ = false;
 };
 
@@ -204,6 +223,30 @@ CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses) {
   return Settler(job, std::move(first), excuses).settle();
 }
 
+void allow_mere_build(const Workplace& place, CheckRun& run) {
+  if (!run.passed() || run.shortfall != kOnlyBuilt) return;
+  if (const Git* git = place.workspace().git(); git != nullptr && !place.workspace().start().empty()) {
+    GitCall search;
+    search.arguments = {"grep",
+                        "-qIE",
+                        "-e",
+                        R"(^func (Test|Example|Fuzz)|#\[[a-z_:]*test|//[/!] ```|@Test|junit|scalatest|spock)",
+                        place.workspace().start(),
+                        "--",
+                        "*_test.go",
+                        "*.rs",
+                        "*src/test/*"};
+    if (const auto found = git->run(search); !found.ok() || found->exit_code != 1) {
+      // Those tests may belong to another module, or need a tag.
+      const auto before =
+          run_clean_check(place.job(), place.workspace().start(), limited_by(run.process.duration));
+      if (!before.ok() || before->process.stopped || (before->tests && before->shortfall != kOnlyBuilt))
+        return;
+    }
+  }
+  run.shortfall.clear();
+}
+
 CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std::string& commit,
                          const std::string& before, bool of_change, const CheckOnCommit& check) {
   const auto again = [&](const ExtraRun& extra) -> Result<CheckRun> {
@@ -211,7 +254,7 @@ CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std:
     other.only = extra.only;
     other.excused = extra.excused;
     other.repetition = extra.repetition;
-    other.logged = !extra.before && extra.only.empty();
+    other.logged = !extra.before && extra.repetition == 0;
     if (!other.logged) other.reuse = extra.before ? Reuse::kAny : Reuse::kNever;
     return check(extra.before ? before : commit, other);
   };
@@ -287,6 +330,8 @@ std::vector<protocol::Remark> test_remarks(const CheckRun& run) {
   if (!run.flaky.empty())
     remarks.push_back(
         {"tests_flaky", "flaky tests failed, and passed when retried: " + name_list(ids_of(run.flaky)), {}});
+  if (run.passed() && run.tests && run.tests->ran_none())
+    remarks.push_back({"no_tests", "its check ran no tests", {}});
   if (!run.report_notes.empty()) remarks.push_back({"report_ignored", run.report_notes.front(), {}});
   return remarks;
 }

@@ -50,6 +50,7 @@ PlainCheck::Verdict PlainCheck::run() {
     return run_check(place_, command);
   };
   CheckRun first = settle_check(place_.job(), run_in_place(), {again, false, true});
+  allow_mere_build(place_, first);
   first.demand_tests();
   if (VerdictCache* verdicts = place_.job().host.verdicts)
     verdicts->set_quick(place_.item().verify, first.process.duration < kQuickCheck);
@@ -158,6 +159,7 @@ std::string PlainCheck::check_commit(const std::string& commit, Verdict& verdict
     CheckCommand command{job.item.verify};
     command.results = place_.ez_dir();
     CheckRun again = check_tree(job, std::move(tree), command);
+    allow_mere_build(place_, again);
     again.demand_tests();
     verdict = {again.verdict(), std::move(again.text),
                again.failed_with ? again.failed_with : verdict.exit_code, again.process.duration};

@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "config/text.h"
 #include "expression/expression.h"
+#include "orchestration/prompt_endings.h"
 
 namespace ez::planning {
 namespace {
@@ -46,9 +47,6 @@ constexpr std::string_view kBaselineScript = R"sh(
       echo '{"passed": false, "note": "The check fails before your change, too. Failures that your task' \
         'is not about may stay when your change comes with its own test. "}' > "$EZ_OUTPUT"
 )sh";
-
-constexpr std::string_view kAsksForSubject =
-    "Begin your final summary with one short line that can be the subject of the commit.";
 
 // JSON leaves some characters unescaped that YAML refuses, or reads as line ends.
 std::string yaml_string(const std::string& text) {
@@ -106,7 +104,8 @@ std::string task_lines(const DoWorkflow& about, std::size_t index, const std::st
   // One that fails must not stop the others.
   if (about.tasks.size() > 1) out += "    on_failure: pause\n";
   const std::string note = checked ? "${{ tasks." + std::string(kBaselineTask) + ".output.note }}" : "";
-  out += "    prompt: " + yaml_string(prompt + "\n\n" + note + std::string(kAsksForSubject)) + "\n";
+  out += "    prompt: " + yaml_string(prompt + "\n\n" + note + std::string(orchestration::kAsksForSubject)) +
+         "\n";
   const std::string& verify = task.verify.empty() ? about.verify : task.verify;
   return out + "    verify: " + literal_template(verify.empty() ? "true" : verify) + "\n";
 }
@@ -154,9 +153,9 @@ std::string issue_workflow_text(const std::string& name, const DoWorkflow& about
   if (!about.allow.empty())
     out += "  follow_up: {allow: " + to_json(Value::List(about.allow.begin(), about.allow.end())) + "}\n";
   return out + lines_before_changes(about) +
-         task_lines(
-             about, 0,
-             "${{ inputs.title }}\n\n${{ inputs.body }}\n\nResolve the issue above in this repository.");
+         task_lines(about, 0,
+                    "${{ inputs.title }}\n\n${{ inputs.body }}\n\n" +
+                        std::string(orchestration::kAsksToResolveIssue));
 }
 
 std::string do_check_workflow_text(const DoWorkflow& about) {

@@ -22,6 +22,7 @@ UNITTEST = "python3 -B -m unittest"
 PYTEST = "/usr/bin/python3 -B -m pytest -q"
 NO_SETUP = {"setup": "true"}
 GREEN = {"test_shop.py": projects.UNITTEST["test_shop.py"].replace('self.fail("long broken")', "pass")}
+TWO_FILES = {"shop.test.js": projects.JAVASCRIPT, "other.test.js": "test('other', () => {});"}
 # With the work, before it, three times alone, twice alone before the work, and in the whole check again.
 FLAKY = "F" "P" "PPP" "FP" "F"
 
@@ -97,18 +98,50 @@ class RulesTest(Shop):
         self.assert_stopped(self.shop({**projects.UNITTEST, **ends}, UNITTEST, FIX + "touch spoiled"), "VERIFY_FAILED", "")
 
     def test_a_test_that_the_task_may_be_about_has_no_excuse(self) -> None:
-        for prompt in ("Do the work.", "Correct the total, and make all tests pass.", "Correct the total and the legacy export."):
+        for prompt in ("Do the work.", "Correct the total, and make all tests pass.", "Correct the total and the legacy export.",
+                       "Make all tests pass, starting with test_total.", "Correct the total so that `make test` passes."):
             self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, prompt=prompt), "VERIFY_FAILED", "test_legacy")
         self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, old_failures="refuse"), "VERIFY_FAILED", "test_legacy")
         self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, "touch idle", prompt="Tidy up."), "VERIFY_FAILED", "test_legacy")
 
+    def test_a_new_test_does_not_stand_in_for_the_red_one_that_was_meant(self) -> None:
+        files = {"text.py": "def slug(s):\n    return s\n\n\ndef title(s):\n    return s\n",
+                 "test_links.py": "import text\n" + case("umlaut", "assert text.slug('ä') == 'ae'")}
+
+        def work(function: str, line: int) -> str:
+            return f"sed -i '{line}s/$/.strip()/' text.py\n" + writes({"test_new.py": "import text\n" + case("blanks", f"assert not text.{function}(' ')")})
+
+        slug, title = work("slug", 2), work("title", 6)
+        for prompt, script, verify, why in (("Handle blanks and accents.", slug, "", "slug, which the work has changed"),
+                                            ("Improve title and slug.", title, "", "slug, which the task names"),
+                                            ("Fix the bug.", title, "", "no test shows"),
+                                            ("Fix titles and links.", title, "", "about test_links"),
+                                            ("Trim titles.", title, " test_links test_n*", "`verify` selects")):
+            self.assert_stopped(self.shop({**files, "test_none.py": ""}, UNITTEST + verify, script, prompt=prompt), "VERIFY_FAILED", "test_umlaut")
+            self.assertIn(why, self.ez("logs", self.run_id, self.task))
+        self.assert_merged(self.shop(files, UNITTEST, title, prompt="Trim titles."))
+
+    def test_a_red_test_of_the_same_run_is_not_old(self) -> None:
+        self.shop(projects.UNITTEST, UNITTEST)
+        for body, state in (("assert False", "failed"), ("pass", "succeeded")):
+            self.server.register(json.dumps({"name": "spec", "repository": str(self.repository), "tasks": [
+                {"id": "spec", "run": writes({"test_spec.py": case("cents", body)})},
+                {"id": self.task, "dependencies": ["spec"], "agent": {"type": "author"}, "prompt": "Correct the total.", "verify": UNITTEST,
+                 "on_failure": "fail", "retry": {"max_attempts": 1}}]}))
+            self.run_id = self.server.start_run("spec")
+            self.assertEqual(self.end()["state"], state)
+
+    def test_a_flaky_test_that_needs_another_is_retried_with_it(self) -> None:
+        files = {"test_a.py": case("first", "os.ready = True"), "test_b.py": case("dice", "assert os.ready and open('LUCK', 'rb', 0).read(1) != b'F'")}
+        self.assert_merged(self.shop(files, UNITTEST, luck=FLAKY))
+
     def test_the_excuse_holds_to_the_end_and_in_a_proof_that_travels(self) -> None:
         self.shop(projects.UNITTEST, UNITTEST)
-        for name in "ab":
+        for name in ("tax", "fee"):
             (self.scripts / f"{name}.author").write_text(writes({name: "", f"test_{name}.py": case(name, f"assert os.path.exists('{name}')")}))
-        tasks = [{"id": name, "agent": {"type": "author"}, "prompt": "A file.", "verify": UNITTEST} for name in "ab"]
+        tasks = [{"id": name, "agent": {"type": "author"}, "prompt": f"A {name} file.", "verify": UNITTEST} for name in ("tax", "fee")]
         for gate in ({"gate": UNITTEST}, {}):
-            last = [] if gate else [{"id": "c", "dependencies": ["a", "b"], "run": "touch c"}]
+            last = [] if gate else [{"id": "c", "dependencies": ["tax", "fee"], "run": "touch c"}]
             self.server.register(json.dumps({"name": "two", "repository": str(self.repository), "tasks": tasks + last, **gate}))
             self.run_id = self.server.start_run("two")
             self.assertEqual(self.end()["state"], "succeeded")
@@ -180,18 +213,42 @@ class RunnersTest(Shop):
         with mock.patch.dict(os.environ, EZ_INTERNAL_HOSTS="npm,crates,maven"):  # a mirror may answer for them
             super().setUpClass()
 
+    def assert_retries_alone(self, files: dict[str, str], verify: str, other: str, luck: str = FLAKY, **keys: Any) -> None:
+        """`other` is in the output of a whole run. Only a check that is not protected logs its retries."""
+        self.assert_tells_each_test(files, verify, luck, **keys)
+        green = r"""git grep -l 'long broken' | xargs sed -i -E 's/(throw new Error|panic!|Assert.fail)\(.long broken.\);//'"""
+        self.server.register(json.dumps({"name": self.task, "repository": str(self.repository), "tasks": [
+            {"id": self.task, "run": FIX + green, "verify": verify, "on_failure": "fail", "retry": {"max_attempts": 1}, **keys}]}))
+        self.assert_merged(self.again("", "FFF"))
+        self.assertRegex(log := self.ez("logs", self.run_id, self.task), f"(?s){other}.*retried alone.*retried alone")
+        self.assertNotIn(other, log.split("retried alone")[1])
+
+    @unittest.skipUnless(shutil.which("go") and shutil.which("cargo"), "Go or cargo is not installed")
+    def test_a_project_without_tests_is_only_built(self) -> None:
+        go = {"go.mod": projects.GO["go.mod"], "shop.go": "package shop\n"}
+        rust = {"Cargo.toml": projects.CARGO["Cargo.toml"], "src/lib.rs": ""}
+        tagged = {**go, "shop_test.go": "//go:build slow\n\n" + projects.GO["shop_test.go"]}
+        for files, verify in ((go, "go test ./..."), (tagged, "go test ./..."), (rust, "cargo test --offline")):
+            for work in ({}, {"run": FIX}):
+                task = self.play({**projects.DATA, **files}, {"author": FIX}, verify=verify, environment=NO_SETUP, **work)
+                self.assert_merged(task)
+                self.assertIn("no_tests", [one["kind"] for one in task["remarks"]])
+        for run, verify in (("rm tests/a.rs", "cargo test --offline"), (FIX, "cargo test --offline typo")):
+            task = self.play({**rust, "tests/a.rs": "#[test]\nfn a() {}\n"}, {}, run=run, verify=verify, environment=NO_SETUP)
+            self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
+
     def test_pytest(self) -> None:
         self.assert_tells_each_test(projects.PYTEST, PYTEST)
 
     def test_jest(self) -> None:
-        self.assert_tells_each_test({"shop.test.js": projects.JAVASCRIPT, "package.json": '{"scripts": {"test": "jest"}}'},
-                                    self.path + "npm test", environment=NO_SETUP)
+        self.assert_retries_alone({**TWO_FILES, "package.json": '{"scripts": {"test": "jest"}}'},
+                                  self.path + "npm test", "2 total", environment=NO_SETUP)
 
     def test_vitest(self) -> None:
-        self.assert_tells_each_test({"shop.test.js": projects.JAVASCRIPT}, self.path + "vitest run --globals")
+        self.assert_retries_alone(TWO_FILES, self.path + "vitest run --globals --reporter=verbose", "other.test.js")
 
     def test_node(self) -> None:
-        self.assert_tells_each_test(projects.NODE, self.path + "node --test")
+        self.assert_retries_alone(projects.NODE, self.path + "node --test", "north")
         self.assert_tells_each_test(projects.NODE, "node --test --test-reporter=tap")
 
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")
@@ -201,12 +258,12 @@ class RunnersTest(Shop):
 
     @unittest.skipUnless(shutil.which("cargo"), "cargo is not installed")
     def test_cargo(self) -> None:
-        self.assert_tells_each_test(projects.CARGO, "cargo test --offline", environment=NO_SETUP)
+        self.assert_retries_alone(projects.CARGO, "cargo test --offline", "north", environment=NO_SETUP)
 
     @unittest.skipUnless(shutil.which("mvn"), "Maven is not installed")
     def test_maven(self) -> None:
-        self.assert_tells_each_test({**projects.MAVEN, "pom.xml": POM}, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 mvn -B -q test",
-                                    luck="P" + FLAKY)  # the setup runs the tests too
+        self.assert_retries_alone({**projects.MAVEN, "pom.xml": POM}, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 mvn -B test", "RowTest",
+                                  luck="P" + FLAKY)  # the setup runs the tests too
 
 
 if __name__ == "__main__":

@@ -25,13 +25,12 @@ std::string enclosing_groups(std::map<std::size_t, std::string>& groups, std::si
   return path;
 }
 
-// node:test lists a file as a test when it does not load, or has no tests of that module.
+}  // namespace
+
 bool is_script_file(std::string_view name) {
   static const RE2 kFile(R"(\S+\.[cm]?[jt]s)");
   return RE2::FullMatch(re2_text(name), kFile);
 }
-
-}  // namespace
 
 void TapLines::read(std::string_view line) {
   const std::size_t indent = line.find_first_not_of(' ');

@@ -9,6 +9,9 @@
 
 namespace ez::agents::checks {
 
+// node:test lists a file as a test when it does not load, or has no tests of that module.
+[[nodiscard]] bool is_script_file(std::string_view name);
+
 // TAP 12 to 14 with subtests. Lines without a plan or a version are no report.
 class TapLines {
  public:

@@ -33,6 +33,13 @@ std::string OutputReader::end() {
 void OutputReader::read_line(std::string_view whole, std::string& shown) {
   std::string_view line = whole.substr(0, whole.find_last_not_of("\r\n") + 1);
   if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
+  if (listed.results.tests.empty()) {
+    const bool of_cargo = line.starts_with("test result: ");
+    built = built || of_cargo || contains(line, "[no test files]") || line.ends_with("] No tests to run.") ||
+            contains(line, "coverage: 0.0% of statements");
+    filtered =
+        filtered || contains(line, "[no tests to run]") || (of_cargo && !contains(line, "; 0 filtered out"));
+  }
   if (go_.read_event(line, events_ == GoEvents::kAsVerboseText, shown)) return;
   shown += whole;
   std::string plain;

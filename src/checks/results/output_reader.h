@@ -1,6 +1,8 @@
 // Finds test results in what a check prints, or in a file of such lines. Pure.
 #pragma once
 
+#include <utility>
+
 #include "checks/results/line_formats.h"
 
 namespace ez::agents::checks {
@@ -35,6 +37,9 @@ class OutputReader {
   std::size_t explained = 0;    // runners that were let go on (hooks/go-on.sh), and had named failed tests
   std::size_t maven_tests = 0;  // by its summaries, like the next
   std::size_t maven_failures = 0;
+  // While no test is listed: Go, cargo or Maven has found none in some part; a filter has left some out.
+  bool built = false;
+  bool filtered = false;
 
  private:
   void read_line(std::string_view whole, std::string& shown);

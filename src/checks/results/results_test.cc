@@ -1,6 +1,8 @@
 #include <gmock/gmock.h>
 
 #include "checks/results/runner_commands.h"
+#include "checks/results/test_comparison.h"
+#include "orchestration/prompt_endings.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -21,6 +23,25 @@ TEST(RunnerCommands, OutputThatTheScriptReadsStaysAsItIs) {
   EXPECT_EQ(ask_runners("cd a && X=1 go test $(go list) 2>&1", {{"a", "TestB/c"}}, false).text,
             "cd a && X=1 go test -json -run '^(TestB)$' $(go list) 2>&1");
   EXPECT_EQ(ask_runners("go test", {{"a", "Test'; ls '"}}, false).text, "go test -json");
+}
+
+TEST(RunnerCommands, AScriptsOwnSelectionStays) {
+  for (const char* script : {"cargo test -- --skip a", "cargo test $MORE", "mvn test -Dtest=B", "mvn verify"})
+    EXPECT_EQ(ask_runners(script, {{"a.ATest", "b"}}, false).text, script);
+  EXPECT_EQ(ask_runners("cargo test -q && x", {{"", "a::b"}}, false).text, "cargo test -q -- a::b && x");
+  EXPECT_FALSE(may_run_no_tests("rm x || true; go test"));
+}
+
+TEST(TaskWords, ThereAreManyWaysToAskForGreenTests) {
+  for (const char* task :
+       {"Make `npm test` pass", "go test ./... should pass", "The tests don't pass.", "pytest fails",
+        "Fix the failures", "The tests\nmust pass", "Get cargo test to succeed", "Do what the tests expect"})
+    EXPECT_TRUE(asks_for_green(task)) << task;
+  for (const char* task : {"Add a test that fails without the change.", "Add tax, with tests. Pass it on.",
+                           "The check fails before your change, too. Failures may stay."})
+    EXPECT_FALSE(asks_for_green(task)) << task;
+  EXPECT_FALSE(is_about_test(orchestration::kAsksForSubject, {"", "test_long_line"}));
+  EXPECT_TRUE(asks_for_steady("Fix the flaky test.", {"", "test_dice"}));
 }
 
 TEST(TestOutput, TapNeedsAPlanAndKeepsEqualNamesApart) {

@@ -9,7 +9,7 @@
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxGoPattern = 16 * 1024;
+constexpr std::size_t kMaxSelectionBytes = 16 * 1024;
 
 struct ScriptCommand {
   std::vector<std::string_view> words;  // parts of the script
@@ -46,10 +46,34 @@ std::string go_run_option(const TestList& only) {
   std::string names;
   for (const TestResult& test : only) {
     const std::string function = test.name.substr(0, test.name.find('/'));
-    if (!RE2::FullMatch(function, kFunction) || names.size() > kMaxGoPattern) return "";
+    if (!RE2::FullMatch(function, kFunction) || names.size() > kMaxSelectionBytes) return "";
     names += (names.empty() ? "" : "|") + function;
   }
   return names.empty() ? "" : " -run '^(" + names + ")$'";
+}
+
+std::string cargo_filters(const TestList& only) {
+  static const RE2 kPath(R"(\w[\w:]*)");
+  std::string names;
+  for (const TestResult& test : only) {
+    if (!RE2::FullMatch(test.name, kPath) || names.size() > kMaxSelectionBytes) return "";
+    names += " " + test.name;
+  }
+  return names.empty() ? "" : " --" + names;
+}
+
+// Whole classes: the names of methods in a report need not be those in the source.
+std::string maven_test_options(const TestList& only) {
+  static const RE2 kClass(R"((?:\w+\.)*([A-Z]\w*)(?:\$[\w$]+)?)");
+  std::string names;
+  for (const TestResult& test : only) {
+    std::string name;
+    if (!RE2::FullMatch(test.suite, kClass, &name) || names.size() > kMaxSelectionBytes) return "";
+    names += (names.empty() ? "" : ",") + name;
+  }
+  return names.empty()
+             ? ""
+             : " -Dtest=" + names + " -DfailIfNoTests=false -Dsurefire.failIfNoSpecifiedTests=false";
 }
 
 }  // namespace
@@ -57,6 +81,7 @@ std::string go_run_option(const TestList& only) {
 AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on) {
   static const RE2 kAssignment(R"(^(?:\w+=|env$|export$))");
   static const RE2 kOtherGoUse(R"(\s--?(?:json|c|C|n|bench|list|fuzz|exec)\b)");
+  static const RE2 kOtherMavenUse(R"(test=|verify|install|integration-test|\$)");
   AskingScript out;
   std::size_t copied = 0;
   const auto put_at = [&](const char* place, const std::string& text) {
@@ -80,11 +105,16 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
       if (goes_on && !contains(script, "failfast")) put_at(word->data(), go_on + "1 ");
       put_after(word[1], " -json" + go_run_option(only));  // the script's own -run comes later, and wins
       out.events = std::ranges::count(command.words, "-v") > 0 ? GoEvents::kAsVerboseText : GoEvents::kAsText;
-    } else if (goes_on && word[0] == "cargo" && word[1] == "test") {
-      put_at(word->data(), go_on + "101 ");
-      if (!contains(line, "--no-fail-fast")) put_after(word[1], " --no-fail-fast");
-    } else if (goes_on && (word[0] == "mvn" || word[0] == "./mvnw")) {
-      put_after(word[0], " -Dmaven.test.failure.ignore=true");
+    } else if (word[0] == "cargo" && word[1] == "test") {
+      if (goes_on) put_at(word->data(), go_on + "101 ");
+      if (goes_on && !contains(line, "--no-fail-fast")) put_after(word[1], " --no-fail-fast");
+      if (std::ranges::count(command.words, "--") == 0 && !contains(line, "$"))
+        put_after(line, cargo_filters(only));
+    } else if (word[0] == "mvn" || word[0] == "./mvnw") {
+      if (goes_on) put_after(word[0], " -Dmaven.test.failure.ignore=true");
+      // In later phases, -Dtest would hand Failsafe's tests to Surefire.
+      if (std::ranges::count(command.words, "test") > 0 && !RE2::PartialMatch(re2_text(line), kOtherMavenUse))
+        put_after(word[0], maven_test_options(only));
     }
   }
   out.text.append(script.substr(copied));
@@ -94,7 +124,8 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
 bool may_run_no_tests(std::string_view commands) {
   static const RE2 kMeant(
       R"(passWithNoTests|skipTests|test\.skip|\s--?(?:list|bench|fuzz)\b|-run[ =]['"]?(?:\^\$|NONE|[Xx]{3}))"
-      R"(|-eq 5\b|= 5\b|\|\| *(?:true|:))");
+      R"(|-eq 5\b|= 5\b|(?:test|jest|mvn)[^;&\n]*\|\| *(?:true|:))"
+      R"(|-count[ =]0\b|--(?:onlyChanged|changed|lastCommit|findRelatedTests|testmon))");
   return RE2::PartialMatch(re2_text(commands), kMeant);
 }
 

@@ -6,11 +6,10 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/code_text.h"
+#include "orchestration/prompt_endings.h"
 
 namespace ez::agents::checks {
-namespace {
 
-// Without its groups and parameters: as it stands in the source.
 std::string_view bare_test_name(std::string_view name) {
   name = name.substr(
       0, std::min(name.find_first_of("[(", 1), name.starts_with("Test") ? name.find('/') : name.size()));
@@ -30,6 +29,8 @@ bool has_whole_word(std::string_view text, std::string_view word) {
   }
   return false;
 }
+
+namespace {
 
 // In lower case and without endings, so that "rounded" meets testRounding.
 std::set<std::string> telling_words(std::string_view text) {
@@ -96,27 +97,53 @@ bool fails_alike(const TestResult& a, const TestResult& b) {
   return first.compare(0, kCompared, second, 0, kCompared) == 0;
 }
 
+bool shares_word(std::string_view task, std::string_view text) {
+  std::string request(task);
+  for (const std::string_view ending : {orchestration::kAsksForSubject, orchestration::kAsksToResolveIssue}) {
+    if (const std::size_t at = request.rfind(ending); at != std::string::npos)
+      request.erase(at, ending.size());
+  }
+  const std::set<std::string> asked = telling_words(request);
+  return std::ranges::any_of(telling_words(text),
+                             [&](const std::string& word) { return asked.contains(word); });
+}
+
 bool names_test(std::string_view text, const TestResult& test) {
   return has_whole_word(text, bare_test_name(test.name));
 }
 
 bool is_about_test(std::string_view task, const TestResult& test) {
   const std::string_view file = file_name(test.suite);
-  if (names_test(task, test) ||
-      (contains_ignoring_case(file, "test") && has_whole_word(task, file_stem(file))))
-    return true;
-  const std::set<std::string> asked = telling_words(task);
-  return std::ranges::any_of(telling_words(bare_test_name(test.name)),
-                             [&](const std::string& word) { return asked.contains(word); });
+  return names_test(task, test) ||
+         (contains_ignoring_case(file, "test") && has_whole_word(task, file_stem(file))) ||
+         shares_word(task, bare_test_name(test.name));
 }
 
 bool asks_for_green(std::string_view task) {
-  static const RE2 kGreen(R"((?i)\b(?:(?:failing|failed|broken|red|fix|repair) (?:\w+ ){0,2})"
-                          R"((?:tests?|specs?|suite|build|ci|checks?))"
-                          R"(|(?:tests?|specs?|suite|build|ci|checks?|pytest|everything|it) (?:\w+ ){0,3})"
-                          R"((?:pass|passes|passing|green))"
-                          R"(|(?:tests?|specs?|suite|build|ci) (?:is |are )?(?:fail\w*|red|broken))\b)");
-  return RE2::PartialMatch(re2_text(task), kGreen);
+  static const std::string kTests =
+      R"((?:(?:py|vi|unit|c)?tests?|jest|tox|specs?|suites?|build|ci|pipeline))";
+  static const std::string kGap =
+      R"([`'"*:,]*\s+(?:(?:\S*[^\s.!?;]|\S*\.\.\.)\s+){0,4}[`'"*]*)";  // in one sentence
+  static const std::string kNear = R"(\s+(?:[\w`'"-]+\s+){0,2}[`'"*]*)";
+  static const RE2 kGreen(
+      R"((?i)\b(?:(?:failing|failed|broken|red|fix|repair|pass|passes|satisfy|satisfies))" + kNear +
+      "(?:" + kTests + "|checks?|failures)" + "|(?:" + kTests + "|checks?|verify|everything|it|them)" + kGap +
+      "(?:pass|passes|passing|green|succeeds?)" + "|" + kTests + kGap +
+      R"((?:fail\w*|red|broken?|expects?|describes?|specify))\b)");
+  // That is how one asks for a new test.
+  static const RE2 kNewTest(
+      R"((?i)\b(?:a|own) (?:\w+ )?test\b(?: that| which| for|\.)|\b(?:add|write) (?:\w+ )?tests?\b)");
+  std::string request(task);
+  RE2::GlobalReplace(&request, kNewTest, ".");
+  return RE2::PartialMatch(request, kGreen);
+}
+
+bool asks_for_steady(std::string_view task, const TestResult& test) {
+  static const RE2 kChance(
+      R"((?i)flak[eiy]|intermittent|sporadic|\brac[ey]\b|sometimes|randomly|determinis|unstable)");
+  static const RE2 kAny(R"((?i)deflake|\b(?:fix|repair|stabili[sz]e|remove) (?:\w+ ){0,2}flak[eiy])");
+  return names_test(task, test) || RE2::PartialMatch(re2_text(task), kAny) ||
+         (RE2::PartialMatch(re2_text(task), kChance) && (is_about_test(task, test) || asks_for_green(task)));
 }
 
 }  // namespace ez::agents::checks

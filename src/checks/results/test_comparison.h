@@ -20,11 +20,18 @@ struct LostTests {
 // Whether the messages are equal but for addresses, line numbers, times and temporary paths.
 [[nodiscard]] bool fails_alike(const TestResult& a, const TestResult& b);
 
+// Without its groups and parameters: as it stands in the source.
+[[nodiscard]] std::string_view bare_test_name(std::string_view name);
+[[nodiscard]] bool has_whole_word(std::string_view text, std::string_view word);
+// Whether both have a telling word, whatever its case and ending.
+[[nodiscard]] bool shares_word(std::string_view task, std::string_view text);
 // Whether the text has the test's own name.
 [[nodiscard]] bool names_test(std::string_view text, const TestResult& test);
 // Or that of its file, or a telling word of its name.
 [[nodiscard]] bool is_about_test(std::string_view task, const TestResult& test);
 // "Make the tests pass", "fix the build", and the like.
 [[nodiscard]] bool asks_for_green(std::string_view task);
+// Whether the task may be to make this test reliable.
+[[nodiscard]] bool asks_for_steady(std::string_view task, const TestResult& test);
 
 }  // namespace ez::agents::checks

@@ -18,7 +18,7 @@ std::span<const EmbeddedFile> test_hook_files();
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxCalledFiles = 32;
+constexpr std::size_t kMaxCalledFiles = 64;
 constexpr std::size_t kMaxCalledBytes = 256 * 1024;  // of each
 constexpr std::size_t kMaxReportNotes = 3;
 constexpr std::size_t kMaxArtifactReports = 1'000;
@@ -39,6 +39,10 @@ std::string called_texts(const std::string& tree, std::string_view script) {
         folders.push_back(std::string(word) + "/");
       last = word;
       if (word == "make") names.insert(names.end(), {"Makefile", "makefile", "GNUmakefile"});
+      if (word == "jest" || word == "vitest") {
+        for (const char* ending : {".config.js", ".config.ts", ".config.mjs"})
+          names.push_back(std::string(word) + ending);
+      }
       if (word == "just") names.insert(names.end(), {"justfile", ".env"});
       if (word == "pipenv" || word == "dotenv" || word == ".env") names.emplace_back(".env");
       if (word == "npm" || word == "pnpm" || word == "yarn")
@@ -170,6 +174,12 @@ TestWatch::Seen TestWatch::finish() {
   if (all.is_full()) seen.notes.emplace_back("the test reports are ignored: they hold too many tests");
   if (all.is_full() || !all.reported) return seen;
   if (hooks->open > 0) all.results.unfinished = true;
+  if (!only_.empty()) {  // node:test lists a file in which nothing was selected
+    std::erase_if(all.results.tests, [this](const TestResult& test) {
+      return test.outcome == TestOutcome::kPassed && test.suite.empty() && is_script_file(test.name) &&
+             !lists_test(only_, test);
+    });
+  }
   seen.tests = std::make_shared<const TestResults>(all.finish());
   const TestResults& results = *seen.tests;
   seen.only_excused = !results.broken && !results.unfinished && hooks->went_on == output_.explained &&
@@ -179,6 +189,8 @@ TestWatch::Seen TestWatch::finish() {
   if (results.broken || may_run_no_tests(plain_) || contains(called_, "passWithNoTests")) return seen;
   if (results.ran_none())
     seen.shortfall = results.tests.empty() ? "it ran no tests" : "it ran no tests: all were skipped";
+  if (results.ran_none() && results.tests.empty() && output_.built && !output_.filtered)
+    seen.shortfall = kOnlyBuilt;
   if (hooks->open > 0) seen.shortfall = "its test runner was ended before it had run all tests";
   return seen;
 }

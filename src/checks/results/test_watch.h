@@ -8,6 +8,9 @@
 
 namespace ez::agents::checks {
 
+// The shortfall of a runner that has built the project, and has neither found nor left out a test.
+inline constexpr std::string_view kOnlyBuilt = "it ran no tests: it found none";
+
 class TestWatch {
  public:
   // Just before the script runs. All arguments outlive it; the lists are as in CheckCommand.

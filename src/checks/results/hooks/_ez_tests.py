@@ -108,9 +108,10 @@ def watch_result(result: Any, report: Report) -> None:
     def watch(method: str, outcome: str) -> None:
         plain = getattr(result, method)
 
-        def add(test: Any, *more: Any) -> Any:
+        def add(test: Any, *given: Any, **named: Any) -> Any:
+            more = (*given, *named.values())
             if method == "addSubTest" and more[-1] is None:
-                return plain(test, *more)
+                return plain(test, *given, **named)
             suite, _, name = test.id().partition(" ")[0].rpartition(".")
             name += (more[0] if method == "addSubTest" else test).id()[len(test.id().partition(" ")[0]):]
             full = f"{suite}::{name}" if suite else name
@@ -119,9 +120,9 @@ def watch_result(result: Any, report: Report) -> None:
             elif outcome != "failed" or full not in told:
                 report.write(outcome, suite, name, error_text(more[-1]) if more and outcome == "failed" else "")
             if outcome != "failed":
-                return plain(test, *more)
+                return plain(test, *given, **named)
             told.add(full)
-            return skip(test, "failed; excused by ez") if full in report.excused else plain(test, *more)
+            return skip(test, "failed; excused by ez") if full in report.excused else plain(test, *given, **named)
 
         setattr(result, method, add)
 

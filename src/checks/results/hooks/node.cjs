@@ -18,14 +18,14 @@ function safely(work) {
   }
 }
 
-// Gives the ids of the excused tests.
+// Gives the ids of the tests that are `excused`, and of the `only` ones that have to run.
 function leaveEnvironment() {
   for (const [name, separator, own] of [['NODE_OPTIONS', ' ', '--require=' + __filename], ['PYTHONPATH', ':', __dirname]]) {
     const parts = (process.env[name] || '').split(separator);
     if (process.env[name] === own) delete process.env[name];
     else if (parts.includes(own)) process.env[name] = parts.filter((part) => part !== own).join(separator);
   }
-  return JSON.parse(fs.readFileSync(path.join(__dirname, 'asked.json'), 'utf8')).excused;
+  return JSON.parse(fs.readFileSync(path.join(__dirname, 'asked.json'), 'utf8'));
 }
 
 // True: tests have failed, and all of them are excused.
@@ -46,6 +46,15 @@ function afterFirstCall(prototype, method, work) {
   };
 }
 
+// Whole files, because their tests often share state. All of them, if none has a test that is asked for.
+function narrowSequencer(prototype, only, pathOf) {
+  const sort = prototype.sort;
+  prototype.sort = function (files) {
+    const asked = files.filter((file) => only.some((id) => id.startsWith(path.relative('/workspace', String(pathOf(file))) + '::')));
+    return sort.call(this, asked.length ? asked : files);
+  };
+}
+
 function jestRecords(results) {
   const records = [];
   for (const file of results.testResults) {
@@ -58,11 +67,14 @@ function jestRecords(results) {
   return records;
 }
 
-function hookJest(excused) {
+function hookJest({ only, excused }) {
   const Module = require('module');
   const load = Module._load;
   Module._load = function (...given) {
     const loaded = load.apply(this, given);
+    if (only.length && /@jest\/test-sequencer(\/build\/index\.js)?$/.test(given[0])) {
+      safely(() => narrowSequencer((loaded.default || loaded).prototype, only, (file) => file.path));
+    }
     if (given[0] !== '@jest/reporters' || hookJest.done) return loaded;
     hookJest.done = true;
     safely(() => afterFirstCall(loaded.SummaryReporter.prototype, 'onRunComplete', function (contexts, results) {
@@ -84,9 +96,12 @@ function addVitestRecords(records, file, task, titles) {
   for (const inner of task.tasks) addVitestRecords(records, file, inner, titles.concat(inner.name));
 }
 
-function hookVitest(folder, excused) {
+function hookVitest(folder, { only, excused }) {
   const importModule = new Function('url', 'return import(url)');  // a syntax error in old versions
   const load = (name) => importModule(require('url').pathToFileURL(path.join(folder, 'dist', name)).href);
+  if (only.length) {
+    load('node.js').then((api) => narrowSequencer(api.BaseSequencer.prototype, only, (file) => file.moduleId || file[1])).catch(() => {});
+  }
   load('node.js').then((api) => (api.DefaultReporter ? api : load('reporters.js'))).then((api) => {
     afterFirstCall(Object.getPrototypeOf(api.DefaultReporter.prototype), 'reportSummary', function (files, errors) {
       const records = errors.length ? [['broken']] : [];
@@ -94,15 +109,29 @@ function hookVitest(folder, excused) {
         addVitestRecords(records, path.relative('/workspace', file.filepath), file, file.projectName ? [file.projectName] : []);
       }
       const config = this.ctx.config;
-      if (report(records, excused) && !config.bail && !config.coverage.enabled) {
-        process.on('exit', (status) => { if (status === 1) process.exitCode = 0; });
-      }
+      // Now, so that what fails later, such as a global teardown, still counts.
+      if (report(records, excused) && !config.bail && !config.coverage.enabled) process.exitCode = 0;
     });
   }).catch(() => {});
 }
 
+// By the outermost group or test. Before version 22, a pattern also leaves out the subtests of a test that it matches.
+function narrowNodeTest(only) {
+  if (parseInt(process.versions.node, 10) < 22 || process.execArgv.some((option) => /coverage|pattern|config/.test(option))) return;
+  const names = only.map((id) => id.split(/::| > | \(\d+\)$/)[0]);
+  if (!names.length || names.length > 100 || names.some((name) => /\.[cm]?[jt]s$/.test(name))) return;
+  const pattern = '^(' + names.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|') + ')';
+  const { prototype } = require('child_process').ChildProcess;
+  const spawn = prototype.spawn;
+  prototype.spawn = function (options) {
+    if ((options.envPairs || []).some((pair) => pair.startsWith('NODE_TEST_CONTEXT='))) options.args.splice(1, 0, '--test-name-pattern=' + pattern);
+    return spawn.call(this, options);
+  };
+}
+
 // As go-on.sh does it: the tests are read from the output.
-function hookNodeTest(excused) {
+function hookNodeTest({ only, excused }) {
+  narrowNodeTest(only);
   if (!excused.length || process.execArgv.some((option) => /coverage|bail/.test(option))) return;
   process.on('exit', (status) => {
     if (status !== 1) return;

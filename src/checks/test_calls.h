@@ -1,0 +1,18 @@
+// The functions that tests call, read from their text.
+//
+// Bounds: a test in a very large file, or beyond the first 100 files, calls none. Threads: any.
+#pragma once
+
+#include <set>
+
+#include "checks/results/test_results.h"
+#include "git/workspace/git.h"
+
+namespace ez::agents::checks {
+
+[[nodiscard]] Result<std::set<std::string>> calls_of_tests(const Git& git, const std::string& commit,
+                                                           const TestList& tests);
+// Of a line that defines the function or class; for git and RE2 alike.
+[[nodiscard]] std::string definition_pattern(const std::string& name);
+
+}  // namespace ez::agents::checks
