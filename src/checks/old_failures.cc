@@ -45,7 +45,7 @@ Result<std::string> why_calls_count(const Git& git, std::string_view task, const
                                     const TestList& old, const std::set<std::string>& of_green) {
   EZ_ASSIGN(const std::set<std::string> calls, calls_of_tests(git, changes.work(), old));
   GitCall diff;
-  diff.arguments = {"diff-tree", "-rp", "-U0", "--function-context", changes.base(), changes.work()};
+  diff.arguments = {"diff-tree", "-r", "-U0", "--function-context", changes.base(), changes.work()};
   diff.max_output_bytes = kMaxChangedFunctionsBytes;
   EZ_ASSIGN(const std::string all, git.text(diff));
   const std::vector<std::string> sources =
