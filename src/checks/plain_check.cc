@@ -162,7 +162,8 @@ std::string PlainCheck::check_commit(const std::string& commit, Verdict& verdict
     allow_mere_build(place_, again);
     again.demand_tests();
     verdict = {again.verdict(), std::move(again.text),
-               again.failed_with ? again.failed_with : verdict.exit_code, again.process.duration};
+               again.failed_with ? again.failed_with : verdict.exit_code, again.process.duration,
+               test_remarks(again)};
   }
   return failure;
 }
