@@ -17,6 +17,7 @@ INSIDE = """
 mount -t tmpfs none "$HIDDEN"
 ip link set lo up
 socat -b 262144 TCP-LISTEN:7878,bind=127.0.0.1,fork,nodelay,backlog=64 "UNIX-CONNECT:$HOME/wire" &
+while kill -0 $! && ! grep -q :1EC6 /proc/net/tcp; do :; done  # until it listens: a join is not repeated
 eval "$SETUP"
 exec "$@"
 """

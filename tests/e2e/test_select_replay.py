@@ -11,7 +11,7 @@ from harness import ROOT, Sandbox, ez
 
 DATA = Path(os.environ.get("EZ_OUTCOMES", ROOT.parent / "shared/data"))
 TABLE = DATA / "swe-bench-verified/outcomes.csv"
-ORDERS = 3
+ORDERS = 20
 
 
 def replay(table: Path, *options: str) -> list[dict[str, Any]]:
@@ -42,17 +42,17 @@ class ReplayTest(unittest.TestCase):
                 right, wrong, cost = (sum(column) / ORDERS for column in zip(*runs, strict=True))
                 policy = replay(TABLE, "--ratings", str(ratings), "--check", word.split()[0], "--worth", str(worth),
                                 "--orders", str(ORDERS), *(["--budget", "5", "--tasks", "50"] if limits else []))[0]
-                # In three orders of 50 tasks, a single task moves the value by up to 0.07.
-                margin = 0.15 if limits else 0.004 * worth
+                # Under this budget it is up to 0.03 below the reference over 600 orders, and 20 orders of 50 tasks are noisy.
+                margin = 0.1 if limits else 0.004 * worth
                 with self.subTest(check=word, worth=worth, limits=limits):
                     self.assertGreater(policy["value_usd"], worth * (right - wrong) - cost - margin)
 
     @unittest.skipUnless(TABLE.exists(), "no table of real outcomes here")
     def test_from_its_own_history_it_stops_in_time(self) -> None:
         fleet = ",".join(runpy.run_path(str(DATA / "simulate.py"))["FLEET"])
-        # Value and cost of the reference over 20 orders.
-        for check, value, cost in (("perfect", 3.650, 0.474), ("red", 3.031, 0.348), ("green", 2.015, 0.554)):
-            policy = replay(TABLE, "--agents", fleet, "--check", check)[0]
+        # Costs of the reference, and its values over 200 orders. Over 20, the luck of the check moves a value by more than 0.02.
+        for check, value, cost in (("perfect", 3.656, 0.474), ("red", 3.018, 0.348), ("green", 2.016, 0.554)):
+            policy = replay(TABLE, "--agents", fleet, "--check", check, "--orders", "200")[0]
             with self.subTest(check=check):
                 self.assertGreater(policy["value_usd"], value - 0.02)
                 self.assertLess(policy["cost_usd"], cost)
