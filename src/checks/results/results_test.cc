@@ -44,6 +44,13 @@ TEST(TaskWords, ThereAreManyWaysToAskForGreenTests) {
   EXPECT_TRUE(asks_for_steady("Fix the flaky test.", {"", "test_dice"}));
 }
 
+TEST(TestMessages, TheOrderOfASetIsNoDifference) {
+  const auto failure = [](const char* message) { return TestResult{"", "a", TestOutcome::kFailed, message}; };
+  EXPECT_TRUE(fails_alike(failure("x == y Differing items: a b"), failure("x == y Differing items: b a")));
+  EXPECT_TRUE(fails_alike(failure("1 in {'a', 'b'}"), failure("1 in {'b', 'a'}")));
+  EXPECT_FALSE(fails_alike(failure("{'a': 1, 'b': 2} == {}"), failure("{'a': 1, 'b': 3} == {}")));
+}
+
 TEST(TestOutput, TapNeedsAPlanAndKeepsEqualNamesApart) {
   EXPECT_TRUE(results_in_output("ok 1\nok then\n").tests.empty());
   const TestResults results = results_in_output("1..4\r\nok 1 - a\r\nnot ok 2 - a\r\nnot ok 3 b # skip\r\n");

@@ -90,11 +90,15 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
 
 bool fails_alike(const TestResult& a, const TestResult& b) {
   static const RE2 kVarying(R"(0x[0-9a-f]+|@[0-9a-f]{5,}|:\d+|line \d+|/tmp/\S+|[\d.]+ ?m?s\b|\d{6,})");
-  std::string first = a.message, second = b.message;
-  RE2::GlobalReplace(&first, kVarying, "");
-  RE2::GlobalReplace(&second, kVarying, "");
+  // Python prints sets, and the differences of dictionaries, in another order each time.
+  static const RE2 kUnordered(R"((Differing items:|[Ii]tems in the \w+ set).*|\{[^{}:]*,[^{}:]*\})");
   constexpr std::size_t kCompared = 160;  // long ones were cut at different places
-  return first.compare(0, kCompared, second, 0, kCompared) == 0;
+  const auto steady = [](std::string message) {
+    RE2::GlobalReplace(&message, kUnordered, "\\1");
+    RE2::GlobalReplace(&message, kVarying, "");
+    return message;
+  };
+  return steady(a.message).compare(0, kCompared, steady(b.message), 0, kCompared) == 0;
 }
 
 bool shares_word(std::string_view task, std::string_view text) {

@@ -17,7 +17,7 @@ struct LostTests {
 
 // Whether one of these "path::name" stands for the test.
 [[nodiscard]] bool is_among_titles(const std::vector<std::string>& titles, const TestResult& test);
-// Whether the messages are equal but for addresses, line numbers, times and temporary paths.
+// Whether the messages are equal but for addresses, line numbers, times, temporary paths and sets.
 [[nodiscard]] bool fails_alike(const TestResult& a, const TestResult& b);
 
 // Without its groups and parameters: as it stands in the source.

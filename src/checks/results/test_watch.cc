@@ -143,7 +143,8 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
           changed_at_ns(std::string(folder).append("/").append(name)) > began_ns_)
         continue;
       const Status status = read_report(folder, name, began_ns_, mask_, filed);
-      if (!status.ok() && seen.notes.size() < kMaxReportNotes)
+      // A run of some tests leaves the reports of the others as they were.
+      if (!status.ok() && only_.empty() && seen.notes.size() < kMaxReportNotes)
         seen.notes.push_back("the test report " + printable(name) +
                              " is ignored: " + status.error().message());
     }
