@@ -92,6 +92,16 @@ class RulesTest(Shop):
         self.assert_merged(self.again(FIX))
         self.assert_merged(self.shop(files, PYTEST + " -x", "touch other", old_failures="accept"))
 
+    def test_a_try_that_a_plugin_repeats_has_not_passed(self) -> None:
+        plugin = """from _pytest.runner import runtestprotocol
+def pytest_runtest_protocol(item):
+    for report in runtestprotocol(item, log=False) if item.name == "test_legacy" else []:
+        report.outcome = "rerun" if report.failed else report.outcome
+        item.ihook.pytest_runtest_logreport(report=report)
+"""
+        self.assert_merged(task := self.shop({**projects.PYTEST, "conftest.py": plugin}, PYTEST))
+        self.assertEqual(task["evidence"]["tests"]["passed"], 4)
+
     def test_a_runner_that_is_ended_does_not_pass(self) -> None:
         ends = {"test_z.py": case("last", "os.path.exists('spoiled') and os._exit(0)")}
         self.assert_stopped(self.shop({**GREEN, **ends}, UNITTEST, FIX + "touch spoiled"), "VERIFY_FAILED", "was ended")

@@ -73,7 +73,7 @@ def pytest_plugin(report: Report) -> object:
         if outcomes.get(test, ("", ""))[0] != "failed":
             if phase.failed:
                 outcomes[test] = ("failed", str(getattr(getattr(phase.longrepr, "reprcrash", None), "message", phase.longrepr)))
-            elif phase.skipped or phase.when == "call":
+            elif phase.skipped or (phase.passed and phase.when == "call"):  # a try that a plugin repeats is neither
                 outcomes[test] = ("skipped" if phase.skipped else "passed", "")
         if phase.failed and test in report.excused:
             phase.outcome, phase.wasxfail = "skipped", "excused by ez"
