@@ -32,8 +32,7 @@ class McpReply {
 
   bool pause(std::chrono::milliseconds duration) {
     stream();
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
+    std::unique_lock lock(pausing_);
     std::condition_variable_any().wait_for(lock, stop_.get_token(), duration, [] { return false; });
     return !stop_.stop_requested();
   }
@@ -75,6 +74,7 @@ class McpReply {
   Responder responder_;
   http::EventStream events_;
   std::stop_source stop_;
+  std::mutex pausing_;
   const bool may_stream_;
 };
 

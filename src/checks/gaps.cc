@@ -200,7 +200,8 @@ class GapFinder {
   void name_tests_without_assertion() {
     static const RE2 kLacksName(
         R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|is not a (?:function|constructor))"
-        R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute|positional arguments? but)");
+        R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute)"
+        R"(|positional arguments? but)");
     std::vector<std::string> names = changes_.tests().without_assertion;
     const std::optional<CheckRun>& without = examined_.without_work;
     if (!without || (!without->tests && !without->passed() && !without->did_not_build())) return;
