@@ -54,6 +54,7 @@ Result<bool> obtain_commit(const Ports& ports, const std::string& name_space, co
   if (fetched.ok()) return true;
   // Only a forge that answers can be said to lack it.
   EZ_TRY(ports.mirrors.fetch(name_space, git, remote, ""));
+  // cppcheck-suppress identicalConditionAfterEarlyExit ; the forge may have come back since
   return ports.mirrors.fetch(name_space, git, remote, commit).ok();
 }
 
