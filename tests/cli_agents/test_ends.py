@@ -7,10 +7,16 @@ import os
 import subprocess
 import sys
 import unittest
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from zoneinfo import ZoneInfo
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "e2e"))
 from harness import ROOT, Sandbox, Server, ez, git, make_repository, wait_until  # noqa: E402
+
+# Always hours ahead: a time of day that has just passed means a short wait. Tokyo has no summer time.
+RESET = datetime.now(UTC) + timedelta(hours=5)
+RESETS = f"resets {RESET.astimezone(ZoneInfo('Asia/Tokyo')):%-I%P} (Asia/Tokyo)"
 
 TOKEN = "a-token-of-a-person-0123456789"
 # Speaks MCP as agents do, with a handshake, to the address in its configuration.
@@ -30,7 +36,7 @@ print(said["result"]["protocolVersion"], tools, result["content"][0]["text"], as
 """
 AGENTS = {
     "soon": "if [ $EZ_ATTEMPT = 1 ]; then echo \"You've hit your usage limit. Try again in 1s.\"; exit 1; fi; echo done",
-    "evening": "echo \"You've hit your session limit · resets 8pm (Europe/Paris)\"",
+    "evening": f"echo \"You've hit your session limit · {RESETS}\"",
     "asks": "grep -q 'Nobody answers questions' $0 && echo Still: which database should I use? || echo Which one should I take?",
     "leaves": "(sleep 300 && echo never > late.txt) & echo All done.",
     "eager": "cp $0 prompt.txt; echo half > half.txt",
@@ -90,10 +96,10 @@ class Ends(unittest.TestCase):
     def test_a_limit_is_waited_for(self):
         run = self.begin("evening", "prompt: Look, workspace: read")
         task = wait_until(lambda: next((t for t in self.server.run(run)["tasks"] if t["state"] == "backoff"), None), "the wait")
-        self.assertRegex(task["next_at"], r"T1[89]:00:00")  # 8 in the evening in Paris
+        self.assertRegex(task["next_at"], f"^{RESET:%Y-%m-%dT%H}:00:00")
         for command in ("why", "show"):
             said = ez(command, run, *(["t"] if command == "why" else []), data=self.box.data).stdout
-            self.assertIn("resets 8pm (Europe/Paris)", said)
+            self.assertIn(RESETS, said)
         resting = next(a for a in self.server.call("GET", "/v1/agents")["items"] if a["type"] == "evening")
         self.assertEqual(resting["rests_until"], task["next_at"])
         ez("cancel", run, data=self.box.data)
