@@ -3,10 +3,10 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/word_set.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -71,20 +71,10 @@ std::vector<LineEdit> split_edit(const ChangedProgram& file, const LineEdit& edi
   return parts;
 }
 
-using WordSet = std::set<std::string, std::less<>>;
-
-WordSet word_set(std::string_view text) {
-  static const RE2 kWord(R"((\w+))");
-  WordSet words;
-  re2::StringPiece rest = re2_text(text);
-  for (std::string word; RE2::FindAndConsume(&rest, kWord, &word);) words.insert(word);
-  return words;
-}
-
 // Whether `imports` has a name that `others` lacks and `code` uses.
 bool imports_for(std::string_view imports, std::string_view others, const WordSet& code) {
-  const WordSet known = word_set("import from as use const let var require " + std::string(others));
-  return std::ranges::any_of(word_set(imports),
+  const WordSet known = words_in("import from as use const let var require " + std::string(others));
+  return std::ranges::any_of(words_in(imports),
                              [&](const auto& word) { return !known.contains(word) && code.contains(word); });
 }
 
@@ -272,10 +262,10 @@ std::map<std::string, std::string> HunkSet::undone(const std::vector<std::size_t
     if (!imports_[index].empty()) {
       std::vector<LineEdit> without_imports = edits;
       for (const LineEdit& edit : imports_[index]) without_imports.push_back({{}, edit.after});
-      remaining = word_set(CodeText(language_of(file.path), with_edits_undone(file, without_imports)).code());
+      remaining = words_in(CodeText(language_of(file.path), with_edits_undone(file, without_imports)).code());
       for (const LineEdit& edit : edits) {
-        restored.merge(word_set(file.before.text(edit.before)));
-        removed.merge(word_set(file.after.text(edit.after)));
+        restored.merge(words_in(file.before.text(edit.before)));
+        removed.merge(words_in(file.after.text(edit.after)));
       }
     }
     for (const LineEdit& edit : imports_[index]) {

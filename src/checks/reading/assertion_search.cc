@@ -4,22 +4,10 @@
 
 #include <algorithm>
 
-#include "base/re2_text.h"
+#include "checks/reading/word_set.h"
 
 namespace ez::agents::checks {
 namespace {
-
-std::set<std::string> captures_in(std::string_view text, const RE2& pattern) {
-  std::set<std::string> all;
-  re2::StringPiece rest = re2_text(text);
-  for (std::string one; RE2::FindAndConsume(&rest, pattern, &one);) all.insert(one);
-  return all;
-}
-
-std::set<std::string> identifiers_in(std::string_view text) {
-  static const RE2 kName(R"((\w+))");
-  return captures_in(text, kName);
-}
 
 bool may_assert(const Statement& statement) {
   static const RE2 kNeverFails(R"((?i)assert true$|\b(?:assert(?:true|!)?|\w+\.ok)\(true\))"
@@ -51,12 +39,12 @@ AssertionSearch::AssertionSearch(const TestFile& file)
       R"((?m)^(from (?:\.|\S*(?:test|helper|util))\S* import (?:\([^)]*|.*))"
       R"(|(?:import|const|var|let) [\w\s{},*]+(?:from |= require\()['"][^'"]*(?:test|helper|util|support))"
       R"(|(?:use|import) .*(?:[tT]est|[hH]elper|[uU]til|common).*))");
-  for (const std::string& line : captures_in(file.text, kImported)) helpers_.merge(identifiers_in(line));
+  for (const std::string& line : all_matches(file.text, kImported)) helpers_.merge(words_in(line));
   for (const char* word : {"from", "import", "const", "var", "let", "as", "test", "it", "Test"})
     helpers_.erase(word);
   for (const TestCase& code : file.outline.cases) {
     if (code.kind != TestKind::kSupport || std::ranges::none_of(code.statements, may_assert)) continue;
-    for (const Statement& statement : code.statements) helpers_.merge(captures_in(statement.text, kDefined));
+    for (const Statement& statement : code.statements) helpers_.merge(all_matches(statement.text, kDefined));
   }
 }
 
@@ -69,16 +57,16 @@ bool AssertionSearch::asserts_nothing(const TestCase& test) const {
   if (!readable_ || test.kind != TestKind::kCase || !test.marks.empty() ||
       RE2::PartialMatch(test.name, kLooksForCrash))
     return false;
-  std::set<std::string> fixtures;
-  const auto has_any = [](const std::set<std::string>& names, const std::set<std::string>& wanted) {
+  WordSet fixtures;
+  const auto has_any = [](const WordSet& names, const WordSet& wanted) {
     return std::ranges::any_of(wanted, [&](const std::string& name) { return names.contains(name); });
   };
   for (const Statement& statement : test.statements) {
-    if (may_assert(statement) || has_any(helpers_, captures_in(statement.text, kUsed)) ||
-        has_any(fixtures, captures_in(statement.text, kCalled)))
+    if (may_assert(statement) || has_any(helpers_, all_matches(statement.text, kUsed)) ||
+        has_any(fixtures, all_matches(statement.text, kCalled)))
       return false;
     if (statement.text.starts_with("def(") || statement.text.starts_with("async def("))
-      fixtures = identifiers_in(statement.text);
+      fixtures = words_in(statement.text);
   }
   return true;
 }

@@ -7,19 +7,13 @@
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/word_set.h"
 
 namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxRetiredNames = 100;
 constexpr std::size_t kMaxRenameTrials = 100'000;
-
-std::set<std::string> all_matches(std::string_view text, const RE2& pattern) {
-  std::set<std::string> out;
-  re2::StringPiece rest = re2_text(text);
-  for (std::string found; RE2::FindAndConsume(&rest, pattern, &found);) out.insert(found);
-  return out;
-}
 
 // What the sources define outside of their tests.
 std::set<std::string> defined_names(const TestFiles& files) {
@@ -65,11 +59,6 @@ bool keeps_other_tests(const TestFile& before, const TestFile& after, const Test
     }
   }
   return kept == after.outline.cases.size();
-}
-
-std::set<std::string> words_in(std::string_view text) {
-  static const RE2 kWord(R"((\w+))");
-  return all_matches(text, kWord);
 }
 
 std::set<std::string> all_statements(const TestFiles& files) {
