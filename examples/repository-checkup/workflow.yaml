@@ -78,7 +78,9 @@ tasks:
     when: tasks.inventory.output.text_files > 0 && inputs.max_fix_files > 0
     workspace: write
     run: python3 -B "$EZ_FILES/fix.py"
-    verify: python3 -B "$EZ_FILES/verify_fix.py" ${{ tasks.inventory.output.head }}
+    verify: >-
+      python3 -B "$EZ_FILES/verify_fix.py" ${{ tasks.inventory.output.head }} ${{ inputs.report_path }}
+      CHANGELOG.md
     retry: {max_attempts: 1}
 
   - id: report
@@ -95,6 +97,7 @@ tasks:
     run: python3 -B "$EZ_FILES/report.py"
     verify: >-
       python3 -B "$EZ_FILES/verify_report.py" ${{ tasks.inventory.output.head }} ${{ inputs.report_path }}
+      CHANGELOG.md
     on_failure: pause
     checkpoint: true
 

@@ -8,9 +8,8 @@ somebody else's, the report stands beside it as REPORT.checkup.md (see report.py
 import sys
 
 from common import git, read_file, show
-from report_sections import MARK
 from secret_patterns import matches
-from verify_fix import changes
+from verify_fix import changes, report_files
 from whitespace_rules import same_but_whitespace
 
 SECTIONS = (
@@ -29,9 +28,7 @@ SECTIONS = (
 
 
 def problems(base, paths):
-    beside = paths[0][:-3] + ".checkup.md"
-    if MARK.encode() in (read_file(beside, 4096) or b""):
-        paths = [beside] + paths[1:]
+    paths = report_files(paths)
     allowed = set(paths)
     for path in git("ls-files", "--others", "--exclude-standard", "-z").split(b"\0")[:-1]:
         if show(path) not in allowed:
