@@ -23,6 +23,7 @@ constexpr std::size_t kMaxTestsWithoutAssertion = 100;
 constexpr std::size_t kMaxProgramBytes = 1 << 20;
 constexpr std::size_t kMaxGapDiffBytes = 1'000;
 constexpr std::size_t kMaxGapDetailBytes = 6 * 1024;
+constexpr std::size_t kMaxGapLocations = 10;
 constexpr std::size_t kMaxGapListBytes = 1'500;  // in the evidence
 
 Value gap_values(const std::vector<std::string>& names) {
@@ -128,6 +129,7 @@ class GapFinder {
         std::ranges::count(examined_.remarks, "check_flaky", &protocol::Remark::kind) > 0 ||
         contains(place_.item().verify, "EZ_OUTPUT"))
       return all(HunkVerdict::kUntried);
+    bool passes_without_all = false;
     // The run without the work was a trial of all hunks as one group.
     if (without && !without->process.stopped && !changes_.tests().added_in_source) {
       const HunkVerdict verdict = hunk_verdict(place_.job(), *without, examined_.work);
@@ -136,11 +138,11 @@ class GapFinder {
       };
       const bool is_alone = !strong_ && gaps_.hunks == 1 && hunks.hunks()[0].stubs.empty() &&
                             changes_.paths(may_matter).size() == 1;
-      if (verdict == HunkVerdict::kUntested || is_alone) return all(verdict);
+      if (is_alone) return all(verdict);
+      passes_without_all = verdict == HunkVerdict::kUntested;
     }
     // Where the environment is made from the sources, each trial would cost a setup.
-    if (!strong_ && without && without->environment != examined_.work.environment)
-      return all(HunkVerdict::kUntried);
+    const bool is_costly = !strong_ && without && without->environment != examined_.work.environment;
     std::vector<bool> suspect;
     for (const CodeHunk& hunk : hunks.hunks()) {
       const std::string name = hunk.function.substr(hunk.function.find_last_of(" .:") + 1);
@@ -151,8 +153,18 @@ class GapFinder {
     // The last workspace has to be removed within the budget too.
     const auto closing = std::clamp(examined_.work_time - examined_.work.process.duration, {},
                                     std::max(place_time_, check_time_ / 3));
-    return try_hunks(place_.job(),
-                     {changes_, examined_, hunks, std::move(suspect), began_ + budget_ - closing, strong_});
+    HunkVerdicts verdicts = try_hunks(
+        place_.job(), {changes_, examined_, hunks, std::move(suspect),
+                       is_costly ? began_ : began_ + budget_ - closing, strong_, passes_without_all});
+    // A refactoring: the tests notice a part of the change, but not the whole. That they pass with the
+    // earlier form of its other parts is no gap.
+    const auto is_noticed = [](HunkVerdict one) {
+      return one == HunkVerdict::kTested || one == HunkVerdict::kUnknown;
+    };
+    if (passes_without_all && changes_.tests().added.empty() &&
+        std::ranges::any_of(verdicts.of_hunks, is_noticed))
+      std::ranges::replace(verdicts.of_hunks, HunkVerdict::kUntested, HunkVerdict::kUnknown);
+    return verdicts;
   }
 
   void remark(const char* kind, const std::string& text) {
@@ -167,29 +179,41 @@ class GapFinder {
 
   void report(const HunkSet& hunks, const HunkVerdicts& verdicts) {
     std::vector<std::string> names;
+    Value::List locations;
     for (std::size_t i = 0; i < verdicts.of_hunks.size(); ++i) {
       if (verdicts.of_hunks[i] != HunkVerdict::kUntested) continue;
       names.push_back(hunks.name(i));
+      const auto [first, last] = hunks.lines(i);
+      locations.emplace_back(Value::Map{{"file", hunks.files()[hunks.hunks()[i].file].path},
+                                        {"line", static_cast<std::int64_t>(first)},
+                                        {"end_line", static_cast<std::int64_t>(last)}});
       gaps_.details += shortened(hunks.diff(i), kMaxGapDiffBytes);
     }
     const auto count = [&](HunkVerdict verdict) {
       return std::int64_t{std::ranges::count(verdicts.of_hunks, verdict)};
     };
     const std::int64_t untried = count(HunkVerdict::kUntried) + static_cast<std::int64_t>(unread_);
+    Value gaps = gap_values(names);
+    locations.resize(std::min(gaps.as_list().size(), kMaxGapLocations));
     examined_.evidence.set("hunks", Value::Map{{"total", static_cast<std::int64_t>(gaps_.hunks)},
                                                {"tested", count(HunkVerdict::kTested)},
                                                {"untested", count(HunkVerdict::kUntested)},
                                                {"unknown", count(HunkVerdict::kUnknown)},
                                                {"untried", untried},
-                                               {"gaps", gap_values(names)},
+                                               {"gaps", std::move(gaps)},
+                                               {"locations", std::move(locations)},
                                                {"runs", verdicts.runs},
                                                {"check_ms", std::int64_t{check_time_.count()}},
                                                {"budget_ms", std::int64_t{budget_.count()}},
                                                {"duration_ms", std::int64_t{spent().count()}}});
     const std::string of_all = " of " + std::to_string(gaps_.hunks) + (gaps_.hunks == 1 ? " hunk" : " hunks");
     if (!names.empty()) {
-      add_gaps("hunks_untested", "its check leaves " + std::to_string(names.size()) + of_all +
-                                     " untested, and also passes without " + name_list(names));
+      std::string others = std::to_string(count(HunkVerdict::kTested)) + " tested";
+      if (const auto unknown = count(HunkVerdict::kUnknown); unknown > 0)
+        others += ", " + std::to_string(unknown) + " unknown";
+      if (untried > 0) others += ", " + std::to_string(untried) + " not tried";
+      add_gaps("hunks_untested", "its check leaves " + std::to_string(names.size()) + of_all + " untested (" +
+                                     others + "), and also passes without " + name_list(names));
     }
     if (strong_ && untried > 0)
       examined_.doubts.push_back(std::to_string(untried) + of_all +

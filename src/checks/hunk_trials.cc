@@ -25,9 +25,12 @@ class HunkTrials {
       : job_(job),
         request_(request),
         work_(request.examined.work),
-        search_(request.suspect, !request.exact && !request.examined.red_tests.empty() &&
-                                     request.suspect.size() > 1 && work_.process.duration >= kWorthNarrowing),
-        full_run_(work_.process.duration) {}
+        search_(request.suspect, request.hunks.linked(),
+                !request.exact && !request.examined.red_tests.empty() && request.suspect.size() > 1 &&
+                    work_.process.duration >= kWorthNarrowing),
+        full_run_(work_.process.duration) {
+    if (request.passes_without_all) search_.record_pass_without_all();
+  }
 
   HunkVerdicts run() {
     // Checks with a network or secrets may get in each other's way.

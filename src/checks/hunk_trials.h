@@ -18,6 +18,7 @@ struct HunkTrialsRequest {
   std::vector<bool> suspect;  // as in HunkSearch
   std::chrono::steady_clock::time_point deadline;
   bool exact = false;  // each run has all tests and a new workspace
+  bool passes_without_all = false;
 };
 
 struct HunkVerdicts {

@@ -1,5 +1,6 @@
 #include "checks/hunks/hunk_search.h"
 
+#include <numeric>
 #include <utility>
 
 namespace ez::agents::checks {
@@ -9,8 +10,8 @@ constexpr std::size_t kFewHunks = 3;  // are tried one by one
 
 }  // namespace
 
-HunkSearch::HunkSearch(const std::vector<bool>& suspect, bool narrow)
-    : narrow_(narrow), verdicts_(suspect.size(), HunkVerdict::kUntried) {
+HunkSearch::HunkSearch(const std::vector<bool>& suspect, std::vector<bool> linked, bool narrow)
+    : narrow_(narrow), linked_(std::move(linked)), verdicts_(suspect.size(), HunkVerdict::kUntried) {
   for (const bool wanted : {true, false}) {
     for (std::size_t hunk = 0; hunk < suspect.size(); ++hunk) {
       if (suspect[hunk] == wanted) singles_.push_back(hunk);
@@ -22,6 +23,14 @@ HunkSearch::HunkSearch(const std::vector<bool>& suspect, bool narrow)
   for (; suspects_.size() < most && suspect[singles_.front()]; singles_.pop_front())
     suspects_.push_back(singles_.front());
   parts_.push_back(suspects_);
+}
+
+void HunkSearch::record_pass_without_all() {
+  singles_.clear();
+  parts_.clear();
+  HunkTrial all{std::vector<std::size_t>(verdicts_.size())};
+  std::iota(all.hunks.begin(), all.hunks.end(), 0);
+  record(all, HunkVerdict::kUntested);
 }
 
 std::optional<HunkTrial> HunkSearch::next(bool full) {
@@ -44,8 +53,16 @@ void HunkSearch::record(const HunkTrial& trial, HunkVerdict verdict) {
   const std::vector<std::size_t>& hunks = trial.hunks;
   if (trial.narrow && verdict == HunkVerdict::kUntested) {
     pool_.push_back(hunks.front());
-  } else if (hunks.size() == 1 || verdict == HunkVerdict::kUntested) {
-    for (const std::size_t hunk : hunks) verdicts_[hunk] = verdict;
+  } else if (hunks.size() == 1) {
+    verdicts_[hunks.front()] = verdict;
+  } else if (verdict == HunkVerdict::kUntested) {
+    for (auto hunk = hunks.rbegin(); hunk != hunks.rend(); ++hunk) {
+      if (linked_[*hunk]) {
+        parts_.push_back({*hunk});
+      } else {
+        verdicts_[*hunk] = verdict;
+      }
+    }
   } else if (narrow_ && hunks == suspects_) {
     singles_.insert(singles_.begin(), hunks.begin(), hunks.end());
     suspects_.clear();

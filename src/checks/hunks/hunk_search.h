@@ -1,5 +1,6 @@
 // Which hunks to undo next. One passing run shows a whole group to be untested, so hunks that are likely to
-// be are undone together. A hunk counts as tested only by a run of its own. Pure.
+// be are undone together. A hunk counts as tested only by a run of its own, and so does a linked hunk as
+// untested: a function that is undone with its caller is not missed. Pure.
 #pragma once
 
 #include <deque>
@@ -18,7 +19,11 @@ struct HunkTrial {
 class HunkSearch {
  public:
   // `suspect`: for each hunk, whether it is likely to be untested.
-  HunkSearch(const std::vector<bool>& suspect, bool narrow);
+  // `linked`: as HunkSet::linked().
+  HunkSearch(const std::vector<bool>& suspect, std::vector<bool> linked, bool narrow);
+
+  // Before any trial: the check is known to pass with all hunks undone.
+  void record_pass_without_all();
 
   // Nullopt: there is none until a running trial is recorded. `full`: a narrow one is not worth its time.
   [[nodiscard]] std::optional<HunkTrial> next(bool full);
@@ -27,6 +32,7 @@ class HunkSearch {
 
  private:
   bool narrow_;
+  std::vector<bool> linked_;
   std::vector<HunkVerdict> verdicts_;
   std::deque<std::size_t> singles_;
   std::vector<std::size_t> suspects_;            // the first group

@@ -228,13 +228,45 @@ void HunkSet::stub_new_functions() {
   }
 }
 
+std::pair<std::size_t, std::size_t> HunkSet::lines(std::size_t hunk) const {
+  const CodeHunk& one = hunks_[hunk];
+  const ProgramText& text = files_[one.file].after;
+  const LineRange range = text.trimmed({one.edits.front().after.begin, one.edits.back().after.end});
+  const std::size_t first = std::min(range.begin + 1, text.size());
+  return {first, std::max(first, range.end)};
+}
+
 std::string HunkSet::name(std::size_t hunk) const {
   const CodeHunk& one = hunks_[hunk];
-  const ChangedProgram& file = files_[one.file];
-  const LineRange lines = file.after.trimmed({one.edits.front().after.begin, one.edits.back().after.end});
-  return file.path + ":" + std::to_string(std::min(lines.begin + 1, file.after.size())) +
-         (lines.end > lines.begin + 1 ? "-" + std::to_string(lines.end) : "") +
+  const auto [first, last] = lines(hunk);
+  return files_[one.file].path + ":" + std::to_string(first) +
+         (last > first ? "-" + std::to_string(last) : "") +
          (one.function.empty() ? "" : " (" + one.function + ")");
+}
+
+std::vector<bool> HunkSet::linked() const {
+  static const RE2 kName(R"(\b([A-Za-z_]\w*))");
+  std::vector<WordSet> earlier;
+  earlier.reserve(files_.size());
+  for (const ChangedProgram& file : files_)
+    earlier.push_back(all_matches(file.before.text({0, file.before.size()}), kName));
+  std::map<std::string, std::set<std::size_t>> users;
+  WordSet introduced;
+  for (std::size_t i = 0; i < hunks_.size(); ++i) {
+    const CodeHunk& hunk = hunks_[i];
+    for (const LineEdit& edit : hunk.edits) {
+      for (const std::string& name : all_matches(files_[hunk.file].after.text(edit.after), kName)) {
+        users[name].insert(i);
+        if (!earlier[hunk.file].contains(name) || hunk.function == name) introduced.insert(name);
+      }
+    }
+  }
+  std::vector<bool> linked(hunks_.size());
+  for (const auto& [name, hunks] : users) {
+    if (hunks.size() < 2 || !introduced.contains(name)) continue;
+    for (const std::size_t hunk : hunks) linked[hunk] = true;
+  }
+  return linked;
 }
 
 std::string HunkSet::diff(std::size_t hunk) const {

@@ -45,6 +45,11 @@ class HunkSet {
   [[nodiscard]] const std::vector<CodeHunk>& hunks() const { return hunks_; }
   // "cart.py:10-12 (total)"
   [[nodiscard]] std::string name(std::size_t hunk) const;
+  // In the new text, counted from 1, with the last one.
+  [[nodiscard]] std::pair<std::size_t, std::size_t> lines(std::size_t hunk) const;
+  // For each hunk, whether it shares a name that the change introduces with another, as a new function does
+  // with its caller.
+  [[nodiscard]] std::vector<bool> linked() const;
   [[nodiscard]] std::string diff(std::size_t hunk) const;
   // The texts of the files that those hunks lie in, by path. Imports follow the code that uses them.
   [[nodiscard]] std::map<std::string, std::string> undone(const std::vector<std::size_t>& which) const;
