@@ -100,8 +100,8 @@ endif()
 
 include(cmake/EzCost.cmake)
 include(cmake/EzSbom.cmake)
-foreach(module base config expression fleet log protocol telemetry environments orchestration queue security core http
-               sandbox storage engine forge git identity kube loadgen mcp models secrets cluster healing knowledge
+foreach(module base config expression fleet log protocol telemetry verdict environments orchestration queue security
+               core http sandbox storage engine forge git identity kube loadgen mcp models secrets cluster healing knowledge
                messaging observability planning previews rehearsal teamwork workplace api checks datadir runners serving cli
                backup worker app)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")

@@ -6,10 +6,12 @@
 
 #include "api/context.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "core/acceptance_view.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
+#include "core/verdict_view.h"
 #include "engine/goal_items.h"
 #include "engine/work_item.h"
 #include "git/workspace/file_lock.h"
@@ -143,11 +145,13 @@ Result<Value::List> proven_changes(const core::Run& run) {
       if (key.source == core::CostSource::kGateway) spent[key.task].models.insert(key.model);
     }
   }
+  const core::Verdicts verdicts(run);
   Value::List changes;
   std::size_t bytes = 0;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].get().head.empty()) continue;
     EZ_ASSIGN(Value change, proven_change(run, i, spent[i]));
+    change.set("outcome", member_at(verdicts.of_task(i), "outcome"));
     if (const core::goals::Step* step = core::step_of(run, i))
       change.set("plan", proven_step(*run.goal, *step));
     bytes += to_json(change).size();
@@ -187,14 +191,14 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
                              {"finished_at", format_time(run.finished_ms)},
                              {"cost_microusd", run.cost_microusd},
                              {"changes", std::move(changes)}});
+  predicate.set("verdict", core::Verdicts(run).of_run());
   if (has_claims) {
     EZ_ASSIGN(Value goal, proven_goal(run));
     predicate.set("goal", std::move(goal));
   }
   if (Value::List scenarios = proven_scenarios(run); !scenarios.empty())
     predicate.set("acceptance", std::move(scenarios));
-  const bool has_more = has_claims || predicate.find("acceptance") != nullptr;
-  if (has_more && to_json(predicate).size() > protocol::kMaxStatementBytes) return proof_too_large();
+  if (to_json(predicate).size() > protocol::kMaxStatementBytes) return proof_too_large();
   Value subjects;
   subjects.push(Value::Map{{"name", run.branch}, {"digest", Value::Map{{"gitCommit", head}}}});
   const Value statement(Value::Map{{"_type", protocol::kStatementType},

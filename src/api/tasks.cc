@@ -3,6 +3,7 @@
 #include "api/context.h"
 #include "api/task_control.h"
 #include "base/fields.h"
+#include "core/verdict_view.h"
 #include "core/view.h"
 
 namespace ez::api {
@@ -101,7 +102,10 @@ void with_task(Context& context, const DeferredPtr& answer, RunId run, const std
 void answer_task(Context& context, const DeferredPtr& answer, RunId run, const std::string& task,
                  Permission permission) {
   with_task(context, answer, run, task, permission, [answer](const core::Run& found, std::uint32_t index) {
-    answer->json(200, core::task_view(found, index));
+    Value view = core::task_view(found, index);
+    if (Value verdict = core::Verdicts(found).of_task(index); !verdict.is_null())
+      view.set("verdict", std::move(verdict));
+    answer->json(200, view);
   });
 }
 

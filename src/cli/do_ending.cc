@@ -4,11 +4,13 @@
 
 #include "base/ascii.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "cli/frame.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/verdict_text.h"
 #include "cli/view_items.h"
 #include "orchestration/publishing.h"
 #include "planning/do_workflow.h"
@@ -50,7 +52,8 @@ std::string stopped_task_text(const std::string& run, const Value& task, const F
     const std::string branch = printable(task.string_or("branch", ""));
     out += indented_lines(task.string_or("conflict", ""), "    ") + "  git diff HEAD..." + branch +
            "   shows the work\n";
-    if (error_text(task).starts_with("REVIEW_NEEDED")) out += "  ez approve" + both + "   accepts it\n";
+    if (member_at(task, "error").string_or("code", "") == "REVIEW_NEEDED")
+      out += "  ez approve" + both + "   accepts it\n";
     return out + "  ez retry" + both + "   has it done again\n";
   }
   if (state == "question") return out + "  ez answer" + both + " TEXT\n";
@@ -67,15 +70,11 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   run.take_run(view);
   std::string out, stopped;
   bool red_before = false;
-  bool still_red = false;
   for (const Value& task : view_items(view, "tasks")) {
     const Value output = task.find("output") == nullptr ? Value() : *task.find("output");
     if (task.string_or("id", "") == planning::kBaselineTask) red_before = !output.bool_or("passed", true);
     if (const std::string_view summary = output.string_or("summary", ""); !strip(summary).empty())
       out += "\n" + indented_lines(summary, "  ");
-    if (const Value* evidence = task.find("evidence");
-        evidence != nullptr && evidence->find("tests") != nullptr)
-      still_red = still_red || !view_items(*evidence->find("tests"), "old_failures").empty();
     stopped += stopped_task_text(run.id, task, limits);
   }
   out += "\n" + stopped;
@@ -85,7 +84,8 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
     EZ_ASSIGN(const std::string size, diff_size_text(api, run.id));
     facts = size + "; " + facts;
   }
-  if (run.state != "succeeded") {
+  if (run.state != "succeeded" || !run.verdict) {
+    if (run.verdict) out += verdict_text(*run.verdict, limits);
     const TaskPicture* opening = run.find(orchestration::kOpenTask);
     const bool only_unpublished = opening != nullptr && opening->state == "paused";
     if (red_before && !only_unpublished)
@@ -94,22 +94,12 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
     out +=
         "  Run " + run.id + (is_over(run.state) ? " " + run.state : " waits for you") + "; " + facts + ".\n";
   } else {
-    const std::string verdict = run.head.empty() ? "Nothing was changed"
-                                : verify.empty() ? "Not checked: no tests were found"
-                                : still_red
-                                    ? "Checked: " + check + " passes except for tests that failed before"
-                                : red_before ? "Checked: " + check + " failed before and passes now"
-                                             : "Checked: " + check + " passes";
-    out += state_mark(run.state, limits) + " " + verdict + "; " + facts + ".\n";
+    out += verdict_text(*run.verdict, limits, facts);
   }
   std::string pull_requests;
   if (TaskPicture* opened = run.find(orchestration::kOpenTask); opened && opened->state == "succeeded") {
-    for (const std::string& remark : std::exchange(opened->remarks, {}))
-      pull_requests += "\n  " + printable(remark) + "\n";
-  }
-  for (TaskPicture& task : run.tasks) {  // `true` stood in for the check
-    if (verify.empty())
-      std::erase_if(task.remarks, [](const std::string& text) { return text.starts_with("its check"); });
+    for (const RemarkPicture& remark : std::exchange(opened->remarks, {}))
+      pull_requests += "\n  " + printable(remark.text) + "\n";
   }
   out += remarks_text(run) + pull_requests;
   if (says_merge && !run.head.empty()) out += "\n  git merge " + printable(run.branch) + "\n";

@@ -173,7 +173,7 @@ class RunFollower {
           for (const Value& task : tasks->as_list()) picture_.take_task(task);
         }
         if (event.name == "snapshot" && picture_.state == "paused" &&
-            picture_.error.starts_with("BUDGET_EXCEEDED") && notes_.size() < kMaxNotes) {
+            picture_.error_code == "BUDGET_EXCEEDED" && notes_.size() < kMaxNotes) {
           notes_.push_back(stamped(notice_line("budget_exceeded", *view)));
         }
         for (const TaskPicture& task : picture_.tasks) {

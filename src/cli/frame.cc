@@ -9,7 +9,9 @@
 #include "base/clock.h"
 #include "base/utf8.h"
 #include "cli/text.h"
+#include "cli/verdict_text.h"
 #include "config/repository_source.h"
+#include "verdict/findings.h"
 
 namespace ez::cli {
 namespace {
@@ -127,7 +129,7 @@ class Drawing {
     out.push_back(bar());
     if (run_.state == "paused" && !run_.error.empty()) {
       out.push_back(below(printable(run_.error), "33;1"));
-      if (run_.error.starts_with("BUDGET_EXCEEDED"))
+      if (run_.error_code == "BUDGET_EXCEEDED")
         out.push_back(below("ez budget " + run_.id + " --add USD   or   ez cancel " + run_.id, "1"));
     }
     for (const TaskPicture& task : run_.tasks) {
@@ -277,7 +279,7 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   }
   if (state == "skipped") return task.id + " skipped";
   if (state == "failed") return task.id + " failed" + why;
-  if (state == "backoff" && task.error.starts_with("AGENT_LIMIT_REACHED"))
+  if (state == "backoff" && task.error_code == "AGENT_LIMIT_REACHED")
     return task.id + " waits until " + format_time(task.next_ms) + why;
   if (state == "backoff")
     return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
@@ -304,9 +306,10 @@ std::string remarks_text(const RunPicture& run) {
   std::size_t count = 0;
   std::set<std::string_view> of_repository;  // every task has the same
   for (const TaskPicture& task : run.tasks) {
-    for (const std::string& remark : task.remarks) {
-      if (remark.starts_with("not given to the agent") && !of_repository.insert(remark).second) continue;
-      if (++count <= kShown) out += "  note  " + task.id + ": " + printable(remark) + "\n";
+    for (const auto& [kind, remark] : task.remarks) {
+      if (task.has_verdict && verdict::covers_remark(kind)) continue;
+      if (kind == "not_given" && !of_repository.insert(remark).second) continue;
+      if (++count <= kShown) out += "  note: " + task.id + ": " + printable(remark) + "\n";
     }
   }
   if (count > kShown)
@@ -335,6 +338,7 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
     }
   }
   if (failed > kShown) out += "  and " + std::to_string(failed - kShown) + " more; ez show " + run.id + "\n";
+  if (run.verdict) out += verdict_text(*run.verdict, limits);
   out += remarks_text(run);
   if (!run.branch.empty()) {
     out += "  branch " + printable(run.branch) + (run.head.empty() ? "" : " at " + run.head.substr(0, 12)) +

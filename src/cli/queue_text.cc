@@ -7,6 +7,7 @@
 #include "base/name_list.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "verdict/verdict.h"
 
 namespace ez::cli {
 namespace {
@@ -34,6 +35,7 @@ std::string batches_text(const Value& view) {
   struct Batch {
     const Value* check = nullptr;
     std::vector<std::string> tasks;
+    bool is_checked = false;
   };
   std::vector<Batch> batches;
   std::map<std::string_view, std::size_t> places;  // by commit
@@ -42,13 +44,17 @@ std::string batches_text(const Value& view) {
     if (check == nullptr || check->int_or("batch", 1) < 2) continue;
     const auto [place, added] = places.try_emplace(check->string_or("commit", ""), batches.size());
     if (added) batches.push_back({check, {}});
+    if (const auto verdict = verdict::verdict_in(task);
+        !verdict || verdict->outcome != verdict::Outcome::kNotChecked)
+      batches[place->second].is_checked = true;
     batches[place->second].tasks.push_back(printable(task.string_or("id", "")));
   }
   std::string out;
   for (std::size_t i = 0; i < batches.size() && i < kMaxShownBatches; ++i) {
     const Value& check = *batches[i].check;
-    out += "batch  " + name_list(batches[i].tasks) + ": passed in a batch of " +
-           std::to_string(check.int_or("batch", 0)) + " on " +
+    out += "batch  " + name_list(batches[i].tasks) +
+           (check.bool_or("passed", false) && batches[i].is_checked ? ": passed" : ": merged") +
+           " in a batch of " + std::to_string(check.int_or("batch", 0)) + " on " +
            printable(check.string_or("commit", "").substr(0, 12)) + "; " +
            logs_command_for(check.string_or("log", "")) + "\n";
   }

@@ -1,6 +1,7 @@
 #include "cli/run_picture.h"
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "orchestration/publishing.h"
@@ -64,6 +65,8 @@ void RunPicture::take_run(const Value& view) {
   head = view.string_or("head", "");
   if (head.empty()) branch.clear();  // the first merge makes it
   error = error_text(view);
+  error_code = member_at(view, "error").string_or("code", "");
+  verdict = verdict::verdict_in(view);
   for (const Value& task : view_items(view, "tasks")) take_task(task);
   take_merge_queue(view);
 }
@@ -112,6 +115,8 @@ void RunPicture::take_task(const Value& view) {
   task->finished_ms = parse_time(view.string_or("finished_at", ""));
   task->next_ms = parse_time(view.string_or("next_at", ""));
   task->error = error_text(view);
+  task->error_code = member_at(view, "error").string_or("code", "");
+  task->has_verdict = view.find("verdict") != nullptr;
   task->message = view.string_or("message", "");
   task->group = view.string_or("group", "");
   task->is_group = view.int_or("instances", 0) > 0;
@@ -119,10 +124,12 @@ void RunPicture::take_task(const Value& view) {
   task->remarks.clear();
   const Value* output = task->id == orchestration::kOpenTask ? view.find("output") : nullptr;
   if (const Value* requests = output ? output->find("requests") : nullptr; requests && requests->is_list()) {
-    for (const Value& request : requests->as_list()) task->remarks.emplace_back(request.string_or("url", ""));
+    for (const Value& request : requests->as_list())
+      task->remarks.push_back({"pull_request", std::string(request.string_or("url", ""))});
   }
   for (const Value& remark : view_items(view, "remarks"))
-    task->remarks.emplace_back(remark.string_or("text", ""));
+    task->remarks.push_back(
+        {std::string(remark.string_or("kind", "")), std::string(remark.string_or("text", ""))});
   task->artifacts.clear();
   for (const Value& artifact : view_items(view, "artifacts"))
     task->artifacts.emplace_back(artifact.string_or("name", ""));

@@ -9,8 +9,14 @@
 
 #include "base/value.h"
 #include "cli/api_port.h"
+#include "verdict/verdict.h"
 
 namespace ez::cli {
+
+struct RemarkPicture {
+  std::string kind;
+  std::string text;
+};
 
 struct TaskPicture {
   std::string id;
@@ -19,18 +25,20 @@ struct TaskPicture {
   std::int64_t attempt = 0;
   std::int64_t max_attempts = 0;
   std::string agent;
-  std::int64_t started_ms = 0;       // of the present attempt; 0: not started
-  std::int64_t finished_ms = 0;      // 0: not finished
-  std::int64_t next_ms = 0;          // when it goes on by itself; 0: unknown
-  std::string error;                 // "CODE: message"
-  std::vector<std::string> remarks;  // what a person should know besides the state
-  std::string message;               // what a person is asked
-  std::string group;                 // of an instance: the id of its for_each task
-  bool is_group = false;             // a for_each task that has instances
+  std::int64_t started_ms = 0;         // of the present attempt; 0: not started
+  std::int64_t finished_ms = 0;        // 0: not finished
+  std::int64_t next_ms = 0;            // when it goes on by itself; 0: unknown
+  std::string error;                   // "CODE: message"
+  std::vector<RemarkPicture> remarks;  // what a person should know besides the state
+  std::string message;                 // what a person is asked
+  std::string group;                   // of an instance: the id of its for_each task
+  bool is_group = false;               // a for_each task that has instances
   std::vector<std::string> artifacts;
   std::string queue_text = {};   // its place in the merge queue; empty: not known
   bool is_being_merged = false;  // a worker has its change, whichever task holds the lease
   bool is_unused = false;        // of a follow-up round that has not begun: not drawn or counted
+  bool has_verdict = false;
+  std::string error_code = {};
 };
 
 [[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
@@ -55,9 +63,11 @@ struct RunPicture {
   std::string branch;
   std::string head;
   std::string error;
+  std::string error_code;
   std::int64_t model_calls = 0;     // as take_costs() was told
   std::int64_t replayed_calls = 0;  // of them: answered from a recording
   std::vector<TaskPicture> tasks;
+  std::optional<verdict::Verdict> verdict;
 
   [[nodiscard]] TaskPicture* find(std::string_view task);
   // Takes over a view of the run: its own fields, and its tasks when it has some. Tasks that are known are

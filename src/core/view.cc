@@ -11,6 +11,7 @@
 #include "core/run_digest.h"
 #include "core/selection.h"
 #include "core/variables.h"
+#include "core/verdict_view.h"
 #include "core/view_number.h"
 #include "core/view_queue.h"
 #include "orchestration/file/schema.h"
@@ -216,7 +217,13 @@ Value run_view(const Run& run) {
   view.set("inputs", run.inputs);
   Value::List tasks;
   tasks.reserve(run.tasks.size());
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) tasks.push_back(task_view(run, i));
+  const Verdicts verdicts(run);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    tasks.push_back(task_view(run, i));
+    if (Value verdict = verdicts.of_task(i); !verdict.is_null())
+      tasks.back().set("verdict", std::move(verdict));
+  }
+  view.set("verdict", verdicts.of_run());
   view.set("tasks", Value(std::move(tasks)));
   view.set("signals", signals_view(run));
   auto outputs = parse_json(run.outputs.empty() ? "null" : run.outputs);

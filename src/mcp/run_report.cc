@@ -5,11 +5,12 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/money_text.h"
+#include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
 #include "http/url.h"
-#include "mcp/evidence.h"
+#include "verdict/findings.h"
 
 namespace ez::mcp {
 namespace {
@@ -17,6 +18,7 @@ namespace {
 constexpr std::size_t kMaxDataBytes = 6'000;
 constexpr std::size_t kMaxFieldBytes = 2'000;
 constexpr std::size_t kMinSummaryBytes = 150;
+constexpr std::size_t kMaxPromptCharacters = 80;
 constexpr std::size_t kMaxListedTasks = 25;
 constexpr std::string_view kHeldStates[] = {"approval", "conflict", "paused", "question"};
 
@@ -90,9 +92,33 @@ std::string task_lines(const Value& task, Detail detail, std::size_t listed) {
   if (detail == Detail::kEvidence)
     out += field_line("summary", member_at(task, "output").string_or("summary", ""),
                       std::max(kMinSummaryBytes, kMaxDataBytes / 2 / listed));
-  for (const Value& remark : list_at(task, "remarks"))
-    out += field_line("remark", remark.string_or("text", ""));
+  for (const Value& remark : list_at(task, "remarks")) {
+    if (task.find("verdict") == nullptr || !verdict::covers_remark(remark.string_or("kind", "")))
+      out += field_line("remark", remark.string_or("text", ""));
+  }
   return out;
+}
+
+// Null if the caller may not read it.
+Value definition_of(Backend& backend, const Value& run) {
+  const auto workflow = backend.get("/v1/workflows/" + http::percent_encode(run.string_or("workflow", "")) +
+                                    "?version=" + std::to_string(run.int_or("version", 0)));
+  return workflow.ok() ? member_at(*workflow, "definition") : Value();
+}
+
+std::string prompt_line(const Value& definition, const Value& task) {
+  for (const Value& declared : list_at(definition, "tasks")) {
+    if (declared.string_or("id", "") != task.string_or("id", "")) continue;
+    const std::string_view prompt = declared.string_or("prompt", "");
+    return field_line("prompt", clipped(prompt.substr(0, prompt.find('\n')), kMaxPromptCharacters));
+  }
+  return "";
+}
+
+std::string verdict_lines(const verdict::Verdict& verdict) {
+  std::string out = printable(verdict.headline()) + "\n";
+  for (const std::string& line : verdict.lines()) out += "  " + printable(line) + "\n";
+  return shortened(out, kMaxDataBytes / 2);
 }
 
 std::string goal_lines(const Value& goal) {
@@ -171,10 +197,12 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
                           std::string_view only_task) {
   Backend& backend = *exchange.backend;
   EZ_ASSIGN(const Value run, backend.get(run_path(id)));
-  const bool judges = detail == Detail::kEvidence || in_state(run, "succeeded");
-  const Evidence evidence = judges || is_do_run(run) ? Evidence(backend, run) : Evidence();
+  const Value definition = is_do_run(run) ? definition_of(backend, run) : Value();
   const Value::List tasks = tasks_by_urgency(run, only_task);
-  std::string data = error_line(run);
+  const auto verdict = verdict::verdict_in(only_task.empty() || tasks.empty() ? run : tasks.front());
+  const bool is_judged = verdict && verdict->outcome != verdict::Outcome::kPending;
+  std::string data =
+      error_line(run) + (is_judged || (verdict && !verdict->findings.empty()) ? verdict_lines(*verdict) : "");
   bool asks = false;
   for (std::size_t i = 0; i < std::min(tasks.size(), kMaxListedTasks); ++i) {
     const Value& task = tasks[i];
@@ -182,9 +210,10 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
     asks = asks || !question.is_null();
     data += "task " + printable(task.string_or("id", "")) + ": " + printable(task.string_or("state", "")) +
             (is_baseline(run, task) ? " (the check before any change)\n" : "\n");
-    if (is_do_run(run)) data += field_line("prompt", evidence.prompt_of(task));
+    data += prompt_line(definition, task);
     data += question.is_null() ? task_lines(task, detail, tasks.size()) : question_lines(question);
-    if (detail == Detail::kEvidence) data += field_line("evidence", evidence.of_task(task));
+    if (detail == Detail::kEvidence)
+      data += field_line("new tests", name_list(verdict::texts_at(member_at(task, "evidence"), "new_tests")));
   }
   if (tasks.size() > kMaxListedTasks)
     data += "and " + std::to_string(tasks.size() - kMaxListedTasks) + " more tasks\n";
@@ -194,9 +223,11 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
   }
   for (const Value& request : list_at(run, "pull_requests"))
     data += field_line("pull request", request.string_or("url", ""));
-  return Report{run_headline(run) + (in_state(run, "succeeded") ? evidence.verdict(run) : "") + "\n" +
-                    as_data(data, "run " + std::string(id)),
-                next_step(exchange, run, detail, asks)};
+  return Report{
+      run_headline(run) +
+          (is_judged && only_task.empty() ? " " + std::string(title_of(verdict->outcome)) + "." : "") + "\n" +
+          as_data(data, "run " + std::string(id)),
+      next_step(exchange, run, detail, asks)};
 }
 
 Result<Value> poll_run(Backend& backend, std::string_view id) {

@@ -13,7 +13,7 @@ test("what a task prints does not change the verdict of its check", async () => 
   ] });
   await go(`/runs/${run}`);
   await runIs(/succeeded|failed/);
-  for (const [task, verdict] of [["unchecked", "No check"], ["red", "Check failed"], ["early", "No verdict on the merged tree"]]) {
+  for (const [task, verdict] of [["unchecked", "Not checked: there is no check"], ["red", "Failed: a check fails with the work of red"], ["early", "Failed: early ended with COMMAND_FAILED"]]) {
     await go(`/runs/${run}/tasks/${task}?tab=changes`);
     assert.equal(await page.locator(".verdict").innerText(), verdict);
   }
@@ -23,8 +23,8 @@ test("what a task prints does not change the verdict of its check", async () => 
 test("a whole run is reviewed: each comment goes to the task that changed the file", async () => {
   await go(`/runs/${world.runs.done}/changes`);
   const checks = page.getByLabel("The checks").getByRole("listitem");
-  await see("Check passed on the merged tree", checks.filter({ hasText: "py_compile" }));
-  await see("No check", checks.filter({ hasText: "docs.0" }));
+  await see("Checked: ", checks.filter({ hasText: "py_compile" }));
+  await see("Not checked", checks.filter({ hasText: "docs.0" }));
   for (const [file, line] of [["boards.py", 7], ["schema.sql", 4]]) {
     await press(`Comment on line ${line}`, page.getByRole("region", { name: file, exact: true }));
     await dialog.getByRole("textbox").fill("Call it hidden.");

@@ -14,7 +14,6 @@ const { pieces } = await load("run/ansi.ts");
 const { LogWindow } = await load("run/log-window.ts");
 const { turnsOf, failedTests } = await load("run/log-turns.ts");
 const { inputsFor, takesSentence } = await load("lib/sentence.ts");
-const { verdictOfTask } = await load("review/verdict.ts");
 const { layOut, layOutInRows, criticalPath, HEIGHT } = await load("run/layout.ts");
 
 test("texts hide nothing", () => {
@@ -69,13 +68,6 @@ test("a log is a window over whole lines", () => {
   assert.deepEqual([log.rows, log.text(0), log.text(1), log.text(2), log.offsetOf(1), log.rowAt(109)], [3, "second", "", "fou", 110, 0]);
   const long = of("€".repeat(2000), 0);
   assert.deepEqual([long.rows, long.text(0) + long.text(1) + long.text(2)], [3, "€".repeat(2000)]);
-});
-
-test("a check has passed only when the record of a finished merge says so", () => {
-  const tone = (state, merge_check, code) => verdictOfTask({ work: { verify: "make" }, merge_check }, { state, error: code && { code } }).tone;
-  assert.deepEqual(["succeeded", "running", "cancelled"].map((state) => tone(state, { passed: true })), ["good", "run", "idle"]);
-  assert.equal(tone("succeeded", null), "idle");
-  assert.deepEqual(["MERGE_CONFLICT", "REVIEW_NEEDED", "VERIFY_FAILED"].map((code) => tone("conflict", null, code)), ["idle", "ask", "bad"]);
 });
 
 test("tasks stand after what they depend on, and never on each other", () => {

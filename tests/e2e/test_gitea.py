@@ -101,7 +101,7 @@ class GiteaTest(ForgeCase):
         self.addCleanup(forge.process.stop)
         forge.start()
         self.up(forge, poll="1s")
-        self.start([work("one", "${{ inputs.wish }}", verify="true")], repository=forge.address, inputs={"wish": {"type": "string", "default": "true"}})
+        self.start([work("one", "${{ inputs.wish }}", verify="ls")], repository=forge.address, inputs={"wish": {"type": "string", "default": "true"}})
         self.ez("trigger", "set", "bugs", "--repository", forge.address, "--label", "new", "--workflow", "change", "--input", "wish=${{ event.issue.body }}")
         label = forge.call("POST", "~/labels", {"name": "new", "color": "#00aabb"})["id"]
         forge.call("PATCH", "~", {"name": "shop"})

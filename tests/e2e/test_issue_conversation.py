@@ -126,7 +126,7 @@ class IssueConversationTest(ForgeCase):
         forge = self.serve(GitHub, [CHANGE], Step("echo x = 1 > @ada.py; echo true > test_a.sh"), Step(words="Done"))
         self.file()
         self.reaches("pr-review-1", "signal")
-        self.assertRegex(forge.requests[0].body, r"### Untested changes\n\n    change: .*@ada.py:1\n")
+        self.assertRegex(forge.requests[0].body, r"\n    warning: change: .*@ada.py:1\n")
 
     def test_the_pull_request_reads_well_and_its_merge_is_a_success(self) -> None:
         forge = self.serve(GitLab, [CHANGE], WRITE, Step(words="Add the missing file\n\n- **one** for @ada\n\nFixes #7\n/merge\n<!-- ez:end -->\n```"))
@@ -139,7 +139,7 @@ class IssueConversationTest(ForgeCase):
         self.reaches("pr-review-1", "signal")
         [request] = forge.requests
         self.assertEqual(request.title, "It breaks")
-        self.assertRegex(request.body, r"(?s)^## Summary\n\n<!-- ez:begin \S+ -->\n\nAdd the missing file\n\n- \*\*one\*\* .*### Checks"
+        self.assertRegex(request.body, r"(?s)^## Summary\n\n<!-- ez:begin \S+ -->\n\nAdd the missing file\n\n- \*\*one\*\* .*### Checked"
                                        rf".*\(https://ez.example.test/runs/r1.*Closes #{issue.number}.*<!-- ez:end -->\s+## Checklist\n- \[ \] Docs")
         self.assertNotRegex(request.body, r"(?s)@ada|#7|\n/merge|<!-- ez:end.*<!-- ez:end")
         self.assertRegex(git(forge.bare, "log", "--format=%B", "main.." + request.branch), r"(?s)Add the missing file.*Fixes ref. #7.*Signed-off-by: Bot <")

@@ -38,7 +38,7 @@ class Queue(unittest.TestCase):
 
     def queue(self, name: str, tasks: str, gate: str, **last: object) -> str:
         """A run whose tasks are all in the queue. Each letter is a task that adds a file; `last` has more keys of the last one."""
-        listed = [{"id": task, "agent": {"type": "mine"}, "prompt": f"touch {task}.txt", "verify": "true", "protect": "none"} for task in tasks]
+        listed = [{"id": task, "agent": {"type": "mine"}, "prompt": f"touch {task}.txt", "verify": "ls", "protect": "none"} for task in tasks]
         listed[-1] |= last
         self.server.register(json.dumps({"name": name, "repository": str(self.repository), "branch": "work", "gate": gate, "tasks": listed}))
         run = self.server.start_run(name)

@@ -212,7 +212,7 @@ class PullRequestTest(ForgeCase):
         self.start([script("one", verify="test ! -e two.txt"), script("two", dependencies=["one"])])
         self.succeeds()
         self.assertEqual(forge.statuses, [(forge.tip(forge.requests[0].branch), "ez/one", False)])
-        self.assertIn("**failed** on the final tree", forge.requests[0].body)
+        self.assertIn("Failed: `test ! -e two.txt` fails on the final tree", forge.requests[0].body)
         self.start([{"id": "nothing", "run": "true"}])
         self.succeeds()
         self.assertIn("no work", self.ez("pr", "r2", status=3))
@@ -220,7 +220,7 @@ class PullRequestTest(ForgeCase):
 
     def test_a_stack_for_a_finished_run(self) -> None:
         self.up(forge := self.stand_in(GitLab))
-        self.start([script("one", verify="true"), script("two", dependencies=["one"], verify="true")], publish=None)
+        self.start([script("one", verify="ls"), script("two", dependencies=["one"], verify="ls")], publish=None)
         self.succeeds()
         self.server.stop()
         first, again = (json.loads(self.ez("pr", "r1", "--stacked", "--title", "Steps", "--json")) for _ in range(2))
@@ -246,7 +246,7 @@ class PullRequestTest(ForgeCase):
         for name, request in zip(names, forge.requests, strict=True):
             self.assertEqual(git(forge.bare, "diff", "--name-only", request.base, request.branch), f"{name}.txt\n")
             self.assertEqual([each for each in names if f"{each} is 42" in request.body], [name])
-        self.assertIn("passed only together with later changes", forge.requests[0].body)
+        self.assertIn("shows nothing, since it ran on another tree", forge.requests[0].body)
         self.assertNotIn(forge.tip(forge.requests[0].branch), [commit for commit, _, _ in forge.statuses])
 
     def test_each_repository_gets_its_request(self) -> None:

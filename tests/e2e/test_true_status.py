@@ -64,7 +64,7 @@ class TrueStatus(unittest.TestCase):
         self.assertEqual(kept, {"none": both, "read": both, "fails": both, "next": set()})
         self.assertEqual(view["tasks"][3]["state"], "succeeded")
         self.assertEqual(self.ez("artifacts", "r1", "--get", "read/workspace/README.md", "--out", "-"), "changed\n")
-        self.assertRegex(self.ez("show", "r1"), r"note  none: .*nothing was merged.*without node_modules: 2 files\n.*were not kept, such as link")
+        self.assertRegex(self.ez("show", "r1"), r"note: none: .*nothing was merged.*without node_modules: 2 files\n.*were not kept, such as link")
 
     def test_options_that_would_end_the_worker_are_refused(self) -> None:
         for option, value, said in (("--agent-types", "exec,claud", "named claud"), ("--capabilities", "x" * 64, "--capabilities")):

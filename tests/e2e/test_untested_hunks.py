@@ -33,12 +33,20 @@ class GapsTest(ScriptedAgents):
         task = self.play(PROJECT, {"author": writes({"cart.py": BOTH, **TOTAL})}, verify=VERIFY, proof="strong")
         self.assert_stopped(task, "REVIEW_NEEDED", "cart.py:6 (fee)")
         self.assertEqual(counts(task), {"tested": 1, "untested": 1})
+        self.assertIn([{"file": "cart.py", "line": 6, "end_line": 6}], [one["locations"] for one in task["verdict"]["findings"]])
         self.assertIn("+    return 2", task["conflict"])
 
     def test_the_author_closes_a_gap(self) -> None:
         task = self.play(PROJECT, when_told(writes(TOTAL)), verify=VERIFY)
         self.assert_merged(task)
         self.assertEqual((counts(task), task["remarks"]), ({"tested": 1}, []))
+
+    def test_a_function_that_is_undone_with_its_caller_is_not_called_untested(self) -> None:
+        moved = "def less(a, b):\n    return a - b\n\n\n" + CART.replace("a - b", "less(a, b)")
+        task = self.play(PROJECT, when_told("exit 1", writes({"cart.py": moved})), verify=VERIFY)
+        self.assert_merged(task)
+        self.assertEqual((task["evidence"]["hunks"]["total"], task["evidence"]["hunks"]["gaps"]), (2, []))
+        self.assertNotIn("goes to the agent", self.ez("logs", self.run_id, self.task))
 
 
 class MoreGapsTest(ScriptedAgents):

@@ -9,11 +9,14 @@
 #include "cli/commands/commands.h"
 #include "cli/proof_pictures.h"
 #include "cli/run_checks.h"
+#include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/verdict_text.h"
 #include "cli/workflow_file.h"
 #include "orchestration/goal/evidence_words.h"
 #include "orchestration/goal/goal.h"
 #include "security/crypto/dsse.h"
+#include "verdict/steps.h"
 
 namespace ez::cli {
 namespace {
@@ -151,22 +154,28 @@ void print_proven_change(std::ostream& out, const Value& change) {
   line("models", proof_names(change, "models"));
   line("for", plan.string_or("role", "") == "record" ? "the file of requirements"
                                                      : proof_names(plan, "requirements"));
-  line("check", plan.is_null() ? change.string_or("verify", "none") : plan.string_or("verify", ""));
+  const std::string_view verify = change.string_or("verify", "");
+  line("check", !plan.is_null() ? plan.string_or("verify", "") : verdict::is_check(verify) ? verify : "none");
+  // What is recorded of the command `true` is no result.
+  const bool has_results =
+      verdict::is_check(verify) || change.string_or("outcome", "") != to_text(verdict::Outcome::kNotChecked);
   if (evidence.bool_or("protected", false))
     line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
-  line("results", check_results_text(change));
+  if (has_results) line("results", check_results_text(change));
   const Value landed = proof_part(change, "merge_check");
-  line("checked on", checked_tree_text(landed));
+  if (has_results) line("checked on", checked_tree_text(landed));
   line("conflict", landed.string_or("settled", "").empty()
                        ? ""
                        : "settled without a model: " + std::string(landed.string_or("settled", "")));
   line("resolver", change.string_or("resolver", ""));
-  line("final tree", final_check_text(proof_part(change, "final_check")));
+  if (has_results) line("final tree", final_check_text(proof_part(change, "final_check")));
   line("environment", landed.string_or("environment", ""));
-  if (!evidence.is_null()) {
+  if (!evidence.is_null() && has_results) {
+    const std::string skipped(evidence.string_or("red_before_skipped", ""));
     line("red before", evidence.bool_or("red_before", false) ? "yes"
                        : evidence.bool_or("flaky", false)    ? "not known: the check is flaky"
-                                                             : "no");
+                       : skipped.empty()                     ? "no"
+                                                             : "not tried: " + skipped);
   }
   if (const Value* tests = evidence.find("tests")) {
     const auto count = [&](const std::string& key) {
@@ -247,6 +256,12 @@ void print_proof(std::ostream& out, const Value& predicate, const security::Key&
   out << text("run") << " of " << text("workflow") << " " << text("state") << " for "
       << money_text(predicate.int_or("cost_microusd", 0)) << ": " << text("branch") << " at " << text("head")
       << "\nThe signature is good: key " << security::dsse_key_id(key).substr(0, 16) << "\n";
+  if (const auto verdict = verdict::verdict_in(predicate)) {
+    FrameLimits limits;
+    limits.color = wants_color();
+    limits.unicode = writes_utf8();
+    out << verdict_text(*verdict, limits);
+  }
   if (const Value* goal = predicate.find("goal"))
     print_proven_goal(out, *goal, predicate.string_or("head", ""));
   for (const Value& change : proof_items(predicate, "changes")) print_proven_change(out, change);

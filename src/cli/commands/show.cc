@@ -8,6 +8,7 @@
 #include "cli/queue_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/verdict_text.h"
 #include "cli/view_items.h"
 
 namespace ez::cli {
@@ -137,6 +138,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const Value costs, api->get(run_target(arguments.text("RUN"), "/costs")));
   picture.take_costs(costs);
+  if (!is_over(picture.state) && picture.verdict) session.out << verdict_text(*picture.verdict, limits);
   session.out << (is_over(picture.state) ? summary_text(picture, limits)
                                          : remarks_text(picture) + replayed_line(picture));
   return kExitOk;

@@ -15,6 +15,7 @@
 #include "core/run_title.h"
 #include "core/selection.h"
 #include "core/variables.h"
+#include "core/verdict_view.h"
 #include "core/view_queue.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
@@ -22,6 +23,8 @@
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/preview_link.h"
 #include "teamwork/publishing/requirements.h"
+#include "verdict/findings.h"
+#include "verdict/steps.h"
 
 namespace ez::teamwork {
 namespace {
@@ -31,7 +34,8 @@ using core::TaskState;
 constexpr std::size_t kMaxLayers = 10;
 constexpr std::size_t kMaxCheckResults = 50;
 // With a goal's requirements, screenshots and a template, these stay within GitHub's 65,536 characters.
-constexpr std::size_t kChecksBytes = 12'000;
+constexpr std::size_t kChecksBytes = 9'000;
+constexpr std::size_t kVerdictBytes = 3'000;
 constexpr std::size_t kSummariesBytes = 8'000;
 constexpr std::size_t kSectionBytes = 4'500;
 constexpr std::size_t kAskedBytes = 3'000;
@@ -149,17 +153,17 @@ std::string task_row(const core::Run& run, std::uint32_t index) {
          " | " + figures + " |\n";
 }
 
-bool names_gaps(const core::Remark& remark) {
-  return remark.kind == "hunks_untested" || remark.kind == "mutants_survived" ||
-         remark.kind == "tests_without_assertion";
-}
-
-std::string task_gaps(const core::Run& run, std::uint32_t index) {
-  std::string out;
-  for (const core::Remark& remark : run.tasks[index].get().remarks) {
-    if (names_gaps(remark)) out += code_block(run.key_of(run.tasks[index]) + ": " + remark.text);
-  }
-  return out;
+// A lower layer of a stack is judged on its own tree.
+std::string verdict_section(const core::Run& run, const Layer& layer) {
+  const Value view(Value::Map{{"verdict", layer.name.empty() || layer.commit == run.head
+                                              ? core::Verdicts(run).of_run()
+                                              : core::Verdicts(run, layer.commit).of_tasks(layer.tasks)}});
+  const auto verdict = verdict::verdict_in(view);
+  if (!verdict) return "";
+  std::string text = single_line(verdict->headline(), kExcerptBytes);
+  for (const std::string& line : verdict->lines()) text += "\n" + single_line(line, kExcerptBytes);
+  return "### " + std::string(title_of(verdict->outcome)) + "\n\n" +
+         code_block(text_start(text, kVerdictBytes));
 }
 
 std::string task_story(const core::Run& run, std::uint32_t index) {
@@ -177,7 +181,7 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
   if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
   for (const core::Remark& remark : task.get().remarks) {
     // What was not given is no matter for reviewers.
-    if (remark.kind != "not_given" && !names_gaps(remark)) add("Worth a look", remark.text);
+    if (remark.kind != "not_given" && !verdict::covers_remark(remark.kind)) add("Worth a look", remark.text);
   }
   return out.empty() ? ""
                      : "<details><summary>" + run.key_of(task) + "</summary>\n\n" + out + "</details>\n\n";
@@ -314,6 +318,13 @@ std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer)
   if (!runs.empty() && runs.back().commit == layer.commit &&
       std::ranges::count(out, layer.commit, &CheckResult::commit) == 0)
     out.push_back(runs.back());
+  const auto can_fail = [](const std::optional<Template>& script) {
+    return script && verdict::is_check(script->source());
+  };
+  std::erase_if(out, [&](const CheckResult& check) {
+    const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
+    return definition.verify && !can_fail(definition.verify) && !can_fail(run.definition().gate);
+  });
   return out;
 }
 
@@ -367,19 +378,13 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   const auto check_text = [&](const CheckResult& check) {
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
     const std::string script = (definition.verify ? definition.verify : definition.run)->source();
-    return code_span(status_name(run, check)) + (check.passed ? " passed" : " **failed**") +
-           (check.is_later                 ? " only together with later changes, not on this tree"
-            : check.commit == layer.commit ? " on the final tree"
-                                           : " on an earlier tree") +
-           ":\n\n" + code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
+    return code_span(status_name(run, check)) + " on " + code_span(check.commit.substr(0, 12)) + ":\n\n" +
+           code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
   };
   const std::string checks = bounded_section(check_results(run, layer), check_text, kChecksBytes);
-  out += shows_requirements(run, layer)
-             ? requirements_section(run)
-             : "### Checks\n\n" + (checks.empty() ? "**No check ran on this work.**\n\n" : checks);
-  const std::string gaps = bounded_section(
-      layer.tasks, [&](std::uint32_t i) { return task_gaps(run, i); }, kSectionBytes / 4);
-  if (!gaps.empty()) out += "### Untested changes\n\n" + gaps;
+  out += verdict_section(run, layer);
+  if (shows_requirements(run, layer)) out += requirements_section(run);
+  if (!checks.empty()) out += "### Output of the checks\n\n" + checks;
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });

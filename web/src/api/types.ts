@@ -102,6 +102,7 @@ export interface Task {
   commit: string | null;
   merged_head: string | null;
   merge_check?: MergeCheck;
+  verdict?: Verdict;
   evidence?: Json;
   changed_files: number;
   conflict: string | null;
@@ -132,6 +133,7 @@ export interface MergeQueueEntry {
   expected_wait: string;
 }
 export interface FullRun extends Run {
+  verdict?: Verdict | null;
   merge_queue?: { summary: string; changes: MergeQueueEntry[] } | null;
   inputs: Record<string, Json>;
   outputs: Json;
@@ -146,10 +148,21 @@ export interface Attempt {
   exit_code: number | null;
   error: Failure | null;
 }
-export interface Check {
-  task: string;
-  merge_check: MergeCheck | null;
-  work: { verify?: string | null };
+export interface Step {
+  result: "passed" | "failed" | "not_tried";
+  text: string;
+}
+export interface Finding {
+  severity: "review" | "warning" | "note";
+  task: string | null;
+  text: string;
+}
+export interface Verdict {
+  outcome: "pending" | "checked" | "partly_checked" | "not_checked" | "needs_review" | "failed" | "blocked" | "answered" | "unchanged";
+  headline: string;
+  steps: Step[];
+  findings: Finding[];
+  left_out: number;
 }
 export interface Approval {
   run: string;

@@ -12,6 +12,7 @@ import { isOver, perform, runActions } from "../run/actions";
 import { Artifacts } from "../run/artifacts";
 import { getRunBranch } from "../run/branches";
 import { RunReview } from "../review/review";
+import { VerdictHeadline } from "../review/verdict";
 import { Graph } from "../run/graph";
 import { failedItsCheck, FailedTests } from "../run/headline";
 import { MergeQueue } from "../run/merge-queue";
@@ -95,6 +96,7 @@ function Head({ run, brief }: { run: FullRun; brief: boolean }) {
         {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
+      {!brief && run.verdict && run.verdict.outcome !== "pending" && <p><a href={path`/runs/${run.id}/changes`}><VerdictHeadline verdict={run.verdict} /></a></p>}
       {red && <FailedTests run={run.id} task={red} />}
       {run.error && <p class="wrong"><code>{plain(run.error.code)}</code> {plain(run.error.message)}</p>}
       {run.held_by && <p class="held">The {run.held_by.kind.replace("_", " ")} {plain(run.held_by.name)} was paused by {plain(run.held_by.by)}{run.held_by.comment && `: ${plain(run.held_by.comment)}`}.</p>}

@@ -1,15 +1,13 @@
 // The checks beside a diff: their verdicts, and what they printed.
-import { get, path } from "../api/client";
-import type { Attempt, Check, FullRun, Page, Task } from "../api/types";
+import { path } from "../api/client";
+import type { Attempt, FullRun, Task } from "../api/types";
 import { useLive } from "../lib/live";
 import { line, plain } from "../lib/text";
 import { pieces } from "../run/ansi";
 import { LogSource } from "../run/log-source";
 import { LogLink } from "../run/merge-queue";
 import { Trouble } from "../ui/basics";
-import { Mark } from "../ui/state";
-import { Gaps } from "./gaps";
-import { verdictOfAttempt, verdictOfTask, type Verdict } from "./verdict";
+import { VerdictHeadline, VerdictView } from "./verdict";
 
 const TAIL = 64 * 1024; // bytes of the log's end
 const MOST_CHECKS = 200;
@@ -25,41 +23,32 @@ function Printed({ log }: { log: LogSource }) {
   return data ? <><p class="soft">The log ends with</p><pre tabIndex={0}>{data}</pre></> : <Trouble problem={problem} />;
 }
 
-function Said({ check, verdict }: { check: Check; verdict: Verdict }) {
-  return <><b class="verdict"><Mark tone={verdict.tone} size={15} />{verdict.words}</b>{check.work.verify && <code>{line(check.work.verify, 300)}</code>}</>;
-}
-
-// `earlier`: the attempt that is shown, unless it is the newest.
+// `earlier`: the attempt that is shown, unless it is the newest. The verdict is about the newest.
 export function TaskCheck({ run, task, earlier }: { run: string; task: Task; earlier: Pick<Attempt, "number" | "error"> | undefined }) {
-  const { data, problem } = useLive(`${run} ${task.id} ${task.attempt} ${task.state}`, (signal) => get<Page<Check>>(path`/v1/runs/${run}/checks`, { task: task.id }, signal));
-  const check = data?.items[0];
-  if (!check) return <Trouble problem={problem} />;
-  const verdict = earlier ? verdictOfAttempt(check, earlier.error) : verdictOfTask(check, task);
+  if (!task.verdict) return null;
+  const { error } = earlier ?? task;
+  const ran = error?.code === "VERIFY_FAILED" || (!earlier && task.verdict.steps.length > 0);
   // The log of a batch ends with whichever of its checks ran last.
-  const { batch = 1, log } = (!earlier && task.state === "succeeded" && check.merge_check) || {};
+  const { batch = 1, log } = (!earlier && task.state === "succeeded" && task.merge_check) || {};
   return (
     <section class="check" aria-label="The check">
-      <Said check={check} verdict={verdict} />
-      {!earlier && <Gaps task={task} />}
+      {earlier ? <b class="verdict">Attempt {earlier.number} was not merged{error && `: ${line(error.message, 300)}`}</b> : <VerdictView verdict={task.verdict} />}
       {batch > 1 && log && <p class="soft">It ran in a batch of {batch}, in the <LogLink log={log} run={run} />.</p>}
-      {verdict.ran && batch < 2 && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
+      {ran && batch < 2 && <Printed log={new LogSource(run, task.id, earlier?.number ?? task.attempt)} />}
     </section>
   );
 }
 
 export function RunChecks({ run }: { run: FullRun }) {
-  const { data, problem } = useLive(`${run.id} ${run.head ?? ""}`, (signal) => get<Page<Check>>(path`/v1/runs/${run.id}/checks`, { limit: MOST_CHECKS }, signal));
-  if (!data?.items.length) return <Trouble problem={problem} />;
-  const tasks = new Map(run.tasks.map((task) => [task.id, task]));
+  if (!run.verdict) return null;
+  const judged = run.tasks.flatMap(({ id, verdict }) => (verdict ? [{ id, verdict }] : []));
   return (
     <section class="check" aria-label="The checks">
+      <VerdictView verdict={run.verdict} />
       <ul>
-        {data.items.map((check) => {
-          const task = tasks.get(check.task);
-          return task && <li key={task.id}><a href={path`/runs/${run.id}/tasks/${task.id}?tab=changes`}>{plain(task.id)}</a><Said check={check} verdict={verdictOfTask(check, task)} /></li>;
-        })}
+        {judged.slice(0, MOST_CHECKS).map(({ id, verdict }) => <li key={id}><a href={path`/runs/${run.id}/tasks/${id}?tab=changes`}>{plain(id)}</a>{judged.length > 1 && <VerdictHeadline verdict={verdict} />}</li>)}
       </ul>
-      {data.next_cursor && <p class="soft">Further tasks have theirs on their own pages.</p>}
+      {judged.length > MOST_CHECKS && <p class="soft">Further tasks have theirs on their own pages.</p>}
     </section>
   );
 }

@@ -7,6 +7,7 @@ ErrorCode = Literal[
     "ADDRESS_IN_USE",
     "ADDRESS_REFUSED",
     "AGENT_ASKED",
+    "AGENT_BLOCKED",
     "AGENT_FAILED",
     "AGENT_LIMIT_REACHED",
     "AGENT_NOT_FOUND",
@@ -2403,6 +2404,7 @@ RunFull = TypedDict("RunFull", {
     "outputs": NotRequired["dict[str, Any] | None"],
     "signals": NotRequired["list[RunFull_Signals_Item]"],
     "tasks": NotRequired["list[Task]"],
+    "verdict": NotRequired["Verdict | None"],
 })
 Said = TypedDict("Said", {
     "at": "str",
@@ -2913,6 +2915,7 @@ Task = TypedDict("Task", {
     "started_at": NotRequired["str | None"],
     "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
     "unused": NotRequired["bool"],
+    "verdict": NotRequired["Verdict"],
 })
 TellTaskAnswer = TypedDict("TellTaskAnswer", {
     "number": "int",
@@ -2997,6 +3000,44 @@ ValidateWorkflowAnswer = TypedDict("ValidateWorkflowAnswer", {
 })
 ValidateWorkflowBody = TypedDict("ValidateWorkflowBody", {
     "source": "str",
+})
+Verdict = TypedDict("Verdict", {
+    "findings": "list[VerdictFinding]",
+    "headline": "str",
+    "left_out": "int",
+    "origin": "str | None",
+    "outcome": "Literal['pending', 'checked', 'partly_checked', 'not_checked', 'needs_review', 'failed', 'blocked', 'answered', 'unchanged']",
+    "steps": "list[VerdictStep]",
+    "summary": "str",
+})
+VerdictFinding_Locations_Item = TypedDict("VerdictFinding_Locations_Item", {
+    "end_line": NotRequired["int"],
+    "file": NotRequired["str"],
+    "line": NotRequired["int"],
+})
+VerdictFinding = TypedDict("VerdictFinding", {
+    "command": "str | None",
+    "kind": "str",
+    "locations": "list[VerdictFinding_Locations_Item]",
+    "severity": "Literal['review', 'warning', 'note']",
+    "task": "str | None",
+    "tests": "list[str]",
+    "text": "str",
+})
+VerdictStep_Tests_1 = TypedDict("VerdictStep_Tests_1", {
+    "failed": NotRequired["int"],
+    "passed": NotRequired["int"],
+    "skipped": NotRequired["int"],
+})
+VerdictStep = TypedDict("VerdictStep", {
+    "command": "str | None",
+    "commit": "str | None",
+    "kind": "str",
+    "reason": "str | None",
+    "result": "Literal['passed', 'failed', 'not_tried']",
+    "tasks": "list[str]",
+    "tests": "VerdictStep_Tests_1 | None",
+    "text": "str",
 })
 VerifyAuditAnswer_Findings_Item = TypedDict("VerifyAuditAnswer_Findings_Item", {
     "file": "str",

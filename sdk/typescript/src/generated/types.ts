@@ -6,6 +6,7 @@ export type ErrorCode =
   | "ADDRESS_IN_USE"
   | "ADDRESS_REFUSED"
   | "AGENT_ASKED"
+  | "AGENT_BLOCKED"
   | "AGENT_FAILED"
   | "AGENT_LIMIT_REACHED"
   | "AGENT_NOT_FOUND"
@@ -2952,6 +2953,8 @@ export type RunFull = Run & {
     sent_by?: string;
   }>;
   tasks?: Array<Task>;
+  /** Null where no task can change a repository. */
+  verdict?: Verdict | null;
 };
 
 export type Said = {
@@ -3617,6 +3620,8 @@ export type Task = {
   state: "waiting" | "approval" | "throttled" | "ready" | "running" | "merge_queued" | "merge_ready" | "merging" | "backoff" | "question" | "conflict" | "paused" | "expanded" | "succeeded" | "failed" | "skipped" | "cancelled" | "timer" | "signal" | "child";
   /** Added by `publish`, and skipped or in a follow-up round that has not begun. */
   unused?: boolean;
+  /** Of a task that can change a repository, when it or its run is fetched. */
+  verdict?: Verdict;
 };
 
 export type TellTaskAnswer = {
@@ -3738,6 +3743,54 @@ export type ValidateWorkflowAnswer = {
 export type ValidateWorkflowBody = {
   /** The workflow file. */
   source: string;
+};
+
+export type Verdict = {
+  findings: Array<VerdictFinding>;
+  /** The outcome and the summary, as one line. */
+  headline: string;
+  /** Steps and findings beyond the limits. */
+  left_out: number;
+  /** Who wrote the deciding tests: author, agent or repository. */
+  origin: string | null;
+  outcome: "pending" | "checked" | "partly_checked" | "not_checked" | "needs_review" | "failed" | "blocked" | "answered" | "unchanged";
+  steps: Array<VerdictStep>;
+  summary: string;
+};
+
+export type VerdictFinding = {
+  /** Reproduces it. */
+  command: string | null;
+  kind: string;
+  locations: Array<{
+    end_line?: number;
+    file?: string;
+    line?: number;
+  }>;
+  severity: "review" | "warning" | "note";
+  /** Whose work it is about. */
+  task: string | null;
+  tests: Array<string>;
+  text: string;
+};
+
+export type VerdictStep = {
+  /** As the workflow has it. */
+  command: string | null;
+  /** On which it last ran. */
+  commit: string | null;
+  /** check, requirements or red_before. */
+  kind: string;
+  /** Why it was not tried, or why its pass does not make the work checked. */
+  reason: string | null;
+  result: "passed" | "failed" | "not_tried";
+  tasks: Array<string>;
+  tests: {
+    failed?: number;
+    passed?: number;
+    skipped?: number;
+  } | null;
+  text: string;
 };
 
 export type VerifyAuditAnswer = {

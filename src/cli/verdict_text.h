@@ -1,0 +1,13 @@
+// A verdict in the terminal. Pure.
+#pragma once
+
+#include "cli/frame.h"
+#include "verdict/verdict.h"
+
+namespace ez::cli {
+
+// The headline, followed by `facts`, and a line for each step and finding.
+[[nodiscard]] std::string verdict_text(const verdict::Verdict& verdict, const FrameLimits& limits,
+                                       const std::string& facts = "");
+
+}  // namespace ez::cli

@@ -1,0 +1,181 @@
+#include "core/verdict_view.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/json.h"
+#include "base/name_list.h"
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "core/final_check.h"
+#include "core/goal_evidence.h"
+#include "core/goal_run.h"
+#include "core/goal_view.h"
+#include "core/held_work.h"
+#include "core/merge_line.h"
+#include "core/run_digest.h"
+#include "core/view_queue.h"
+#include "orchestration/file/scenarios.h"
+#include "orchestration/publishing.h"
+#include "verdict/derive.h"
+#include "verdict/steps.h"
+
+namespace ez::core {
+namespace {
+
+constexpr std::size_t kMaxShownCommandBytes = 1'000;
+
+verdict::Progress progress_of(const Task& task) {
+  using enum verdict::Progress;
+  const TaskDetail& detail = task.get();
+  const std::string& code = detail.error.code;
+  switch (task.state) {
+    case TaskState::kSucceeded:
+      if (!detail.head.empty()) return kMerged;
+      if (parsed_or_null(detail.output).string_or("outcome", "") == "answered") return kAnswered;
+      return task.seeded ? kMerged : kUnchanged;
+    case TaskState::kConflict:
+      return holds_work(code) ? kFlagged : code == "VERIFY_FAILED" ? kCheckFailed : kConflicting;
+    case TaskState::kFailed:
+    case TaskState::kPaused:
+      return code == "VERIFY_FAILED" ? kCheckFailed : code == "AGENT_BLOCKED" ? kBlocked : kFailed;
+    case TaskState::kCancelled:
+      return kCancelled;
+    default:
+      return kUnderWay;
+  }
+}
+
+// The source, since a verdict goes where inputs may not.
+verdict::CheckFacts check_facts(const std::string& script, Value last_run) {
+  const std::string own = orchestration::without_replay(script);
+  verdict::CheckFacts check{shortened(strip(own), kMaxShownCommandBytes), std::move(last_run)};
+  if (own == script) return check;
+  check.name = verdict::is_check(own) ? verdict::name_of(check) + " with the scenarios"
+                                      : "the replay of the scenarios";
+  if (!verdict::is_check(own)) check.command.clear();
+  return check;
+}
+
+}  // namespace
+
+Verdicts::Verdicts(const Run& run, const std::string& commit)
+    : run_(run),
+      commit_(!commit.empty()                       ? commit
+              : run.goal                            ? goal_commit(run)
+              : run.final_check && run.head.empty() ? run.final_check->commit
+                                                    : run.head) {
+  if (run.repository.empty()) return;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Task& task = run.tasks[i];
+    if (!commit_.empty() && task.get().head == commit_) last_merge_ = &task;
+    if (!is_terminal(task.state) && is_author(i)) is_settled_ = false;
+  }
+  is_settled_ =
+      is_terminal(run.state) || (is_settled_ && (run.goal ? run.goal->finished : !is_checking(run)));
+}
+
+bool Verdicts::is_author(std::uint32_t index) const {
+  const Task& task = run_.tasks[index];
+  const orchestration::Task& definition = run_.definition_of(task);
+  const goals::Step* step = step_of(run_, index);
+  return !run_.repository.empty() && definition.workspace == orchestration::WorkspaceMode::kWrite &&
+         !definition.compensates && task.state != TaskState::kSkipped && task.child_count == 0 &&
+         (step == nullptr || step->role == goals::Role::kWork) && !is_unused_task(run_, task);
+}
+
+Value Verdicts::last_run_of(const Task& task) const {
+  Value last = final_verdict(task);
+  if (last.is_map() && last.string_or("commit", commit_) == commit_) return last;
+  Value merged = merge_check_view(task);
+  if (merged.is_map()) merged.set("commit", checked_commit(task));
+  return merged;
+}
+
+// A revision of a pull request lands after the final check, with the checks of the earlier tasks.
+Value Verdicts::last_run_of_verify(const Task& task) const {
+  Value own = last_run_of(task);
+  const bool is_stale = own.is_null() || own.string_or("commit", commit_) != commit_;
+  if (is_stale && last_merge_ != nullptr &&
+      orchestration::covers_check(run_.definition_of(*last_merge_), run_.definition_of(task)))
+    return last_run_of(*last_merge_);
+  return own;
+}
+
+std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const {
+  const Task& task = run_.tasks[index];
+  if (const goals::Step* step = step_of(run_, index)) {
+    std::vector<std::string> ids;
+    bool all_hold = run_.goal->finished && goals::is_met(*run_.goal) && !step->requirements.empty();
+    for (const goals::Index requirement : step->requirements) {
+      ids.push_back(run_.goal->requirements[requirement].id);
+      all_hold = all_hold && run_.goal->requirements[requirement].state == goals::Standing::kHolds;
+    }
+    if (ids.empty() && !verdict::is_check(step->verify)) return {};
+    if (ids.empty()) return {check_facts(step->verify, last_run_of(task))};
+    return {{"", all_hold ? Value(Value::Map{{"commit", commit_}, {"passed", true}}) : last_run_of(task),
+             "the check of " + name_list(ids), verdict::StepKind::kRequirements}};
+  }
+  const auto source = [](const std::optional<Template>& script) { return script ? script->source() : ""; };
+  const std::string own = source(run_.definition_of(task).verify), gate = source(run_.definition().gate);
+  std::vector<verdict::CheckFacts> checks;
+  if (verdict::is_check(own)) checks.push_back(check_facts(own, last_run_of_verify(task)));
+  if (verdict::is_check(gate) && gate != own) {
+    Value ran = last_merge_ == nullptr ? Value() : last_run_of(*last_merge_);
+    // It ran behind that task's own check, so the counts are not its own.
+    const std::string beside = ran.is_map() ? source(run_.definition_of(*last_merge_).verify) : "";
+    if (verdict::is_check(beside) && beside != gate) ran.set("tests", Value());
+    checks.push_back(check_facts(gate, std::move(ran)));
+  }
+  return checks;
+}
+
+verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
+  const Task& task = run_.tasks[index];
+  verdict::TaskFacts facts{run_.key_of(task), progress_of(task), checks_of(index),
+                           parsed_or_null(task.get().evidence)};
+  facts.error_code = task.get().error.code;
+  for (const Remark& remark : task.get().remarks) {
+    verdict::Finding& finding = facts.remarks.emplace_back();
+    finding.kind = remark.kind;
+    finding.text = remark.text;
+    for (const std::string& file : remark.files) finding.locations.push_back({file});
+  }
+  return facts;
+}
+
+verdict::GoalFacts Verdicts::goal_facts() const {
+  const Value summary = goal_summary(run_);
+  verdict::GoalFacts facts{summary.int_or("requirements", 0), summary.int_or("holding", 0),
+                           summary.bool_or("met", false)};
+  for (Value ran : list_at(summary, "tests")) {
+    // A goal is met with a red suite only where that was red before.
+    if (ran.bool_or("complete", false) && ran.int_or("changed_failures", 0) == 0) ran.set("passed", true);
+    facts.checks.push_back(check_facts(std::string(ran.string_or("command", "")), ran));
+  }
+  return facts;
+}
+
+Value Verdicts::of_tasks(std::span<const std::uint32_t> indexes) const {
+  verdict::RunFacts facts;
+  for (const std::uint32_t index : indexes) {
+    if (is_author(index)) facts.tasks.push_back(facts_of(index));
+  }
+  if (facts.tasks.empty()) return {};
+  facts.commit = commit_;
+  facts.is_settled = is_settled_;
+  return to_value(derive(facts));
+}
+
+Value Verdicts::of_run() const {
+  verdict::RunFacts facts{commit_, {}, is_settled_};
+  for (std::uint32_t i = 0; i < run_.tasks.size(); ++i) {
+    if (is_author(i)) facts.tasks.push_back(facts_of(i));
+  }
+  if (run_.goal) facts.goal = goal_facts();
+  if (facts.tasks.empty() && !facts.goal) return {};
+  if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
+  return to_value(derive(facts));
+}
+
+}  // namespace ez::core

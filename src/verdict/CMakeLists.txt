@@ -1,0 +1,1 @@
+ez_module(verdict TIER 1 DEPS base)

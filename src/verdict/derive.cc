@@ -1,0 +1,238 @@
+#include "verdict/derive.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/name_list.h"
+#include "base/value_members.h"
+#include "verdict/findings.h"
+#include "verdict/steps.h"
+
+namespace ez::verdict {
+namespace {
+
+constexpr std::size_t kMaxNamesInSummary = 3;
+
+std::string first_names(std::vector<std::string> names) {
+  const bool has_more = names.size() > kMaxNamesInSummary;
+  if (has_more) names.resize(kMaxNamesInSummary);
+  return name_list(names) + (has_more ? " and others" : "");
+}
+
+// Empty: the task has not stopped short.
+std::string why_stopped(const TaskFacts& task) {
+  switch (task.progress) {
+    case Progress::kFlagged:
+      return "the work of " + task.id + " is flagged";
+    case Progress::kConflicting:
+      return "the work of " + task.id + " does not merge";
+    case Progress::kCheckFailed:
+      return "a check fails with the work of " + task.id;
+    case Progress::kFailed:
+      return task.id + " ended with " + task.error_code;
+    case Progress::kBlocked:
+      return "the agent of " + task.id + " cannot go on";
+    case Progress::kCancelled:
+      return task.id + " was cancelled";
+    default:
+      return "";
+  }
+}
+
+bool failed_untouched(const TaskFacts& task) {
+  const auto is_red = [](const Value& run) {
+    return run.string_or("tree", "") == "before" && !run.bool_or("passed", true);
+  };
+  return task.evidence.bool_or("red_before", false) &&
+         std::ranges::any_of(list_at(task.evidence, "runs"), is_red);
+}
+
+class Deriver {
+ public:
+  explicit Deriver(const RunFacts& run) : run_(run) {}
+
+  Verdict derive() {
+    if (run_.goal) take_goal(*run_.goal);
+    for (const TaskFacts& task : run_.tasks) take_task(task);
+    std::ranges::stable_sort(checks_, {}, [](const NamedStep& one) { return rank_of(one.step); });
+    std::tie(out_.outcome, out_.summary) = run_.goal ? decide_goal(*run_.goal) : decide();
+    for (const TaskFacts& task : run_.tasks) {
+      // A goal plans other work in the place of a task that failed.
+      const std::string why = run_.goal ? "" : why_stopped(task);
+      if (!why.empty() && &task != named_)
+        out_.findings.push_back({"not_merged", Severity::kWarning, "", why});
+    }
+    for (NamedStep& check : checks_) out_.steps.push_back(std::move(check.step));
+    std::ranges::stable_sort(out_.steps, {}, [](const Step& step) {
+      return std::pair(step.kind == StepKind::kRedBefore, rank_of(step));
+    });
+    std::ranges::stable_sort(out_.findings, {}, &Finding::severity);
+    keep_first(out_.steps, kMaxSteps);
+    keep_first(out_.findings, kMaxFindings);
+    return std::move(out_);
+  }
+
+ private:
+  using Decision = std::pair<Outcome, std::string>;
+  struct NamedStep {
+    std::string name;
+    Step step;
+  };
+
+  static std::pair<StepResult, bool> rank_of(const Step& step) { return {step.result, step.reason.empty()}; }
+
+  template <typename Item>
+  void keep_first(std::vector<Item>& items, std::size_t count) {
+    if (items.size() <= count) return;
+    out_.left_out += static_cast<std::int64_t>(items.size() - count);
+    items.resize(count);
+  }
+
+  // Tasks with the same check share a step, which says the worst that is known.
+  void take_check(const CheckFacts& check, const std::string& task, const Value& evidence) {
+    Step step = step_on(run_.commit, check, evidence);
+    if (!run_.is_settled && step.commit != run_.commit) return;
+    if (check.last_run.find("superseded_by") != nullptr) {
+      step.tasks = {task};
+      out_.steps.push_back(std::move(step));
+      return;
+    }
+    has_old_failures_ = has_old_failures_ || check.last_run.int_or("old_failures", 0) > 0;
+    // Counts of the final tree tell whether a later task has fixed them.
+    if (!step.tests || step.tests->failed > 0) {
+      for (std::string& test : texts_at(member_at(evidence, "tests"), "old_failures"))
+        old_failures_.insert(std::move(test));
+    }
+    for (std::string& test : texts_at(check.last_run, "old_failure_names"))
+      old_failures_.insert(std::move(test));
+    const auto [place, is_new] = places_.try_emplace(check.name + check.command, checks_.size());
+    if (is_new) checks_.push_back({name_of(check), step});
+    Step& known = checks_[place->second].step;
+    if (rank_of(step) < rank_of(known)) known = std::move(step);
+    if (!task.empty() && known.tasks.size() < kMaxListedNames) known.tasks.push_back(task);
+  }
+
+  void take_goal(const GoalFacts& goal) {
+    if (!run_.is_settled) return;
+    Step step{StepKind::kRequirements, goal.met ? StepResult::kPassed : StepResult::kFailed, tally_of(goal)};
+    step.commit = run_.commit;
+    out_.steps.push_back(std::move(step));
+    for (const CheckFacts& check : goal.checks) take_check(check, "", {});
+  }
+
+  void take_task(const TaskFacts& task) {
+    const bool is_merged = task.progress == Progress::kMerged;
+    if (run_.goal && !is_merged && task.progress != Progress::kFlagged) return;
+    if (task.progress == Progress::kAnswered) return;
+    for (Finding& finding : findings_of(task)) out_.findings.push_back(std::move(finding));
+    if (auto step = step_before_merge(task)) out_.steps.push_back(std::move(*step));
+    if (!is_merged) return;
+    if (const auto origin = origin_of(task)) out_.origin = std::min(*origin, out_.origin.value_or(*origin));
+    if (run_.goal) return;
+    if (task.checks.empty()) unchecked_.push_back(task.id);
+    for (const CheckFacts& check : task.checks)
+      take_check(check, task.id, &check == task.checks.data() ? task.evidence : kNoEvidence);
+    if (auto step = red_before_step(task)) out_.steps.push_back(std::move(*step));
+  }
+
+  [[nodiscard]] bool has(Progress progress) const {
+    return std::ranges::count(run_.tasks, progress, &TaskFacts::progress) > 0;
+  }
+
+  std::optional<Decision> decide_by(std::initializer_list<std::pair<Progress, Outcome>> stops) {
+    for (const auto& [progress, outcome] : stops) {
+      const auto task = std::ranges::find(run_.tasks, progress, &TaskFacts::progress);
+      if (task == run_.tasks.end()) continue;
+      named_ = &*task;
+      return Decision(outcome, why_stopped(*task));
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Decision> decide_by_waiting_work() {
+    return decide_by(
+        {{Progress::kFlagged, Outcome::kNeedsReview}, {Progress::kConflicting, Outcome::kNeedsReview}});
+  }
+
+  Decision decide() {
+    if (auto waits = decide_by_waiting_work()) return *waits;
+    // A workflow may go on without a task. The verdict is then about the work that it has.
+    const bool goes_on =
+        run_.failure.empty() && (run_.is_settled ? has(Progress::kMerged) : has(Progress::kUnderWay));
+    if (!goes_on) {
+      if (auto stopped = decide_by({{Progress::kCheckFailed, Outcome::kFailed},
+                                    {Progress::kBlocked, Outcome::kBlocked},
+                                    {Progress::kFailed, Outcome::kFailed}}))
+        return *stopped;
+    }
+    if (!run_.failure.empty()) return {Outcome::kFailed, "the run ended with " + run_.failure};
+    if (has(Progress::kUnderWay)) return {Outcome::kPending, ""};
+    if (has(Progress::kMerged)) return run_.is_settled ? decide_by_checks() : Decision(Outcome::kPending, "");
+    if (auto cancelled = decide_by({{Progress::kCancelled, Outcome::kNotChecked}})) return *cancelled;
+    if (has(Progress::kAnswered)) return {Outcome::kAnswered, "nothing was changed"};
+    return {Outcome::kUnchanged, ""};
+  }
+
+  static std::string tally_of(const GoalFacts& goal) {
+    return std::to_string(goal.holding) + " of " + std::to_string(goal.requirements) + " requirements hold";
+  }
+
+  Decision decide_goal(const GoalFacts& goal) {
+    if (!run_.is_settled) return decide_by_waiting_work().value_or(Decision(Outcome::kPending, ""));
+    if (!goal.met) return {Outcome::kFailed, "the goal is not met; " + tally_of(goal)};
+    if (goal.holding == 0) return {Outcome::kNotChecked, tally_of(goal)};
+    if (checks_.empty())
+      return {goal.holding == goal.requirements ? Outcome::kChecked : Outcome::kPartlyChecked,
+              tally_of(goal)};
+    const auto [outcome, summary] = decide_by_checks();
+    const bool is_whole = outcome == Outcome::kChecked && goal.holding == goal.requirements;
+    return {is_whole ? Outcome::kChecked : Outcome::kPartlyChecked, tally_of(goal) + "; " + summary};
+  }
+
+  [[nodiscard]] Decision decide_by_checks() const {
+    if (checks_.empty()) return {Outcome::kNotChecked, "there is no check"};
+    const auto& [name, worst] = checks_.front();
+    const Outcome less =
+        checks_.back().step.result == StepResult::kPassed ? Outcome::kPartlyChecked : Outcome::kNotChecked;
+    if (worst.result == StepResult::kFailed) {
+      const std::string fails = name + " fails on the final tree";
+      return worst.reason.empty() ? Decision(Outcome::kFailed, fails)
+                                  : Decision(less, fails + "; " + worst.reason);
+    }
+    if (worst.result == StepResult::kNotTried) return {less, name + " shows nothing, since " + worst.reason};
+    if (!worst.reason.empty()) return {less, name + " passes" + exceptions() + ", but " + worst.reason};
+    std::string passes = name + " passes";
+    if (checks_.size() > 2) {
+      passes = std::to_string(checks_.size()) + " checks pass";
+    } else if (checks_.size() == 2) {
+      passes = name + " and " + checks_[1].name + " pass";
+    } else if (exceptions().empty() && !run_.goal && std::ranges::any_of(run_.tasks, failed_untouched)) {
+      passes = name + " failed before and passes now";
+    }
+    if (unchecked_.empty()) return {Outcome::kChecked, passes + exceptions()};
+    return {less, passes + exceptions() + ", but there is no check for " + first_names(unchecked_)};
+  }
+
+  [[nodiscard]] std::string exceptions() const {
+    if (!has_old_failures_ && old_failures_.empty()) return "";
+    const std::string names = first_names({old_failures_.begin(), old_failures_.end()});
+    return " except for tests that failed before" + (names.empty() ? "" : " (" + names + ")");
+  }
+
+  static inline const Value kNoEvidence;
+  const RunFacts& run_;
+  std::vector<NamedStep> checks_;  // those that decide
+  std::map<std::string, std::size_t> places_;
+  std::vector<std::string> unchecked_;
+  std::set<std::string> old_failures_;
+  bool has_old_failures_ = false;
+  const TaskFacts* named_ = nullptr;  // by the summary
+  Verdict out_;
+};
+
+}  // namespace
+
+Verdict derive(const RunFacts& run) { return Deriver(run).derive(); }
+
+}  // namespace ez::verdict

@@ -1,0 +1,96 @@
+#include "verdict/derive.h"
+
+#include <gtest/gtest.h>
+
+#include "base/json.h"
+
+namespace ez::verdict {
+namespace {
+
+constexpr std::string_view kPassed = R"({"commit": "head", "passed": true, "clean": true})";
+
+TaskFacts merged(const std::string& id, std::string_view last_run = kPassed,
+                 std::string_view evidence = "null") {
+  return {id, Progress::kMerged, {{"make", parse_json(last_run).value()}}, parse_json(evidence).value()};
+}
+
+std::string headline_for(std::vector<TaskFacts> tasks) {
+  return derive({"head", std::move(tasks)}).headline();
+}
+
+TEST(Verdict, OnlyAWholePassOnTheFinalTreeIsChecked) {
+  const std::pair<std::string_view, Outcome> cases[] = {
+      {kPassed, Outcome::kChecked},
+      {"null", Outcome::kNotChecked},
+      {R"({"commit": "earlier", "passed": true})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": "yes"})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": false})", Outcome::kFailed},
+      {R"({"commit": "head", "passed": false, "error": "DISK_FULL"})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": false, "waived_by": "ada"})", Outcome::kNotChecked},
+      {R"({"superseded_by": "b"})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": true, "clean": false})", Outcome::kPartlyChecked},
+      {R"({"commit": "head", "passed": true, "tests": {"skipped": 3}})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": true, "tests": {"passed": 1, "failed": 1}})", Outcome::kPartlyChecked},
+      {R"({"commit": "head", "passed": true, "old_failures": 1, "tests": {"failed": 1}})",
+       Outcome::kNotChecked}};
+  for (const auto& [last_run, outcome] : cases)
+    EXPECT_EQ(derive({"head", {merged("a", last_run)}}).outcome, outcome) << last_run;
+}
+
+TEST(Verdict, TheFirstLineNamesOldFailuresUnlessALaterTaskFixedThem) {
+  const std::string_view evidence = R"({"tests": {"passed": 2, "failed": 1, "old_failures": ["t::red"]}})";
+  EXPECT_EQ(headline_for({merged("a", kPassed, evidence)}),
+            "Checked: `make` passes except for tests that failed before (t::red)");
+  EXPECT_EQ(
+      headline_for({merged("a", R"({"commit": "head", "passed": true, "tests": {"passed": 3}})", evidence)}),
+      "Checked: `make` passes");
+}
+
+TEST(Verdict, AFailedSetUpOfAnyTaskCounts) {
+  EXPECT_EQ(headline_for(
+                {merged("a"), merged("b", kPassed, R"({"tests": {"passed": 1, "setup_failures": ["db"]}})")}),
+            "Partly checked: `make` passes, but some tests failed in their set-up");
+}
+
+TEST(Verdict, TasksThatMergedNothing) {
+  EXPECT_EQ(headline_for({{"a", Progress::kAnswered}}), "Answered: nothing was changed");
+  EXPECT_EQ(headline_for({{"a", Progress::kAnswered}, {"b", Progress::kBlocked}}),
+            "Blocked: the agent of b cannot go on");
+  EXPECT_EQ(headline_for({merged("a"), {"b", Progress::kFlagged}}), "Needs review: the work of b is flagged");
+  RunFacts run{"head", {merged("a"), {"b", Progress::kBlocked}}};
+  EXPECT_EQ(derive(run).lines().back(), "warning: the agent of b cannot go on");
+  run.is_settled = false;
+  EXPECT_EQ(derive(run).outcome, Outcome::kBlocked);
+  run.tasks.pop_back();
+  EXPECT_EQ(derive(run).outcome, Outcome::kPending);
+}
+
+TEST(Verdict, AGoalIsCheckedWhenNothingWasWaived) {
+  RunFacts run{"head"};
+  run.goal = {3, 3, true, merged("a").checks};
+  EXPECT_EQ(derive(run).headline(), "Checked: 3 of 3 requirements hold; `make` passes");
+  run.goal->holding = 2;
+  EXPECT_EQ(derive(run).outcome, Outcome::kPartlyChecked);
+  run.goal->met = false;
+  EXPECT_EQ(derive(run).outcome, Outcome::kFailed);
+}
+
+TEST(Verdict, LimitsKeepTheWorstAndClientsReadWhatWasWritten) {
+  RunFacts run{"head"};
+  for (int i = 0; i < 100; ++i) {
+    run.tasks.push_back(merged("t" + std::to_string(i), kPassed, R"({"red_before_skipped": "no time"})"));
+    run.tasks.back().remarks.push_back({"check_changed"});
+  }
+  run.tasks.push_back(
+      merged("last", "null", R"({"findings": [{"kind": "test_deleted", "file": "t.py", "line": 4}]})"));
+  run.tasks.back().progress = Progress::kFlagged;
+  const Verdict verdict = derive(run);
+  EXPECT_EQ(verdict.steps.size(), kMaxSteps);
+  ASSERT_EQ(verdict.findings.size(), kMaxFindings);
+  EXPECT_EQ(verdict.findings[0].locations.at(0).end_line, 4);
+  const auto read = verdict_in(Value::Map{{"verdict", to_value(verdict)}});
+  EXPECT_EQ(to_json(to_value(read.value_or(Verdict()))), to_json(to_value(verdict)));
+}
+
+}  // namespace
+}  // namespace ez::verdict

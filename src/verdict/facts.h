@@ -1,0 +1,53 @@
+// What the record of a run holds for its verdict. Values are as docs/formats/proof.md describes them; workers
+// wrote them, so any member may be missing.
+#pragma once
+
+#include "verdict/verdict.h"
+
+namespace ez::verdict {
+
+enum class Progress {
+  kUnderWay,
+  kFlagged,      // its work waits for a review
+  kConflicting,  // its work does not merge, and waits for a person
+  kCheckFailed,
+  kFailed,
+  kBlocked,
+  kCancelled,
+  kAnswered,
+  kUnchanged,
+  kMerged
+};
+
+struct CheckFacts {
+  std::string command;
+  Value last_run = {};    // a `final_check` or a `merge_check`; null: it has not run on a merged tree
+  std::string name = "";  // in place of a command that ez has generated
+  StepKind kind = StepKind::kCheck;
+};
+
+struct TaskFacts {
+  std::string id;
+  Progress progress = Progress::kUnderWay;
+  std::vector<CheckFacts> checks = {};  // its own first
+  Value evidence = {};
+  std::vector<Finding> remarks = {};  // with kind, text and locations
+  std::string error_code = "";
+};
+
+struct GoalFacts {
+  std::int64_t requirements = 0;
+  std::int64_t holding = 0;
+  bool met = false;
+  std::vector<CheckFacts> checks = {};  // the project's tests
+};
+
+struct RunFacts {
+  std::string commit;                  // the tree that is judged
+  std::vector<TaskFacts> tasks = {};   // that may change it
+  bool is_settled = true;              // no task or check is left that decides about it
+  std::string failure = "";            // the code that the run has failed with
+  std::optional<GoalFacts> goal = {};  // its checks stand for those of the tasks
+};
+
+}  // namespace ez::verdict

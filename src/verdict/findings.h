@@ -1,0 +1,13 @@
+// The findings of a task, from its evidence and its remarks. Pure.
+#pragma once
+
+#include "verdict/facts.h"
+
+namespace ez::verdict {
+
+// Whether the verdict has the remarks of that kind, so that clients need not repeat them.
+[[nodiscard]] bool covers_remark(std::string_view kind);
+
+[[nodiscard]] std::vector<Finding> findings_of(const TaskFacts& task);
+
+}  // namespace ez::verdict

@@ -1,0 +1,21 @@
+// The steps of a verdict: what each check said of one tree. Pure.
+#pragma once
+
+#include "verdict/facts.h"
+
+namespace ez::verdict {
+
+// Whether the script can fail. `true` is how a workflow says that there is no check.
+[[nodiscard]] bool is_check(std::string_view script);
+// "`make test`"
+[[nodiscard]] std::string name_of(const CheckFacts& check);
+
+// `evidence`: of the task whose check it is; null for any other check.
+[[nodiscard]] Step step_on(const std::string& commit, const CheckFacts& check, const Value& evidence);
+// Of work that is not merged: its own check, if the record tells what that said.
+[[nodiscard]] std::optional<Step> step_before_merge(const TaskFacts& task);
+// Nothing where the check passed without the work, which is a finding.
+[[nodiscard]] std::optional<Step> red_before_step(const TaskFacts& task);
+[[nodiscard]] std::optional<Origin> origin_of(const TaskFacts& task);
+
+}  // namespace ez::verdict

@@ -1,0 +1,161 @@
+#include "verdict/verdict.h"
+
+#include <algorithm>
+#include <span>
+
+#include "base/value_members.h"
+
+namespace ez::verdict {
+namespace {
+
+// In the order of their enumerations.
+using Names = std::span<const std::string_view>;
+constexpr std::string_view kOutcomes[] = {"pending",     "checked",      "partly_checked",
+                                          "not_checked", "needs_review", "failed",
+                                          "blocked",     "answered",     "unchanged"};
+constexpr std::string_view kTitles[] = {"No verdict yet", "Checked",      "Partly checked",
+                                        "Not checked",    "Needs review", "Failed",
+                                        "Blocked",        "Answered",     "Nothing was changed"};
+constexpr std::string_view kStepKinds[] = {"check", "requirements", "red_before"};
+constexpr std::string_view kResults[] = {"failed", "not_tried", "passed"};
+constexpr std::string_view kResultLabels[] = {"failed", "not tried", "passed"};
+constexpr std::string_view kSeverities[] = {"review", "warning", "note"};
+constexpr std::string_view kOrigins[] = {"author", "agent", "repository"};
+
+template <typename Enum>
+std::string_view name_in(Names names, Enum value) {
+  return names[static_cast<std::size_t>(value)];
+}
+
+template <typename Enum>
+std::optional<Enum> named_in(Names names, std::string_view name) {
+  const auto found = std::ranges::find(names, name);
+  return found == names.end() ? std::nullopt : std::optional(static_cast<Enum>(found - names.begin()));
+}
+
+Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
+std::string text_in(const Value& map, std::string_view key) { return std::string(map.string_or(key, "")); }
+
+Value step_value(const Step& step) {
+  Value tests;
+  if (step.tests) {
+    tests = Value::Map{
+        {"passed", step.tests->passed}, {"failed", step.tests->failed}, {"skipped", step.tests->skipped}};
+  }
+  return Value::Map{{"kind", name_in(kStepKinds, step.kind)},
+                    {"result", name_in(kResults, step.result)},
+                    {"text", step.text},
+                    {"command", text_or_null(step.command)},
+                    {"reason", text_or_null(step.reason)},
+                    {"commit", text_or_null(step.commit)},
+                    {"tests", std::move(tests)},
+                    {"tasks", Value::List(step.tasks.begin(), step.tasks.end())}};
+}
+
+Step read_step(const Value& value) {
+  return {named_in<StepKind>(kStepKinds, value.string_or("kind", "")).value_or(StepKind::kCheck),
+          named_in<StepResult>(kResults, value.string_or("result", "")).value_or(StepResult::kNotTried),
+          text_in(value, "text"),
+          text_in(value, "command"),
+          text_in(value, "reason"),
+          text_in(value, "commit"),
+          test_counts_in(value),
+          texts_at(value, "tasks")};
+}
+
+Value finding_value(const Finding& finding) {
+  Value::List locations;
+  for (const Location& location : finding.locations) {
+    Value& one = locations.emplace_back(Value::Map{{"file", location.file}});
+    if (location.line == 0) continue;
+    one.set("line", location.line);
+    one.set("end_line", location.end_line);
+  }
+  return Value::Map{{"kind", finding.kind},
+                    {"severity", name_in(kSeverities, finding.severity)},
+                    {"task", text_or_null(finding.task)},
+                    {"text", finding.text},
+                    {"locations", std::move(locations)},
+                    {"tests", Value::List(finding.tests.begin(), finding.tests.end())},
+                    {"command", text_or_null(finding.command)}};
+}
+
+Finding read_finding(const Value& value) {
+  std::vector<Location> locations;
+  for (const Value& one : list_at(value, "locations")) locations.push_back(location_of(one));
+  return {text_in(value, "kind"),
+          named_in<Severity>(kSeverities, value.string_or("severity", "")).value_or(Severity::kWarning),
+          text_in(value, "task"),
+          text_in(value, "text"),
+          std::move(locations),
+          texts_at(value, "tests"),
+          text_in(value, "command")};
+}
+
+}  // namespace
+
+std::string Verdict::headline() const {
+  return std::string(title_of(outcome)) + (summary.empty() ? "" : ": " + summary);
+}
+
+std::vector<std::string> Verdict::lines() const {
+  std::vector<std::string> out;
+  out.reserve(steps.size() + findings.size() + 1);
+  for (const Step& step : steps)
+    out.push_back(std::string(name_in(kResultLabels, step.result)) + ": " + step.text);
+  for (const Finding& finding : findings) {
+    out.push_back(std::string(name_in(kSeverities, finding.severity)) + ": " +
+                  (finding.task.empty() ? "" : finding.task + ": ") + finding.text);
+  }
+  if (left_out > 0) out.push_back("and " + std::to_string(left_out) + " more, which the tasks have");
+  return out;
+}
+
+std::string_view to_text(Outcome outcome) { return name_in(kOutcomes, outcome); }
+std::string_view title_of(Outcome outcome) { return name_in(kTitles, outcome); }
+std::optional<Origin> origin_named(std::string_view name) { return named_in<Origin>(kOrigins, name); }
+
+Location location_of(const Value& value) {
+  const std::int64_t line = std::max<std::int64_t>(value.int_or("line", 0), 0);
+  return {text_in(value, "file"), line, std::max(line, value.int_or("end_line", 0))};
+}
+
+std::optional<TestCounts> test_counts_in(const Value& map) {
+  const Value& tests = member_at(map, "tests");
+  if (!tests.is_map() || tests.bool_or("partial", false)) return std::nullopt;
+  return TestCounts{tests.int_or("passed", 0), tests.int_or("failed", 0), tests.int_or("skipped", 0)};
+}
+
+std::vector<std::string> texts_at(const Value& map, std::string_view key) {
+  std::vector<std::string> texts;
+  for (const Value& one : list_at(map, key)) {
+    if (one.is_string()) texts.push_back(one.as_string());
+  }
+  return texts;
+}
+
+Value to_value(const Verdict& verdict) {
+  Value::List steps, findings;
+  for (const Step& step : verdict.steps) steps.push_back(step_value(step));
+  for (const Finding& finding : verdict.findings) findings.push_back(finding_value(finding));
+  return Value::Map{{"outcome", to_text(verdict.outcome)},
+                    {"headline", verdict.headline()},
+                    {"summary", verdict.summary},
+                    {"origin", verdict.origin ? Value(name_in(kOrigins, *verdict.origin)) : Value()},
+                    {"steps", std::move(steps)},
+                    {"findings", std::move(findings)},
+                    {"left_out", verdict.left_out}};
+}
+
+std::optional<Verdict> verdict_in(const Value& view) {
+  const Value& value = member_at(view, "verdict");
+  if (!value.is_map()) return std::nullopt;
+  Verdict verdict{named_in<Outcome>(kOutcomes, value.string_or("outcome", "")).value_or(Outcome::kNotChecked),
+                  text_in(value, "summary"), origin_named(value.string_or("origin", ""))};
+  for (const Value& step : list_at(value, "steps")) verdict.steps.push_back(read_step(step));
+  for (const Value& finding : list_at(value, "findings")) verdict.findings.push_back(read_finding(finding));
+  verdict.left_out = value.int_or("left_out", 0);
+  return verdict;
+}
+
+}  // namespace ez::verdict

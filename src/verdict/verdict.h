@@ -1,0 +1,93 @@
+// What ez says about the work of a task or a run (docs/workflows/verdict.md). The server derives and words it
+// (derive.h); clients only lay it out. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/value.h"
+
+namespace ez::verdict {
+
+enum class Outcome {
+  kPending,
+  kChecked,
+  kPartlyChecked,
+  kNotChecked,
+  kNeedsReview,
+  kFailed,
+  kBlocked,
+  kAnswered,
+  kUnchanged
+};
+enum class StepKind { kCheck, kRequirements, kRedBefore };
+enum class StepResult { kFailed, kNotTried, kPassed };  // the worst first
+enum class Severity { kReview, kWarning, kNote };       // the worst first
+// Who wrote the deciding tests, the least independent first.
+enum class Origin { kAuthor, kAgent, kRepository };
+
+struct TestCounts {
+  std::int64_t passed = 0;
+  std::int64_t failed = 0;
+  std::int64_t skipped = 0;
+};
+
+struct Step {
+  StepKind kind = StepKind::kCheck;
+  StepResult result = StepResult::kNotTried;
+  std::string text = "";
+  std::string command = "";
+  std::string reason = "";  // why it was not tried, or why its pass does not make the work checked
+  std::string commit = "";  // on which it last ran
+  std::optional<TestCounts> tests = {};
+  std::vector<std::string> tasks = {};
+};
+
+struct Location {
+  std::string file;
+  std::int64_t line = 0;  // from 1; 0: the whole file
+  std::int64_t end_line = 0;
+};
+
+struct Finding {
+  std::string kind;
+  Severity severity = Severity::kNote;
+  std::string task = "";
+  std::string text = "";
+  std::vector<Location> locations = {};
+  std::vector<std::string> tests = {};
+  std::string command = "";  // that reproduces it
+};
+
+// All texts may quote commands and names of tests, which are untrusted.
+struct Verdict {
+  Outcome outcome = Outcome::kPending;
+  std::string summary = "";
+  std::optional<Origin> origin = {};
+  std::vector<Step> steps = {};
+  std::vector<Finding> findings = {};
+  std::int64_t left_out = 0;  // steps and findings beyond the limits; the least severe go
+
+  // "Checked: `make test` passes"
+  [[nodiscard]] std::string headline() const;
+  // Each step and each finding, as "label: text".
+  [[nodiscard]] std::vector<std::string> lines() const;
+};
+
+[[nodiscard]] std::string_view to_text(Outcome outcome);
+// "Partly checked"
+[[nodiscard]] std::string_view title_of(Outcome outcome);
+[[nodiscard]] std::optional<Origin> origin_named(std::string_view name);
+
+// Parts that evidence has in the same form as a verdict.
+[[nodiscard]] Location location_of(const Value& value);
+[[nodiscard]] std::optional<TestCounts> test_counts_in(const Value& map);
+[[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view key);
+
+[[nodiscard]] Value to_value(const Verdict& verdict);
+// The member `verdict` of a view or a proof. What a newer server names differently reads as not checked.
+[[nodiscard]] std::optional<Verdict> verdict_in(const Value& view);
+
+}  // namespace ez::verdict
