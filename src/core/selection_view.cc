@@ -4,6 +4,7 @@
 #include "core/outcomes.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "orchestration/selection/policy.h"
 
 namespace ez::core {
 namespace {
@@ -60,7 +61,10 @@ Value choice_view(const pb::Choice& choice) {
   return view;
 }
 
-std::string check_before_text(pb::CheckBefore check) {
+std::string check_before_text(pb::CheckBefore check, const pb::CheckEstimate& estimate) {
+  if (estimate.assumed() >= orchestration::selection::kAuthorsCheck.accepts_wrong)
+    return "Its agent writes the deciding tests itself, so they are hardly trusted; `check: write` has "
+           "another agent write them.";
   switch (check) {
     case pb::CHECK_RED:
       return "Its check fails without the work, so it is trusted.";
@@ -82,8 +86,8 @@ std::string selection_text(const pb::Selection& selection) {
     return "It is on offer; answers of bidders so far: " + std::to_string(selection.bids_size()) + ".";
   if (selection.choices().empty()) return "No agent has been chosen.";
   const pb::Choice& choice = *selection.choices().rbegin();
-  return "The choice: " + choice.reason() + ". " + check_before_text(selection.check()) +
-         (choice.has_trust() ? " " + estimate_text(choice.trust()) : "");
+  return "The choice: " + choice.reason() + ". " + check_before_text(selection.check(), choice.trust()) +
+         (choice.trust().pull_requests() > 0 ? " " + estimate_text(choice.trust()) : "");
 }
 
 std::string estimate_text(const pb::CheckEstimate& estimate) {

@@ -64,6 +64,12 @@ class ReplayTest(unittest.TestCase):
         self.assertGreater(policy["right_percent"], best["right_percent"])
         self.assertLess(policy["cost_usd"], best["cost_usd"])
 
+    @unittest.skipUnless(TABLE.exists(), "no table of real outcomes here")
+    def test_with_the_authors_own_tests_it_is_near_the_best_single_agent(self) -> None:
+        fleet = ",".join(runpy.run_path(str(DATA / "simulate.py"))["FLEET"])
+        policy, *agents = replay(TABLE, "--agents", fleet, "--check", "author")
+        self.assertGreater(policy["value_usd"], max(agent["value_usd"] for agent in agents) - 0.1)
+
     def test_a_table_with_gaps_and_wrong_options(self) -> None:
         table = self.box.root / "table.csv"
         table.write_text("instance_id,agent,resolved,cost_usd\ns,one,0,0.1\ns,other,1,1\nt,one,1,0.1\n")
@@ -73,7 +79,7 @@ class ReplayTest(unittest.TestCase):
         self.assertEqual(replay(saved), replay(table))
         saved.write_text('instance_id,agent,resolved,cost_usd\ns,one,1,"1,250"\n')
         self.assertIn("cost_usd must be a number", ez("select", "replay", str(saved)).stderr)
-        for option, value, said in (("--check", "blue", "perfect, red or green"), ("--worth", "0", "above zero"),
+        for option, value, said in (("--check", "blue", "perfect, red, green or author"), ("--worth", "0", "above zero"),
                                     ("--agents", "o", "several agents"), ("--agents", "x", "It has one, other"),
                                     ("--tasks", "3", "from 1 to 2"), ("--ratings", str(table), "no column solves")):
             done = ez("select", "replay", str(table), option, value)

@@ -1,6 +1,7 @@
 // ez select: the policy that chooses agents, on a table of outcomes; and such a table of one's own history.
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "base/ascii.h"
@@ -66,10 +67,13 @@ Status read_replayed_agents(const Arguments& arguments, const selection::Outcome
 Result<selection::ReplayOptions> replay_options(const Arguments& arguments,
                                                 const selection::Outcomes& table) {
   selection::ReplayOptions options;
-  const std::string check = arguments.text("check", "perfect");
-  if (check != "perfect" && check != "red" && check != "green")
-    return Error(Code::InvalidArgument, "--check is perfect, red or green");
-  if (check != "perfect") options.check = check == "red" ? selection::kRedCheck : selection::kGreenCheck;
+  const std::map<std::string, selection::Trust> checks{{"perfect", selection::kPerfectCheck},
+                                                       {"red", selection::kRedCheck},
+                                                       {"green", selection::kGreenCheck},
+                                                       {"author", selection::kAuthorsCheck}};
+  const auto check = checks.find(arguments.text("check", "perfect"));
+  if (check == checks.end()) return Error(Code::InvalidArgument, "--check is perfect, red, green or author");
+  options.check = check->second;
   EZ_ASSIGN(options.worth_usd, dollars_option(arguments, "worth", options.worth_usd));
   EZ_ASSIGN(options.budget_usd, dollars_option(arguments, "budget", options.budget_usd));
   const auto all = static_cast<std::int64_t>(table.tasks.size());
@@ -152,7 +156,8 @@ std::vector<Command> select_commands() {
        "Play the choice of agents on a table of outcomes, beside each single agent",
        "  ez select replay outcomes.csv --check red --worth 20\n"
        "  ez select replay outcomes.csv --budget 5 --tasks 50 --json\n",
-       {{"--check", "KIND", "perfect (default), or red or green: what it is on the untouched tree"},
+       {{"--check", "KIND",
+         "perfect (default); red or green on the untouched tree; author: the agent's own tests"},
         {"--worth", "USD", "of a right result (default 5)"},
         {"--agents", "NAMES", "only these, with commas between; the beginning of a name is enough", true},
         {"--budget", "USD", "for all tasks together"},

@@ -13,9 +13,8 @@ class AuctionTest : public ::testing::Test, public SelectorWorld {
 
   void offer(const std::string& keys = "", const std::string& budget = "10") {
     workflow("name: w\nrepository: /r\nbudget: {cost_usd: " + budget +
-             "}\ntasks:\n  - {id: t, assign: auction, prompt: p, verify: v, proof: red-green, " + keys +
-             "}\n");
-    id = start("w");
+             "}\ntasks:\n  - {id: t, assign: auction, prompt: p, verify: v, " + keys + "}\n");
+    id = start_red("w");
     pass(1'000);
     select();
   }

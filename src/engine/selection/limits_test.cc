@@ -50,7 +50,7 @@ class DrawnRun {
   [[nodiscard]] std::string source() const {
     std::string text =
         "name: w\nrepository: /r\noptimizer: ml-agent-selector\n"
-        "defaults: {proof: red-green, on_failure: fail, worth: 10}\nbudget: {when_exceeded: fail, "
+        "defaults: {on_failure: fail, worth: 10}\nbudget: {when_exceeded: fail, "
         "cost_usd: " +
         std::to_string(static_cast<double>(budget_microusd) / 1e6) +
         ", deadline: " + std::to_string(deadline_ms) + "ms}\ntasks:\n";
@@ -170,7 +170,7 @@ TEST(SelectorLimits, NoRunOverspendsAndMostThatCanEndInTimeDo) {
   for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
     const DrawnRun drawn(seed);
     world.workflow(drawn.source());
-    const RunId id = world.start("w");
+    const RunId id = world.start_red("w");
     const Value forecast =
         seed % 5 == 0 ? RunForecast(world.state, world.run(id), world.now_ms).view() : Value();
     const std::int64_t spent = play_drawn_run(world, id, drawn);

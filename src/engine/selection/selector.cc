@@ -28,26 +28,6 @@ const std::string& untouched_commit(const core::Run& run) {
   return run.head.empty() ? run.start_commit : run.head;
 }
 
-// Equal where the check is bound to say the same.
-std::string baseline_key(const core::Run& run, const core::Task& task) {
-  const orchestration::Task& definition = run.definition_of(task);
-  const auto rendered = [&](const Template& text) {
-    const auto out = core::render(run, &task, text, Template::Quoting::kShell);
-    return (out.ok() ? *out : text.source()) + '\0';
-  };
-  std::string text = rendered(*definition.verify);
-  for (const auto& [name, value] : definition.env) text += name + "=" + rendered(value);
-  if (definition.environment) text += to_json(*definition.environment);
-  if (definition.sandbox.network) text += "network";
-  for (const std::string& host : definition.sandbox.hosts) text += host + '\0';
-  for (const orchestration::SecretNeed& secret : definition.secrets) text += secret.name + '\0';
-  const bool of_task = text.find("EZ_") != std::string::npos || text.find("/ez/") != std::string::npos;
-  if (of_task) text += run.key_of(task) + '\0';
-  if (of_task || untouched_commit(run).empty()) text += to_text(run.id) + '\0';
-  return sha256_hex(text + run.workflow->namespace_name + '\0' + run.repository + '\0' +
-                    untouched_commit(run));
-}
-
 class SelectorLook {
  public:
   using Decision = core::pb::SelectAgents::Decision;
@@ -190,7 +170,7 @@ class SelectorLook {
     const auto [remaining, added] = remaining_.try_emplace(run.id, state_, run, survey_.now_ms);
     if (added) rest_us_ += static_cast<std::int64_t>(run.definition().tasks.size());
     const core::pb::CheckEstimate estimate = estimate_check(state_.experience, run, task, decision.check());
-    if (estimate.pull_requests() > 0) *decision.mutable_choice()->mutable_trust() = estimate;
+    if (estimate.accepts_wrong() > 0) *decision.mutable_choice()->mutable_trust() = estimate;
     const Contest contest = contest_for(survey_, run, task, remaining->second, std::move(options),
                                         trust_in(decision.check(), estimate));
     std::int64_t& reserved = reserved_microusd_.try_emplace(run.id, run.reserved_microusd).first->second;
@@ -209,6 +189,25 @@ class SelectorLook {
 };
 
 }  // namespace
+
+std::string baseline_key(const core::Run& run, const core::Task& task) {
+  const orchestration::Task& definition = run.definition_of(task);
+  const auto rendered = [&](const Template& text) {
+    const auto out = core::render(run, &task, text, Template::Quoting::kShell);
+    return (out.ok() ? *out : text.source()) + '\0';
+  };
+  std::string text = rendered(*definition.verify);
+  for (const auto& [name, value] : definition.env) text += name + "=" + rendered(value);
+  if (definition.environment) text += to_json(*definition.environment);
+  if (definition.sandbox.network) text += "network";
+  for (const std::string& host : definition.sandbox.hosts) text += host + '\0';
+  for (const orchestration::SecretNeed& secret : definition.secrets) text += secret.name + '\0';
+  const bool of_task = text.find("EZ_") != std::string::npos || text.find("/ez/") != std::string::npos;
+  if (of_task) text += run.key_of(task) + '\0';
+  if (of_task || untouched_commit(run).empty()) text += to_text(run.id) + '\0';
+  return sha256_hex(text + run.workflow->namespace_name + '\0' + run.repository + '\0' +
+                    untouched_commit(run));
+}
 
 std::int64_t Selector::due_us(const core::State& state) const {
   if (state.unchosen.empty() && state.chosen.empty() && state.experience.verdicts.empty() &&

@@ -33,4 +33,7 @@ class Selector {
   std::map<std::pair<RunId, std::uint32_t>, std::int64_t> uncollected_ms_;
 };
 
+// Equal where the check is bound to say the same.
+[[nodiscard]] std::string baseline_key(const core::Run& run, const core::Task& task);
+
 }  // namespace ez::engine

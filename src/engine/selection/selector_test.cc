@@ -16,13 +16,13 @@ class SelectorTest : public ::testing::Test, public SelectorWorld {
   }
 
   // Tasks t0, t1 … side by side.
-  RunId begin(const std::string& keys = "proof: red-green", const std::string& head = "", int tasks = 1) {
+  RunId begin(const std::string& keys = "", const std::string& head = "", int tasks = 1) {
     std::string source = "name: w\nrepository: /r\n" + head + "\ntasks:\n";
     for (int i = 0; i < tasks; ++i)
       source +=
           "  - {id: t" + std::to_string(i) + ", agent: {type: auto}, prompt: p, verify: v, " + keys + "}\n";
     workflow(source);
-    return start("w");
+    return is_known_red ? start_red("w") : start("w");
   }
 
   core::Lease only(const std::string& type) {
@@ -39,9 +39,12 @@ class SelectorTest : public ::testing::Test, public SelectorWorld {
     }
     return {};
   }
+
+  bool is_known_red = true;
 };
 
 TEST_F(SelectorTest, ClimbsFromCheapToStrongAndAsksWhenAllHaveTried) {
+  is_known_red = false;
   const RunId id = begin("");
   end(only("exec"), "COMMAND_FAILED");
   end(only("cheap"), "VERIFY_FAILED", 10'000);
@@ -60,6 +63,7 @@ TEST_F(SelectorTest, ClimbsFromCheapToStrongAndAsksWhenAllHaveTried) {
 }
 
 TEST_F(SelectorTest, RunsOneCheckOnceAndGoesToTheStrongAgentWhenItIsGreen) {
+  is_known_red = false;
   begin("", "", 2);
   end(only("exec"), "");
   const auto leases = dispatch();
@@ -67,8 +71,21 @@ TEST_F(SelectorTest, RunsOneCheckOnceAndGoesToTheStrongAgentWhenItIsGreen) {
   for (const core::Lease& lease : leases) EXPECT_EQ(type_of(lease), "strong");
 }
 
+TEST_F(SelectorTest, TrustsTheTestsOfAnotherAgentButNotTheAuthorsOwn) {
+  is_known_red = false;
+  begin("proof: red-green");
+  only("strong");
+  begin("check: write");
+  only("cheap");
+}
+
+TEST_F(SelectorTest, TheAuthorsOwnTestsDoNotPreventAFirstAttempt) {
+  begin("proof: red-green, worth: 0.6");
+  only("cheap");
+}
+
 TEST_F(SelectorTest, StopsWhenNoAttemptIsWorthItsPrice) {
-  const RunId id = begin("proof: red-green, worth: 1, on_failure: fail");
+  const RunId id = begin("worth: 1, on_failure: fail");
   end(only("cheap"), "VERIFY_FAILED");
   select();
   EXPECT_EQ(run(id).error.code, "VERIFY_FAILED");
@@ -76,24 +93,24 @@ TEST_F(SelectorTest, StopsWhenNoAttemptIsWorthItsPrice) {
 }
 
 TEST_F(SelectorTest, AProviderAtItsLimitIsPassedOverAndNotBlamed) {
-  begin("proof: red-green, retry: {max_attempts: 1}");
+  begin("retry: {max_attempts: 1}");
   end(only("cheap"), "MODEL_RATE_LIMITED");
   only("strong");
   EXPECT_EQ(score("cheap/m-1").int_or("attempts", -1), 0);
   pass(61'000);
-  start("w");
+  start_red("w");
   only("cheap");
 }
 
 TEST_F(SelectorTest, ATimeoutIsARefusal) {
-  begin("proof: red-green, timeout: {start_to_close: 1m}");
+  begin("timeout: {start_to_close: 1m}");
   only("cheap");
   pass(61'000);
   only("strong");
 }
 
 TEST_F(SelectorTest, ChoosesAgainWhenTheWorkerLeavesOrTheRunWasPaused) {
-  const RunId id = begin("proof: red-green", "budget: {cost_usd: 10}");
+  const RunId id = begin("", "budget: {cost_usd: 10}");
   select();
   EXPECT_EQ(run(id).reserved_microusd, 120'000);
   control(id, core::pb::ControlRun::PAUSE);
@@ -108,7 +125,7 @@ TEST_F(SelectorTest, ChoosesAgainWhenTheWorkerLeavesOrTheRunWasPaused) {
 }
 
 TEST_F(SelectorTest, AsksBeforeItSpendsWhatCannotSuffice) {
-  const RunId id = begin("proof: red-green", "budget: {cost_usd: 0.05}", 10);
+  const RunId id = begin("", "budget: {cost_usd: 0.05}", 10);
   EXPECT_TRUE(dispatch().empty());
   EXPECT_TRUE(run(id).budget_paused);
   control(id, core::pb::ControlRun::RESUME);

@@ -58,7 +58,7 @@ class TaskChoice {
     if (to_usd(need) <= remaining_.room_usd(0) || (goes_on && need <= left_microusd()))
       return choose(standing == Standing::kTooDear ? "it is the cheapest, and money is short"
                     : wanted                       ? "a person asked for an attempt"
-                                                   : "it is the best, though earlier results here are poor");
+                                                   : "it is the best, though its result may well be wrong");
     if (reserved_microusd_ > 0) return false;
     decision_.set_budget_microusd(run_.budget_microusd);
     return conclude(Decision::ASK_FOR_MONEY, "the money will not last: " + core::dollars(left_microusd()) +
@@ -83,8 +83,8 @@ class TaskChoice {
     return survey_.away_until_ms(option(place).agent, *option(place).crew) > survey_.now_ms;
   }
 
-  // Outcomes and comparisons alone never prevent a first attempt: without attempts, no estimate could
-  // recover.
+  // Outcomes, comparisons and a check's author alone never prevent a first attempt: without attempts, no
+  // estimate could recover.
   [[nodiscard]] bool needs_evidence() const {
     std::vector<selection::Candidate> untaught = contest_.candidates;
     for (std::size_t i = 0; i < untaught.size(); ++i) {

@@ -25,6 +25,13 @@ class SelectorWorld : public core::TestWorld {
     now_ms += 1'000;
   }
 
+  // A run whose check is known to fail on the untouched tree.
+  RunId start_red(const std::string& name) {
+    const RunId id = start(name);
+    state.experience.baselines.emplace_back(baseline_key(run(id), run(id).tasks[0]), false);
+    return id;
+  }
+
   void select() {
     core::pb::Command command;
     if (selector_.look(state, now_ms, 0, *command.mutable_select_agents())) send(std::move(command));

@@ -54,7 +54,8 @@ void suspend(Score& score) {
 // A cumulative sum test of "it solves next to nothing" against its rating: a rating alone moves too slowly to
 // leave a cheap agent that broke.
 void weigh_doubt(Score& score, Verdict verdict) {
-  if (verdict.check.accepts_wrong >= 1) {  // no check: it still shows whether it comes to a result at all
+  // Next to no check: it still shows whether it comes to a result at all.
+  if (verdict.check.accepts_wrong >= kAuthorsCheck.accepts_wrong) {
     verdict.check = kPerfectCheck;
     verdict.expected = kUsuallyFinishes;
   }

@@ -30,6 +30,8 @@ struct Trust {
 inline constexpr Trust kPerfectCheck{0, 0};
 inline constexpr Trust kRedCheck{0.1, 0.05};    // it fails on the untouched tree
 inline constexpr Trust kGreenCheck{0.7, 0.05};  // it passes there
+// Only the tests that came with the work fail there: they share its misunderstandings.
+inline constexpr Trust kAuthorsCheck{13.0 / 14, 0.05};
 inline constexpr Trust kNoCheck{1, 0};
 
 // What is known of one agent. `clock` counts the verdicts on all agents that are compared with it.
