@@ -6,7 +6,9 @@
 #include <cstdlib>
 
 #include "base/ascii.h"
+#include "base/name_list.h"
 #include "base/split.h"
+#include "cli/do_hook_files.h"
 #include "cli/text.h"
 #include "forge/settings.h"
 #include "sandbox/process.h"
@@ -17,6 +19,7 @@ namespace {
 
 constexpr std::chrono::minutes kHookPatience{30};  // a pre-commit hook may run the tests
 constexpr int kMaxMergeChecks = 3;
+constexpr std::size_t kMaxOwnGitBytes = 256 << 20;  // the names of all files
 
 Result<std::string> own_git(const std::string& repository, const std::vector<std::string>& arguments,
                             const std::string& input = "") {
@@ -28,8 +31,9 @@ Result<std::string> own_git(const std::string& repository, const std::vector<std
   spec.directory = repository;
   spec.input = input;
   spec.timeout = kHookPatience;
+  spec.max_capture_bytes = kMaxOwnGitBytes;
   EZ_ASSIGN(agents::ProcessOutcome ended, agents::run_process(spec));
-  if (ended.succeeded()) return std::move(ended.out);
+  if (ended.succeeded() && !ended.cut) return std::move(ended.out);
   return Error(Code::GitFailed,
                "git " + arguments[0] + ": " + clipped(printable(strip(ended.err + ended.out)), 600));
 }
@@ -69,6 +73,28 @@ Result<std::string> checked_merge_tree(const Applying& applying, const std::stri
     head = std::move(now);
   }
   return Error(Code::RepositoryInvalid, "--apply: your branch has moved during each check");
+}
+
+// The person's git runs outside of the sandbox, and nobody has read the work yet.
+Status refuse_hooks_of_work(const std::string& repository, const std::string& tree, bool commits) {
+  const auto listed = [&](const std::vector<std::string>& arguments) -> Result<std::vector<std::string>> {
+    EZ_ASSIGN(const std::string out, own_git(repository, arguments));
+    return split_ended(out, '\0');
+  };
+  HookSetting setting;
+  setting.top = repository;
+  setting.commits = commits;
+  EZ_ASSIGN(setting.hooks, own_git_line(repository, {"rev-parse", "--git-path", "hooks"}));
+  EZ_ASSIGN(setting.config, listed({"config", "--null", "--list"}));
+  EZ_ASSIGN(setting.tracked, listed({"ls-files", "-z"}));
+  EZ_ASSIGN(const auto changed,
+            listed({"diff-tree", "-r", "-z", "--name-only", "--no-renames", "HEAD", tree, "--"}));
+  const std::vector<std::string> run = files_run_by_git(setting, changed);
+  if (run.empty()) return {};
+  return Error(Code::RepositoryInvalid,
+               "--apply: the work changes what your git hooks or filters may run outside the sandbox. Read "
+               "it first: " +
+                   clipped(printable(name_list(run)), 600));
 }
 
 // The messages of the work, oldest first, without the trailers that name run and task.
@@ -115,6 +141,7 @@ Status apply_branch(const Applying& applying, const std::string& branch, const C
     const bool forward = !applying.squash && is_ancestor_in(repository, "HEAD", ref);
     EZ_ASSIGN(const std::string present, own_git_line(repository, {"rev-parse", "HEAD^{tree}"}));
     if (!forward && present == checked) return {};
+    EZ_TRY(refuse_hooks_of_work(repository, checked, !forward));
     if (applying.squash) {
       EZ_ASSIGN(message, squashed_message(repository, ref));
     } else if (!forward) {

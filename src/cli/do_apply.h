@@ -23,8 +23,8 @@ struct Applying {
 [[nodiscard]] Status prepare_applying(Applying& applying);
 
 // When the person has committed meanwhile, `check` gets a merge commit of both that is on no branch yet.
-// Errors: those of `check`; REPOSITORY_INVALID for another branch, rewritten commits or a conflict;
-// GIT_FAILED with git's words. The hint says where the work is.
+// Errors: those of `check`; REPOSITORY_INVALID for another branch, rewritten commits, a conflict or
+// changed hooks; GIT_FAILED with git's words. The hint says where the work is.
 using CommitCheck = std::function<Status(const std::string& commit)>;
 [[nodiscard]] Status apply_branch(const Applying& applying, const std::string& branch,
                                   const CommitCheck& check);

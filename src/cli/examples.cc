@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/tree_file.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -34,6 +35,7 @@ Status write_example(std::string_view name, const std::string& folder) {
   std::vector<std::pair<fs::path, const EmbeddedFile*>> files;
   for (const EmbeddedFile& file : example_files()) {
     if (!file.path.starts_with(prefix)) continue;
+    EZ_TRY(resolve_in_tree(folder, std::string(file.path.substr(prefix.size()))));
     files.emplace_back(fs::path(folder) / file.path.substr(prefix.size()), &file);
     std::error_code failed;
     if (fs::exists(fs::symlink_status(files.back().first, failed)))

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "base/json.h"
+#include "base/tree_file.h"
 #include "cli/text.h"
 #include "environments/product_files.h"
 #include "environments/product_guess.h"
@@ -52,11 +53,9 @@ Result<bool> append_product(const std::string& top, const environments::ProductG
 }  // namespace
 
 std::string declare_product(const std::string& top) {
-  const auto guess =
-      environments::guess_product({environments::product_files(top), [&](const auto& name) {
-                                     auto text = agents::read_file(top + "/" + name, kMaxProductSourceBytes);
-                                     return text.ok() ? std::move(*text) : std::string();
-                                   }});
+  const auto guess = environments::guess_product({environments::product_files(top), [&](const auto& name) {
+                                                    return read_in_tree(top, name, kMaxProductSourceBytes);
+                                                  }});
   if (!guess) return "";
   const auto appended = append_product(top, *guess);
   if (appended.ok() && !*appended) return "";

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/tree_file.h"
 #include "cli/repository.h"
 #include "cli/saved_text.h"
 #include "orchestration/goal/goal.h"
@@ -28,6 +29,13 @@ Status read_spec_file(GoalPlace& place, const fs::path& file) {
                "Name the folder of one feature.");
 }
 
+// One that the person has not named.
+Status read_found_spec(GoalPlace& place, const fs::path& folder, const fs::path& file) {
+  EZ_TRY(check_found_in(folder, file));
+  std::error_code failed;
+  return fs::is_regular_file(file, failed) ? read_spec_file(place, file) : Status();
+}
+
 // `deep`: its folders too, but for hidden ones.
 Status read_spec_folder(GoalPlace& place, const fs::path& folder, bool deep) {
   std::error_code failed;
@@ -39,7 +47,7 @@ Status read_spec_folder(GoalPlace& place, const fs::path& folder, bool deep) {
     if (!deep || at->path().filename().string().starts_with('.')) at.disable_recursion_pending();
     std::error_code unknown;
     if (at->path().extension() == ".md" && at->is_regular_file(unknown))
-      EZ_TRY(read_spec_file(place, at->path()));
+      EZ_TRY(read_found_spec(place, folder, at->path()));
   }
   return failed ? Status(Error(Code::IoFailed, folder.string() + ": " + failed.message())) : Status();
 }
@@ -82,7 +90,7 @@ Result<GoalPlace> look_at_goal_place(const std::string& named) {
   place.top = repository.empty() ? fs::current_path(failed).string() : repository;
   if (!named.empty()) EZ_TRY(read_named_specs(place, named));
   const fs::path earlier = fs::path(place.top) / orchestration::goals::kRequirementsPath;
-  if (fs::exists(earlier, failed)) EZ_TRY(read_spec_file(place, earlier));
+  EZ_TRY(read_found_spec(place, place.top, earlier));
   if (!repository.empty() && has_commit(repository)) return place;
   place.is_new = has_only_specs(place);
   if (!place.is_new) return no_commit_here(repository);

@@ -4,6 +4,7 @@
 
 #include "base/input_file.h"
 #include "base/sha256.h"
+#include "base/tree_file.h"
 #include "http/url.h"
 #include "sandbox/files.h"
 
@@ -71,6 +72,8 @@ Status verify_pictures_at(Api& api, const Value& predicate, const std::string& f
 Status verify_pictures_in(const std::string& folder, const Value& predicate) {
   for (const ProvenPicture& picture : proven_pictures(predicate)) {
     const std::string path = folder + "/" + picture.file;
+    if (!resolve_in_tree(folder, picture.file).ok())
+      return unproven_picture(picture.file, "is a link out of its folder");
     const Result<std::string> bytes = read_input_file(path, kMaxProvenPictureBytes, Code::ProofInvalid);
     if (!bytes.ok()) return unproven_picture(picture.file, "cannot be read: " + bytes.error().message());
     EZ_TRY(compare_picture(path, *bytes, picture));

@@ -3,23 +3,33 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 
+#include "base/split.h"
 #include "git/workspace/git.h"
 #include "sandbox/process.h"
 
 namespace ez::cli {
 namespace {
 
+using GitOverrides = std::map<std::string, std::string>;
+
 // With the person's own configuration: what they ignore everywhere is no change.
-std::optional<std::string> ask_git(const std::string& folder, std::vector<std::string> arguments) {
+std::optional<std::string> ask_git(const std::string& folder, std::vector<std::string> arguments,
+                                   const GitOverrides& overrides = {}) {
   const std::string git = agents::find_program("git", "/usr/local/bin:/usr/bin:/bin");
   if (git.empty()) return std::nullopt;
   std::error_code failed;
   agents::ProcessSpec spec;
   spec.directory = std::filesystem::absolute(folder, failed).string();
-  spec.argv = {git, "--no-optional-locks", "-c", "core.fsmonitor=false"};
+  spec.argv = {git, "--no-optional-locks", "-c", "core.fsmonitor=false", "-c", "core.hooksPath=/dev/null"};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
-  spec.environment = {"LC_ALL=C", "PATH=/usr/local/bin:/usr/bin:/bin"};
+  spec.environment = {"LC_ALL=C", "PATH=/usr/local/bin:/usr/bin:/bin", "GIT_ALLOW_PROTOCOL=none",
+                      "GIT_CONFIG_COUNT=" + std::to_string(overrides.size())};
+  for (int i = 0; const auto& [key, value] : overrides) {
+    spec.environment.push_back("GIT_CONFIG_KEY_" + std::to_string(i) + "=" + key);
+    spec.environment.push_back("GIT_CONFIG_VALUE_" + std::to_string(i++) + "=" + value);
+  }
   for (const char* name : {"HOME", "XDG_CONFIG_HOME"}) {
     if (const char* value = std::getenv(name)) spec.environment.push_back(std::string(name) + "=" + value);
   }
@@ -28,6 +38,27 @@ std::optional<std::string> ask_git(const std::string& folder, std::vector<std::s
   if (!ended.ok() || !ended->succeeded()) return std::nullopt;
   return ended->out;
 }
+
+// For commands that read files. An unpacked archive brings its own .git/config, so only the filters of the
+// person and of the system run.
+std::optional<std::string> ask_git_of_files(const std::string& folder, std::vector<std::string> arguments) {
+  const auto listed = ask_git(folder, {"config", "--includes", "--show-scope", "--null", "--list"});
+  if (!listed) return std::nullopt;
+  const std::vector<std::string> parts = split_ended(*listed, '\0');  // a scope, then "key\nvalue"
+  GitOverrides filters;
+  for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
+    const std::string& entry = parts[i + 1];
+    if (!entry.starts_with("filter.")) continue;
+    const std::size_t end = entry.find('\n');
+    std::string& value = filters[entry.substr(0, end)];
+    if (parts[i] == "global" || parts[i] == "system")
+      value = end == entry.npos ? "true" : entry.substr(end + 1);
+  }
+  return ask_git(folder, std::move(arguments), filters);
+}
+
+// Looking into a submodule would run the filters of its configuration.
+constexpr const char* kNotIntoSubmodules = "--ignore-submodules=dirty";
 
 }  // namespace
 
@@ -43,7 +74,8 @@ bool has_commit(const std::string& repository) {
 }
 
 bool is_committed(const std::string& repository, const std::string& path) {
-  return ask_git(repository, {"status", "--porcelain", "--ignored", "-uall", "--", path})
+  return ask_git_of_files(repository,
+                          {"status", kNotIntoSubmodules, "--porcelain", "--ignored", "-uall", "--", path})
       .value_or("")
       .empty();
 }
@@ -56,21 +88,22 @@ Error no_commit_here(const std::string& top) {
 }
 
 Status make_first_commit(const std::string& folder) {
-  if (ask_git(folder, {"init", "--quiet"}) && ask_git(folder, {"add", "--all"})) {
+  if (ask_git(folder, {"init", "--quiet"}) && ask_git_of_files(folder, {"add", "--all"})) {
     std::vector<std::string> commit{"commit",      "--quiet", "--allow-empty", "--no-gpg-sign",
                                     "--no-verify", "-m",      "First commit"};
     if (!ask_git(folder, {"var", "GIT_COMMITTER_IDENT"})) {
       commit.insert(commit.begin(), {"-c", "user.name=" + std::string(agents::kGitName), "-c",
                                      "user.email=" + std::string(agents::kGitEmail)});
     }
-    if (ask_git(folder, std::move(commit))) return {};
+    if (ask_git_of_files(folder, std::move(commit))) return {};
   }
   return Error(Code::GitFailed, "git could not make a first commit in " + folder,
                "Try `git init && git commit --allow-empty -m 'First commit'` there.");
 }
 
 std::optional<std::vector<std::string>> changes_in(const std::string& repository, const std::string& except) {
-  const auto said = ask_git(repository, {"status", "--porcelain", "-z", "--no-renames"});
+  const auto said =
+      ask_git_of_files(repository, {"status", kNotIntoSubmodules, "--porcelain", "-z", "--no-renames"});
   if (!said) return std::nullopt;
   std::vector<std::string> out;
   for (std::size_t at = 0; at + 3 < said->size() && out.size() < kMaxChanges;) {

@@ -7,6 +7,7 @@
 
 #include "base/input_file.h"
 #include "base/sha256.h"
+#include "base/tree_file.h"
 #include "cli/saved_text.h"
 #include "cli/session.h"
 #include "cli/text.h"
@@ -199,6 +200,7 @@ Result<Value> workflow_content(const WorkflowFile& file) {
       return Error(Code::InvalidArgument,
                    "files: " + folder + " is not below the folder of the workflow file");
     }
+    EZ_TRY(check_found_in(file.folder, fs::path(file.folder) / relative));
     EZ_ASSIGN(Value files, describe_folder(fs::path(file.folder) / relative));
     body.set("files", std::move(files));
   }

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <initializer_list>
 
 #include "base/json.h"
+#include "base/tree_file.h"
 #include "environments/guess.h"
 #include "environments/python_packages.h"
 #include "orchestration/file/environment.h"
@@ -20,7 +20,8 @@ constexpr std::size_t kMaxParts = 8;  // projects in folders of one that has no 
 
 class Look {
  public:
-  explicit Look(std::string folder) : folder_(std::move(folder)) {}
+  explicit Look(const std::string& top, const std::string& part = "")
+      : top_(fs::absolute(top.empty() ? "." : top)), folder_(part.empty() ? top_ : part) {}
 
   Project look(bool is_top) {
     Project found = by_language();
@@ -70,7 +71,7 @@ class Look {
  private:
   [[nodiscard]] bool has(const std::string& name) const {
     std::error_code failed;
-    return fs::exists(folder_ + "/" + name, failed);
+    return fs::exists(folder_ + "/" + name, failed) && resolve_in_tree(top_, folder_ + "/" + name).ok();
   }
   [[nodiscard]] std::string first(std::initializer_list<const char*> names) const {
     for (const char* name : names) {
@@ -79,11 +80,7 @@ class Look {
     return {};
   }
   [[nodiscard]] std::string text(const std::string& name) const {
-    std::ifstream in(folder_ + "/" + name, std::ios::binary);
-    std::string out(kMaxRead, '\0');
-    in.read(out.data(), static_cast<std::streamsize>(out.size()));
-    out.resize(static_cast<std::size_t>(in.gcount()));
-    return out;
+    return read_in_tree(top_, folder_ + "/" + name, kMaxRead);
   }
   [[nodiscard]] bool says(const std::string& name, std::string_view word) const {
     return has(name) && text(name).find(word) != std::string::npos;
@@ -147,7 +144,7 @@ class Look {
       std::error_code inner;
       if (!environments::is_project_folder(name + "/") || !at->is_directory(inner)) continue;
       const std::string manifest =
-          Look(folder_ + "/" + name)
+          Look(top_, folder_ + "/" + name)
               .first({"package.json", "Cargo.toml", "go.mod", "pyproject.toml", "setup.py",
                       "requirements.txt", "pom.xml", "build.gradle", "build.gradle.kts"});
       if (!manifest.empty())
@@ -169,7 +166,7 @@ class Look {
     Project out;
     for (const std::string& name : names) {
       if (out.test.size() == kMaxParts) break;
-      const Project part = Look(folder_ + "/" + name).look(false);
+      const Project part = Look(top_, folder_ + "/" + name).look(false);
       if (part.test.empty() || !part.setup.empty()) continue;
       out.test.push_back("(cd './" + name + "' && " + part.verify + ")");
       out.verify += (out.verify.empty() ? "" : " && ") + out.test.back();
@@ -413,6 +410,7 @@ class Look {
     if (declared.empty()) out.setup = out.test;  // a worker installs what is declared
   }
 
+  const std::string top_;
   const std::string folder_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/tree_file.h"
 #include "sandbox/files.h"
 #include "sandbox/process.h"
 #include "sandbox/tool_files.h"
@@ -275,7 +276,8 @@ std::string ToolChains::describe(const std::string& name, const TreeReader& tree
 TreeReader folder_reader(std::string folder) {
   return [top = std::move(folder)](const std::string& name) -> std::optional<std::string> {
     std::error_code failed;
-    if (!std::filesystem::is_regular_file(top + "/" + name, failed)) return std::nullopt;
+    if (!std::filesystem::is_regular_file(top + "/" + name, failed) || !resolve_in_tree(top, name).ok())
+      return std::nullopt;
     auto text = read_file(top + "/" + name, kMaxVersionFileBytes);
     return text.ok() ? std::optional(std::move(*text)) : std::nullopt;
   };

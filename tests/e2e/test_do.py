@@ -12,7 +12,7 @@ PROJECT = {"shop.py": "TOTAL = 1\n", ".gitignore": "__pycache__\n",
 KEYS = ("ANTHROPIC_API_KEY", "CLAUDE_API_KEY", "OPENAI_API_KEY", "GEMINI_API_KEY", "CLAUDE_CODE_OAUTH_TOKEN")
 
 
-class DoTest(unittest.TestCase):
+class DoCase(unittest.TestCase):
     def setUp(self):
         self.box = Sandbox()
         self.addCleanup(self.box.close)
@@ -37,6 +37,8 @@ class DoTest(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
+
+class DoTest(DoCase):
     def test_a_sentence_becomes_a_checked_branch_and_a_file_that_runs_again(self):
         said = self.ez("do", "Say ${{ nothing }} by: echo '# once' >> shop.py", "--save", "again.yaml")
         self.assertRegex(said, r"^check +python3 -m unittest discover\nproject +Python .*\nagent +mine ")

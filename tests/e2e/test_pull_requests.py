@@ -223,10 +223,10 @@ class PullRequestTest(ForgeCase):
         self.start([script("one", verify="ls"), script("two", dependencies=["one"], verify="ls")], publish=None)
         self.succeeds()
         self.server.stop()
-        first, again = (json.loads(self.ez("pr", "r1", "--stacked", "--title", "Steps", "--json")) for _ in range(2))
+        first, again = (json.loads(self.ez("pr", "r1", "--stacked", "--title", "@ada closes #1", "--json")) for _ in range(2))
         self.assertEqual(first, again)
         lower, upper = forge.requests
-        self.assertEqual((lower.base, upper.base, upper.title), ("main", lower.branch, "Steps: two"))
+        self.assertEqual((lower.base, upper.base, upper.title), ("main", lower.branch, "@\u200bada closes ref. #1: two"))
         self.assertEqual(git(forge.bare, "diff", "--name-only", lower.branch, upper.branch), "two.txt\n")
         self.assertEqual(forge.statuses, [(forge.tip(lower.branch), "ez/one", True), (forge.tip(upper.branch), "ez/two", True)])
 

@@ -7,6 +7,7 @@
 #include "base/input_file.h"
 #include "base/json.h"
 #include "base/name_list.h"
+#include "base/tree_file.h"
 #include "cli/commands/commands.h"
 #include "cli/prompt.h"
 #include "cli/repository.h"
@@ -44,6 +45,7 @@ Result<std::string> read_file_to_trust(Session& session, const std::string& repo
   if (::access(path.c_str(), F_OK) != 0)
     return Error(Code::InputInvalid, "there is no " + path,
                  "Commit that file, or name servers under `mcp:` of a task.");
+  EZ_TRY(resolve_in_tree(top, name));
   EZ_TRY(check_regular_file(path));
   EZ_ASSIGN(std::string bytes, read_input_file(path, config::kMaxMcpFileBytes));
   session.err << printable(path)

@@ -11,6 +11,7 @@
 
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/tree_file.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/run_file.h"
@@ -113,6 +114,7 @@ Result<std::string> write_plan(const Arguments& arguments, const planning::Plan&
   }
   for (int i = 1; i <= kMaxSameNames; ++i) {
     std::string path = plan.workflow->name + (i == 1 ? "" : "-" + std::to_string(i)) + ".yaml";
+    if (!resolve_in_tree(".", path).ok()) continue;
     const Status written = write_new_file(path, plan.source);
     if (written.ok()) return path;
     if (written.error().code() != Code::InvalidArgument) return written.error();

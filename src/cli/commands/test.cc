@@ -7,7 +7,9 @@
 #include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/tree_file.h"
 #include "cli/commands/commands.h"
+#include "cli/repository.h"
 #include "cli/run_checks.h"
 #include "cli/test_report.h"
 #include "cli/workflow_file.h"
@@ -54,11 +56,13 @@ Result<std::vector<std::string>> find_tests(const std::string& given) {
       return Error(Code::InvalidArgument, given + " has no tests beside it",
                    "Write them into " + fs::path(given).stem().string() + ".test.yaml.");
     }
+    EZ_TRY(check_found_in(fs::path(given).parent_path(), tests));
     return std::vector<std::string>{tests};
   }
   fs::recursive_directory_iterator at(given, fs::directory_options::skip_permission_denied, failed), end;
   for (; !failed && at != end; at.increment(failed)) {
     if (!at->is_regular_file(failed) || stem_of_test(at->path()).empty()) continue;
+    EZ_TRY(check_found_in(given, at->path()));
     found.push_back(at->path().string());
     if (found.size() > kMaxFilesTested) {
       return Error(Code::InvalidArgument,
@@ -94,6 +98,9 @@ Result<TestedFile> test_file(Session& session, const std::string& path, const st
   file.path = path;
   EZ_ASSIGN(const std::string source, read_input_file(path, kMaxTestBytes, Code::WorkflowTooLarge));
   EZ_ASSIGN(file.workflow, workflow_path(path, source));
+  // Outside of a repository, `workflow: ../tidy.yaml` leaves no tree.
+  const bool in_repository = !repository_of(fs::absolute(path).parent_path()).empty();
+  EZ_TRY(check_found_in(fs::path(in_repository ? path : file.workflow).parent_path(), file.workflow));
   EZ_ASSIGN(const WorkflowFile workflow, read_workflow_file(file.workflow));
   if (!workflow.parsed.ok()) print_mistakes(workflow, session.err);
   EZ_TRY(check_workflow(workflow));

@@ -245,12 +245,12 @@ std::string title_line(std::string_view text, const std::string* issue) {
 std::string title_of_work(const core::Run& run, const Layer& layer) {
   const auto summaries = summaries_of(run, layer);
   if (!layer.name.empty()) return run.definition().name;
-  std::string listed = without_mentions(without_closing_keywords(title_line(core::run_title(run), nullptr)));
+  std::string listed = title_line(core::run_title(run), nullptr);
   if (listed.empty()) listed = run.definition().name;
   if (summaries.empty()) return listed;
   const std::string line(strip(headline_of(summaries.front().second), "*. "));
   const bool fits = std::ranges::count(line, ' ') >= 2 && line.size() <= kTitleBytes && !line.ends_with(':');
-  return fits ? without_mentions(without_closing_keywords(single_line(line, kTitleBytes))) : listed;
+  return fits ? single_line(line, kTitleBytes) : listed;
 }
 
 }  // namespace
@@ -360,13 +360,13 @@ Result<std::string> request_title(const core::Run& run, const Value& rules, cons
   if (title.empty() && issue != nullptr) title = *issue;
   if (title.empty()) title = title_line(headline_of(description_of(run)), nullptr);
   if (title.empty()) title = title_of_work(run, layer);
-  // Anybody may have written an issue's title, and it becomes the subject of the merge commit.
-  if (issue != nullptr) title = without_mentions(without_closing_keywords(title));
   // By the key, a tracker's own integration finds the pull request.
   if (const std::string key = orchestration::ticket_key(run.get_labels());
       !key.empty() && title.find(key) == title.npos)
     title.insert(0, key + ": ");
-  return single_line(title, 160) + (layer.name.empty() ? "" : ": " + layer.name);
+  // Anybody may have written a part of it, and it becomes the subject of the merge commit.
+  title = single_line(without_mentions(without_closing_keywords(single_line(title, 160))), 200);
+  return title + (layer.name.empty() ? "" : ": " + layer.name);
 }
 
 Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
