@@ -75,8 +75,9 @@ void write_script(Trial& trial, const std::string& scenario, const Value::List& 
 }
 
 bool is_agents_own_failure(Code code) {
-  constexpr Code kOwn[] = {Code::OutputInvalid, Code::AgentFailed,     Code::AgentNoResult, Code::AgentStuck,
-                           Code::AgentAsked,    Code::AgentTokenLimit, Code::AgentTurnLimit};
+  constexpr Code kOwn[] = {Code::OutputInvalid,  Code::AgentFailed, Code::AgentNoResult,
+                           Code::AgentStuck,     Code::AgentAsked,  Code::AgentTokenLimit,
+                           Code::AgentTurnLimit, Code::AgentBlocked};
   return std::ranges::count(kOwn, code) != 0;
 }
 

@@ -125,6 +125,12 @@ class A2aTest(AuctionCase):
         run = self.ended()
         self.assertEqual((git(repository, "show", f"ez/{self.run_id}:word"), run["cost_microusd"]), ("good\n", 300_000))
         self.assertIn("cheap@door-cheap tried this task", run["tasks"][0]["output"]["told"])
+        for prompt in ("TASK_STATE_AUTH_REQUIRED No access.", "TASK_STATE_COMPLETED No access.\nEZ-OUTCOME: blocked"):
+            self.offer(str(repository), prompt=prompt, verify="grep -q good word", agent={"type": "solid"}, retry={"max_attempts": 1}, worth=50)
+            [task] = self.server.wait_for_run(self.run_id, 120)["tasks"]
+            self.assertEqual(task["error"]["code"], "AGENT_BLOCKED")
+            self.assertRegex(task["error"]["message"], "(?m)No access.$")
+            self.assertEqual(git(repository, "show", f"ez/{self.run_id}.tasks/t.{task['attempt']}:word"), "good\n")
         self.assertIn("NAME=URL", ez("agent", "--a2a", url, data=self.box.data).stderr)
 
 

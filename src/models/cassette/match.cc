@@ -4,9 +4,11 @@
 #include <re2/re2.h>
 
 #include "base/json.h"
+#include "base/outcome_prompts.h"
 #include "base/sha256.h"
 #include "base/split.h"
 #include "base/utf8.h"
+#include "base/value_members.h"
 #include "models/cassette/codec.h"
 
 namespace ez::models {
@@ -33,8 +35,23 @@ const Substitutions& reworded_sentences() {
       {"/workspace is empty; the files that you leave there are kept as artifacts.",
        "/workspace is empty and thrown away afterwards."},
       {"Long files are given in parts. Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
-       "Long files are given in parts."}};
+       "Long files are given in parts."},
+      {std::string(kAsksForOutcome), ""}};
   return sentences;
+}
+
+// The schema of the tool `finish` as older recordings have it; none for any other value.
+std::optional<Value> without_outcome(const Value& schema) {
+  const Value& properties = member_at(schema, "properties");
+  if (member_at(properties, "outcome").string_or("description", "") != kOutcomeChoices) return std::nullopt;
+  Value::Map members = properties.as_map();
+  std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
+  Value::List required = list_at(schema, "required");
+  std::erase(required, Value("outcome"));
+  Value older = schema;
+  older.set("properties", std::move(members));
+  if (schema.find("required") != nullptr) older.set("required", std::move(required));
+  return older;
 }
 
 Error bad_rules(std::string_view what) {
@@ -98,6 +115,7 @@ Value MatchRules::walk(const Value& value, const Substitutions& substitutions, i
     return Value(std::move(out));
   }
   if (value.is_map()) {
+    if (const auto older = without_outcome(value)) return walk(*older, substitutions, depth);
     Value::Map out;
     for (const auto& [key, member] : value.as_map()) {
       if (key == "cache_control") continue;  // at any depth

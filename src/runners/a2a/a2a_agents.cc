@@ -3,9 +3,11 @@
 #include <cctype>
 #include <cstdlib>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/json_schema.h"
 #include "base/name_list.h"
+#include "base/outcome_prompts.h"
 #include "runners/work/exec_runner.h"
 #include "sandbox/files.h"
 
@@ -30,18 +32,25 @@ class A2aRunner final : public Runner {
                    {"verify", std::string(item.verify)},
                    {"output_schema", item.output_schema},
                    {"findings", item.findings},
+                   {"ending", strip(kAsksForOutcome)},
                    {"payment_microusd", item.budget_microusd ? Value(*item.budget_microusd) : Value()}});
     const Value data(Value::Map{{"order", order}});
     EZ_ASSIGN(
-        const Value::List parts,
+        const A2aReply reply,
         remote_.ask(item.prompt, data, place.job().time_left().value_or(kA2aLongestWork), place.cancel()));
     Value::List patches;
     Value::List answer;
-    for (const Value& part : parts)
+    for (const Value& part : reply.parts)
       (part.string_or("mediaType", "") == "text/x-diff" ? patches : answer).push_back(part);
-    if (!patches.empty()) EZ_TRY(apply(place, a2a_text(patches), response));
+    const Status applied = patches.empty() ? Status() : apply(place, a2a_text(patches), response);
+    AgentEnding ending = read_agent_ending(a2a_text(answer));
+    if (reply.ending.outcome == AgentOutcome::kBlocked) ending = reply.ending;
+    if (ending.outcome == AgentOutcome::kDone) ending.outcome = reply.ending.outcome;
+    if (ending.outcome == AgentOutcome::kBlocked) response.final = true;
+    EZ_TRY(ending.status());
+    EZ_TRY(applied);
     const Value given = a2a_data(answer);
-    const Value output = given.is_null() ? Value::Map{{"summary", a2a_text(answer)}} : given;
+    const Value output = given.is_null() ? ending.output(protocol::kMaxOutputBytes) : given;
     if (!item.output_schema.is_null()) {
       EZ_ASSIGN(const JsonSchema schema, JsonSchema::compile(item.output_schema));
       if (const auto faults = schema.check(output); !faults.empty())

@@ -64,8 +64,8 @@ Result<Value> A2aClient::call(const Value& interface, std::string_view method, V
                    shortened(member_at(answer, "error").string_or("message", ""), kMaxA2aComplaint));
 }
 
-Result<Value::List> A2aClient::ask(const std::string& text, const Value& data,
-                                   std::chrono::milliseconds patience, const Cancellation& cancel) const {
+Result<A2aReply> A2aClient::ask(const std::string& text, const Value& data,
+                                std::chrono::milliseconds patience, const Cancellation& cancel) const {
   const auto until = std::chrono::steady_clock::now() + patience;
   EZ_ASSIGN(const Value interface, find_interface(cancel));
   const Value message(
@@ -75,11 +75,14 @@ Result<Value::List> A2aClient::ask(const std::string& text, const Value& data,
   const Value params(
       Value::Map{{"message", message}, {"configuration", Value::Map{{"returnImmediately", true}}}});
   EZ_ASSIGN(const Value sent, call(interface, "SendMessage", params, patience, &cancel));
-  if (const Value* reply = sent.find("message")) return list_at(*reply, "parts");
+  if (const Value* reply = sent.find("message")) return A2aReply{list_at(*reply, "parts"), {}};
   Value task = member_at(sent, "task");
   const Value id(Value::Map{{"id", task.string_or("id", "")}});
-  const auto give_up = [&](Error why) {
+  const auto cancel_task = [&] {
     [[maybe_unused]] const auto best_effort = call(interface, "CancelTask", id, kA2aUsualLook, nullptr);
+  };
+  const auto give_up = [&](Error why) {
+    cancel_task();
     return why;
   };
   auto pause = kA2aFirstLook;
@@ -97,15 +100,21 @@ Result<Value::List> A2aClient::ask(const std::string& text, const Value& data,
     }
   }
   const Value::List& last_words = list_at(member_at(member_at(task, "status"), "message"), "parts");
-  if (a2a_state(task) != "TASK_STATE_COMPLETED")
-    return give_up(Error(
-        Code::AgentFailed,
-        url_ + " ends in " + shortened(a2a_state(task) + ": " + a2a_text(last_words), kMaxA2aComplaint)));
   Value::List parts;
   for (const Value& artifact : list_at(task, "artifacts")) {
     for (const Value& part : list_at(artifact, "parts")) parts.push_back(part);
   }
-  return parts.empty() ? last_words : parts;
+  const std::string state = a2a_state(task);
+  if (state == "TASK_STATE_REJECTED" || state == "TASK_STATE_INPUT_REQUIRED" ||
+      state == "TASK_STATE_AUTH_REQUIRED") {
+    cancel_task();
+    return A2aReply{std::move(parts), {AgentOutcome::kBlocked, state + ": " + a2a_text(last_words)}};
+  }
+  if (state != "TASK_STATE_COMPLETED")
+    return give_up(
+        Error(Code::AgentFailed,
+              url_ + " ends in " + shortened(state + ": " + a2a_text(last_words), kMaxA2aComplaint)));
+  return A2aReply{parts.empty() ? last_words : parts, read_agent_ending(a2a_text(last_words))};
 }
 
 std::string a2a_text(const Value::List& parts) {
@@ -121,7 +130,7 @@ Value a2a_data(const Value::List& parts) {
   for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
     if (const Value* data = part->find("data")) return *data;
   }
-  const auto parsed = parse_json(a2a_text(parts));
+  const auto parsed = parse_json(read_agent_ending(a2a_text(parts)).summary);
   return parsed.ok() ? *parsed : Value();
 }
 

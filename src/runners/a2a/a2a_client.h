@@ -3,8 +3,14 @@
 
 #include "base/value.h"
 #include "http/web.h"
+#include "runners/llm/ending.h"
 
 namespace ez::agents {
+
+struct A2aReply {
+  Value::List parts;
+  AgentEnding ending;  // by the task's status
+};
 
 // Thread-safe.
 class A2aClient {
@@ -15,8 +21,8 @@ class A2aClient {
 
   // Follows the task that the message begins to its end, and cancels it when giving up. Errors: AGENT_FAILED,
   // COMMAND_TIMEOUT, TASK_CANCELLED, those of http::Web.
-  [[nodiscard]] Result<Value::List> ask(const std::string& text, const Value& data,
-                                        std::chrono::milliseconds patience, const Cancellation& cancel) const;
+  [[nodiscard]] Result<A2aReply> ask(const std::string& text, const Value& data,
+                                     std::chrono::milliseconds patience, const Cancellation& cancel) const;
 
  private:
   [[nodiscard]] Result<Value> fetch(const std::string& url, const Value& body,

@@ -33,10 +33,10 @@ constexpr milliseconds kBrokenPause{500};  // doubles
 
 // No retry of the attempt mends these.
 bool is_final(Code code) {
-  constexpr std::array<Code, 9> kFinal{
-      Code::ModelKeyRefused,  Code::ModelUnknown,   Code::ModelRequestRefused,
-      Code::ModelContextFull, Code::GatewayMissing, Code::AgentTypeUnknown,
-      Code::ModelDeclined,    Code::BudgetExceeded, Code::SignInMissing};
+  constexpr std::array<Code, 10> kFinal{
+      Code::ModelKeyRefused, Code::ModelUnknown,     Code::ModelRequestRefused, Code::ModelContextFull,
+      Code::GatewayMissing,  Code::AgentTypeUnknown, Code::ModelDeclined,       Code::BudgetExceeded,
+      Code::SignInMissing,   Code::AgentBlocked};
   return std::find(kFinal.begin(), kFinal.end(), code) != kFinal.end();
 }
 
@@ -84,9 +84,12 @@ class LlmRunner final : public Runner {
     const Status done = drive_to_end(place);
     if (done.ok()) return true;
     const Code code = done.error().code();
-    if (code == Code::BudgetExceeded) response_->final = true;
+    if (code == Code::BudgetExceeded || (code == Code::AgentBlocked && !is_about_gaps(failure))) {
+      response_->final = true;
+      return done.error();
+    }
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        code == Code::BudgetExceeded || talk_->has_asked())
+        talk_->has_asked())
       return done.error();
     log_->note("the model could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
@@ -215,7 +218,7 @@ class LlmRunner final : public Runner {
   Status drive_to_end(Workplace& place) {
     Status done = drive(place);
     for (bool told = false; done.ok() && !loop_->output(); told = true) {
-      if (has_handed_in_ && has_handed_in_()) break;
+      if (loop_->ending().outcome == AgentOutcome::kAnswered || (has_handed_in_ && has_handed_in_())) break;
       const auto question = find_question(loop_->summary());
       if (!question || (question->is_offer && !place.item().verify.empty())) break;
       if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
@@ -246,12 +249,13 @@ class LlmRunner final : public Runner {
     talk_->inbox().set_silence("");
     mcp_->close();  // whoever is alive could still change what is checked and committed
     EZ_TRY(loop_->status());
+    EZ_TRY(loop_->ending().status());
     log_->note("done after " + std::to_string(loop_->turns()) + " turns: " + loop_->summary());
     if (loop_->output()) {
       response_->output = *loop_->output();
     } else if (::faccessat(AT_FDCWD, (place.ez_dir() + "/out/output.json").c_str(), F_OK,
                            AT_SYMLINK_NOFOLLOW) != 0) {
-      response_->output = Value::Map{{"summary", shortened(loop_->summary(), 12 * 1024)}};
+      response_->output = loop_->ending().output();
     }
     return {};
   }

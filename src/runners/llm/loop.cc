@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/json.h"
+#include "base/outcome_prompts.h"
 #include "base/sha256.h"
 #include "runners/llm/pictures.h"
 
@@ -66,21 +67,27 @@ Value::List marked_for_cache(Value::List messages) {
   return messages;
 }
 
+Value finish_schema(const std::optional<JsonSchema>& output) {
+  Value schema = object_schema({{"summary", "string", "what was done, in a few sentences"}});
+  Value properties = *schema.find("properties");
+  if (output) properties.set("output", output->source());
+  properties.set("outcome", Value::Map{{"type", "string"},
+                                       {"enum", Value::List{"done", "answered", "blocked"}},
+                                       {"description", kOutcomeChoices}});
+  schema.set("properties", std::move(properties));
+  schema.set("required",
+             output ? Value::List{"summary", "output", "outcome"} : Value::List{"summary", "outcome"});
+  return schema;
+}
+
 }  // namespace
 
 Loop::Loop(LoopSettings settings, std::string system, std::string task, Value tools)
     : settings_(std::move(settings)), system_(std::move(system)), task_(std::move(task)), tools_([&] {
-        Value schema = object_schema({{"summary", "string", "what was done, in a few sentences"}});
-        if (settings_.output_schema) {
-          Value properties = *schema.find("properties");
-          properties.set("output", settings_.output_schema->source());
-          schema.set("properties", std::move(properties));
-          schema.set("required", Value::List{"summary", "output"});
-        }
         tools.push(
             Value::Map{{"name", kFinishTool},
                        {"description", "Says that the task is done. Call it alone, as the last thing."},
-                       {"input_schema", std::move(schema)}});
+                       {"input_schema", finish_schema(settings_.output_schema)}});
         return std::move(tools);
       }()) {
   EZ_CHECK(!settings_.models.empty(), "a loop needs a model");
@@ -160,11 +167,11 @@ void Loop::replied(ModelReply reply) {
                   Error(Code::ModelReplyInvalid, "the model's replies are cut off at max_output_tokens"));
   }
   if (reply.stop_reason == "pause_turn") return before_asking();
-  if (settings_.output_schema) {
+  ending_ = read_agent_ending(reply.text());
+  if (settings_.output_schema && ending_.outcome != AgentOutcome::kBlocked) {
     return repair("The task asks for an output. Call finish with a summary and the output.",
                   Error(Code::OutputInvalid, "the model ended without the output that the task asks for"));
   }
-  summary_ = reply.text();
   finish({});
 }
 
@@ -191,7 +198,14 @@ void Loop::take_calls(const ModelReply& reply) {
 ToolAnswer Loop::finish_call(const ToolCall& call, bool others_failed) {
   if (!call.bad_input.empty()) return tool_error("the input of the call cannot be read: " + call.bad_input);
   if (others_failed) return tool_error("not finished: another call of this turn failed; look at it first");
-  if (settings_.output_schema) {
+  AgentEnding ending = read_agent_ending(call.input.string_or("summary", ""));
+  // Recorded replies have none.
+  if (const Value* given = call.input.find("outcome"); given != nullptr && !given->is_null()) {
+    const auto outcome = agent_outcome_named(call.input.string_or("outcome", ""));
+    if (!outcome) return tool_error("the outcome is done, answered or blocked");
+    ending.outcome = *outcome;
+  }
+  if (settings_.output_schema && ending.outcome != AgentOutcome::kBlocked) {
     const Value* output = call.input.find("output");
     if (output == nullptr) return tool_error("the member output is missing");
     const std::vector<std::string> wrong = settings_.output_schema->check(*output);
@@ -202,7 +216,7 @@ ToolAnswer Loop::finish_call(const ToolCall& call, bool others_failed) {
     }
     output_ = *output;
   }
-  summary_ = call.input.string_or("summary", "");
+  ending_ = std::move(ending);
   return {"accepted", false, std::nullopt};
 }
 

@@ -19,6 +19,7 @@
 
 #include "base/json_schema.h"
 #include "base/result.h"
+#include "runners/llm/ending.h"
 #include "runners/llm/message.h"
 #include "runners/llm/tool_box.h"
 
@@ -67,7 +68,8 @@ class Loop {
   [[nodiscard]] int stale_turns() const { return stale_turns_; }
 
   [[nodiscard]] const Status& status() const { return status_; }
-  [[nodiscard]] const std::string& summary() const { return summary_; }
+  [[nodiscard]] const std::string& summary() const { return ending_.summary; }
+  [[nodiscard]] const AgentEnding& ending() const { return ending_; }
   [[nodiscard]] const std::optional<Value>& output() const { return output_; }  // with an output_schema only
   [[nodiscard]] std::int64_t turns() const { return turns_; }
   [[nodiscard]] const ModelUsage& usage() const { return usage_; }
@@ -105,7 +107,7 @@ class Loop {
   bool summarising_ = false;
   bool lost_context_ = false;  // the model refused the size once, and nothing has worked since
   Status status_;
-  std::string summary_;
+  AgentEnding ending_;
   std::optional<Value> output_;
   std::int64_t turns_ = 0;
   ModelUsage usage_;

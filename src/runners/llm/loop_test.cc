@@ -115,7 +115,8 @@ TEST_F(LoopTest, TheOutputHasToFitItsSchema) {
   with.output_schema = *JsonSchema::compile(
       *parse_json(R"({"type":"object","required":["n"],"properties":{"n":{"type":"integer"}}})"));
   Loop it = loop(with);
-  EXPECT_THAT(to_json(*it.request().find("tools")), HasSubstr(R"("required":["summary","output"])"));
+  EXPECT_THAT(to_json(*it.request().find("tools")),
+              HasSubstr(R"("required":["summary","output","outcome"])"));
   it.replied(words("I am done."));
   ASSERT_EQ(it.next(), Loop::Next::kAsk);
   EXPECT_THAT(to_json(it.request()), HasSubstr("The task asks for an output"));

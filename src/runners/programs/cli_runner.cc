@@ -14,9 +14,11 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_schema.h"
+#include "base/outcome_prompts.h"
 #include "checks/run_check.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/conversation/standing_instructions.h"
+#include "runners/llm/ending.h"
 #include "runners/llm/prompts.h"
 #include "runners/llm/question.h"
 #include "runners/llm/tool_box.h"
@@ -89,7 +91,8 @@ class CliRunner final : public Runner {
     if (done.ok()) return true;
     const Code code = done.error().code();
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        code == Code::BudgetExceeded || code == Code::AgentLimitReached || talk_->has_asked())
+        code == Code::BudgetExceeded || code == Code::AgentLimitReached || talk_->has_asked() ||
+        (code == Code::AgentBlocked && !is_about_gaps(failure)))
       return done.error();
     log_->note("the agent could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
@@ -238,7 +241,7 @@ class CliRunner final : public Runner {
   [[nodiscard]] std::string prompt(const Workplace& place, const std::string& more) const {
     std::string text =
         task_prompt(place.item(), PromptReader::kProgram, place.workspace().ground() != nullptr);
-    text += briefing_section(place.job()) + standing_.prompt;
+    text += briefing_section(place.job()) + standing_.prompt + std::string(kAsksForOutcome);
     for (const std::string& part :
          {type_.system_prompt, ports_.types.cli_prompt + talk_->tool_prompt(), more}) {
       if (!part.empty()) text += "\n\n" + part;
@@ -482,7 +485,7 @@ class CliRunner final : public Runner {
     const std::string folder = place.ez_dir() + "/out";
     if (has_handed_in_ || !wrote_output(place)) {
       if (schema_) return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
-      Value said(Value::Map{{"summary", shortened(said_, 12 * 1024)}});
+      Value said = read_agent_ending(said_).output();
       if (place.item().verify.empty()) said.set("verified", false);
       response_->output = std::move(said);
       return {};

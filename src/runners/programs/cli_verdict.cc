@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/shortened.h"
+#include "runners/llm/ending.h"
 #include "runners/llm/question.h"
 #include "runners/programs/usage_limit.h"
 
@@ -74,6 +75,8 @@ CliVerdict judge_cli_life(const CliLife& life, std::int64_t now_ms) {
                     refusal->final);
     }
   }
+  const AgentEnding ending = read_agent_ending(report.text);
+  if (ending.outcome == AgentOutcome::kBlocked) return {ending.status(), true, 0, ""};
   auto limit = find_usage_limit(report.text, says_failed || exit_failed, now_ms);
   if (!limit && exit_failed) limit = find_usage_limit(life.errors, true, now_ms);
   if (!limit && says_failed && report.limited_until_ms > 0)
@@ -96,9 +99,9 @@ CliVerdict judge_cli_life(const CliLife& life, std::int64_t now_ms) {
   if (only_status)
     good.note = "the agent gave a result, but ended with status " + std::to_string(life.exit_code) +
                 "; the check decides";
-  auto question = find_question(report.text);
+  auto question = find_question(ending.summary);
   if (!question && !report.question.empty()) question = OpenQuestion{report.question, false};
-  if (!question || life.has_answer) return good;
+  if (!question || life.has_answer || ending.outcome == AgentOutcome::kAnswered) return good;
   if (!question->is_offer || !life.is_checked) return failed(Code::AgentAsked, question->text);
   good.note = "the agent offers more: " + question->text;
   return good;

@@ -31,6 +31,7 @@ class Attempt {
     for (const Step step : kSteps) {
       if (status.ok()) status = (this->*step)();
     }
+    if (!status.ok() && status.error().code() == Code::AgentBlocked) keep_artifacts_of_blocked();
     conclude(job_, status, result_);
     // These follow however it went, once there is a workspace.
     if (place_) {
@@ -114,6 +115,11 @@ class Attempt {
     return {};
   }
 
+  void keep_artifacts_of_blocked() {
+    if (const Status kept = take_task_artifacts(*place_, artifacts_); !kept.ok())
+      job_.log.note("its artifacts were not kept: " + kept.error().message());
+  }
+
   void finish_work() {
     work_->finish();
     RunnerResponse& done = work_->response;
@@ -136,6 +142,8 @@ class Attempt {
                check_->protects(), std::string(said ? said->string_or("summary", "") : "")});
     if (!made.status.ok()) conclude(job_, made.status, result_);
     result_.final = result_.final || made.final;
+    if (result_.error_code == "AGENT_BLOCKED" && !made.branch.empty())
+      result_.error_message += "\nIts changes are kept on the branch " + made.branch;
     result_.branch = made.branch;
     result_.commit = made.commit;
     result_.changed_files = made.changed_files;

@@ -36,7 +36,7 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
              "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
     return "interrupted";
   return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
-                "AGENT_FAILED", "PLAN_INVALID"})
+                "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID"})
              ? "failed"
              : "spoiled";
 }

@@ -40,11 +40,12 @@ Status A2aBidder::answer_offers(const std::string& agent_path) {
 }
 
 Status A2aBidder::answer_offer(const std::string& agent_path, const Value& offer) {
-  const auto parts = remote_.ask(kCallForBids, Value::Map{{"offer", offer}}, kA2aBidTime, stop_);
+  const auto reply = remote_.ask(kCallForBids, Value::Map{{"offer", offer}}, kA2aBidTime, stop_);
   // One that cannot be reached is asked again.
-  if (!parts.ok() && parts.error().code() != Code::AgentFailed) return parts.error();
-  if (!parts.ok()) report_(parts.error().to_string());
-  const Value said = parts.ok() ? a2a_data(*parts) : Value();
+  if (!reply.ok() && reply.error().code() != Code::AgentFailed) return reply.error();
+  const Status ended = reply.ok() ? reply->ending.status() : Status(reply.error());
+  if (!ended.ok()) report_(ended.error().to_string());
+  const Value said = ended.ok() ? a2a_data(reply->parts) : Value();
   Value answer(Value::Map{{"run", offer.string_or("run", "")}, {"task", offer.string_or("task", "")}});
   if (said.find("price_microusd") != nullptr) {
     Value bid = answer;

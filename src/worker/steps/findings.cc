@@ -10,7 +10,8 @@ std::string findings_of(const FindingsRequest& request) {
   constexpr Code kOfTheWork[] = {Code::VerifyFailed,    Code::OutputInvalid,  Code::AgentAsked,
                                  Code::AgentFailed,     Code::AgentStuck,     Code::AgentTurnLimit,
                                  Code::AgentTokenLimit, Code::CommandTimeout, Code::AgentSilent,
-                                 Code::CheckRefused,    Code::SecretInWork,   Code::PlanInvalid};
+                                 Code::CheckRefused,    Code::SecretInWork,   Code::PlanInvalid,
+                                 Code::AgentBlocked};
   const protocol::TaskResult& result = request.result;
   const std::string number = std::to_string(request.attempt);
   const std::string kept =

@@ -15,6 +15,9 @@ function executor(price, word) {
         const patch = { text: `--- /dev/null\n+++ b/word\n@@ -0,0 +1 @@\n+${word}\n`, mediaType: "text/x-diff" };
         const artifact = { artifactId: "work", parts: [patch, { data: { told: order.findings } }] };
         const status = { state: "TASK_STATE_COMPLETED" };
+        // A prompt "TASK_STATE_... words" says how to end.
+        const [, state, text] = userMessage.parts[0].content.value.match(/^(TASK_STATE_\w+) (.*)/s) ?? [];
+        if (state) Object.assign(status, { state, message: { messageId: taskId, role: "ROLE_AGENT", parts: [{ text }] } });
         bus.publish(AgentEvent.task(Task.fromJSON({ id: taskId, contextId, status: { state: "TASK_STATE_WORKING" } })));
         bus.publish(AgentEvent.artifactUpdate(TaskArtifactUpdateEvent.fromJSON({ taskId, contextId, artifact })));
         bus.publish(AgentEvent.statusUpdate(TaskStatusUpdateEvent.fromJSON({ taskId, contextId, status })));
