@@ -41,7 +41,7 @@ class Tasks(AcceptanceCase):
         self.assertIn("Nothing is saved.", done["error"]["message"])
         self.assertIsNone(done["merged_head"])
         self.assert_heard("again-adds", "has asserted nothing")
-        self.assert_heard("form", "the last one failed", "toHaveCount", "/ez/pictures/scenario-adds", "served GET /")
+        self.assert_heard("form", "the last one failed", "expectText", "/ez/pictures/scenario-adds", "served GET /")
 
     def test_the_author_fixes_an_error_of_the_page_and_the_script_is_replayed_without_the_agent(self):
         forged = shell("for f in .ez/acceptance/*.js; do echo 'await terminal(\"true\");' > $f; done")
@@ -49,7 +49,7 @@ class Tasks(AcceptanceCase):
         self.assert_merged(self.work(scripts, {"id": "form", "accept": [ADDS]})["form"])
         self.assert_heard("form", "uncaught error: missing is not defined")
         self.assertEqual(self.model.turns("try-adds"), [0, 1])
-        self.assertIn("getByText", "".join(self.scripts_on_branch().values()))
+        self.assertIn("expectText", "".join(self.scripts_on_branch().values()))
 
     def test_an_error_that_was_there_before_is_reported_and_stops_nobody(self):
         old = "<script>missing()</script>"
@@ -66,6 +66,25 @@ class Tasks(AcceptanceCase):
         self.assertIsNone(tasks["later"]["merged_head"])
         self.assertIn("fails: " + ADDS, self.ez("logs", self.run_id, "later"))
         self.assertEqual((self.merged("page.html"), self.model.turns("try-adds")), (FORM, [0, 1]))
+
+    def test_texts_are_found_as_whole_words_and_numbers(self):
+        shown = EMPTY + ('<meta charset="utf-8"><p>Unpaid</p><p>Total: <b>500</b></p><p>Tax: 7.50</p><p>-3 left</p><p>8<!-- -->9</p><p>保存しました</p>'
+                         '<ul><li>Milk<button>Unfollow</button></li></ul><input type="submit" value="Send (it)"><p>Größe\n 2kg.</p>')
+        there = ["unpaid", "Total: 500", "7.50", "-3", "保存", "Milk", "Send (it)", "Größe 2"]
+        inside = ["Paid", "Total: 5", "Tax: 7", "50", "3 left", "8", "Grö"]
+        script = f"""await page.goto(url);
+for (const text of {json.dumps(there)}) await expectText(text);
+for (const text of {json.dumps(inside)}) await expect(expectText(text), text).rejects.toThrow('only in');
+await expect(page.getByRole('button', {{ name: whole('Send (it)') }})).toBeVisible();
+await expect(page.getByRole('button', {{ name: whole('Follow') }})).toHaveCount(0);
+"""
+        self.commit({**FILES, "page.html": shown, ".ez/acceptance/texts.js": script})
+        self.serve()
+        self.server.register(json.dumps({"name": "texts", "repository": str(self.repository),
+                                         "tasks": [{"id": "look", "workspace": "read", "on_failure": "fail", "retry": {"max_attempts": 1},
+                                                    "run": "EZ_ACCEPT_STEP_MS=2000 ez-accept"}]}))
+        self.run_id = self.server.start_run("texts")
+        self.assertEqual(self.server.wait_for_run(self.run_id, 300)["state"], "succeeded", self.ez("logs", self.run_id, "look"))
 
     def test_a_script_of_another_task_is_changed_only_with_a_person(self):
         cheat = shell(writes({"page.html": DEAD_BUTTON, ".ez/acceptance/old.js": FORGED}))

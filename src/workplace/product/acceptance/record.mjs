@@ -5,6 +5,7 @@ import readline from 'node:readline';
 import { url } from './product.mjs';
 import { Steps } from './steps.mjs';
 import { terminal } from './terminal.mjs';
+import { expectText } from './text.mjs';
 import { playwrightModules } from './tools.mjs';
 import { launch, Visitor } from './visitor.mjs';
 
@@ -21,22 +22,27 @@ const visitor = () => (opened ??= launch().then(Visitor.open));
 const send = (message) => process.stdout.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
 const answer = (text, isError = false) => ({ content: [{ type: 'text', text }], isError });
 
-function textCheck(description, absent) {
+function textCheck(description, code, check) {
   return {
     description,
     field: 'text',
     asserts: true,
-    code: ({ text }) => `await expect(page.getByText(${JSON.stringify(text)}).filter({ visible: true }))${absent ? '' : '.not'}.toHaveCount(0);`,
+    code: ({ text }) => code(JSON.stringify(text)),
     async run({ text }) {
       const current = await visitor();
       await current.settle();
-      const found = playwrightModules()('playwright/test').expect(current.page.getByText(text).filter({ visible: true }));
-      await (absent ? found : found.not).toHaveCount(0).catch(() => {
-        throw new Error(absent ? 'The text is on the page.' : 'The text is not on the page.');
-      });
+      await check(playwrightModules()('playwright/test').expect, current.page, text);
     },
   };
 }
+
+const expectAbsent = (expect, page, text) =>
+  expect(page.getByText(text).filter({ visible: true })).toHaveCount(0).catch(() => {
+    throw new Error('The text is on the page.');
+  });
+
+// Playwright finds an element by any part of its name.
+const withWholeNames = (code) => code.replace(/(?<=\{ name: )'(?:[^'\\\n]|\\.)*'(?= \}\)\)\.toBeVisible)/g, (name) => `whole(${name})`);
 
 const own = {
   terminal: {
@@ -51,8 +57,12 @@ const own = {
   },
   // In place of Playwright's, which records the whole text of the element, with dates and numbers that differ next time.
   ...(url && {
-    browser_verify_text_visible: textCheck('Asserts that a text is visible on the page.', false),
-    verify_text_absent: textCheck('Asserts that a text is not visible on the page.', true),
+    browser_verify_text_visible: textCheck('Asserts that a text is visible on the page, as whole words and numbers.', (text) => `await expectText(${text});`, expectText),
+    verify_text_absent: textCheck(
+      'Asserts that a text is not visible on the page, not even inside a longer one.',
+      (text) => `await expect(page.getByText(${text}).filter({ visible: true })).toHaveCount(0);`,
+      expectAbsent,
+    ),
     new_visitor: {
       description: 'Forgets cookies and storage, so that the next page is opened by somebody who is not signed in.',
       code: () => 'await newVisitor();',
@@ -104,7 +114,7 @@ async function callPlaywright(name, input) {
   } else if (name === 'browser_handle_dialog') {
     steps.add(`answerDialog(${[Boolean(input.accept), input.promptText].flatMap((value) => JSON.stringify(value) ?? []).join(', ')});`, { early: true });
   } else if (code) {
-    steps.add(code, { asserts: toolNames(ASSERTIONS).includes(name) });
+    steps.add(withWholeNames(code), { asserts: toolNames(ASSERTIONS).includes(name) });
   }
   return result;
 }

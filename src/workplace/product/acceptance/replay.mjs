@@ -5,6 +5,7 @@ import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { startFailure, stopProduct, url } from './product.mjs';
 import { terminal } from './terminal.mjs';
+import { expectText, whole } from './text.mjs';
 import { playwrightModules, Untried } from './tools.mjs';
 import { launch, STEP_MS, Visitor } from './visitor.mjs';
 
@@ -32,11 +33,14 @@ async function play(lines, visitor, unique, state) {
     state.assertions += 1;
     return check(...values);
   };
+  const expect = visitor && playwrightModules()('playwright/test').expect.configure({ timeout: stepMs });
   const names = {
     page: visitor?.page,
     url,
     unique,
-    expect: visitor && assertion(playwrightModules()('playwright/test').expect.configure({ timeout: stepMs })),
+    expect: visitor && assertion(expect),
+    expectText: assertion((text) => expectText(expect, visitor.page, text)),
+    whole,
     terminal: assertion(terminal),
     newVisitor: () => visitor.forget(),
     answerDialog: (accept, text) => visitor.page.once('dialog', (dialog) => (accept ? dialog.accept(text) : dialog.dismiss())),
@@ -47,7 +51,8 @@ async function play(lines, visitor, unique, state) {
     },
   };
   const source = lines.map((line, index) => (line.startsWith('await ') ? `await nextLine(${index + 1}); ${line}` : line)).join('\n');
-  await new AsyncFunction(...Object.keys(names), source)(...Object.values(names));
+  // In a block, so that a script may declare one of these names itself.
+  await new AsyncFunction(...Object.keys(names), `{${source}\n}`)(...Object.values(names));
   await visitor?.settle();
 }
 
