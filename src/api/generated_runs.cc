@@ -2,10 +2,14 @@
 
 #include <algorithm>
 
+#include "config/repository_source.h"
 #include "config/text.h"
 #include "engine/selection/scorebook.h"
+#include "git/workspace/git_start.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/goal/goal.h"
+#include "security/confinement.h"
 
 namespace ez::api {
 namespace {
@@ -62,6 +66,24 @@ void read_cost_budget(Fields& fields, planning::GoalRequest& goal) {
   goal.budget_microusd = *usd > engine::to_usd(config::kMaxMoneyMicrousd) ? 0 : engine::to_microusd(*usd);
   if (goal.budget_microusd <= 0)
     fields.fail("cost_budget", "must be a number of dollars above zero, a billion at most");
+}
+
+Result<std::optional<planning::Project>> look_at_repository(const Services& services,
+                                                            const std::string& repository,
+                                                            planning::GoalRequest& goal) {
+  EZ_TRY(config::parse_repository_sources(repository));
+  EZ_TRY(security::confine_repository(repository, services.repository_roots));
+  if (config::is_mirrored(repository)) return std::optional<planning::Project>();
+  EZ_ASSIGN(const std::string commit, agents::check_start_point({repository, "", "", true}));
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
+  const std::string path(orchestration::goals::kRequirementsPath);
+  if (const auto recorded = git.text({"cat-file", "blob", commit + ":" + path}); recorded.ok())
+    goal.files.try_emplace(path, *recorded + "\n");
+  if (git.top().empty()) return std::optional<planning::Project>();
+  planning::Project project = planning::look_at_project(git.top());
+  if (goal.suite.empty()) goal.suite = project.check();
+  goal.environment = planning::environment_of(project);
+  return std::optional(std::move(project));
 }
 
 Status choose_agents(const Services& services, const std::set<std::string>& served,

@@ -26,6 +26,11 @@ struct GeneratedRun {
 };
 
 void read_cost_budget(Fields& fields, planning::GoalRequest& goal);
+// Adds what the repository says: its recorded requirements, its tests unless some are named, and what they
+// need. Nullopt: the server has no working tree of it.
+[[nodiscard]] Result<std::optional<planning::Project>> look_at_repository(const Services& services,
+                                                                          const std::string& repository,
+                                                                          planning::GoalRequest& goal);
 // Sets the planner when none is named. AGENT_TYPE_UNKNOWN.
 [[nodiscard]] Status choose_agents(const Services& services, const std::set<std::string>& served,
                                    planning::GoalRequest& goal);

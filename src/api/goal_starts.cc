@@ -11,6 +11,7 @@ constexpr std::size_t kMaxGoalPathBytes = 4'096;
 
 struct GoalStart : GeneratedRun {
   planning::GoalRequest goal;
+  std::string repository;
 };
 using GoalStartPtr = std::shared_ptr<GoalStart>;
 
@@ -19,7 +20,8 @@ Status read_goal_start(const Value& body, GoalStart& start) {
   planning::GoalRequest& goal = start.goal;
   goal.description = fields.text("description", planning::kMaxGoalDescription);
   start.name = "goal";
-  start.start.set("inputs", Value::Map{{"repo", fields.need_line("repository", kMaxGoalPathBytes)}});
+  start.repository = fields.need_line("repository", kMaxGoalPathBytes);
+  start.start.set("inputs", Value::Map{{"repo", start.repository}});
   const Value files = fields.map("files");
   if (files.as_map().size() > planning::kMaxSpecFiles) fields.fail("files", "has more than 200 files");
   for (const auto& [path, text] : files.as_map()) {
@@ -42,6 +44,7 @@ Status register_goal(Context& context, const DeferredPtr& answer, const GoalStar
                ? overloaded("the server has just started, and has no workers yet")
                : chosen;
   }
+  EZ_TRY(look_at_repository(context.services, start->repository, start->goal));
   EZ_ASSIGN(const planning::GoalWorkflow made, affordable_goal(context.services, start->goal));
   return start_generated(context, answer, start, made.source,
                          Value::Map{{"notes", Value::List(made.notes.begin(), made.notes.end())}});
@@ -52,6 +55,8 @@ Status start_goal(Context& context, Request& request, const DeferredPtr& answer)
   const auto start = std::make_shared<GoalStart>();
   EZ_TRY(read_goal_start(body, *start));
   EZ_TRY(start->admit(request, *answer));
+  EZ_TRY(answer->permit(Permission::kRunStart, request.name_space(),
+                        security::Object{start->name, answer->principal()}));
   context.services.engine.read([&context, answer, start](const core::State& state) {
     start->read_state(state);
     transfer(context, answer, [&context, answer, start] {

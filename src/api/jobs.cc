@@ -6,12 +6,8 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/sha256.h"
-#include "config/repository_source.h"
 #include "config/text.h"
-#include "git/workspace/git_start.h"
-#include "orchestration/goal/goal.h"
 #include "planning/do_workflow.h"
-#include "security/confinement.h"
 
 namespace ez::api {
 namespace {
@@ -95,34 +91,18 @@ Status limit_calling_agent(Context& context, const core::State& state, const Def
 }
 
 Status look_at_job_repository(const Services& services, JobStart& job) {
-  EZ_TRY(config::parse_repository_sources(job.repository));
-  EZ_TRY(security::confine_repository(job.repository, services.repository_roots));
-  std::string top;
-  if (!config::is_mirrored(job.repository)) {
-    EZ_ASSIGN(const std::string commit, agents::check_start_point({job.repository, "", "", true}));
-    EZ_ASSIGN(const agents::Git git, agents::Git::open(job.repository));
-    top = git.top();
-    if (job.work.tasks.empty()) {
-      const std::string path(orchestration::goals::kRequirementsPath);
-      const auto recorded = git.text({"cat-file", "blob", commit + ":" + path});
-      if (recorded.ok()) job.goal.files[path] = *recorded + "\n";
-    }
-  }
-  if (top.empty() && job.goal.suite.empty()) {
+  EZ_ASSIGN(const auto project, look_at_repository(services, job.repository, job.goal));
+  if (!project && job.goal.suite.empty() && !job.work.tasks.empty()) {
     return Error(Code::RequestInvalid,
                  "verify: is required, because the server has no working tree in which to find the tests",
                  "Name the command that runs the project's tests; `true` if it has none.");
   }
-  if (!top.empty()) job.work.project = planning::look_at_project(top);
-  if (job.goal.suite.empty()) job.goal.suite = job.work.project.check();
+  if (project) job.work.project = *project;
   return {};
 }
 
 Result<planning::GoalWorkflow> write_job_workflow(const Services& services, JobStart& job) {
-  if (job.work.tasks.empty()) {
-    job.goal.environment = planning::environment_of(job.work.project);
-    return affordable_goal(services, job.goal);
-  }
+  if (job.work.tasks.empty()) return affordable_goal(services, job.goal);
   const std::string& agent = job.goal.planner;
   const std::size_t slash = agent.find('/');
   job.work.agent_type = agent.substr(0, slash);

@@ -11,7 +11,7 @@ MergedCheck check_merged(const Job& job, const std::string& commit, const std::s
     tree.mode = WorkspaceMode::kRead;
     if (at != commit || !what.only.empty()) return check_tree(job, {std::move(tree)}, what);
     return check_tree(job, {std::move(tree)}, what, [&](Workplace& place) {
-      bool repeated = false;
+      bool repeated = job.item.goal.bool_or("final_tree", false);  // then it gets no outputs
       CheckRun run = run_check_with_outputs(place, what, commit, repeated);
       if (run.passed()) WorkspaceManager::keep_ignored(place.workspace(), commit, true);
       return run;

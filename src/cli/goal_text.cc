@@ -95,8 +95,31 @@ std::string red_suite_text(const Value& view) {
            one.string_or("state", "") == "open";
   };
   if (std::ranges::none_of(view_items(view, "requirements"), is_red)) return "";
-  return "  Warning: the project's tests failed before the work, so they protect nothing; --verify names "
-         "others.\n";
+  return "  Warning: the project's tests failed before the work, so only those that are reported as "
+         "passed protect it; --verify names others.\n";
+}
+
+std::string project_tests_text(const Value& run) {
+  std::string out;
+  for (const Value& ran : view_items(part_of(run, "goal"), "tests")) {
+    const std::string command = "`" + on_line(ran.string_or("command", ""), 60) + "`";
+    if (ran.bool_or("passed", false)) {
+      out += "  " + command + " passes on the final tree.\n";
+      continue;
+    }
+    out += "  Warning: " + command + " fails on the final tree";
+    const std::int64_t old = ran.int_or("old_failures", 0);
+    if (old == 0) {
+      out += ", and no results of its tests are known, so they protect nothing.\n";
+      continue;
+    }
+    out += ", with " + counted(old, "old failure");
+    if (const std::int64_t changed = ran.int_or("changed_failures", 0); changed > 0)
+      out += " (" + std::to_string(changed) + " with another message than at the start)";
+    out +=
+        ran.bool_or("complete", false) ? "; all other tests pass.\n" : "; it may not have run all tests.\n";
+  }
+  return out;
 }
 
 std::string spent_text(const Value& run) {
@@ -221,11 +244,13 @@ std::string goal_ending_text(const Value& view, const FrameLimits& limits) {
         part_of(run, "goal").string_or("shortfall", part_of(run, "error").string_or("message", ""));
     out += "The goal is not met: " + printable(why) + "; " + facts;
   }
-  out += red_suite_text(view);
+  out += project_tests_text(run);
   if (part_of(run, "goal").int_or("holding", 0) > 0 && !run.string_or("head", "").empty())
     out += "\n  git merge " + printable(run.string_or("branch", "")) + "\n  ez proof " + id + "\n";
   if (state == "failed")
     out += "  ez retry " + id + "   or   ez goal change " + id + " TEXT   goes on from here\n";
+  if (part_of(run, "goal").string_or("stop", "") == "set_aside")
+    out += "  ez goal waive " + id + " ID REASON   lets the goal succeed without a requirement\n";
   return out;
 }
 

@@ -1,5 +1,7 @@
 #include "core/goal_evidence.h"
 
+#include <algorithm>
+
 #include "core/goal_run.h"
 #include "core/goal_view.h"
 #include "core/merge_line.h"
@@ -39,6 +41,25 @@ Value::List requirement_evidence(const Run& run) {
     all[i].set("seen_to_fail", with_commit(requirement.probe));
     all[i].set("verdict", std::move(verdict));
   }
+  return all;
+}
+
+Value::List project_test_evidence(const Run& run) {
+  const Task* merge = last_checked_merge(run);
+  const Value check = merge == nullptr ? Value() : merge_check_view(*merge);
+  Value::List all;
+  if (const Value* ran = check.find("project_tests"); ran != nullptr && ran->is_list()) all = ran->as_list();
+  std::erase_if(all, [](const Value& one) { return !one.is_map(); });
+  const auto is_given = [](const Value& one) { return !one.bool_or("found", false); };
+  const auto suite = std::ranges::find_if(run.goal->requirements, &goals::Requirement::is_optional);
+  if (suite != run.goal->requirements.end() && !suite->verdict.is_null() &&
+      std::ranges::none_of(all, is_given) &&
+      (run.head.empty() || suite->verdict.string_or("commit", "") == run.head)) {
+    all.insert(all.begin(), Value::Map{{"command", suite->check},
+                                       {"found", false},
+                                       {"passed", suite->verdict.bool_or("passed", false)}});
+  }
+  for (Value& one : all) one.set("commit", goal_commit(run));
   return all;
 }
 

@@ -10,5 +10,7 @@ namespace ez::core {
 // requirements_view(), in which every commit is named, and the verdict of a requirement that holds is that of
 // the last merge, whose gate has run its check.
 [[nodiscard]] Value::List requirement_evidence(const Run& run);
+// The commands of the project's own tests that have run on that commit, with their results.
+[[nodiscard]] Value::List project_test_evidence(const Run& run);
 
 }  // namespace ez::core

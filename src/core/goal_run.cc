@@ -12,6 +12,7 @@
 #include "core/merge_line.h"
 #include "core/migration.h"
 #include "orchestration/goal/expansion.h"
+#include "orchestration/goal/reasons.h"
 
 namespace ez::core {
 namespace {
@@ -52,6 +53,7 @@ goals::Ending ending_of(const Run& run, const Task& task) {
   if (task.state == TaskState::kSucceeded) {
     ending.output = detail.whole_bytes != 0 ? detail.output_whole : parsed_or_null(detail.output);
     if (!detail.commit.empty()) ending.landed = checked_commit(task);  // `head` may be an earlier attempt's
+    ending.clean = parsed_or_null(detail.merge_evidence).bool_or("clean", true);
     return ending;
   }
   const bool cancelled = task.state == TaskState::kCancelled;
@@ -165,6 +167,14 @@ std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, st
     const auto goal = std::make_shared<goals::Goal>(*run.goal);
     goals::add_finding(*goal, index, remark.text());
     run.goal = goal;
+  }
+  if (result.outcome() == pb::ReportResult::FAILED && result.final()) {
+    const Value evidence = parsed_or_null(result.evidence());
+    if (const Value* ids = evidence.find("passed_before")) {
+      const auto goal = std::make_shared<goals::Goal>(*run.goal);
+      goals::distrust_checks(*goal, index, *ids, run.head);
+      run.goal = goal;
+    }
   }
   if (result.outcome() != pb::ReportResult::SUCCEEDED) return std::nullopt;
   const Value output = parsed_or_null(result.output().empty() ? result.output_whole() : result.output());

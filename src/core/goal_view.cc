@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/variables.h"
 #include "core/view.h"
@@ -138,6 +139,8 @@ Value goal_summary(const Run& run) {
   return Value::Map{{"requirements", number(all)},
                     {"holding", number(holding)},
                     {"unmet", number(unmet)},
+                    {"waived", number(all - holding - unmet)},
+                    {"tests", goal.finished ? project_test_evidence(run) : Value::List()},
                     {"rounds", goal.rounds},
                     {"met", goal.finished ? Value(met) : Value()},
                     {"stop", met ? Value() : text_or_none(to_text(goal.stop))},

@@ -1,5 +1,6 @@
 #include "engine/goal_items.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/clock.h"
@@ -41,27 +42,61 @@ Value check_request(const goals::Goal& goal, const goals::Step& step) {
                     {"script", step.agent.empty() ? Value(requirement.check) : Value()},
                     {"commit", step.commit},
                     {"may_hold", requirement.guard},
+                    {"has_held", requirement.has_held && step.agent.empty()},
                     {"optional", requirement.is_optional}};
 }
 
-Value verify_request(const goals::Goal& goal, const goals::Step& step) {
+// Whether the requirement's check has to fail as long as no task but `asking` has begun to work on it. A
+// check that the goal was started with is a person's own measure, and scenarios are recorded with their task.
+bool must_still_fail(const core::Run& run, goals::Index index, const goals::Step& asking) {
+  const goals::Goal& goal = *run.goal;
+  const goals::Requirement& requirement = goal.requirements[index];
+  if (!requirement.accepted || requirement.guard || requirement.gradual || requirement.has_held) return false;
+  const goals::Step& check = goal.steps[requirement.check_step];
+  const auto first_plan = std::ranges::find(goal.steps, goals::Role::kPlan, &goals::Step::role);
+  if (!check.run.empty() || (check.agent.empty() && goal.steps.begin() + requirement.check_step < first_plan))
+    return false;
+  for (goals::Index i = 0; i < std::min<std::size_t>(goal.steps.size(), run.tasks.size()); ++i) {
+    const goals::Step& step = goal.steps[i];
+    if (&step != &asking && std::ranges::count(step.checks, requirement.check_step) != 0 &&
+        run.tasks[i].attempt > 0 && run.tasks[i].get().error.code != "CHECK_REFUSED")
+      return false;
+  }
+  return true;
+}
+
+Value verify_request(const core::Run& run, const goals::Step& step) {
+  const goals::Goal& goal = *run.goal;
   Value::List checks;
   for (const goals::Index index : step.requirements) {
     const goals::Requirement& requirement = goal.requirements[index];
     if (!requirement.accepted) continue;
     checks.push_back(Value::Map{{"requirement", requirement.id},
                                 {"script", goals::check_script(requirement)},
+                                {"must_fail", must_still_fail(run, index, step)},
                                 {"held", requirement.state == goals::Standing::kHolds}});
   }
   return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
 }
 
-Value work_request(const goals::Goal& goal) {
+Value work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
+  const goals::Goal& goal = *run.goal;
+  Value::List must_fail;
+  for (const goals::Index index : step.requirements) {
+    const goals::Requirement& requirement = goal.requirements[index];
+    const bool seen = run.head.empty() || requirement.probe.string_or("commit", "") == run.head ||
+                      !task.get().commit.empty();
+    if (!seen && must_still_fail(run, index, step))
+      must_fail.push_back(
+          Value::Map{{"requirement", requirement.id}, {"script", goals::check_script(requirement)}});
+  }
   std::set<std::string_view> files;
   for (const goals::Requirement& requirement : goal.requirements) {
     if (!requirement.source.is_null()) files.insert(requirement.source.string_or("file", ""));
   }
-  return Value::Map{{"specifications", Value::List(files.begin(), files.end())}};
+  return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
+                    {"commit", run.head},
+                    {"must_fail", std::move(must_fail)}};
 }
 
 Value record_request(const core::Run& run) {
@@ -88,12 +123,15 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step == nullptr) return {};
   const goals::Goal& goal = *run.goal;
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
-  if (lease.merge) return {};
+  if (lease.merge) {
+    if (step->role == goals::Role::kRecord && goal.closing) item.goal = Value::Map{{"final_tree", true}};
+    return {};
+  }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
   if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
-  if (step->role == goals::Role::kVerify) item.goal = verify_request(goal, *step);
+  if (step->role == goals::Role::kVerify) item.goal = verify_request(run, *step);
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
-  if (step->role == goals::Role::kWork) item.goal = work_request(goal);
+  if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   item.goal.set("role", to_text(step->role));
   if (step->agent.empty()) return {};
   EZ_ASSIGN(const std::string description,
@@ -102,6 +140,26 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   item.prompt = goals::brief_of(goal, lease.task, description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   return {};
+}
+
+Value project_tests_request(const core::Run& run) {
+  if (!run.goal) return {};
+  Value request = Value::Map{{"role", "tests"}};
+  const auto suite = std::ranges::find_if(run.goal->requirements, &goals::Requirement::is_optional);
+  if (suite != run.goal->requirements.end()) {
+    if (suite->state == goals::Standing::kWaived || suite->state == goals::Standing::kDropped ||
+        suite->state == goals::Standing::kUncheckable)
+      return {};
+    request.set("command", suite->check);
+    request.set("in_gate", suite->state == goals::Standing::kHolds);
+  }
+  if (!run.start_commit.empty()) request.set("start", run.start_commit);
+  Value::List earlier;
+  for (const Value& ran : core::project_test_evidence(run)) {
+    if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));
+  }
+  request.set("earlier", std::move(earlier));
+  return request;
 }
 
 Result<protocol::WorkItem> requirement_item(const core::Run& run) {

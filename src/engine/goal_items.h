@@ -16,6 +16,9 @@ namespace ez::engine {
 // The checks of the requirements that hold, and of those that the tasks `ahead` complete, as one script.
 [[nodiscard]] std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead);
 
+// The `goal` of the check that guards the project's own tests at a merge; null: the run has no such check.
+[[nodiscard]] Value project_tests_request(const core::Run& run);
+
 // As check_item(), for a goal that has a task: what the check of any requirement is given, without the check.
 [[nodiscard]] Result<protocol::WorkItem> requirement_item(const core::Run& run);
 

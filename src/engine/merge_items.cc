@@ -8,6 +8,7 @@
 #include "core/merge_line.h"
 #include "core/variables.h"
 #include "engine/check_items.h"
+#include "engine/goal_items.h"
 #include "engine/work_item.h"
 
 namespace ez::engine {
@@ -95,6 +96,23 @@ class CheckList {
     return {};
   }
 
+  // The worker finds their command in the merged tree.
+  Status require_project_tests(const QueuedWork& last, std::span<const QueuedWork> own) {
+    Value request = project_tests_request(*last.run);
+    if (request.is_null()) return {};
+    protocol::MergeCheck check;
+    check.script = "# the project's own tests\n";
+    check.required = check.gate = true;
+    for (const QueuedWork& work : own) {
+      if (work.run->id == last.run->id) check.tasks.push_back(full_name(work));
+    }
+    EZ_ASSIGN(protocol::WorkItem other, item_for(last, check.script));
+    other.goal = std::move(request);
+    check.item = to_json(other);
+    item_.merge.checks.push_back(std::move(check));
+    return {};
+  }
+
   // One that this lease cannot run is left out: then no conflict with its change is settled by rules.
   void offer(const QueuedWork& work, bool superseded, bool in_force) {
     if (earlier_bytes_ > kMaxEarlierBytes ||
@@ -172,18 +190,23 @@ class CheckList {
                                 ? gate_script(*work.run, ahead_in(*work.run))
                                 : core::render(*work.run, &work.task(), script, Template::Quoting::kShell));
     if (work.run->id == holder_.run->id && work.index == holder_.index && only == nullptr) return check;
+    EZ_ASSIGN(protocol::WorkItem other, item_for(work, check.script));
+    if (only != nullptr) other.env = *only;
+    check.item = to_json(other);
+    return check;
+  }
+
+  Result<protocol::WorkItem> item_for(const QueuedWork& work, const std::string& script) const {
     // This also refuses untrusted text in its check and its gate.
     EZ_ASSIGN(protocol::WorkItem other, check_item(*work.run, work.index, work.ancestors));
     other.fence = item_.fence;
     other.heartbeat_ms = item_.heartbeat_ms;
     other.attempt = std::max<std::uint64_t>(other.attempt, 1);
-    if (only != nullptr) other.env = *only;
-    other.merge.verify = check.script;
+    other.merge.verify = script;
     other.merge.resolver.reset();
     other.prompt = {};
     other.mcp = other.output_schema = other.conversation = {};
-    check.item = to_json(other);
-    return check;
+    return other;
   }
 
   inline static const std::optional<Template> kNoCheck;
@@ -247,6 +270,7 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
     last_of_runs[work.run->id] = &work;
   }
   for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last->run, own));
+  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_project_tests(*last, own));
   for (const auto& [id, last] : last_of_runs) offer_earlier_checks(list, *last, ahead, own);
   return {};
 }

@@ -3,6 +3,7 @@
 #include "checks/final_check.h"
 #include "orchestration/preview.h"
 #include "worker/goal/goal_runner.h"
+#include "worker/goal/start_checks.h"
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/preview/preview.h"
@@ -28,6 +29,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   return run_job(request, [&](const Job& job) {
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
+    if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
     return knowledge.reported(*runner != nullptr           ? execute_voted(attempt, **runner)

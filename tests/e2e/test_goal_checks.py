@@ -13,6 +13,8 @@ REFUSED = {
     "! test -e README.md\ntrue": "passes before any work",
     "# Not done yet.\necho 'A is missing' >&2; exit 1": "cannot pass",
     "#!/usr/bin/env python3\nprint(open('A').read())": "begins with #!/usr/bin/env python3",
+    "! grep -q no A\ngrep -qx yes A": "goes on when `! grep -q no A` fails",
+    'test -n "$(curl -sS $EZ_PRODUCT_URL/export)"': "passes with a server that answers every request with an error",
     "if grep yes A": "is no valid script",
     "test -f tests/test_a.py && python3 tests/test_a.py": "runs tests/test_a.py, which the repository does not have",
     "grep -rq quokka .": "passes as soon as .ez/requirements.md quotes it",

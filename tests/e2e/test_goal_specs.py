@@ -3,7 +3,7 @@ import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from goal_case import GoalCase, plans, writes_check
+from goal_case import GoalCase, plans, task, writes_check
 from harness import git, wait_until
 from repository_case import commit
 
@@ -11,7 +11,7 @@ TASKS = """\ufeff# Tasks: Yes
 
 * [ ] T001 [P] Write the file A
 * [ ] T002 [P] Write the file B
-* [ ] T003 Checkpoint: ask the user
+* [x] T003 Checkpoint: ask the user
 """.replace("\n", "\r\n")
 
 
@@ -30,7 +30,7 @@ class GoalSpecsTest(GoalCase):
                 self.wait_for("t002", "running")
             finally:
                 self.release("both")
-        self.assertIn("tasks.md:5: this step is for a person", typed.result())
+        self.assertIn("tasks.md:5: this box is ticked and may be for a person", typed.result())
         self.assertEqual([name for name in self.tasks() if name.startswith("plan")], [])
         git(self.repository, "merge", "-q", f"ez/{self.run_id}")
         self.assertEqual(tasks.read_bytes().decode(), TASKS.replace("[ ]", "[x]", 2))
@@ -40,7 +40,19 @@ class GoalSpecsTest(GoalCase):
                     plan_1=plans({"edit": "set_aside", "id": "T004", "reason": "No way."}))
         self.assertIn("2 of 3 requirements hold", self.ez("goal", "@tasks.md", "--agent", "author", "--yes", status=1))
         self.run_id = self.server.call("GET", "/v1/runs?limit=1")["items"][0]["id"]
-        self.assertEqual(re.findall(r"\[(.)\] T", self.merged("tasks.md")), ["x", "x", " ", " "])
+        self.assertEqual(re.findall(r"\[(.)\] T", self.merged("tasks.md")), ["x", "x", "x", " "])
+
+
+class GuessedBoxes(GoalCase):
+    def test_they_are_built_or_stay_open_until_they_are_waived(self):
+        self.scripts = self.shown
+        commit(self.repository, {"tasks.md": "- [ ] T1 Request manager approval in the file A\n- [ ] T2 Manually test it\n"})
+        self.agents(plan_1=plans(task("a", "T1"), {"edit": "set_aside", "id": "T2", "reason": "For a person."}),
+                    check_t1=writes_check("grep -qx yes A"), a="echo yes > A")
+        self.assertIn("1 of 2 requirements hold, not T2", self.ez("goal", "@tasks.md", "--agent", "author", "--yes", status=1))
+        self.ez("goal", "waive", "r1", "T2", "I have tried it.")
+        self.run_id = "r2"
+        self.assertEqual(self.end()["run"]["goal"]["waived"], 1)
 
 
 if __name__ == "__main__":

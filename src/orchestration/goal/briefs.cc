@@ -107,12 +107,15 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
              ? "The requirement may hold already; the check has to fail without the project's files. "
              : "It has to fail now, and pass with any correct solution. ";
   out +=
-      "Use the product as its user would, try several inputs, and print what is wrong. Note that `! command` "
-      "and "
-      "`a && b` do not end a script when they fail. Put test code into the script itself, other languages as "
-      "here-documents: your other files are thrown away. It runs at every later merge, before and after "
-      "other "
-      "checks, so keep it quick, write only into a folder from `mktemp -d`, and stop what you start. "
+      "Use the product as its user would, try several inputs, and print what is wrong. A check that names "
+      "$EZ_PRODUCT_URL finds the server running there, with a database that other checks use too; look at "
+      "the "
+      "status and the content of its answers. End `! command` and `a && b` with `|| exit 1`, or their "
+      "failure "
+      "is ignored. Save long output to a file before `head` or `grep -q` reads it, or the pipe breaks. Put "
+      "test code into the script itself, other languages as here-documents: your other files are thrown "
+      "away. It runs at every later merge, before and after other checks, so keep it quick, write only into "
+      "a folder from `mktemp -d`, and stop what you start. "
       "Leave .ez out of any search: it will quote the check.\n\n"
       "If no script can tell, write the reason into /ez/out/" +
       std::string(kUncheckableFile) + " instead.";
@@ -136,10 +139,10 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   return out +
          "\n\nDo only your part of that goal. Your work is merged only while the other requirements in " +
          std::string(kRequirementsPath) +
-         " that hold still do. Leave that file and the boxes of specifications as they are. If the plan or a "
-         "check is wrong, or something is missing that is not yours to do, call report_finding, or without "
-         "that "
-         "tool add a line to /ez/out/" +
+         " that hold still do, and while the project's own tests pass, also a test command that you add. "
+         "Leave that file and the boxes of specifications as they are. If the plan or a check is wrong, or "
+         "something is missing that is not yours to do, call report_finding, or without that tool add a "
+         "line to /ez/out/" +
          std::string(kFindingsFile) + ".";
 }
 

@@ -1,5 +1,6 @@
 #include "orchestration/goal/check_sequence.h"
 
+#include "expression/expression.h"
 #include "orchestration/goal/goal.h"
 
 namespace ez::orchestration::goals {
@@ -16,7 +17,7 @@ ez_files() {
 ez_before=$(ez_files 2> /dev/null) || ez_files() { :; }
 ez_mark=$$.$(date +%s). ez_first=1
 ez_try() {
-  EZ_CHECK_MARK=$ez_mark "${BASH:-sh}" -e ${BASH:+-o pipefail} -c "$1" < /dev/null
+  EZ_CHECK_MARK=$ez_mark "${BASH:-sh}" -e ${BASH:+-o pipefail} -c "$ez_trap$1" < /dev/null
   ez_status=$?
   for _ in 1 2 3 4 5 6 7 8; do
     ez_left=$(grep -lsF "EZ_CHECK_MARK=$ez_mark" /proc/[0-9]*/environ | cut -d/ -f3)
@@ -36,7 +37,10 @@ ez_clean() {
   return 0
 }
 ez_check() {
-  ez_try "$2" || { ez_clean "$1" && ez_try "$2"; } || { echo "$1 fails"; exit 1; }
+  ez_try "$2" || { ez_clean "$1" && ez_try "$2"; } || {
+    if [ $ez_status = 141 ]; then echo "$1$ez_broken_pipe"; else echo "$1 fails"; fi
+    exit 1
+  }
   ez_first=
 }
 )sh";
@@ -47,7 +51,9 @@ std::string check_sequence(const std::vector<NamedCheck>& checks) {
   if (checks.empty()) return "";
   if (checks.size() == 1) return check_script(checks[0].label, checks[0].word);
   std::string script = "# " + std::to_string(checks.size()) + " checks\n";
-  script += kSequenceFunctions;
+  append_shell_word(script += "ez_trap=", kNameBrokenPipe);
+  append_shell_word(script += "\nez_broken_pipe=", kBrokenPipeText);
+  script.append("\n") += kSequenceFunctions;
   for (const NamedCheck& check : checks) script += "ez_check \"" + check.label + "\" " + check.word + "\n";
   return script;
 }

@@ -5,12 +5,11 @@
 #include "base/shortened.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/plan_gaps.h"
+#include "orchestration/goal/reasons.h"
 
 namespace ez::orchestration::goals {
 namespace {
 
-constexpr std::size_t kMaxReasons = 100;
-constexpr std::size_t kMaxReasonBytes = 2'500;
 constexpr std::size_t kMaxNoteBytes = 600;
 constexpr std::size_t kMaxSummaryBytes = 2'000;
 constexpr std::size_t kMaxChanges = 200;      // the newest
@@ -25,14 +24,6 @@ const Value& member_of(const Value& map, std::string_view key) {
   static const Value kAbsent;
   const Value* found = map.find(key);
   return found == nullptr ? kAbsent : *found;
-}
-
-void add_reason(Goal& goal, std::string_view kind, const std::string& task, const std::string& text) {
-  Reason reason{std::string(kind), task, shortened(text, kMaxReasonBytes)};
-  const auto same = [&](const Reason& other) { return other.task == task && other.text == reason.text; };
-  if (goal.reasons.size() < kMaxReasons && std::ranges::none_of(goal.reasons, same))
-    goal.reasons.push_back(std::move(reason));
-  goal.due = true;
 }
 
 std::vector<std::string> first_lines(std::vector<std::string> lines) {
@@ -226,6 +217,7 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
                                  {"written_by", step.agent.empty() ? Value() : Value(step.agent)},
                                  {"commit", step.commit},
                                  {"held_before", passes}};
+  if (ending.output.bool_or("earlier_run", false)) requirement.probe.set("earlier_run", true);
   // A merge that is under way has not run this check.
   if (step.commit != moment.head || (passes && moment.merging)) {
     requirement.awaits_verdict = requirement.guard;
@@ -253,6 +245,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
     if (ending.outcome == Outcome::kDone && !ending.landed.empty()) {
       set_holds(goal, requirement);
       requirement.verdict = Value::Map{{"commit", ending.landed}, {"passed", true}, {"task", step.id}};
+      if (!ending.clean) requirement.verdict.set("clean", false);
     } else if (requirement.state == Standing::kHolds) {
       continue;
     } else if (ending.outcome == Outcome::kDone) {
@@ -280,6 +273,10 @@ void end_verification(Goal& goal, Index index, const Ending& ending, const Momen
                                      {"task", step.id},
                                      {"took_ms", said.int_or("took_ms", 0)},
                                      {"output_sha256", shortened(said.string_or("output_sha256", ""), 64)}};
+    if (said.bool_or("early", false) && !requirement.has_held) {
+      distrust_check(goal, checked, kNone, moment.head);
+      continue;
+    }
     if (passed) {
       set_holds(goal, requirement);
       continue;
@@ -336,7 +333,8 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
     if (!requirement.accepted || !is_in_force(requirement)) continue;
     if (scope == Scope::kAwaiting && !requirement.awaits_verdict) continue;
     const std::string by(requirement.verdict.string_or("task", ""));
-    const bool known = !by.empty() && requirement.verdict.string_or("commit", "") == moment.head;
+    const bool known = !by.empty() && requirement.verdict.string_or("commit", "") == moment.head &&
+                       requirement.verdict.bool_or("clean", true);
     if (!known && (scope == Scope::kAll || requirement.state != Standing::kHolds)) due.push_back(i);
   }
   const std::size_t parts =

@@ -42,6 +42,7 @@ struct Ending {
   Outcome outcome = Outcome::kDone;
   Value output;
   std::string landed;  // the commit on which its merge has run its check; empty: it merged nothing
+  bool clean = true;   // that check saw no files that a fresh checkout lacks
   std::string code;    // of its error
   std::string message;
   std::string findings;

@@ -80,6 +80,9 @@ class PlanEdit {
     requirement.has_held = given_.bool_or("has_held", false);
     if (requirement.has_held && editor_.authority != Authority::kPerson)
       return refusal("only a person says `has_held`");
+    requirement.gradual = given_.bool_or("gradual", false);
+    if (requirement.gradual && editor_.authority != Authority::kPerson)
+      return refusal("only a person says `gradual`");
     EZ_TRY(describe(requirement));
     goal_.requirements.push_back(std::move(requirement));
     const auto index = static_cast<Index>(goal_.requirements.size() - 1);
@@ -463,8 +466,9 @@ Value::Map edit_schemas(Authority authority) {
     Value schema = schema_of_edit(kind.name).source();
     if (authority != Authority::kPerson) {
       Value::Map members = schema.find("properties")->as_map();
-      std::erase_if(
-          members, [](const auto& member) { return member.first == "source" || member.first == "has_held"; });
+      std::erase_if(members, [](const auto& member) {
+        return member.first == "source" || member.first == "has_held" || member.first == "gradual";
+      });
       schema.set("properties", std::move(members));
     }
     schemas.emplace_back(kind.name, std::move(schema));

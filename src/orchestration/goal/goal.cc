@@ -143,7 +143,6 @@ std::string shortfall_text(const Goal& goal) {
          " requirements hold, not " + name_list(unmet);
 }
 
-// In a condition, `set -e` would have no effect.
 std::string other_agent(const Goal& goal, std::string_view implementer) {
   const auto other = std::ranges::find_if(goal.agents, [&](const auto& one) { return one != implementer; });
   return other == goal.agents.end() ? goal.agents.front() : *other;
@@ -159,10 +158,12 @@ std::vector<std::string> scenarios_of(const Goal& goal, const std::vector<Index>
   return all;
 }
 
+// In a condition, `set -e` would have no effect.
 std::string check_script(std::string_view label, std::string_view word) {
   std::string script = "# ";
-  script.append(label).append("\nset +e\n(set -e; eval ").append(word).append(") < /dev/null\n");
-  return script.append("[ $? = 0 ] || { echo \"").append(label).append(" fails\"; exit 1; }\n");
+  script.append(label).append("\nset +e\n(").append(kNameBrokenPipe).append("set -e; eval ").append(word);
+  script.append(") < /dev/null\ncase $? in\n  0) ;;\n  141) echo \"").append(label).append(kBrokenPipeText);
+  return script.append("\"; exit 1;;\n  *) echo \"").append(label).append(" fails\"; exit 1;;\nesac\n");
 }
 
 std::string check_script(const Requirement& requirement) {

@@ -62,6 +62,7 @@ struct Requirement {
   std::string check;         // a script
   bool accepted = false;     // the check was seen to fail
   bool guard = false;        // it may hold before any work
+  bool gradual = false;      // it may come to hold through the tasks before its own
   bool is_optional = false;  // it counts only once it has held
   bool set_aside = false;
   bool has_held = false;
@@ -183,6 +184,12 @@ struct Goal {
 [[nodiscard]] std::vector<bool> live_steps(const Goal& goal);
 // Why the goal is not met, with the requirements that do not hold.
 [[nodiscard]] std::string shortfall_text(const Goal& goal);
+
+// Shell text with which bash names a pipeline that ends by SIGPIPE. Under `pipefail` it fails without a word.
+inline constexpr std::string_view kNameBrokenPipe =
+    R"sh([ -z "$BASH" ] || trap '[ $? != 141 ] || echo "SIGPIPE in: ... | $BASH_COMMAND"' ERR; )sh";
+inline constexpr std::string_view kBrokenPipeText =
+    " fails by SIGPIPE: it closes a pipe early, as head and grep -q do; it has to read from a file";
 
 // A script that fails when that check does. `word`: the check as one shell word.
 [[nodiscard]] std::string check_script(std::string_view label, std::string_view word);

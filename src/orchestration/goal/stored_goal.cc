@@ -20,6 +20,7 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("check", it.check);
   io("accepted", it.accepted);
   io("guard", it.guard);
+  io("gradual", it.gradual);
   io("optional", it.is_optional);
   io("set_aside", it.set_aside);
   io("has_held", it.has_held);

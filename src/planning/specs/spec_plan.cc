@@ -29,6 +29,8 @@ std::string first_line_of(std::string_view text, std::size_t max_bytes) {
   return line.size() <= max_bytes ? std::string(line) : std::string(utf8_prefix(line, max_bytes - 3)) + "…";
 }
 
+std::string id_of_label(const std::string& label) { return label[0] == 'T' ? label : "T" + label; }
+
 // Documents are mostly named to be read, so they do not count.
 std::vector<std::string> files_named_in(std::string_view text) {
   static const RE2 kFile(R"(((?:[\w.@\[\]-]+/)+[\w.\[\]-]*\w\.[A-Za-z]\w*))");
@@ -40,7 +42,7 @@ std::vector<std::string> files_named_in(std::string_view text) {
   return files;
 }
 
-// Its requirements are those of its boxes, and then those of its criteria.
+// Its requirements are those of its boxes, of its criteria, and of its undecided boxes.
 class SpecificationPlan {
  public:
   SpecificationPlan(Specification specification, SpecNotes& notes)
@@ -61,7 +63,7 @@ class SpecificationPlan {
       const TaskBox& box = boxes()[i];
       SpecRequirement requirement = of_box(i);
       if (!box.label.empty()) {
-        requirement.id = box.label[0] == 'T' ? box.label : "T" + box.label;
+        requirement.id = id_of_label(box.label);
       } else if (box.parent != kNoBox) {
         requirement.id = set.requirements[box.parent].id + "-" + std::to_string(++children[box.parent]);
       } else {
@@ -71,12 +73,14 @@ class SpecificationPlan {
       set.requirements.push_back(std::move(requirement));
     }
     for (std::size_t i = 0; i < spec_.criteria.size(); ++i) set.requirements.push_back(of_criterion(i));
+    for (const TaskBox& box : spec_.list.undecided) set.requirements.push_back(of_undecided(box));
     return set;
   }
 
-  // `may_hold` gets the requirements for which some of the work is done already.
+  // `may_hold` gets the requirements for which some of the work is done already, and `gradual` those that
+  // are not the work of just one task.
   void add_tasks(SpecTaskGraph& graph, const std::vector<SpecRequirement>& requirements,
-                 std::set<std::string>& may_hold) {
+                 std::set<std::string>& may_hold, std::set<std::string>& gradual) {
     std::vector<bool> open(boxes().size());
     for (std::size_t i = 0; i < boxes().size(); ++i) {
       if (requirements[i].done || boxes()[i].shape == TaskBox::Shape::kGroup) continue;
@@ -92,7 +96,7 @@ class SpecificationPlan {
     const bool has_begun = std::ranges::any_of(order_, [&](std::size_t task) { return !open[task]; });
     std::map<std::size_t, Unowned> unowned;  // by the last task that leads to them
     std::vector<std::string> unreferenced;
-    for (std::size_t i = 0; i < requirements.size(); ++i) {
+    for (std::size_t i = 0; i < boxes().size() + spec_.criteria.size(); ++i) {
       const SpecRequirement& requirement = requirements[i];
       if (!requirement.stated || !requirement.waiver.is_null()) continue;
       const std::vector<std::size_t>& tasks =
@@ -102,6 +106,8 @@ class SpecificationPlan {
                                (bases_[i] == kNoBox || !open[bases_[i]]);
       if (lacks_basis || (tasks.empty() ? has_begun : leading.size() < tasks.size()))
         may_hold.insert(requirement.id);
+      if (tasks.size() != 1 || boxes()[tasks[0]].purpose != TaskBox::Purpose::kWork)
+        gradual.insert(requirement.id);
       if (!leading.empty()) {
         give_owner(graph, requirement.id, leading, unowned);
       } else if (tasks.empty() && has_work && !requirement.done) {
@@ -185,8 +191,7 @@ class SpecificationPlan {
     return lines.empty() ? "" : "It consists of:\n" + lines + "\n";
   }
 
-  [[nodiscard]] SpecRequirement of_box(std::size_t index) const {
-    const TaskBox& box = boxes()[index];
+  [[nodiscard]] SpecRequirement with_source(const TaskBox& box) const {
     SpecRequirement requirement;
     requirement.path = spec_.list.path;
     requirement.line = box.line;
@@ -194,6 +199,21 @@ class SpecificationPlan {
     requirement.done = box.ticked;
     requirement.source =
         Value::Map{{"file", spec_.list.path}, {"line", box.line}, {"text", goals::box_name(box.source)}};
+    return requirement;
+  }
+
+  [[nodiscard]] SpecRequirement of_undecided(const TaskBox& box) const {
+    SpecRequirement requirement = with_source(box);
+    requirement.id = box.label.empty() ? "line-" + std::to_string(box.line) : id_of_label(box.label);
+    if (box.text.empty()) requirement.text = strip(box.details);
+    requirement.details = box.details;
+    requirement.needs_earlier_check = box.ticked;
+    return requirement;
+  }
+
+  [[nodiscard]] SpecRequirement of_box(std::size_t index) const {
+    const TaskBox& box = boxes()[index];
+    SpecRequirement requirement = with_source(box);
     std::string& details = requirement.details;
     if (box.parent != kNoBox)
       details = "Part of: " + first_line_of(boxes()[box.parent].text, kMaxQuotedLine) + "\n\n";
@@ -316,12 +336,14 @@ Value::List plan_specifications(std::vector<Specification> specifications,
     sets.push_back(plans.emplace_back(std::move(specification), notes).requirements());
   Value::List edits = join_requirements(earlier, sets, notes);
   SpecTaskGraph graph;
-  std::set<std::string> may_hold;
-  for (std::size_t i = 0; i < plans.size(); ++i) plans[i].add_tasks(graph, sets[i].requirements, may_hold);
+  std::set<std::string> may_hold, gradual;
+  for (std::size_t i = 0; i < plans.size(); ++i)
+    plans[i].add_tasks(graph, sets[i].requirements, may_hold, gradual);
   for (Value& edit : edits) {
-    if (edit.string_or("edit", "") == "add_requirement" &&
-        may_hold.contains(std::string(edit.string_or("id", ""))))
-      edit.set("already_holds", true);
+    if (edit.string_or("edit", "") != "add_requirement") continue;
+    const std::string id(edit.string_or("id", ""));
+    if (may_hold.contains(id)) edit.set("already_holds", true);
+    if (gradual.contains(id)) edit.set("gradual", true);
   }
   for (Value& edit : graph.edits()) edits.push_back(std::move(edit));
   return edits;

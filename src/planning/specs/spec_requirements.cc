@@ -124,6 +124,7 @@ class RequirementJoiner {
       continued_.insert(one.path);
       if (same) {
         if (const Value* check = one.edit.find("check")) requirement.check = *check;
+        requirement.has_held = one.edit.bool_or("has_held", false);
         requirement.waiver = one.waiver;
         requirement.done |= one.holds || !one.waiver.is_null();
         requirement.may_hold |= one.edit.bool_or("already_holds", false);
@@ -170,6 +171,11 @@ class RequirementJoiner {
   }
 
   void add_set(RequirementSet& set) {
+    for (SpecRequirement& one : set.requirements) {
+      if (!one.needs_earlier_check || one.has_held) continue;
+      one.stated = false;
+      notes_.add(one.path, one.line, "this box is ticked and may be for a person, so it is not checked");
+    }
     const auto is_taken = [&](const SpecRequirement& one) { return one.stated && taken_.contains(one.id); };
     const std::string suffix = std::ranges::any_of(set.requirements, is_taken) ? "-" + set.suffix : "";
     for (SpecRequirement& requirement : set.requirements) {
@@ -187,6 +193,7 @@ class RequirementJoiner {
                           {"milestone", milestone_titled(requirement.milestone)},
                           {"source", requirement.source},
                           {"check", requirement.check},
+                          {"has_held", requirement.has_held ? Value(true) : Value()},
                           {"already_holds", requirement.may_hold || requirement.done}},
                requirement.waiver);
     }

@@ -20,10 +20,12 @@ struct SpecRequirement {
   std::string milestone;  // its title
   Value source;           // of a box
   bool may_hold = false;
-  bool done = false;   // it needs no task
-  bool stated = true;  // false: it only replaces an earlier one
+  bool done = false;                 // it needs no task
+  bool stated = true;                // false: it only replaces an earlier one
+  bool needs_earlier_check = false;  // without one it is left out: a person has done it
   // From the earlier one that it is the same as:
   Value check;
+  bool has_held = false;
   Value waiver;
 };
 

@@ -156,10 +156,11 @@ class SpecsReader {
       EZ_ASSIGN(Specification specification, read_specification(folder, files));
       const auto stated =
           static_cast<std::size_t>(std::ranges::count(specification.criteria, true, &Criterion::stated));
-      count += specification.list.boxes.size() + stated;
+      const std::size_t own = specification.list.boxes.size() + specification.list.undecided.size() + stated;
+      count += own;
       if (count >= goals::kMaxRequirements || specification.criteria.size() > 2 * goals::kMaxRequirements)
         return too_many_requirements(files[0]->document.path);
-      if (specification.list.boxes.size() + stated > 0) specifications.push_back(std::move(specification));
+      if (own > 0) specifications.push_back(std::move(specification));
     }
     // What OpenSpec says of today comes before the changes to it.
     std::ranges::stable_partition(specifications, [&](const Specification& one) {

@@ -102,6 +102,7 @@ constexpr const char* kKiroRequirements = R"(### Requirement 1
 )";
 
 struct Imported {
+  explicit Imported(std::initializer_list<SpecFiles::value_type> files) : Imported(SpecFiles(files)) {}
   explicit Imported(const SpecFiles& files) {
     auto read = read_specs(files);
     EXPECT_TRUE(read.ok()) << read.error().message();
@@ -254,9 +255,26 @@ TEST(Specs, WhatIsNotUnderstoodIsNamedWithItsLine) {
           StartsWith("tasks.md:1: there is no task T099"), StartsWith("tasks.md:2: this box is not"),
           StartsWith("tasks.md:4: T003 has no box"), StartsWith("tasks.md:5: this box has no text"),
           StartsWith("tasks.md:6: the tasks that this one waits for"),
-          StartsWith("tasks.md:8: this step is for a person"), StartsWith("tasks.md:11: a box in a code"),
+          StartsWith("tasks.md:8: this step may be for a person"), StartsWith("tasks.md:11: a box in a code"),
           StartsWith("tasks.md:13: the code block"), StartsWith("tasks.md:14: some characters")));
   EXPECT_EQ(read.tasks(), "t001<:T001 t004<t001:T004 t005<t004:T005 t009<t005:T009");
+}
+
+TEST(Specs, ABoxThatIsLeftOutByAGuessStaysOpen) {
+  const std::string list =
+      "- [ ] T1 Store\n- [ ] T2 Request manager approval\n  - [ ] T2.1 By mail\n- [ ] T3 Add a note "
+      "(optional)\n"
+      "- [ ]* T4 Marked\n- [ ] T5 (optional) Marked\n- [x] T6 Get approval\n## Notes\n- [ ] Share a note\n";
+  Imported read({{"tasks.md", list}});
+  EXPECT_EQ(read.tasks(), "t1<:T1");
+  std::vector<std::string> unmet;
+  for (const goals::Requirement& one : read.goal.requirements) {
+    if (goals::is_unmet(one)) unmet.push_back(one.id);
+  }
+  EXPECT_THAT(unmet, testing::ElementsAre("T1", "T2", "T2.1", "T3", "line-9"));
+  const Imported built(
+      {{".ez/requirements.md", read.recorded()}, {"tasks.md", rewritten(list, " \\] T2 ", "x] T2 ")}});
+  EXPECT_TRUE(built["T2"].has_held);
 }
 
 TEST(Specs, TheSameListGoesOnWithItsChecksWhateverItsNumbersAre) {

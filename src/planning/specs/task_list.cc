@@ -24,7 +24,8 @@ struct TaskPatterns {
                   R"(\])?(\\?\*\s)?[:：]?\s*(?:[-–—]\s+)?)"};
   const RE2 parallel{R"((?:\*\*|`)?(?:\[[Pp]\]|\(P\))(?:\*\*|`)?\s*)"};
   const RE2 story{R"((?:\*\*|`)?\[(US-?\d[^\]]*)\](?:\*\*|`)?\s*)"};
-  const RE2 optional{R"((?i)[(\[]optional[)\]][\s.*_]*$|^[*_]*(?:[(\[]optional[)\]]|optional[*_]*:))"};
+  const RE2 optional{R"((?i)^[*_]*(?:[(\[]optional[)\]]|optional[*_]*:))"};
+  const RE2 ends_with_optional{R"((?i)[(\[]optional[)\]][\s.*_]*$)"};  // it may be said of the last noun
   const RE2 for_a_person{
       R"((?i)^\W*(?:(?:final )?checkpoint\W+)?(?:manual:|)"
       R"(manual(?:ly)?\W+(?:qa|smoke|test\w*|verif\w+|validat\w+|checks?|confirm|review|inspect\w*|run)\b|)"
@@ -200,12 +201,20 @@ class TaskListReader {
 
   // ---- boxes ----
 
-  [[nodiscard]] std::string why_left_out(const Found& one) const {
+  // By a mark of its author.
+  [[nodiscard]] static std::string why_left_out(const Found& one) {
     const TaskBox& box = one.box;
     if (box.text.empty() && strip(box.details).empty()) return "this box has no text";
     if (box.source.starts_with("~~") || box.text.starts_with("~~")) return "this task is struck out";
     if (one.optional && !box.ticked) return "this task is optional";
-    if (has_match(box.text, is_.for_a_person)) return "this step is for a person";
+    return "";
+  }
+
+  // By its words, which may mislead.
+  [[nodiscard]] std::string why_without_task(const Found& one) const {
+    const TaskBox& box = one.box;
+    if (has_match(box.text, is_.ends_with_optional) && !box.ticked) return "this task may be optional";
+    if (has_match(box.text, is_.for_a_person)) return "this step may be for a person";
     if (has_match(box.text, is_.sees_failure)) return "tests cannot be merged while they fail";
     if (box.label.empty() && box.parent == kNoBox && !by_label_.empty() &&
         has_match(sections_[one.section].title, is_.checklist))
@@ -214,14 +223,22 @@ class TaskListReader {
   }
 
   void leave_out() {
-    std::vector<bool> out(found_.size());
+    std::vector<bool> out(found_.size()), marked(found_.size());
     std::vector<int> children(found_.size()), kept_children(found_.size());
     for (std::size_t i = 0; i < found_.size(); ++i) {
       const TaskBox& box = found_[i].box;
       const bool with_parent = box.parent != kNoBox && out[box.parent];
-      const std::string why = with_parent ? "the box above is left out" : why_left_out(found_[i]);
+      std::string why =
+          with_parent && marked[box.parent] ? "the box above is left out" : why_left_out(found_[i]);
+      marked[i] = !why.empty();
+      if (!marked[i]) why = with_parent ? "the box above has no task" : why_without_task(found_[i]);
       out[i] = !why.empty();
-      if (out[i]) note(box.line, why + ", so it is left out and its box stays as it is");
+      if (out[i] && !marked[i]) list_.undecided.push_back(box);
+      if (out[i] && !marked[i] && !box.ticked) {
+        note(box.line, why + ", so it stays open until the planner gives it a task or you waive it");
+      } else if (marked[i]) {
+        note(box.line, why + ", so it is left out and its box stays as it is");
+      }
       if (box.parent == kNoBox) continue;
       children[box.parent] += box.label.empty() ? 0 : 1;
       kept_children[box.parent] += out[i] ? 0 : 1;

@@ -39,6 +39,7 @@ struct TaskBox {
 struct TaskList {
   std::string_view path;
   std::vector<TaskBox> boxes;                                  // without those that are left out
+  std::vector<TaskBox> undecided;                              // only guessed to need no task
   std::map<std::string, std::vector<std::size_t>> lane_after;  // the tasks that a user story waits for
   std::vector<std::vector<std::size_t>> waves;                 // Kiro's; the tasks of each run together
 };

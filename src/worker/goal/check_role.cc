@@ -9,9 +9,11 @@
 #include "expression/expression.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
+#include "planning/ignored_failure.h"
 #include "sandbox/sandbox_image.h"
 #include "worker/goal/check_reading.h"
 #include "worker/goal/roles.h"
+#include "workplace/product/product_use.h"
 
 namespace ez::agents {
 namespace {
@@ -23,6 +25,19 @@ constexpr std::size_t kMaxListedPathBytes = 128 * 1024 * 1024;
 // An image may have no git.
 constexpr std::string_view kRemoveFiles =
     "{ git ls-files -z 2> /dev/null || find . -type f -print0; } | xargs -0 rm -rf -- || true\n";
+// Takes the place of the product, which is not started for a script that sets its address. It answers every
+// request with 501. Without Python and Node.js, nothing listens at the address.
+constexpr std::string_view kBlankServer = R"sh(ez_port=$({ (
+  python3 -Ic 'import http.server as h
+server = h.ThreadingHTTPServer(("127.0.0.1", 0), h.BaseHTTPRequestHandler)
+print(server.server_port, flush=True)
+server.serve_forever()' ||
+  node -e 'const server = require("http").createServer((_, answer) => answer.writeHead(501).end("501"));
+server.listen(0, "127.0.0.1", () => console.log(String(server.address().port)))'
+) 2> /dev/null & } | head -n 1)
+export EZ_PRODUCT_URL=http://127.0.0.1:${ez_port:-0}
+)sh";
+constexpr std::chrono::seconds kBlankServerTime{30};  // a check may wait for a good answer
 
 Error refused_check(const std::string& why) { return Error(Code::CheckRefused, "the check " + why); }
 
@@ -81,18 +96,35 @@ Result<bool> passes_with_own_text(const Workplace& place, const std::string& scr
   return ran.passed();
 }
 
+bool asks_product(std::string_view script) {
+  const ProductUse use = product_use_of(script);
+  return use.address && !use.live;
+}
+
+Result<checks::CheckRun> run_without_product(const Workplace& place, const std::string& script) {
+  if (!asks_product(script)) return run_on_goal_commit(place, script, true);
+  return run_on_commit(place.job(), goal_commit(place), std::string(kBlankServer) + script, kBlankServerTime);
+}
+
 // For a check that fails before the work.
 Status check_why_it_fails(const Workplace& place, const std::string& script, const std::string& whole,
-                          const std::string& printed) {
+                          const checks::CheckRun& failed) {
   // The steps of given scenarios are recorded with their task.
   if (place.item().prompt.empty() && !orchestration::scenarios_of_check(script).empty()) return {};
   if (looks_at_nothing(script)) return refused_check("cannot pass: it does not look at the product");
+  if (asks_product(script) && failed.process.duration.count() == 0) {  // it never ran: no product started
+    EZ_ASSIGN(const checks::CheckRun blank, run_without_product(place, whole));
+    if (blank.passed())
+      return refused_check(
+          "passes with a server that answers every request with an error; look at the status and the "
+          "content");
+  }
   EZ_ASSIGN(const bool finds_itself, passes_with_own_text(place, script, whole));
   if (finds_itself)
     return refused_check("passes as soon as " + std::string(goals::kRequirementsPath) +
                          " quotes it; leave .ez out of its search");
   EZ_ASSIGN(const std::vector<std::string> files, files_of_goal_commit(place));
-  if (const std::string tests = missing_tests(script, printed, files); !tests.empty())
+  if (const std::string tests = missing_tests(script, failed.text, files); !tests.empty())
     return refused_check("runs " + tests +
                          ", which the repository does not have; put the test into the script");
   const std::vector<std::string> programs = missing_programs(script, files);
@@ -111,6 +143,8 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& given) 
   const Value& asked = place.item().goal;
   const bool optional = asked.bool_or("optional", false);
   const std::string script = plain_script(given);
+  // An earlier run has seen it fail and then pass, which says more than any probe.
+  const bool proven = asked.bool_or("has_held", false) && !looks_at_nothing(script);
   std::string word;
   append_shell_word(word, script);
   if (!optional) EZ_TRY(check_script_form(place, script));
@@ -123,15 +157,24 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& given) 
                    (passes ? " passes" : " fails") + " before the work");
   if (passes && !asked.bool_or("may_hold", false))
     return refused_check("passes before any work, so it cannot fail or the requirement holds already");
-  if (!passes && !optional) EZ_TRY(check_why_it_fails(place, script, whole, ran.text));
-  if (passes && !optional) {
-    EZ_ASSIGN(ran, run_on_goal_commit(place, std::string(kRemoveFiles) + whole, true));
-    if (ran.passed()) return refused_check("cannot fail: it passes even without the project's files");
+  if (!optional && !proven) {
+    if (const std::string line = planning::ignored_failure(script); !line.empty())
+      return refused_check(
+          "goes on when `" + shortened(line, 200) +
+          "` fails, as `set -e` ignores `!` and `&&`; add `|| exit 1`, or write a condition with `if`");
+    if (passes) {
+      EZ_ASSIGN(ran, run_without_product(place, std::string(kRemoveFiles) + whole));
+      if (ran.passed()) return refused_check("cannot fail: it passes even without the project's files");
+    } else {
+      EZ_TRY(check_why_it_fails(place, script, whole, ran));
+    }
   }
-  return Value(Value::Map{{"script", script},
-                          {"passes", passes},
-                          {"seen_to_fail", !ran.passed()},
-                          {"printed", shortened(ran.text, kMaxProbeText)}});
+  Value output = Value::Map{{"script", script},
+                            {"passes", passes},
+                            {"seen_to_fail", proven || !ran.passed()},
+                            {"printed", shortened(ran.text, kMaxProbeText)}};
+  if (proven) output.set("earlier_run", true);
+  return output;
 }
 
 class CheckWriterRole final : public AgentRole {

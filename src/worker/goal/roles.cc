@@ -7,11 +7,6 @@
 #include "sandbox/files.h"
 
 namespace ez::agents {
-namespace {
-
-constexpr std::chrono::minutes kRequirementCheckTime{10};
-
-}  // namespace
 
 Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
   Workplace& place = request.place;
@@ -79,14 +74,20 @@ std::string goal_commit(const Workplace& place) {
   return commit.empty() ? place.workspace().start() : commit;
 }
 
-Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script, bool limited) {
-  protocol::WorkItem item = place.item();
+Result<checks::CheckRun> run_on_commit(const Job& job, const std::string& commit, const std::string& script,
+                                       std::chrono::milliseconds timeout) {
+  protocol::WorkItem item = job.item;
   item.goal = {};
   item.run_command.clear();
   item.verify = script;
   checks::CheckOptions options;
-  if (limited) options.timeout = kRequirementCheckTime;
-  return checks::run_clean_check(place.job().of(item), goal_commit(place), options);
+  options.timeout = timeout;
+  return checks::run_clean_check(job.of(item), commit, options);
+}
+
+Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script, bool limited) {
+  return run_on_commit(place.job(), goal_commit(place), script,
+                       limited ? kRequirementCheckTime : std::chrono::minutes(0));
 }
 
 }  // namespace ez::agents

@@ -7,6 +7,8 @@
 
 namespace ez::agents {
 
+inline constexpr std::chrono::minutes kRequirementCheckTime{10};
+
 // A role that an agent fills. What it hands in is looked at, and goes back to it while it has fixes left.
 class AgentRole : public Runner {
  public:
@@ -45,7 +47,11 @@ class AgentRole : public Runner {
 [[nodiscard]] Status keep_in_session(const Workplace& place, std::string_view name, std::string_view text);
 // The one that the item's `goal` names, or where the workspace began.
 [[nodiscard]] std::string goal_commit(const Workplace& place);
-// Runs a script on that commit, in a workspace of its own.
+// Runs a script on a commit, in a workspace of its own. `timeout` 0: what is left of the job.
+[[nodiscard]] Result<checks::CheckRun> run_on_commit(const Job& job, const std::string& commit,
+                                                     const std::string& script,
+                                                     std::chrono::milliseconds timeout);
+// Likewise on goal_commit().
 [[nodiscard]] Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script,
                                                           bool limited);
 

@@ -23,12 +23,16 @@ class VerifierRole final : public Runner {
         EZ_ASSIGN(ran, run_on_goal_commit(place, script, false));
       }
       if (!ran.passed()) place.log().append(ran.text);
-      place.log().note(id + (ran.passed() ? " holds" : " does not hold"));
+      const bool early = ran.passed() && check.bool_or("must_fail", false);
+      place.log().note(id + (early          ? " passes its check, though no task has worked on it"
+                             : ran.passed() ? " holds"
+                                            : " does not hold"));
       verdicts.emplace_back(
           id, Value::Map{{"passed", ran.passed()},
                          {"took_ms", std::int64_t{ran.process.duration.count()}},
                          {"output_sha256", ran.output_sha256},
                          {"printed", ran.passed() ? "" : shortened(ran.text, kMaxVerdictText)}});
+      if (early) verdicts.back().second.set("early", true);
     }
     response.output = Value::Map{{"verdicts", std::move(verdicts)}};
     return {};

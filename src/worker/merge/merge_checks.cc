@@ -8,6 +8,7 @@
 #include "checks/excuses.h"
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
+#include "worker/goal/project_tests.h"
 #include "worker/merge/settle_by_rules.h"
 
 namespace ez::agents {
@@ -112,6 +113,15 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
     }
     other = std::move(*item);
   }
+  if (other && other->goal.string_or("role", "") == "tests") {
+    ProjectTests tests = check_project_tests(job_.of(*other), commit, before_);
+    project_tests_[index] = std::move(tests.evidence);
+    verdict.took_ms += tests.run.process.duration.count();
+    verdict.status = tests.run.verdict("the project's tests failed on the merged tree");
+    verdict.printed = std::move(tests.run.text);
+    verdict.by_gate = !verdict.status.ok();
+    return;
+  }
   const std::string& script = other ? other->merge.verify : check.script;
   const std::string owner = check.tasks.front().substr(check.tasks.front().find('/') + 1);
   job_.log.note("verify on the merged tree" + (other && !check.gate ? ", of " + owner : "") + ": " +
@@ -158,6 +168,7 @@ void MergeChecks::run_while_cheap(const std::string& commit, const std::string& 
 
 MergeVerdict MergeChecks::run(const std::string& commit, const std::string& before) {
   ran_.clear();
+  project_tests_.clear();
   before_ = before;
   MergeVerdict verdict;
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
@@ -198,6 +209,10 @@ Value MergeChecks::evidence(const std::string& change) const {
     if (!ran.run.flaky.empty()) evidence.set("flaky", name_values(checks::ids_of(ran.run.flaky)));
     if (!ran.cached) evidence.set("cached", false);
     if (ran.provisional) evidence.set("provisional", true);
+  }
+  for (const auto& [index, tests] : project_tests_) {
+    if (!tests.empty() && !evidence.is_null() && is_of(checks_[index], change))
+      evidence.set("project_tests", tests);
   }
   return evidence;
 }

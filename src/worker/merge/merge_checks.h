@@ -57,8 +57,9 @@ class MergeChecks {
   const Job& job_;
   std::vector<protocol::MergeCheck> checks_;
   std::set<std::size_t> other_sides_;
-  std::string before_;                              // of the last run()
-  std::map<std::size_t, checks::MergedCheck> ran_;  // by place in checks_
+  std::string before_;                                // of the last run()
+  std::map<std::size_t, checks::MergedCheck> ran_;    // by place in checks_
+  std::map<std::size_t, Value::List> project_tests_;  // likewise
 };
 
 [[nodiscard]] inline std::string change_name(const std::string& run, const std::string& task) {

@@ -278,6 +278,7 @@ AddRequirementEdit = TypedDict("AddRequirementEdit", {
     "accept": NotRequired["list[str]"],
     "already_holds": NotRequired["bool"],
     "has_held": NotRequired["bool"],
+    "gradual": NotRequired["bool"],
     "source": NotRequired["AddRequirementEdit_Source"],
 })
 AddSilenceAnswer = TypedDict("AddSilenceAnswer", {
@@ -1171,6 +1172,16 @@ GoalEstimate = TypedDict("GoalEstimate", {
     "tasks": "int",
     "unplanned": "int",
 })
+GoalSummary_Tests_Item = TypedDict("GoalSummary_Tests_Item", {
+    "changed_failures": NotRequired["int"],
+    "command": "str",
+    "commit": "str",
+    "complete": NotRequired["bool"],
+    "found": "bool",
+    "old_failure_names": NotRequired["list[str]"],
+    "old_failures": NotRequired["int"],
+    "passed": "bool",
+})
 GoalSummary = TypedDict("GoalSummary", {
     "holding": "int",
     "met": "bool | None",
@@ -1178,7 +1189,9 @@ GoalSummary = TypedDict("GoalSummary", {
     "rounds": "int",
     "shortfall": "str | None",
     "stop": "str | None",
+    "tests": NotRequired["list[GoalSummary_Tests_Item]"],
     "unmet": "int",
+    "waived": NotRequired["int"],
 })
 GoalTask = TypedDict("GoalTask", {
     "agent": "str | None",

@@ -306,6 +306,8 @@ export type AddRequirementEdit = {
   already_holds?: boolean;
   /** For people only: it has held with this check, which no planner may replace. */
   has_held?: boolean;
+  /** For people only: the tasks before its own may make it true, so its check may pass when that task starts. */
+  gradual?: boolean;
   /** For people only: its box in a specification, which is ticked while it holds. */
   source?: {
     file: string;
@@ -1432,7 +1434,19 @@ export type GoalSummary = {
   shortfall: string | null;
   /** Why no more work was planned: budget, deadline, no_progress, rounds, set_aside, unplanned, rejected or interrupted. */
   stop: string | null;
+  /** The project's own tests on the final tree, once the goal has ended. */
+  tests?: Array<{
+    changed_failures?: number;
+    command: string;
+    commit: string;
+    complete?: boolean;
+    found: boolean;
+    old_failure_names?: Array<string>;
+    old_failures?: number;
+    passed: boolean;
+  }>;
   unmet: number;
+  waived?: number;
 };
 
 export type GoalTask = {
