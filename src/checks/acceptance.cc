@@ -270,7 +270,11 @@ Status Acceptance::report(Examination& examination) {
       return one.before && one.before->verdict != ScenarioVerdict::kHolds;
     };
     if (std::ranges::none_of(scenarios_, was_red)) return {};
-    examination.evidence.set("red_before", !examination.evidence.bool_or("flaky", false));
+    if (!examination.evidence.bool_or("flaky", false)) {
+      examination.evidence.set("red_before", true);
+      examination.evidence.set("red_by", "agent");
+      examination.red_before_skipped.clear();
+    }
     std::erase_if(examination.remarks, [](const auto& one) { return one.kind == "check_green_before"; });
     return {};
   }
@@ -285,8 +289,10 @@ Status doubt_changed_scripts(const WorkChanges& changes, Examination& examinatio
   };
   const std::vector<std::string> paths = changes.paths(is_script);
   if (paths.empty()) return {};
-  examination.doubts.push_back("it changed acceptance scripts, which only ez records: " + name_list(paths));
-  examination.evidence.set("doubts", name_values(examination.doubts));
+  examination.doubts.push_back({"scripts_changed",
+                                "it changed acceptance scripts, which only ez records: " + name_list(paths),
+                                paths.front()});
+  examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
   EZ_ASSIGN(const std::string diff, changes.diff(is_script, kMaxScriptDiff));
   examination.details += diff;
   return {};

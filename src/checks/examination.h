@@ -20,18 +20,20 @@
 #include <vector>
 
 #include "checks/clean_check.h"
+#include "checks/findings.h"
 #include "checks/reading/work_changes.h"
 
 namespace ez::agents::checks {
 
 struct Examination {
-  std::optional<Error> failure;     // VERIFY_FAILED: the author has to fix it
-  std::vector<std::string> doubts;  // a reviewer or a person has to decide
-  std::string details;              // of either: what a check printed, diffs
+  std::optional<Error> failure;  // VERIFY_FAILED: the author has to fix it
+  std::vector<Finding> doubts;   // a reviewer or a person has to decide
+  std::string details;           // of either: what a check printed, diffs
   CheckRun work;
   std::chrono::milliseconds work_time{0};  // of that run, with its workspace
   std::optional<CheckRun> without_work;  // on `new_tests`, or on `before` where the work changed only sources
   TestList red_tests;                    // fail without the work, and pass with it
+  std::string red_before_skipped;        // why the check was not tried without the work; empty: it was
   std::vector<protocol::Remark> remarks;
   Value evidence;
 };

@@ -15,7 +15,8 @@ namespace {
 constexpr int kExcuseRounds = 8;  // a runner that stops at its first failure shows one more in each
 constexpr std::size_t kTestNamesRoom = 1'500;  // in evidence
 constexpr int kTestRetries = 3;
-constexpr int kFlakyProbes = 5;  // on the tree without the change
+constexpr int kFlakyProbes = 5;    // on the tree without the change
+constexpr int kMessageProbes = 3;  // likewise, to see what varies in a failure by itself
 constexpr std::size_t kMaxRetriedTests = 10;
 constexpr std::chrono::seconds kQuickRetry{20};
 
@@ -36,6 +37,12 @@ TestOutcome outcome_in(const CheckRun& run, const TestResult& test) {
   if (!run.tests) return TestOutcome::kSkipped;
   if (const TestResult* found = run.tests->find(test)) return found->outcome;
   return run.passed() && run.tests->partial ? TestOutcome::kPassed : TestOutcome::kSkipped;
+}
+
+TestList old_failures_of(const CheckRun& run, bool in_setup) {
+  TestList tests = run.old_failures;
+  std::erase_if(tests, [&](const TestResult& test) { return test.checked_nothing() != in_setup; });
+  return tests;
 }
 
 struct RetriedTest {
@@ -62,7 +69,7 @@ class Settler {
       // The runner cannot go on, or something after it has failed.
       if (run_.first_failure.empty() && !run_.excused.empty()) {
         run_.excused.clear();
-        run_.name_failures(old_);
+        run_.name_failures(excused_);
         if (!run_.first_failure.empty())
           run_.first_failure += "; the check also fails when asked to go on past that test";
         hint_ += "The check also fails when its runner is asked to go on past these tests; see the end.\n";
@@ -70,7 +77,7 @@ class Settler {
       run_.text.insert(run_.named_bytes, hint_);
       return std::move(run_);
     }
-    run_.old_failures = old_;
+    run_.old_failures = excused_;
     for (const TestResult& test : flaky_) remember_flaky(job_, test);
     run_.flaky = flaky_;
     return std::move(run_);
@@ -88,6 +95,7 @@ class Settler {
 
   // A runner that stops at its first failure may not get to these tests at once.
   void run_before(const TestList& failed) {
+    probes_.clear();
     TestList passed_over = excused_;
     for (int round = 0; round < kExcuseRounds; ++round) {
       before_ = extra({true, {}, passed_over});
@@ -100,32 +108,56 @@ class Settler {
     }
   }
 
-  // True: each failure of run_ has an excuse, and one of these is new.
+  bool fails_as_before(const TestResult& test) {
+    const TestResult& before = *before_->tests->find(test);
+    if (excuses_.may_change || fails_alike(test, before)) return true;
+    const int probes = before_->process.duration > kQuickRetry ? 1 : kMessageProbes;
+    for (int round = 1; round <= probes; ++round) {
+      if (!probes_.contains(round)) probes_[round] = extra({true, {}, before_->excused, round});
+      const std::optional<CheckRun>& again = probes_[round];
+      if (again && outcome_in(*again, test) == TestOutcome::kFailed &&
+          fails_alike(test, before, *again->tests->find(test)))
+        return true;
+    }
+    hint_ =
+        test.id() + " fails in another way than before the change, when it said: " + before.message + "\n";
+    changed_.push_back(test);
+    job_.log.note(test.id() + " fails in another way than before the change");
+    return false;
+  }
+
+  // True: each failure of run_ is old or may be chance, so another run of the whole check may pass.
   bool excuse_failures() {
     if (!run_.tests || run_.tests->broken || run_.tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
       return false;
     TestList failed = run_.tests->with(TestOutcome::kFailed);
     std::erase_if(failed, [&](const TestResult& test) { return lists_test(excused_, test); });
+    if (std::erase_if(failed, [&](const TestResult& test) { return lists_test(proven_, test); }) > 0) {
+      if (++unlucky_runs_ == kTestRetries) return false;
+      if (failed.empty()) return true;
+    }
     if (failed.empty() || (!excuses_.may_stay && failed.size() > kMaxRetriedTests)) return false;
-    if (excuses_.of_change && excuses_.has_before) run_before(failed);
+    if ((excuses_.of_change || excuses_.may_stay) && excuses_.has_before) run_before(failed);
     TestList suspects, old;
     for (const TestResult& test : failed) {
       const bool was_red = before_ && outcome_in(*before_, test) == TestOutcome::kFailed;
       // That a flaky test failed before may be chance, so it has to pass once.
       const bool is_steady = is_agreed_failure(job_, test) || !is_known_flaky(job_, test);
-      const bool stays = excuses_.may_stay && is_steady && (was_red || !excuses_.of_change) &&
-                         excuses_.may_stay(test, was_red ? before_->tests->find(test) : nullptr);
+      const bool stays = excuses_.may_stay && is_steady && excuses_.may_stay(test) &&
+                         (was_red ? fails_as_before(test) : !excuses_.of_change);
       (stays ? old : suspects).push_back(test);
     }
-    old_.insert(old_.end(), old.begin(), old.end());
     excused_.insert(excused_.end(), old.begin(), old.end());
     if (suspects.empty() || are_flaky(suspects)) return true;
-    if (before_) run_.name_failures(before_->tests ? before_->tests->with(TestOutcome::kFailed) : TestList());
+    if (!before_ || !before_->tests || !excuses_.of_change) return false;
+    TestList as_before = before_->tests->with(TestOutcome::kFailed);
+    std::erase_if(as_before, [this](const TestResult& test) { return lists_test(changed_, test); });
+    run_.name_failures(as_before);
     return false;
   }
 
   [[nodiscard]] bool is_worth_retrying(const TestResult& test) const {
-    if (lists_test(flaky_, test) || (excuses_.may_be_flaky && !excuses_.may_be_flaky(test))) return false;
+    if (lists_test(flaky_, test)) return false;
     if (!excuses_.of_change || is_known_flaky(job_, test)) return true;
     return before_ && outcome_in(*before_, test) != TestOutcome::kSkipped;
   }
@@ -198,8 +230,8 @@ class Settler {
                 " both fails and passes with this change, and was not seen to be flaky without it.\n";
         if (tries[i].failed > 0) return false;
       }
-      // Without that proof it gets one more chance, in which it has to pass.
-      if (tries[i].proven) excused_.push_back(tests[i]);
+      // It has to pass in the whole check; without that proof, in the next run.
+      if (tries[i].proven) proven_.push_back(tests[i]);
       flaky_.push_back(tests[i]);
     }
     return true;
@@ -209,9 +241,12 @@ class Settler {
   const Excuses& excuses_;
   CheckRun run_;  // the latest of the whole check
   std::optional<CheckRun> before_;
-  TestList excused_;
-  TestList old_;
+  std::map<int, std::optional<CheckRun>> probes_;  // repetitions of before_
+  TestList excused_;                               // the old failures
+  TestList changed_;                               // failed before, in another way
   TestList flaky_;
+  TestList proven_;  // of those
+  int unlucky_runs_ = 0;
   std::string hint_;
   bool alone_ = true;
   bool retried_ = false;
@@ -260,22 +295,24 @@ CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std:
   };
   Excuses excuses{again, !before.empty(), of_change};
   if (agreed_terms(job).find("old_failures") != nullptr)
-    excuses.may_stay = [&job](const TestResult& test, const TestResult*) {
-      return is_agreed_failure(job, test);
-    };
+    excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
+  excuses.may_change = is_change_agreed(job);
   CheckRun run = settle_check(job, check(commit, command), excuses);
   if (agreed_terms(job).bool_or("ran", false) && command.script == std::string_view(job.item.verify))
     run.demand_tests();
   return run;
 }
 
-Value test_evidence(const CheckRun& run, const TestList& red_before, const LostTests& lost) {
+Value test_evidence(const CheckRun& run, const TestList& red_before, const LostTests& lost,
+                    const TestList& changed) {
   Value terms(Value::Map{{"ran", !run.tests->ran_none()}});
   for (const auto& [key, tests] : {std::pair("old_failures", &run.old_failures), {"flaky", &run.flaky}}) {
     std::string digests;
     for (const TestResult& test : *tests) digests += (digests.empty() ? "" : " ") + test.digest();
     if (!digests.empty()) terms.set(key, digests);
   }
+  if (!changed.empty()) terms.set("may_change", true);
+  const TestList old = old_failures_of(run, false), of_setup = old_failures_of(run, true);
   const auto count = [&](TestOutcome outcome) {
     return static_cast<std::int64_t>(run.tests->count(outcome));
   };
@@ -295,7 +332,11 @@ Value test_evidence(const CheckRun& run, const TestList& red_before, const LostT
                     {"skipped", count(TestOutcome::kSkipped)},
                     {"partial", run.tests->partial},
                     {"flaky", names(run.flaky)},
-                    {"old_failures", names(run.old_failures)},
+                    {"old_failures", names(old)},
+                    {"old_failure_count", std::int64_t{std::ssize(old)}},
+                    {"setup_failures", names(of_setup)},
+                    {"setup_failure_count", std::int64_t{std::ssize(of_setup)}},
+                    {"changed_failures", names(changed)},
                     {"vanished", names(lost.vanished)},
                     {"newly_skipped", names(lost.skipped)},
                     {"red_before", names(red_before)},
@@ -305,6 +346,8 @@ Value test_evidence(const CheckRun& run, const TestList& red_before, const LostT
 bool is_agreed_failure(const Job& job, const TestResult& test) {
   return contains(agreed_terms(job).string_or("old_failures", ""), test.digest());
 }
+
+bool is_change_agreed(const Job& job) { return agreed_terms(job).bool_or("may_change", false); }
 
 bool is_known_flaky(const Job& job, const TestResult& test) {
   return contains(agreed_terms(job).string_or("flaky", ""), test.digest()) ||
@@ -319,12 +362,27 @@ void remember_flaky(const Job& job, const TestResult& test) {
   if (!added.ok()) job.log.note("it is not remembered: " + added.error().to_string());
 }
 
+protocol::Remark setup_remark(const TestList& tests) {
+  const TestResult& first = *std::ranges::max_element(tests, {}, &TestResult::kind);
+  std::string text =
+      tests.size() == 1
+          ? "1 test fails before its assertions, and checks nothing: "
+          : std::to_string(tests.size()) + " tests fail before their assertions, and check nothing, such as ";
+  text += shortened(first.id(), 200) + (first.message.empty() ? "" : " (" + first.message + ")");
+  text += first.kind == FailureKind::kNoServer ? ". Checks reach only the `services` of .ez/environment.yaml"
+                                               : ". Checks get no variable of your shell and no ignored "
+                                                 "file; .ez/environment.yaml can provide them";
+  return {"setup_failures", text, {}};
+}
+
 std::vector<protocol::Remark> test_remarks(const CheckRun& run) {
   std::vector<protocol::Remark> remarks;
-  if (!run.old_failures.empty()) {
+  if (const TestList tests = old_failures_of(run, true); !tests.empty())
+    remarks.push_back(setup_remark(tests));
+  if (const TestList tests = old_failures_of(run, false); !tests.empty()) {
     remarks.push_back({"old_failures",
                        "its check passes except for tests that failed before it began, and still fail: " +
-                           name_list(ids_of(run.old_failures)),
+                           name_list(ids_of(tests)),
                        {}});
   }
   if (!run.flaky.empty())

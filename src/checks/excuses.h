@@ -1,6 +1,6 @@
 // Decides whether a check passes although tests in it have failed: tests that failed before the change, and
 // flaky ones (docs/adr/0216-test-results.md). No failed run is turned into a pass. The whole script runs
-// again while its runners go on past just those tests, and has to end with 0.
+// again while its runners go on past just the old failures, and has to end with 0.
 //
 // Threads: any number at once.
 #pragma once
@@ -25,10 +25,9 @@ struct Excuses {
   bool has_before = false;
   // A change is on trial, and its own tests may not be flaky. Otherwise the tree has landed.
   bool of_change = false;
-  // Whether a failure counts as old. `before`: how the test failed without the change; null: the tree has
-  // landed. Empty: none does.
-  std::function<bool(const TestResult& now, const TestResult* before)> may_stay = {};
-  std::function<bool(const TestResult&)> may_be_flaky = {};  // empty: any
+  // Whether a test that failed without the change may go on failing. Empty: none may.
+  std::function<bool(const TestResult&)> may_stay = {};
+  bool may_change = false;  // also in another way
 };
 
 // The run that decides: `first`, or a later one that lists what was excused.
@@ -44,14 +43,19 @@ using CheckOnCommit = std::function<CheckRun(const std::string& commit, const Ch
 [[nodiscard]] CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std::string& commit,
                                        const std::string& before, bool of_change, const CheckOnCommit& check);
 // The attempt's `tests` (docs/formats/proof.md), whose `terms` are handed on to those checks. `run` has
-// tests.
-[[nodiscard]] Value test_evidence(const CheckRun& run, const TestList& red_before, const LostTests& lost);
+// tests. `changed`: old failures that were let fail in another way.
+[[nodiscard]] Value test_evidence(const CheckRun& run, const TestList& red_before, const LostTests& lost,
+                                  const TestList& changed);
 // Whether those terms name it as an old failure.
 [[nodiscard]] bool is_agreed_failure(const Job& job, const TestResult& test);
+// Whether they let old failures change.
+[[nodiscard]] bool is_change_agreed(const Job& job);
 
 [[nodiscard]] bool is_known_flaky(const Job& job, const TestResult& test);
 void remember_flaky(const Job& job, const TestResult& test);
 
+// For people: tests that failed before their own assertions; there is at least one.
+[[nodiscard]] protocol::Remark setup_remark(const TestList& tests);
 // For people: what was excused, and which reports were ignored.
 [[nodiscard]] std::vector<protocol::Remark> test_remarks(const CheckRun& run);
 

@@ -63,7 +63,7 @@ class GapFinder {
     name_tests_without_assertion();
     gaps_.details = shortened(gaps_.details, kMaxGapDetailBytes);
     if (strong_ && !gaps_.summary.empty()) {
-      examined_.doubts.push_back(gaps_.summary);
+      examined_.doubts.push_back({"untested_change", gaps_.summary});
       examined_.details += "Add tests that fail without these changes:\n" + gaps_.details;
     }
     return std::move(gaps_);
@@ -216,8 +216,8 @@ class GapFinder {
                                      others + "), and also passes without " + name_list(names));
     }
     if (strong_ && untried > 0)
-      examined_.doubts.push_back(std::to_string(untried) + of_all +
-                                 " could not be tried, and may be untested");
+      examined_.doubts.push_back(
+          {"hunks_untried", std::to_string(untried) + of_all + " could not be tried, and may be untested"});
   }
 
   // Such a test is worth having when the earlier code crashed in it, but not when it only lacked a name.
@@ -290,7 +290,7 @@ Gaps find_gaps(const Workplace& place, const orchestration::CheckRules& rules, c
   if (gaps.ok()) return std::move(*gaps);
   const std::string text = "its hunks could not be tried: " + gaps.error().message();
   place.log().note(text);
-  if (rules.strong) examined.doubts.push_back(text);
+  if (rules.strong) examined.doubts.push_back({"hunks_untried", text});
   return {};
 }
 

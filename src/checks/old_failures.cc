@@ -5,8 +5,8 @@
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/re2_text.h"
-#include "checks/clean_check.h"
 #include "checks/reading/check_text.h"
+#include "checks/red_before.h"
 #include "checks/results/test_comparison.h"
 #include "checks/test_calls.h"
 
@@ -27,22 +27,24 @@ std::string_view test_module_of(const TestResult& test) {
 }
 
 std::string why_files_count(const protocol::WorkItem& item, const TestList& old) {
-  static const RE2 kMends(R"((?i)\b(?:fix|repair|correct|bugs?|implement|finish|complete)\b)");
   static const RE2 kSelects(R"(test\b[^;&|\n]*\s(?:-k|-run|--test-name-pattern|--testNamePattern)[ =](\S+))");
   std::string selection;
   RE2::PartialMatch(re2_text(item.verify), kSelects, &selection);
+  const std::vector<std::string_view> parts = words_of(selection, "'\"^$|().*");
   for (const TestResult& test : old) {
-    const std::string_view module = test_module_of(test);
-    if (has_whole_word(item.verify, module) || shares_word(selection, test.name))
+    const auto selects = [&](std::string_view part) {
+      return part != "not" && contains(lower(test.name), lower(part));
+    };
+    if (has_whole_word(item.verify, test_module_of(test)) || std::ranges::any_of(parts, selects))
       return "`verify` selects " + test.id();
-    if (RE2::PartialMatch(re2_text(item.prompt), kMends) && shares_word(item.prompt, module))
-      return "the task is about " + std::string(module);
   }
   return "";
 }
 
-Result<std::string> why_calls_count(const Git& git, std::string_view task, const WorkChanges& changes,
-                                    const TestList& old, const std::set<std::string>& of_green) {
+Result<std::string> why_calls_count(const Git& git, const WorkChanges& changes, const TestList& old,
+                                    const TestList& green) {
+  const TestList read(green.begin(), green.begin() + std::min(std::ssize(green), kMaxReadGreenTests));
+  EZ_ASSIGN(const std::set<std::string> of_green, calls_of_tests(git, changes.work(), read));
   EZ_ASSIGN(const std::set<std::string> calls, calls_of_tests(git, changes.work(), old));
   GitCall diff;
   diff.arguments = {"diff-tree", "-r", "-U0", "--function-context", changes.base(), changes.work()};
@@ -60,9 +62,6 @@ Result<std::string> why_calls_count(const Git& git, std::string_view task, const
   for (const std::string& name : calls) {
     if (of_green.contains(name) && RE2::PartialMatch(changed, RE2(definition_pattern(name))))
       return "they call " + name + ", which the work has changed";
-    if (has_whole_word(task, name) && shares_word(task, name) &&
-        git.text({"grep", "-qIE", "-e", definition_pattern(name), changes.work(), "--"}).ok())
-      return "they call " + name + ", which the task names";
   }
   return std::string();
 }
@@ -88,62 +87,77 @@ Result<std::string> why_run_counts(const Workplace& place, const std::string& ba
   return std::string();
 }
 
-}  // namespace
-
-bool may_leave_failures(std::string_view task, const TestChanges& read, const CheckRun& work) {
-  if (!work.tests) return false;
-  // "Fix the failing test test_total" asks for that one.
-  static const RE2 kIdentifier(R"(\b[Tt]est[_A-Z])");
-  static const RE2 kMore(R"((?i)\b(?:all|every\w*|whole|suite|build|ci|others?|rest)"
-                         R"(|such as|e\.g|example|etc|start\w*|includ\w*)\b)");
-  const auto is_named = [&](const TestResult& test) {
-    return test.outcome == TestOutcome::kPassed && RE2::PartialMatch(test.name, kIdentifier) &&
-           names_test(task, test) && !is_among_titles(read.added, test);
-  };
-  return !asks_for_green(task) ||
-         (!RE2::PartialMatch(re2_text(task), kMore) && std::ranges::any_of(work.tests->tests, is_named));
+// Of work that turns no test green: it may be a failed attempt at any test that can depend on it.
+Result<std::string> why_reach_counts(const Git& git, const WorkChanges& changes, const TestList& old) {
+  const std::vector<std::string> changed = changes.paths([](const WorkFile& file) {
+    return file.role != FileRole::kTest &&
+           (language_of(file.path) != Language::kProse || file.path.ends_with(".txt"));
+  });
+  EZ_ASSIGN(const bool reaches, may_depend_on(git, changes.work(), old, changed));
+  return std::string(reaches ? "they may depend on the changed files, and no test shows that the change works"
+                             : "");
 }
 
-TestList turned_green(const CheckRun& without, const CheckRun& work, const TestChanges& read) {
-  TestList green;
-  if (!work.tests || without.passed()) return green;
-  const bool not_built = (without.tests && without.tests->broken) || without.did_not_build();
-  for (const TestResult& test : work.tests->tests) {
-    if (test.outcome != TestOutcome::kPassed) continue;
-    const TestResult* then = without.tests ? without.tests->find(test) : nullptr;
-    if (then != nullptr ? then->outcome == TestOutcome::kFailed
-                        : not_built && is_among_titles(read.added, test))
-      green.push_back(test);
-  }
-  if (!work.tests->partial || !without.tests) return green;
-  for (const TestResult& test : without.tests->with(TestOutcome::kFailed)) {
-    if (work.tests->find(test) == nullptr) green.push_back(test);
-  }
-  return green;
-}
-
-Result<std::string> why_failures_count(const Workplace& place, const WorkChanges& changes,
-                                       const CheckRun& work, const TestList& green) {
-  const std::string& task = place.item().prompt;
+// Why the old failures of `work` may be what the task was meant to fix; empty: nothing says so.
+Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
+  const Workplace& place = trees.place();
+  const WorkChanges& changes = trees.changes();
   const Git& git = *place.workspace().git();
+  if (changes.paths([](const WorkFile&) { return true; }).empty()) return std::string("nothing was changed");
+  EZ_ASSIGN(const std::string commit, changes.base_with_new_tests());
+  EZ_ASSIGN(const CheckRun without, trees.run(commit == changes.base() ? "before" : "new_tests", commit));
+  TestList green = turned_green(without, work, changes.tests());
+  std::erase_if(green, [&](const TestResult& test) { return is_known_flaky(place.job(), test); });
   const auto is_own = [&](const TestResult& test) { return is_among_titles(changes.tests().added, test); };
-  const auto is_asked = [&](const TestResult& test) { return is_about_test(task, test); };
-  constexpr std::string_view kNotShown = "no test shows that the task is done";
-  // Work that has fixed just some other red tests may have been meant to fix all.
-  if (green.empty() ||
-      !std::ranges::all_of(green, [&](const TestResult& test) { return is_own(test) || is_asked(test); }))
-    return std::string(kNotShown);
-  const TestList read(green.begin(), green.begin() + std::min(std::ssize(green), kMaxReadGreenTests));
-  EZ_ASSIGN(const std::set<std::string> calls, calls_of_tests(git, changes.work(), read));
-  if (std::ranges::none_of(green, is_asked) &&
-      std::ranges::none_of(calls, [&](const std::string& name) { return shares_word(task, name); }))
-    return std::string(kNotShown);
   std::string why =
       std::ranges::all_of(green, is_own) ? why_files_count(place.item(), work.old_failures) : "";
-  if (!why.empty()) return why;
-  EZ_ASSIGN(why, why_calls_count(git, task, changes, work.old_failures, calls));
+  // An author cannot provide a server. A fixture may be what it was to fix, unless a test shows other work.
+  TestList old = work.old_failures;
+  std::erase_if(old, [&](const TestResult& test) {
+    return test.kind == FailureKind::kNoServer || (test.kind == FailureKind::kSetup && !green.empty());
+  });
+  if (why.empty() && !old.empty()) {
+    EZ_ASSIGN(
+        why, green.empty() ? why_reach_counts(git, changes, old) : why_calls_count(git, changes, old, green));
+  }
   if (!why.empty()) return why;
   return why_run_counts(place, changes.base(), work);
+}
+
+TestList changed_failures(TreeRuns& trees, TestList old) {
+  if (!trees.run_before().ok() || !trees.before().tests) return old;
+  std::erase_if(old, [&](const TestResult& test) {
+    const TestResult* before = trees.before().tests->find(test);
+    return before != nullptr && fails_alike(test, *before);
+  });
+  return old;
+}
+
+}  // namespace
+
+TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& work) {
+  const Workplace& place = trees.place();
+  const protocol::WorkItem& item = place.item();
+  const std::string& commit = trees.changes().work();
+  const CheckRun first = work;
+  // A written test and a goal's requirement are red before the work on purpose, and so is a tree to repair.
+  const bool repairs = item.checks.find("test_terms") != nullptr;
+  const bool may = !repairs && trees.changes().base() == place.workspace().start() && item.goal.is_null() &&
+                   trees.rules().old_failures != orchestration::OldFailures::kRefuse &&
+                   (trees.accepts_changes() || !item.prompt.empty());
+  work = trees.settle("work", commit, options, first, [&](const TestResult& test) {
+    return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
+  });
+  if (work.old_failures.empty()) return {};
+  if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
+  if (repairs) return {};
+  const Result<std::string> why = why_failures_count(trees, work);
+  if (why.ok() && why->empty()) return {};
+  const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());
+  place.log().note(note + " (`old_failures: accept` allows them)");
+  work = trees.settle("work", commit, options, first, {});
+  if (!work.passed()) work.text.insert(work.named_bytes, note + "\n\n");
+  return {};
 }
 
 }  // namespace ez::agents::checks

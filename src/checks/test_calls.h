@@ -1,4 +1,4 @@
-// The functions that tests call, read from their text.
+// The functions that tests call and the files that they depend on, read from their text.
 //
 // Bounds: a test in a very large file, or beyond the first 100 files, calls none. Threads: any.
 #pragma once
@@ -12,6 +12,10 @@ namespace ez::agents::checks {
 
 [[nodiscard]] Result<std::set<std::string>> calls_of_tests(const Git& git, const std::string& commit,
                                                            const TestList& tests);
+// Whether the file of one of the tests names one of `paths`, directly or through other files. True where
+// that cannot be told.
+[[nodiscard]] Result<bool> may_depend_on(const Git& git, const std::string& commit, const TestList& tests,
+                                         std::vector<std::string> paths);
 // Of a line that defines the function or class; for git and RE2 alike.
 [[nodiscard]] std::string definition_pattern(const std::string& name);
 

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "base/json.h"
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
+#include "checks/tree_runs.h"
 #include "checks/verdict_cache.h"
 #include "checks/verdict_key.h"
 #include "checks/workspace_state.h"
@@ -19,7 +21,7 @@ constexpr std::chrono::seconds kLeastTimeForTests{20};
 
 std::string doubts_text(const checks::Examination& examination) {
   std::string out;
-  for (const std::string& doubt : examination.doubts) out += (out.empty() ? "" : "; ") + doubt;
+  for (const checks::Finding& doubt : examination.doubts) out += (out.empty() ? "" : "; ") + doubt.text;
   return out;
 }
 
@@ -75,7 +77,7 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     EZ_ASSIGN(const bool again, judge_once(ask_author));
     if (!again) break;
   }
-  if (!last_.failure && changes_ && !rules_.strong) {
+  if (!last_.failure && changes_ && !rules_.strong && checks::has_check(place_.item())) {
     gaps_ = checks::find_gaps(place_, rules_, *changes_, gaps_, last_);
     if (!gave_up && last_.doubts.empty()) EZ_TRY(close_gaps(mend));
   }
@@ -144,7 +146,7 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
                                       changes,
                                       rounds_,
                                       last_.work.text,
-                                      last_.doubts,
+                                      checks::finding_texts(last_.doubts),
                                       review_.findings,
                                       acceptance_.pictures()};
   EZ_ASSIGN(review_, checks::review_work(place_.job(), request, shares_));
@@ -156,9 +158,9 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
   }
   last_.details = review_.findings + last_.details;
   if (!review_.silent.empty())
-    last_.doubts.push_back("reviewers gave no verdict: " + name_list(review_.silent));
+    last_.doubts.push_back({"review_missing", "reviewers gave no verdict: " + name_list(review_.silent)});
   if (review_.objecting.empty()) return false;
-  last_.doubts.push_back("reviewers object: " + name_list(review_.objecting));
+  last_.doubts.push_back({"review_objection", "reviewers object: " + name_list(review_.objecting)});
   if (rounds_ >= rules_.review->rounds) return false;
   return mend(Error(Code::CheckRefused, "it passes, but reviewers object; their findings follow"),
               review_.findings);
@@ -230,6 +232,11 @@ void WorkJudge::report(protocol::TaskResult& result) {
   result.evidence = last_.evidence;
   result.check_ms = std::max<std::int64_t>(last_.work.process.duration.count(), 1);
   if (!result.commit.empty()) result.evidence.set("commit", result.commit);
+  if (!last_.red_before_skipped.empty()) result.evidence.set("red_before_skipped", last_.red_before_skipped);
+  // Half of what is left: later steps add evidence too.
+  const std::size_t used = std::min(to_json(result.evidence).size(), protocol::kMaxEvidenceBytes);
+  result.evidence.set("findings",
+                      checks::finding_values(last_.doubts, (protocol::kMaxEvidenceBytes - used) / 2));
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.doubts.empty()) return;
   const Error why =

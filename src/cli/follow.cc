@@ -24,7 +24,9 @@
 #include "cli/run_trouble.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "orchestration/publishing.h"
+#include "planning/do_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -240,6 +242,7 @@ class RunFollower {
       const std::string line = change_line(picture_, *picture_.find(id));
       if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
     }
+    if (state == "succeeded" && id == planning::kBaselineTask) tell_setup_failures(id);
     if (state == "running") tell_choice(id);
     if (state == "signal" && id == orchestration::review_task(1)) tell_pull_requests();
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);
@@ -248,6 +251,16 @@ class RunFollower {
                                      Value(Value::Map{{"comment", Value("approved by ez run --approve")}}));
       note(stamped(decided.ok() ? id + " approved, because of --approve"
                                 : id + " could not be approved: " + decided.error().to_string()));
+    }
+  }
+
+  // At once, so that the person can stop the run before it costs money.
+  void tell_setup_failures(const std::string& id) {
+    const auto view = api_.get(task_target(run_, id));
+    if (!view.ok()) return;
+    for (const Value& remark : view_items(*view, "remarks")) {
+      if (remark.string_or("kind", "") == "setup_failures")
+        note(stamped(printable(remark.string_or("text", ""))));
     }
   }
 

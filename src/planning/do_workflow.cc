@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "config/text.h"
 #include "expression/expression.h"
+#include "orchestration/baseline.h"
 #include "orchestration/prompt_endings.h"
 
 namespace ez::planning {
@@ -16,7 +17,6 @@ constexpr std::size_t kMaxSentenceBytes = 60'000;  // of all; they are a variabl
 // Status 126 and 127 are the shell's for a program that cannot be run. A missing module is the setup's fault
 // unless the repository has a file of that name, or the task is to write it.
 constexpr std::string_view kBaselineScript = R"sh(
-    run: |
       log=$HOME/check.log status=0
       bash -eo pipefail -c "$CHECK" 2>&1 | tee "$log" || status=$?
       if [ $status = 0 ]; then echo '{"passed": true, "note": ""}' > "$EZ_OUTPUT"; exit 0; fi
@@ -45,7 +45,7 @@ constexpr std::string_view kBaselineScript = R"sh(
         fi
       fi
       echo '{"passed": false, "note": "The check fails before your change, too. Failures that your task' \
-        'is not about may stay when your change comes with its own test. "}' > "$EZ_OUTPUT"
+        'is not about may stay as they are. Give a change of code its own test. "}' > "$EZ_OUTPUT"
 )sh";
 
 // JSON leaves some characters unescaped that YAML refuses, or reads as line ends.
@@ -87,7 +87,7 @@ std::string baseline_lines(const DoWorkflow& about) {
          std::string(kBaselineTask) +
          "\n    workspace: read\n    retry: {max_attempts: 1, lost: retry}\n    env:\n      CHECK: " +
          literal_template(about.verify) + "\n      ASKED: " + literal_template(asked) +
-         std::string(kBaselineScript);
+         "\n    run: |\n      " + std::string(orchestration::kBaselineMark) + std::string(kBaselineScript);
 }
 
 // `prompt` is a template.

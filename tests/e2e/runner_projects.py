@@ -33,7 +33,7 @@ for row in pathlib.Path("rows").read_text().split():
 JAVASCRIPT = """const assert = require('assert'), fs = require('fs');
 describe('shop', () => {
   test('total', () => { assert.equal(fs.readFileSync('price', 'utf8'), '42'); });
-  test('legacy', () => { throw new Error('long broken'); });
+  test('legacy', () => { assert.fail('long broken'); });
 });
 test('dice', () => {
   const luck = Buffer.alloc(1);

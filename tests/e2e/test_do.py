@@ -142,6 +142,14 @@ grep -q refresh_token ~/.gemini/oauth_creds.json && touch a && echo '{"type": "r
             self.assertRegex(said, f"(?s)The check cannot start: {cause}.*No agent was started")
             self.assertEqual(json.loads(self.ez("show", f"r{run}", "--json"))["tasks"][1]["attempt"], 0)
 
+    def test_a_failed_setup_is_told_first_and_keeps_the_work_from_being_applied(self):
+        self.commit({"test_db.py": PROJECT["test_shop.py"] + "    def setUp(self):\n        raise ConnectionRefusedError()\n"})
+        said = self.ez("do", "Add it by: touch a", "--apply", status=1)
+        self.assertRegex(said, "(?s)1 test fails before its assertions.*`services`.*change running.*Nothing was applied")
+        self.assertFalse((self.repository / "a").exists())
+        said = self.ez("do", "Add it by: touch a", "--verify", "python3 -m unittest test_db", status=1)
+        self.assertRegex(said, "(?s)`services`.*No agent was started")
+
     def test_a_failed_install_is_named_as_the_cause(self):
         self.commit({"requirements.txt": "./no-such-folder\n"})
         said = self.ez("do", "Fix it by: touch a", "--verify", "false", status=1)

@@ -75,6 +75,22 @@ class ResultsTest(Shop):
     def test_unittest(self) -> None:
         self.assert_tells_each_test(projects.UNITTEST, UNITTEST)
 
+    def test_an_old_failure_may_vary_by_itself_but_not_get_worse(self) -> None:
+        files = {**GREEN, "test_z.py": case("rows", "self.assertEqual(set(open('lacks')), set(), os.urandom(8).hex())"), "lacks": "a\nb\n"}
+        self.assert_merged(task := self.shop(files, UNITTEST, prompt="Correct the total of rows, and make sure it passes."))
+        self.assertEqual((task["evidence"]["tests"]["old_failures"], task["evidence"]["red_by"]), (["test_z.More::test_rows"], "repository"))
+        self.assert_stopped(self.again(FIX + "echo c >> lacks"), "VERIFY_FAILED", "test_rows")
+
+    def test_a_doubt_has_its_place_and_true_is_not_tried(self) -> None:
+        task = self.shop(GREEN, "true", "sed -i s/42/41/ test_shop.py")
+        self.assertEqual([[one[key] for key in ("kind", "file", "line", "end_line")] for one in task["evidence"]["findings"]],
+                         [["expectation_changed", "test_shop.py", 3, 4]])
+        self.assertEqual((task["evidence"]["runs"], task["evidence"]["red_before_skipped"], task["remarks"]), ([], "there is no check", []))
+
+    def test_pytest_may_be_left_after_its_last_test(self) -> None:
+        files = {**GREEN, "conftest.py": "import os\ndef pytest_sessionfinish(exitstatus):\n    os._exit(exitstatus)\n"}
+        self.assert_merged(self.shop(files, PYTEST))
+
     def test_no_tests_do_not_pass(self) -> None:
         for work in ({}, {"run": FIX}):
             task = self.play({"price": ""}, {"author": FIX}, verify="echo 1..0", **work)
@@ -107,12 +123,18 @@ def pytest_runtest_protocol(item):
         self.assert_stopped(self.shop({**GREEN, **ends}, UNITTEST, FIX + "touch spoiled"), "VERIFY_FAILED", "was ended")
         self.assert_stopped(self.shop({**projects.UNITTEST, **ends}, UNITTEST, FIX + "touch spoiled"), "VERIFY_FAILED", "")
 
-    def test_a_test_that_the_task_may_be_about_has_no_excuse(self) -> None:
-        for prompt in ("Do the work.", "Correct the total, and make all tests pass.", "Correct the total and the legacy export.",
-                       "Make all tests pass, starting with test_total.", "Correct the total so that `make test` passes."):
-            self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, prompt=prompt), "VERIFY_FAILED", "test_legacy")
+    def test_work_without_a_green_test_may_leave_only_failures_that_it_cannot_reach(self) -> None:
+        files = {"digits.py": "N = 1\n", "money.py": "from digits import N\n", "mail.py": "",
+                 "test_z.py": "import money\n" + case("cents", "assert money.N == 2")}
+        self.assert_stopped(self.shop(files, UNITTEST, "echo M = 2 >> digits.py"), "VERIFY_FAILED", "test_cents")
+        self.assert_stopped(self.again(""), "VERIFY_FAILED", "test_cents")
+        self.assert_merged(self.again("echo Money >> README.md; echo M = 2 > mail.py"))
         self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, old_failures="refuse"), "VERIFY_FAILED", "test_legacy")
-        self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST, "touch idle", prompt="Tidy up."), "VERIFY_FAILED", "test_legacy")
+
+    def test_an_old_failure_does_not_cover_a_new_one_in_its_teardown(self) -> None:
+        old = case("old", "self.fail()") + "    def tearDown(self):\n        assert not os.path.exists('leak')\n"
+        for verify in (UNITTEST, PYTEST):
+            self.assert_stopped(self.shop({**GREEN, "test_z.py": old}, verify, FIX + "touch leak"), "VERIFY_FAILED", "test_old")
 
     def test_a_new_test_does_not_stand_in_for_the_red_one_that_was_meant(self) -> None:
         files = {"text.py": "def slug(s):\n    return s\n\n\ndef title(s):\n    return s\n",
@@ -123,9 +145,6 @@ def pytest_runtest_protocol(item):
 
         slug, title = work("slug", 2), work("title", 6)
         for prompt, script, verify, why in (("Handle blanks and accents.", slug, "", "slug, which the work has changed"),
-                                            ("Improve title and slug.", title, "", "slug, which the task names"),
-                                            ("Fix the bug.", title, "", "no test shows"),
-                                            ("Fix titles and links.", title, "", "about test_links"),
                                             ("Trim titles.", title, " test_links test_n*", "`verify` selects")):
             self.assert_stopped(self.shop({**files, "test_none.py": ""}, UNITTEST + verify, script, prompt=prompt), "VERIFY_FAILED", "test_umlaut")
             self.assertIn(why, self.ez("logs", self.run_id, self.task))
@@ -176,6 +195,7 @@ def pytest_runtest_protocol(item):
         self.server.start()
         self.assert_merged(self.again(FIX, "F" "P" "FFP" "F"))
         self.assert_stopped(self.again(FIX, "F" * 20), "VERIFY_FAILED", "test_dice")
+        self.assert_stopped(self.again(FIX, "F" "P" "P" "FFF"), "VERIFY_FAILED", "test_dice")  # passes only alone
         self.ez("flaky", "--forget", self.flaky()[0])
         self.assertEqual(self.flaky(), [])
         self.ez("flaky", "--forget", "unknown", status=2)
@@ -226,7 +246,7 @@ class RunnersTest(Shop):
     def assert_retries_alone(self, files: dict[str, str], verify: str, other: str, luck: str = FLAKY, **keys: Any) -> None:
         """`other` is in the output of a whole run. Only a check that is not protected logs its retries."""
         self.assert_tells_each_test(files, verify, luck, **keys)
-        green = r"""git grep -l 'long broken' | xargs sed -i -E 's/(throw new Error|panic!|Assert.fail)\(.long broken.\);//'"""
+        green = r"""git grep -l 'long broken' | xargs sed -i -E 's/(assert.fail|panic!|Assert.fail)\(.long broken.\);//'"""
         self.server.register(json.dumps({"name": self.task, "repository": str(self.repository), "tasks": [
             {"id": self.task, "run": FIX + green, "verify": verify, "on_failure": "fail", "retry": {"max_attempts": 1}, **keys}]}))
         self.assert_merged(self.again("", "FFF"))
@@ -246,6 +266,28 @@ class RunnersTest(Shop):
         for run, verify in (("rm tests/a.rs", "cargo test --offline"), (FIX, "cargo test --offline typo")):
             task = self.play({**rust, "tests/a.rs": "#[test]\nfn a() {}\n"}, {}, run=run, verify=verify, environment=NO_SETUP)
             self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
+
+    def test_failed_setups_are_told_from_failed_assertions(self) -> None:
+        python = {"test_a.py": case("old", "assert 1 == 2"), "test_b.py": case("body", "os.environ['DB']"),
+                  "test_c.py": case("hook", "pass") + "    def setUp(self):\n        assert os.getenv('DB')\n"}
+        script = """test('old', () => { expect(1).toBe(2); });
+test('body', () => { process.env.DB.trim(); });
+describe('db', () => { beforeEach(() => { expect(3).toBe(4); }); test('hook', () => {}); });
+"""
+        node = "const {describe, test, beforeEach} = require('node:test'), expect = (a) => ({toBe: (b) => require('assert').equal(a, b)});\n"
+        for files, verify in ((python, UNITTEST), (python, PYTEST), ({"a.test.js": script, "package.json": "{}"}, self.path + "jest"),
+                              ({"a.test.js": script}, self.path + "vitest run --globals"),
+                              *(({"a.test.js": node + script}, f"{self.path}node --test --test-reporter={form}") for form in ("tap", "spec"))):
+            with self.subTest(verify):
+                self.assert_merged(task := self.shop(files, verify, "echo More >> README.md", environment=NO_SETUP))
+                tests = task["evidence"]["tests"]
+                self.assertEqual(([name[-3:] for name in tests["old_failures"]], tests["setup_failure_count"]), (["old"], 2))
+
+    @unittest.skipUnless(shutil.which("go"), "Go is not installed")
+    def test_an_old_failure_does_not_cover_that_of_test_main(self) -> None:
+        main = 'func TestMain(m *testing.M) { code := m.Run(); if read("leak") != "" { println("leaked"); code = 1 }; println("down"); os.Exit(code) }'
+        self.assert_merged(self.shop({**projects.GO, "shop_test.go": projects.GO["shop_test.go"] + main}, "go test ./..."))
+        self.assert_stopped(self.again(FIX + "echo 1 > leak"), "VERIFY_FAILED", "status 1")
 
     def test_pytest(self) -> None:
         self.assert_tells_each_test(projects.PYTEST, PYTEST)

@@ -44,6 +44,9 @@ struct JunitState {
       test->outcome = TestOutcome::kFailed;
       test->message = get("message");
       wants_text = test->message.empty();
+      if (get("type").find("Assert") != std::string::npos) test->kind = FailureKind::kAssertion;
+      if (tag == "error") test->kind = FailureKind::kError;
+      if (test->name.empty() || test->name == test->suite) test->kind = FailureKind::kSetup;  // of its class
     }
   }
 
@@ -55,7 +58,8 @@ struct JunitState {
     if (test->message == "collection failure") {  // pytest's word for a file that does not load
       out.results.broken = true;
     } else {
-      out.add(test->suite, test->name, test->outcome, test->message.substr(0, test->message.find("\n\tat ")));
+      out.add(test->suite, test->name, test->outcome, test->message.substr(0, test->message.find("\n\tat ")),
+              test->kind);
     }
     test.reset();
   }

@@ -98,11 +98,17 @@ void TapLines::read_detail(std::string_view text, std::size_t indent) {
   } else if (text == "failureType: 'subtestsFailed'" ||
              (text == "type: 'suite'" && point_->outcome != TestOutcome::kFailed)) {
     point_.reset();
+  } else if (text.starts_with("failureType: ")) {
+    const bool of_hook = text.ends_with("'hookFailed'") || text.ends_with("'cancelledByParent'");
+    point_->kind = of_hook ? FailureKind::kSetup : FailureKind::kError;
+  } else if (point_->kind == FailureKind::kError &&
+             (text == "code: 'ERR_ASSERTION'" || text == "name: 'AssertionError'")) {
+    point_->kind = FailureKind::kAssertion;
   }
 }
 
 void TapLines::end_point() {
-  if (point_) stream_.add(point_->suite, strip(point_->name), point_->outcome, point_->message);
+  if (point_) stream_.add(point_->suite, strip(point_->name), point_->outcome, point_->message, point_->kind);
   point_.reset();
 }
 
@@ -119,15 +125,28 @@ void TapLines::end() {
   announced_ = in_details_ = false;
 }
 
+void NodeSpecLines::end_message() {
+  if (message_) ++next_;
+  message_.reset();
+}
+
 void NodeSpecLines::read(std::string_view line) {
   const std::size_t indent = line.find_first_not_of(' ');
   if (indent > kMaxGroupIndent) return;
   const std::string_view text = line.substr(indent);
   TestList& listed = out_.results.tests;
-  if (std::exchange(wants_message_, false)) {
+  if (indent == 0) end_message();
+  in_stack_ = message_ && (in_stack_ || text.starts_with("at "));
+  if (in_stack_ && text.starts_with("at TestHook."))
+    listed[next_].kind = std::max(listed[next_].kind, FailureKind::kSetup);
+  if (message_ && !in_stack_ && message_->size() < kMaxRawMessage) {
+    extend_message(*message_, text);
+    TestResult& test = listed[next_];
     TestCollector one;
-    one.add("", "", TestOutcome::kFailed, text);
-    listed[next_++].message = one.results.tests.front().message;
+    one.add(test.suite, test.name, TestOutcome::kFailed, *message_,
+            message_->starts_with("AssertionError") ? FailureKind::kAssertion : FailureKind::kError);
+    test = std::move(one.results.tests.front());
+    out_.results.bytes += text.size();
   }
   const bool repeated = std::exchange(repeats_, line.starts_with("test at "));
   if (static_cast<unsigned char>(text[0]) < 0x80) return;
@@ -144,8 +163,8 @@ void NodeSpecLines::read(std::string_view line) {
     if (!repeated) run_.results.broken = true;
   } else if (repeated) {
     while (next_ < listed.size() && listed[next_].outcome != TestOutcome::kFailed) ++next_;
-    wants_message_ = next_ < listed.size() && listed[next_].name == name;
-    if (!wants_message_ && directive.empty()) out_.results.unfinished = true;  // a group's own failure
+    if (next_ < listed.size() && listed[next_].name == name && !out_.is_full()) message_.emplace();
+    if (!message_ && directive.empty()) out_.results.unfinished = true;  // a group's own failure
   } else {
     const bool ends_group = groups_.contains(indent);
     const std::string suite = enclosing_groups(groups_, indent);
@@ -201,7 +220,8 @@ void CargoLines::end_binary(std::string_view summary) {
   binary_.results.unfinished = !counted || failed != failed_.size();
   binary_.results.partial = !counted || passed + measured != binary_.results.count(TestOutcome::kPassed);
   for (const auto& [name, message] : failed_)
-    binary_.add("", name.substr(0, name.find(" (line ")), TestOutcome::kFailed, message);
+    binary_.add("", name.substr(0, name.find(" (line ")), TestOutcome::kFailed, message,
+                strip(message).starts_with("assertion ") ? FailureKind::kAssertion : FailureKind::kUntold);
   binary_.reported = true;
   out_.take(binary_, suite_);
   failed_.clear();
@@ -239,6 +259,15 @@ void GoLines::read(std::string_view line) {
   out_.take(text_, line.substr(5, line.find_first_of(" \t", 5) - 5));
 }
 
+// A package has one status, so a failure of its TestMain shows only as a part of its tests' failures.
+void GoLines::add_epilogue(const std::string& package, const std::string& text) {
+  for (TestResult& test : out_.results.tests) {
+    if (test.outcome != TestOutcome::kFailed || test.suite != package || out_.is_full()) continue;
+    test.failure += text;
+    out_.results.bytes += text.size();
+  }
+}
+
 bool GoLines::read_event(std::string_view line, bool verbose, std::string& shown) {
   if (!line.starts_with('{') || !contains(line, "\"Action\"")) return false;
   // Half of all events only frame a test.
@@ -265,6 +294,13 @@ bool GoLines::read_event(std::string_view line, bool verbose, std::string& shown
   if (output.starts_with("panic: ")) out_.results.unfinished = true;
   if (output.starts_with("FAIL\t") && output.ends_with(" failed]\n")) out_.results.broken = true;
   if (verbose || (!is_running && output != "PASS\n")) shown += output;
+  if (test.empty() && output == "FAIL\n" && !package.epilogue) {
+    package.epilogue.emplace();
+    held_bytes_ += kMaxRawMessage;
+  } else if (package.epilogue && !output.empty() && !output.starts_with("FAIL\t") &&
+             !contains(output, "coverage: ")) {
+    extend_message(*package.epilogue, output);
+  }
   if (action == "run" && !is_running) {
     package.running.emplace(test, "");
     held_bytes_ += test.size();
@@ -277,6 +313,7 @@ bool GoLines::read_event(std::string_view line, bool verbose, std::string& shown
   if (test.empty()) {
     if (failed && (!package.failed || !package.running.empty())) out_.results.unfinished = true;
     for (const auto& left : package.running) shown += verbose ? "" : left.second;
+    if (package.epilogue && !package.epilogue->empty()) add_epilogue(name, *package.epilogue);
     packages_.erase(name);
     return true;
   }
@@ -324,7 +361,8 @@ void read_python_summary(std::string_view line, TestCollector& out) {
   if (suite.starts_with("unittest.loader.")) {
     out.results.broken = true;
   } else {
-    out.add(suite, name, TestOutcome::kFailed, message);
+    out.add(suite, name, TestOutcome::kFailed, message,
+            line.starts_with("ERROR") ? FailureKind::kError : FailureKind::kUntold);
   }
 }
 

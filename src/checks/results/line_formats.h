@@ -43,13 +43,16 @@ class NodeSpecLines {
   void read(std::string_view line);
 
  private:
+  void end_message();
+
   TestCollector& out_;
   TestCollector run_;
   std::map<std::size_t, std::string> groups_;  // by indent
   std::size_t next_ =
       0;  // of out_'s tests: failures are told again at the end, in order, with their messages
   bool repeats_ = false;
-  bool wants_message_ = false;
+  bool in_stack_ = false;
+  std::optional<std::string> message_;  // of that test, while it is read
 };
 
 // Rust's test harness.
@@ -84,8 +87,10 @@ class GoLines {
   struct Package {
     std::map<std::string, std::string, std::less<>> running;  // with their output
     bool failed = false;
+    std::optional<std::string> epilogue;  // what TestMain prints after the tests
   };
   void end_text_test();
+  void add_epilogue(const std::string& package, const std::string& text);
 
   TestCollector& out_;
   TestCollector text_;  // of the package whose name is yet to come

@@ -133,7 +133,7 @@ Result<HookReport> read_hook_report(const std::string& folder, const std::string
     if (kind == "passed" || kind == "skipped") {
       out.add(part(1), part(2), kind == "passed" ? TestOutcome::kPassed : TestOutcome::kSkipped);
     } else if (kind == "failed") {
-      out.add(part(1), part(2), TestOutcome::kFailed, part(3));
+      out.add(part(1), part(2), TestOutcome::kFailed, part(3), failure_kind_of(part(4)));
     } else if (kind == "begin") {
       out.reported = true;
       ++report.open;

@@ -2,7 +2,6 @@
 
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
-#include "orchestration/prompt_endings.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -32,20 +31,59 @@ TEST(RunnerCommands, AScriptsOwnSelectionStays) {
   EXPECT_FALSE(may_run_no_tests("rm x || true; go test"));
 }
 
-TEST(TaskWords, ThereAreManyWaysToAskForGreenTests) {
-  for (const char* task :
-       {"Make `npm test` pass", "go test ./... should pass", "The tests don't pass.", "pytest fails",
-        "Fix the failures", "The tests\nmust pass", "Get cargo test to succeed", "Do what the tests expect"})
-    EXPECT_TRUE(asks_for_green(task)) << task;
-  for (const char* task : {"Add a test that fails without the change.", "Add tax, with tests. Pass it on.",
-                           "The check fails before your change, too. Failures may stay."})
-    EXPECT_FALSE(asks_for_green(task)) << task;
-  EXPECT_FALSE(is_about_test(orchestration::kAsksForSubject, {"", "test_long_line"}));
-  EXPECT_TRUE(asks_for_steady("Fix the flaky test.", {"", "test_dice"}));
+TestResult failure(const std::string& message) {
+  TestCollector one;
+  one.add("", "a", TestOutcome::kFailed, message);
+  return one.finish().tests.front();
+}
+
+TEST(TestMessages, AllOfAFailureIsCompared) {
+  for (const auto& [before, now] : std::vector<std::pair<std::string, std::string>>{
+           {"Items in the first set:\n'a'", "Items in the first set:\n'a'\n'b'"},
+           {"{1, 2} == {}", "{1, 3} == {}"},
+           {"[1, 2]", "[2, 1]"},
+           {"got 1000001", "got 9000000"},
+           {"{\"n\":1}", "{\"n\":7}"},
+           {"at 10:15", "at 10:45"},
+           {"0x1f", "0xff"},
+           {"'1'", "1"},
+           {std::string(3'000, 'x') + " 1", std::string(3'000, 'x') + " 2"}})
+    EXPECT_FALSE(fails_alike(failure(now), failure(before))) << now;
+  EXPECT_TRUE(fails_alike(failure("a.go:3: 0xc000012345 /tmp/a"), failure("a.go:9: 0xc000054321 /tmp/b")));
+}
+
+TEST(TestMessages, WhatVariesWithoutTheWorkIsLeftOut) {
+  const TestResult before = failure("order f3a lacks [a b]"), again = failure("order 77c lacks [b a]");
+  EXPECT_TRUE(fails_alike(failure("order 09e lacks [a b]"), before, again));
+  EXPECT_FALSE(fails_alike(failure("order 09e lacks [a c]"), before, again));
+  EXPECT_FALSE(fails_alike(failure("order 09e lacks [a b c]"), before, again));
+  EXPECT_FALSE(fails_alike(failure("order 09e lacks [a b]"), before, before));
+}
+
+TEST(TestOutput, AFailedSetupIsToldFromAnAssertion) {
+  const auto kind = [](const std::string& output) { return results_in_output(output).tests.at(0).kind; };
+  const std::string tap = "1..1\nnot ok 1 - a\n  ---\n  failureType: ";
+  EXPECT_EQ(kind(tap + "'hookFailed'\n  code: 'ERR_ASSERTION'\n"), FailureKind::kSetup);
+  EXPECT_EQ(kind(tap + "'testCodeFailure'\n  code: 'ERR_ASSERTION'\n"), FailureKind::kAssertion);
+  EXPECT_EQ(kind(tap + "'testCodeFailure'\n  code: 'ENOENT'\n"), FailureKind::kError);
+  const std::string go = "--- FAIL: TestA (0s)\n    a.go:1: no db\n--- FAIL: TestB (0s)\n    a.go:2: ";
+  EXPECT_EQ(kind(go + "no db\nFAIL\ta\t1s\n"), FailureKind::kSetup);
+  EXPECT_EQ(kind(go + "got 2\nFAIL\ta\t1s\n"), FailureKind::kUntold);
+  EXPECT_EQ(failure("connect: connection refused").kind, FailureKind::kNoServer);
+}
+
+TEST(TestOutput, WhatTestMainPrintsAfterTheTestsIsPartOfTheirFailure) {
+  const auto test = [](const std::string& epilogue) {
+    const auto event = [](const std::string& rest) { return R"({"Package":"p","Action":)" + rest + "}\n"; };
+    return results_in_output(event(R"("fail","Test":"TestA")") + event(R"("output","Output":"FAIL\n")") +
+                             event(R"("output","Output":")" + epilogue + "\"") + event(R"("fail")"))
+        .tests.at(0);
+  };
+  EXPECT_FALSE(fails_alike(test("2 connections leaked"), test("")));
+  EXPECT_TRUE(fails_alike(test("coverage: 50.0% of statements"), test("")));
 }
 
 TEST(TestMessages, TheOrderOfASetIsNoDifference) {
-  const auto failure = [](const char* message) { return TestResult{"", "a", TestOutcome::kFailed, message}; };
   EXPECT_TRUE(fails_alike(failure("x == y Differing items: a b"), failure("x == y Differing items: b a")));
   EXPECT_TRUE(fails_alike(failure("1 in {'a', 'b'}"), failure("1 in {'b', 'a'}")));
   EXPECT_FALSE(fails_alike(failure("{'a': 1, 'b': 2} == {}"), failure("{'a': 1, 'b': 3} == {}")));

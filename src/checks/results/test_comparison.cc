@@ -6,7 +6,6 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/code_text.h"
-#include "orchestration/prompt_endings.h"
 
 namespace ez::agents::checks {
 
@@ -32,22 +31,42 @@ bool has_whole_word(std::string_view text, std::string_view word) {
 
 namespace {
 
-// In lower case and without endings, so that "rounded" meets testRounding.
-std::set<std::string> telling_words(std::string_view text) {
-  constexpr std::string_view kCommon =
-      "test tests the and for with that this not are can has its may one too own when should does from into "
-      "your task about change check fails failures before comes stay work works fix make new";
-  static const RE2 kWord("([A-Z]?[a-z]{2,}|[A-Z]{3,})");
-  static const RE2 kEnding("(...)(?:ing|ed|es|s|e)$");
-  std::set<std::string> words;
+using FailureWords = std::vector<std::string>;
+
+FailureWords failure_words(const TestResult& test) {
+  static const RE2 kColor("\x1b\\[[0-9;]*m", RE2::Latin1);
+  static const RE2 kVarying(R"(0x[0-9a-f]{9,}|@[0-9a-f]{5,8}\b|/tmp/\S+|\b\d+\.\d+ ?m?s\b|", line \d+)"
+                            R"(|\.(?:py|go|rs|[cm]?[jt]sx?|java|kt|rb|php|c|cc|cpp|h)(?::\d+)+)",
+                            RE2::Latin1);
+  // Python prints sets, and the differences of dictionaries, in another order each time.
+  static const RE2 kUnordered(R"((?s)(.*?)(\{[^{}:]*\}|(?:Differing items:|[Ii]tems in the \w+ set).*))",
+                              RE2::Latin1);
+  std::string text = test.failure.empty() ? test.message : test.failure;
+  RE2::GlobalReplace(&text, kColor, "");
+  RE2::GlobalReplace(&text, kVarying, "");
+  FailureWords words;
+  const auto add = [&words](std::string_view part) {
+    const std::vector<std::string_view> more = words_of(part, " \t\r\n,{}");
+    return words.insert(words.end(), more.begin(), more.end());
+  };
   re2::StringPiece rest = re2_text(text);
-  for (std::string word; RE2::FindAndConsume(&rest, kWord, &word);) {
-    word = lower(word);
-    if (word.size() < 3 || has_whole_word(kCommon, word)) continue;
-    RE2::Replace(&word, kEnding, "\\1");
-    words.insert(word);
+  for (std::string ordered, unordered; RE2::Consume(&rest, kUnordered, &ordered, &unordered);) {
+    add(ordered);
+    const auto first = add(unordered);
+    std::sort(first, words.end());
   }
+  add({rest.data(), rest.size()});
   return words;
+}
+
+// Without the brackets and quotes that stick to the first and the last item of a list.
+FailureWords sorted_bare_words(const TestResult& test) {
+  FailureWords bare;
+  for (const std::string& word : failure_words(test)) {
+    for (const std::string_view part : words_of(word, "[]()'\"")) bare.emplace_back(part);
+  }
+  std::ranges::sort(bare);
+  return bare;
 }
 
 }  // namespace
@@ -88,66 +107,20 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
   return lost;
 }
 
-bool fails_alike(const TestResult& a, const TestResult& b) {
-  static const RE2 kVarying(R"(0x[0-9a-f]+|@[0-9a-f]{5,}|:\d+|line \d+|/tmp/\S+|[\d.]+ ?m?s\b|\d{6,})");
-  // Python prints sets, and the differences of dictionaries, in another order each time.
-  static const RE2 kUnordered(R"((Differing items:|[Ii]tems in the \w+ set).*|\{[^{}:]*,[^{}:]*\})");
-  constexpr std::size_t kCompared = 160;  // long ones were cut at different places
-  const auto steady = [](std::string message) {
-    RE2::GlobalReplace(&message, kUnordered, "\\1");
-    RE2::GlobalReplace(&message, kVarying, "");
-    return message;
-  };
-  return steady(a.message).compare(0, kCompared, steady(b.message), 0, kCompared) == 0;
-}
+bool fails_alike(const TestResult& a, const TestResult& b) { return failure_words(a) == failure_words(b); }
 
-bool shares_word(std::string_view task, std::string_view text) {
-  std::string request(task);
-  for (const std::string_view ending : {orchestration::kAsksForSubject, orchestration::kAsksToResolveIssue}) {
-    if (const std::size_t at = request.rfind(ending); at != std::string::npos)
-      request.erase(at, ending.size());
-  }
-  const std::set<std::string> asked = telling_words(request);
-  return std::ranges::any_of(telling_words(text),
-                             [&](const std::string& word) { return asked.contains(word); });
+bool fails_alike(const TestResult& now, const TestResult& before, const TestResult& again) {
+  if (fails_alike(now, before) || fails_alike(now, again)) return true;
+  if (fails_alike(before, again)) return false;
+  const FailureWords words = sorted_bare_words(now), one = sorted_bare_words(before),
+                     other = sorted_bare_words(again);
+  FailureWords steady;
+  std::ranges::set_intersection(one, other, std::back_inserter(steady));
+  return std::ranges::includes(words, steady) && words.size() <= std::max(one.size(), other.size());
 }
 
 bool names_test(std::string_view text, const TestResult& test) {
   return has_whole_word(text, bare_test_name(test.name));
-}
-
-bool is_about_test(std::string_view task, const TestResult& test) {
-  const std::string_view file = file_name(test.suite);
-  return names_test(task, test) ||
-         (contains_ignoring_case(file, "test") && has_whole_word(task, file_stem(file))) ||
-         shares_word(task, bare_test_name(test.name));
-}
-
-bool asks_for_green(std::string_view task) {
-  static const std::string kTests =
-      R"((?:(?:py|vi|unit|c)?tests?|jest|tox|specs?|suites?|build|ci|pipeline))";
-  static const std::string kGap =
-      R"([`'"*:,]*\s+(?:(?:\S*[^\s.!?;]|\S*\.\.\.)\s+){0,4}[`'"*]*)";  // in one sentence
-  static const std::string kNear = R"(\s+(?:[\w`'"-]+\s+){0,2}[`'"*]*)";
-  static const RE2 kGreen(
-      R"((?i)\b(?:(?:failing|failed|broken|red|fix|repair|pass|passes|satisfy|satisfies))" + kNear +
-      "(?:" + kTests + "|checks?|failures)" + "|(?:" + kTests + "|checks?|verify|everything|it|them)" + kGap +
-      "(?:pass|passes|passing|green|succeeds?)" + "|" + kTests + kGap +
-      R"((?:fail\w*|red|broken?|expects?|describes?|specify))\b)");
-  // That is how one asks for a new test.
-  static const RE2 kNewTest(
-      R"((?i)\b(?:a|own) (?:\w+ )?test\b(?: that| which| for|\.)|\b(?:add|write) (?:\w+ )?tests?\b)");
-  std::string request(task);
-  RE2::GlobalReplace(&request, kNewTest, ".");
-  return RE2::PartialMatch(request, kGreen);
-}
-
-bool asks_for_steady(std::string_view task, const TestResult& test) {
-  static const RE2 kChance(
-      R"((?i)flak[eiy]|intermittent|sporadic|\brac[ey]\b|sometimes|randomly|determinis|unstable)");
-  static const RE2 kAny(R"((?i)deflake|\b(?:fix|repair|stabili[sz]e|remove) (?:\w+ ){0,2}flak[eiy])");
-  return names_test(task, test) || RE2::PartialMatch(re2_text(task), kAny) ||
-         (RE2::PartialMatch(re2_text(task), kChance) && (is_about_test(task, test) || asks_for_green(task)));
 }
 
 }  // namespace ez::agents::checks

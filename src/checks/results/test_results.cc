@@ -1,6 +1,7 @@
 #include "checks/results/test_results.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "base/ascii.h"
@@ -15,6 +16,7 @@ constexpr std::size_t kMaxTestName = 500;
 constexpr std::size_t kMaxTestMessage = 240;
 constexpr std::size_t kTestDigestBytes = 12;
 constexpr std::size_t kShownFailures = 5;
+constexpr std::size_t kMaxWholeFailures = 1'000;  // far more than can be excused
 
 bool test_precedes(const TestResult& a, const TestResult& b) {
   return std::tie(a.suite, a.name) < std::tie(b.suite, b.name);
@@ -40,7 +42,42 @@ std::string as_test_line(std::string_view text, std::size_t max_bytes) {
   return out;
 }
 
+// The texts are those of the C library, runtimes and database drivers. They can only lower trust in a test.
+FailureKind kind_by_message(std::string_view message, FailureKind told) {
+  static const RE2 kNoServer(
+      R"((?i:connection ?refused)|\bE(?:CONNREFUSED|NOTFOUND|AI_AGAIN|NETUNREACH)\b)"
+      R"(|[Nn]etwork is unreachable)"
+      R"(|failure in name resolution|Name or service not known|\bdial (?:tcp|unix)\b|UnknownHostException)"
+      R"(|connection to server (?:at|on socket) |Can't connect to (?:local )?(?:MySQL )?server)");
+  // The last is the name of an environment variable.
+  static const RE2 kError(R"(::unwrap\(\)` on a|: NotPresent|\bOs \{ code: |no such file or directory)"
+                          R"(|permission denied|executable file not found|\b[A-Z]{2,}_[A-Z_]{2,}\b)");
+  if (RE2::PartialMatch(re2_text(message), kNoServer)) return FailureKind::kNoServer;
+  return told == FailureKind::kUntold && RE2::PartialMatch(re2_text(message), kError) ? FailureKind::kError
+                                                                                      : told;
+}
+
+// Where a runner has no fixtures, tests that fail with one message have failed in code that they share.
+void mark_shared_failures(TestList& tests) {
+  static const RE2 kPlace(R"(\S+\.go:\d+: )");
+  const auto function = [](const TestResult& test) { return test.name.substr(0, test.name.find('/')); };
+  std::map<std::string, TestResult*> first_with;
+  for (TestResult& test : tests) {
+    if (test.message.empty() || test.kind != FailureKind::kUntold) continue;
+    std::string message = test.message;
+    RE2::GlobalReplace(&message, kPlace, "");
+    TestResult& first = *first_with.try_emplace(message, &test).first->second;
+    if (function(first) != function(test)) first.kind = test.kind = FailureKind::kSetup;
+  }
+}
+
 }  // namespace
+
+FailureKind failure_kind_of(std::string_view word) {
+  if (word == "assertion") return FailureKind::kAssertion;
+  if (word == "setup") return FailureKind::kSetup;
+  return word == "error" ? FailureKind::kError : FailureKind::kUntold;
+}
 
 std::string TestResult::digest() const { return sha256_hex(id()).substr(0, kTestDigestBytes); }
 
@@ -62,7 +99,7 @@ TestList TestResults::with(TestOutcome outcome) const {
 }
 
 void TestCollector::add(std::string_view suite, std::string_view name, TestOutcome outcome,
-                        std::string_view message) {
+                        std::string_view message, FailureKind kind) {
   reported = true;
   if (is_full()) return;
   const auto line = [this](std::string_view text, std::size_t most) {
@@ -72,8 +109,11 @@ void TestCollector::add(std::string_view suite, std::string_view name, TestOutco
   if (outcome == TestOutcome::kFailed) {
     ++failures;
     test.message = line(strip(message), kMaxTestMessage);
+    if (failures <= kMaxWholeFailures) test.failure = message.substr(0, kMaxRawMessage);
+    test.kind = kind_by_message(message.substr(0, kMaxRawMessage), kind);
   }
-  results.bytes += sizeof test + test.suite.size() + test.name.size() + test.message.size();
+  results.bytes +=
+      sizeof test + test.suite.size() + test.name.size() + test.message.size() + test.failure.size();
   results.tests.push_back(std::move(test));
 }
 
@@ -100,6 +140,7 @@ void TestCollector::take(TestCollector& other, std::string_view suite) {
 TestResults TestCollector::finish() {
   TestList& tests = results.tests;
   std::stable_sort(tests.begin(), tests.end(), test_precedes);
+  mark_shared_failures(tests);
   bool numbered = false;
   for (std::size_t first = 0, i = 1; i < tests.size(); ++i) {
     if (test_precedes(tests[first], tests[i])) {

@@ -14,12 +14,25 @@ inline constexpr std::size_t kMaxRawMessage = 8 * 1024;    // what readers colle
 
 enum class TestOutcome { kSkipped, kPassed, kFailed };
 
+// How far a failed test came; each kind shows less of the code than the one before.
+enum class FailureKind {
+  kAssertion,
+  kUntold,    // its runner does not say
+  kError,     // another exception ended it
+  kSetup,     // in a fixture or a hook
+  kNoServer,  // the system refused a connection, or could not resolve a name
+};
+
 struct TestResult {
   std::string suite;  // a file, package or class; may be empty
   std::string name;
   TestOutcome outcome = TestOutcome::kPassed;
   std::string message = "";  // of a failure: one short line
+  std::string failure = "";  // all of it, to be compared and never shown: it may hold secrets
+  FailureKind kind = FailureKind::kUntold;
 
+  // It failed before its own assertions.
+  [[nodiscard]] bool checked_nothing() const { return kind > FailureKind::kUntold; }
   [[nodiscard]] std::string id() const { return suite.empty() ? name : suite + "::" + name; }
   // Stands for the id where there is no room for it.
   [[nodiscard]] std::string digest() const;
@@ -45,7 +58,8 @@ class TestCollector {
   using Mask = std::function<std::string(std::string_view)>;  // cuts secrets out, before a text is shortened
   explicit TestCollector(Mask mask = {}) : mask_(std::move(mask)) {}
 
-  void add(std::string_view suite, std::string_view name, TestOutcome outcome, std::string_view message = {});
+  void add(std::string_view suite, std::string_view name, TestOutcome outcome, std::string_view message = {},
+           FailureKind kind = FailureKind::kUntold);
   // Leaves `other` empty. Tests without a suite get `suite`.
   void take(TestCollector& other, std::string_view suite = {});
   [[nodiscard]] bool is_full() const { return results.bytes > kMaxResultBytes; }
@@ -59,6 +73,8 @@ class TestCollector {
   Mask mask_;
 };
 
+// Of a word in a hook's report.
+[[nodiscard]] FailureKind failure_kind_of(std::string_view word);
 [[nodiscard]] bool lists_test(const TestList& tests, const TestResult& test);
 [[nodiscard]] std::vector<std::string> ids_of(const TestList& tests);
 // The names and messages of the first failures, a line each; empty: there are none.

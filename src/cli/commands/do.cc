@@ -14,6 +14,7 @@
 #include "cli/repository.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 #include "planning/do_workflow.h"
 
 namespace ez::cli {
@@ -76,6 +77,12 @@ Status check_merge_commit(Session& session, const Arguments& given, const planni
   return status == kExitOk ? Status() : Error(Code::CallCancelled, "--apply: the check was interrupted");
 }
 
+bool has_setup_failures(const Value& task) {
+  const Value* evidence = task.find("evidence");
+  const Value* tests = evidence == nullptr ? nullptr : evidence->find("tests");
+  return tests != nullptr && !view_items(*tests, "setup_failures").empty();
+}
+
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
                    const planning::DoWorkflow& about, const std::optional<Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
@@ -87,6 +94,12 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
     session.out << text << std::flush;
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
+  if (std::ranges::any_of(view_items(view, "tasks"), has_setup_failures)) {
+    return Error(Code::VerifyFailed,
+                 "--apply: some tests failed before their assertions, so they did not check the change",
+                 "Nothing was applied. Run those tests on the branch yourself; `git merge " +
+                     std::string(view.string_or("branch", "")) + "` takes it over.");
+  }
   const auto check = [&](const std::string& commit) {
     return check_merge_commit(session, arguments, about, apply->repository, commit);
   };

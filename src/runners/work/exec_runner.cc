@@ -1,8 +1,15 @@
 #include "runners/work/exec_runner.h"
 
+#include "checks/baseline.h"
+
 namespace ez::agents {
 
 Status ExecRunner::work(const RunnerRequest& request, RunnerResponse& response) {
+  if (checks::is_baseline(request.place.item())) {
+    const ScriptEnd end = checks::run_baseline(request.place, response.remarks);
+    response.exit_code = end.exit_code;
+    return end.status;
+  }
   const std::string& command = request.place.item().run_command;
   return command.empty() ? Status() : run_work_script(request.place, command, "the command failed", response);
 }

@@ -1,5 +1,7 @@
 #include "worker/steps/check.h"
 
+#include "checks/tree_runs.h"
+
 namespace ez::agents {
 
 CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std::move(request.fix)) {
@@ -37,7 +39,8 @@ void CheckStep::report(protocol::TaskResult& result) {
   if (!plain_ || result.outcome != protocol::Outcome::kSucceeded) return;
   result.remarks.insert(result.remarks.end(), remarks_.begin(), remarks_.end());
   result.check_ms = std::max<std::int64_t>(took_.count(), 1);
-  if (job_.item.prompt.empty() || result.base.empty() || took_ > kQuickCheck) return;
+  if (job_.item.prompt.empty() || result.base.empty() || took_ > kQuickCheck || !checks::has_check(job_.item))
+    return;
   // A check that passes without the work says nothing about it.
   VisitRequest before{view_of(job_.item, result.base)};
   before.quiet = true;

@@ -12,6 +12,8 @@ if TYPE_CHECKING:
     from typing import Any
 
 HERE = os.path.dirname(__file__)
+MAX_TEXT = 4000
+SETUP = ("setUp", "asyncSetUp", "setUpClass", "setUpModule", "setUpTestData")
 
 
 class Report:
@@ -36,7 +38,8 @@ class Report:
         self.write("begin", "python")
 
     def write(self, *parts: str) -> None:
-        texts = (self.quote(part[:2000].encode("utf-8", "replace").decode()) for part in parts)
+        cut = (part if len(part) <= MAX_TEXT else f"{part[:MAX_TEXT]} ({len(part)} characters)" for part in parts)
+        texts = (self.quote(part.encode("utf-8", "replace").decode()) for part in cut)
         try:
             if self.process() == self.owner:
                 self.put(self.file, f"[{','.join(texts)}]\n".encode())
@@ -45,14 +48,26 @@ class Report:
             self.put(self.file, b'["partial"]\n' + (b'["end"]\n' if parts == ("end",) else b""))
 
     def end(self) -> None:
-        self.write("end")
-        os.close(self.file)
+        if Report.active:
+            self.write("end")
+            os.close(self.file)
         Report.active = False
+
+
+def pytest_failure(phase: Any) -> tuple[str, str]:
+    """Its message and its kind."""
+    crash = getattr(phase.longrepr, "reprcrash", None)
+    message, trace = str(getattr(crash, "message", phase.longrepr)), str(phase.longrepr)
+    if phase.when == "setup" or any(f"def {name}(" in trace or f" in {name}\n" in trace for name in SETUP):
+        return message, "setup"
+    if crash is None:
+        return message, ""
+    return message, "assertion" if message.startswith(("assert ", "AssertionError", "Failed")) else "error"
 
 
 def pytest_plugin(report: Report) -> object:
     import pytest
-    outcomes: dict[str, tuple[str, str]] = {}
+    outcomes: dict[str, tuple[str, str, str]] = {}
 
     class Plugin:
         @pytest.hookimpl(trylast=True)
@@ -68,18 +83,28 @@ def pytest_plugin(report: Report) -> object:
             note(report)  # before the session counts it
             yield
 
+        @pytest.hookimpl(hookwrapper=True)
+        def pytest_sessionfinish(self) -> Any:
+            report.end()  # from here on a conftest.py may leave with os._exit()
+            yield
+
     def note(phase: Any) -> None:
+        if not Report.active:
+            return
         test = phase.nodeid
-        if outcomes.get(test, ("", ""))[0] != "failed":
-            if phase.failed:
-                outcomes[test] = ("failed", str(getattr(getattr(phase.longrepr, "reprcrash", None), "message", phase.longrepr)))
-            elif phase.skipped or (phase.passed and phase.when == "call"):  # a try that a plugin repeats is neither
-                outcomes[test] = ("skipped" if phase.skipped else "passed", "")
+        outcome, message, kind = outcomes.get(test, ("", "", ""))
+        if outcome == "failed":
+            if phase.failed:  # a further subtest, or its teardown
+                outcomes[test] = (outcome, f"{message}\n{pytest_failure(phase)[0]}", kind)
+        elif phase.failed:
+            outcomes[test] = ("failed", *pytest_failure(phase))
+        elif phase.skipped or (phase.passed and phase.when == "call"):  # a try that a plugin repeats is neither
+            outcomes[test] = ("skipped" if phase.skipped else "passed", "", "")
         if phase.failed and test in report.excused:
             phase.outcome, phase.wasxfail = "skipped", "excused by ez"
         if phase.when not in ("setup", "call") and test in outcomes:
-            outcome, message = outcomes.pop(test)
-            write(outcome, *(test.split("::", 1) if "::" in test else ("", test)), message)
+            outcome, message, kind = outcomes.pop(test)
+            write(outcome, *(test.split("::", 1) if "::" in test else ("", test)), message, kind)
 
     write = report.write
     return Plugin()
@@ -103,8 +128,6 @@ def hook_pytest(module: Any) -> None:
 
 
 def watch_result(result: Any, report: Report) -> None:
-    told: set[str] = set()
-
     def watch(method: str, outcome: str) -> None:
         plain = getattr(result, method)
 
@@ -117,11 +140,10 @@ def watch_result(result: Any, report: Report) -> None:
             full = f"{suite}::{name}" if suite else name
             if suite.startswith("unittest.loader.") and outcome == "failed":
                 report.write("broken")
-            elif outcome != "failed" or full not in told:
-                report.write(outcome, suite, name, error_text(more[-1]) if more and outcome == "failed" else "")
+            else:
+                report.write(outcome, suite, name, *(unittest_failure(more[-1]) if more and outcome == "failed" else ()))
             if outcome != "failed":
                 return plain(test, *given, **named)
-            told.add(full)
             return skip(test, "failed; excused by ez") if full in report.excused else plain(test, *given, **named)
 
         setattr(result, method, add)
@@ -134,11 +156,17 @@ def watch_result(result: Any, report: Report) -> None:
         watch(each, "failed")
 
 
-def error_text(error: Any) -> str:
+def unittest_failure(error: Any) -> tuple[str, str]:
+    """Its message and its kind."""
     try:
-        return f"{error[0].__name__}: {error[1]}"
+        kind, trace = "assertion" if issubclass(error[0], AssertionError) else "error", error[2]
+        while trace is not None:
+            if trace.tb_frame.f_code.co_name in SETUP:
+                kind = "setup"
+            trace = trace.tb_next
+        return f"{error[0].__name__}: {error[1]}", kind
     except Exception:
-        return ""
+        return "", "error"
 
 
 def narrowed(suite: Any, only: set[str]) -> list[Any]:

@@ -5,7 +5,8 @@ const fs = require('fs');
 const path = require('path');
 
 function write(records) {
-  const text = (part) => Buffer.from(String(part).slice(0, 2000)).toString();
+  const cut = (part) => (part.length <= 4000 ? part : part.slice(0, 4000) + ' (' + part.length + ' characters)');
+  const text = (part) => Buffer.from(cut(String(part))).toString();
   fs.appendFileSync('/ez/tests/report', records.map((parts) => JSON.stringify(parts.map(text)) + '\n').join(''));
 }
 
@@ -55,13 +56,27 @@ function narrowSequencer(prototype, only, pathOf) {
   };
 }
 
+function jestFailureKind(test) {
+  const error = (test.failureDetails || [])[0] || {};
+  const message = String(test.failureMessages[0]).replace(/\x1b\[[\d;]*m/g, '');
+  if (message.includes('callCircusHook')) return 'setup';
+  return error.matcherResult || /^(Error: )?(expect|assert)[.(]|^AssertionError/.test(message) ? 'assertion' : 'error';
+}
+
+function vitestFailureKind(result) {
+  const error = (result.errors || [])[0] || {};
+  if (result.hooks && result.hooks.beforeEach === 'run') return 'setup';
+  return error.name === 'AssertionError' || error.diff ? 'assertion' : 'error';
+}
+
 function jestRecords(results) {
   const records = [];
   for (const file of results.testResults) {
     if (file.testExecError) records.push(['broken']);
     for (const test of file.testResults) {
       records.push([['passed', 'failed'].includes(test.status) ? test.status : 'skipped', path.relative('/workspace', file.testFilePath),
-        test.ancestorTitles.concat(test.title).join(' > '), String(test.failureMessages[0] || '').split(/\n\s+at /)[0]]);
+        test.ancestorTitles.concat(test.title).join(' > '), test.failureMessages.map((one) => String(one).split(/\n\s+at /)[0]).join('\n'),
+        jestFailureKind(test)]);
     }
   }
   return records;
@@ -89,7 +104,8 @@ function addVitestRecords(records, file, task, titles) {
   const result = task.result || {};
   const errors = result.errors || [];
   if (!task.tasks) {
-    records.push([{ pass: 'passed', fail: 'failed' }[result.state] || 'skipped', file, titles.join(' > '), errors.length ? errors[0].message : '']);
+    records.push([{ pass: 'passed', fail: 'failed' }[result.state] || 'skipped', file, titles.join(' > '),
+      errors.map((error) => error.message + '\n' + (error.diff || '')).join('\n'), vitestFailureKind(result)]);
     return;
   }
   if (errors.length) records.push(['broken']);

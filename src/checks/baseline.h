@@ -1,0 +1,14 @@
+// The check of `ez do` on the untouched tree: tells of tests that cannot work here before an agent is paid.
+//
+// Threads: of the Workplace.
+#pragma once
+
+#include "workplace/workplace.h"
+
+namespace ez::agents::checks {
+
+[[nodiscard]] bool is_baseline(const protocol::WorkItem& item);
+// Runs the item's command. COMMAND_FAILED also when every test lacks a server, which no work can change.
+[[nodiscard]] ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks);
+
+}  // namespace ez::agents::checks

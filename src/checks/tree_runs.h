@@ -1,0 +1,61 @@
+// The runs of a task's check in one examination, on the trees that examination.h names.
+//
+// Threads: of the Workplace.
+#pragma once
+
+#include "checks/clean_check.h"
+#include "checks/excuses.h"
+#include "checks/reading/work_changes.h"
+
+namespace ez::agents::checks {
+
+// False for a `verify` of `true`, which passes on every tree and is not tried on other ones.
+[[nodiscard]] bool has_check(const protocol::WorkItem& item);
+[[nodiscard]] bool lacks_environment(const Result<CheckRun>& ran);
+
+class TreeRuns {
+ public:
+  // All outlive it. `work` is where the deciding run on the work will be.
+  TreeRuns(const Workplace& place, const orchestration::CheckRules& rules, const WorkChanges& changes,
+           CheckRun& work)
+      : place_(place), rules_(rules), changes_(changes), work_(work) {}
+
+  [[nodiscard]] Result<CheckRun> run(std::string_view tree, const std::string& commit,
+                                     const CheckOptions& options);
+  // Goes on past the work's old failures.
+  [[nodiscard]] Result<CheckRun> run(std::string_view tree, const std::string& commit, int repetition = 0);
+  // `first` has run with `options`.
+  [[nodiscard]] CheckRun settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
+                                const CheckRun& first, decltype(Excuses::may_stay) may_stay);
+  // With no more old failures than the work has.
+  [[nodiscard]] Result<CheckRun> run_settled(std::string_view tree, const std::string& commit,
+                                             CheckOptions options);
+  // Runs at most once, for before().
+  [[nodiscard]] Status run_before();
+
+  // For one more run: what is only measured must not cost good work its time.
+  [[nodiscard]] bool has_time() const;
+  // Whether only `before` can still show which tests have vanished.
+  [[nodiscard]] bool lacks_earlier_tests() const;
+  // Whether old failures may fail in another way than before.
+  [[nodiscard]] bool accepts_changes() const;
+
+  [[nodiscard]] const CheckRun& before() const { return before_; }
+  [[nodiscard]] const Value::List& listed() const { return runs_; }  // for the evidence
+  [[nodiscard]] const auto& elsewhere() const { return elsewhere_; }
+  [[nodiscard]] const Workplace& place() const { return place_; }
+  [[nodiscard]] const orchestration::CheckRules& rules() const { return rules_; }
+  [[nodiscard]] const WorkChanges& changes() const { return changes_; }
+
+ private:
+  const Workplace& place_;
+  const orchestration::CheckRules& rules_;
+  const WorkChanges& changes_;
+  CheckRun& work_;
+  CheckRun before_;
+  bool ran_before_ = false;
+  std::map<std::string, std::shared_ptr<const TestResults>> elsewhere_;  // the tests of other trees, by tree
+  Value::List runs_;
+};
+
+}  // namespace ez::agents::checks
