@@ -170,7 +170,7 @@ class ProjectTestGuard {
   // A goal may make a red test green in several steps, so one that fails differently is only reported.
   Status describe_old_failures(const std::string& command, const checks::CheckRun& now, Value& entry) const {
     checks::TestList failed = failures_in(now);
-    entry.set("complete", now.passed());
+    entry.set("complete", now.passed() && std::ranges::none_of(failed, &checks::TestResult::checked_nothing));
     if (failed.empty()) return {};
     EZ_ASSIGN(const checks::CheckRun first, run_once(start_, command, now.excused));
     const auto has_changed = [&](const checks::TestResult& test) {
