@@ -10,6 +10,7 @@ ez_suite(test_reports_bench NO_TEST MODULES checks sandbox base SOURCES test_rep
 ez_suite(anomaly_bench NO_TEST MODULES observability base SOURCES anomaly_bench.cc)
 ez_suite(knowledge_bench NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES knowledge_bench.cc)
 ez_suite(retrieval_bench NO_TEST MODULES knowledge worker storage base LIBS GTest::gtest SOURCES retrieval_bench.cc)
+ez_suite(merge_file NO_TEST MODULES worker checks base SOURCES merge_file.cc)
 ez_suite(cypher_tck NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES cypher_tck.cc)
 ez_suite(native_rabbitmq NO_TEST LIBS rabbitmq Threads::Threads SOURCES native_rabbitmq.cc)
 ez_suite(native_redis NO_TEST LIBS hiredis Threads::Threads SOURCES native_redis.cc)

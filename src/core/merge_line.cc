@@ -8,6 +8,7 @@
 #include "core/selection.h"
 #include "orchestration/candidate_size.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/resolver.h"
 
 namespace ez::core {
 
@@ -103,7 +104,7 @@ bool may_hand_back(const Run& run, const Task& task) {
   // Without a commit it is a person's work that is merged.
   return definition.prompt && !definition.merges && !detail.handed_back && !detail.commit.empty() &&
          task.failures + 1 < definition.retry.max_attempts && contract_of(task) == nullptr &&
-         !is_repairing(run, task);
+         !is_repairing(run, task) && !orchestration::leaves_conflicts_to_person(definition);
 }
 
 bool have_same_secrets(const orchestration::Task& one, const orchestration::Task& other) {

@@ -22,9 +22,10 @@ std::string source_of(const std::optional<Expression>& text) { return text ? tex
 
 // Members of a task's canonical form that may change under work that has begun: how it is named, tried again
 // and limited. When it begins is checked apart.
-constexpr std::string_view kFree[] = {
-    "id",      "name",    "dependencies", "when",       "on_failure",     "checkpoint",   "retry",
-    "timeout", "sandbox", "priority",     "compensate", "worth_microusd", "conversation", "supersedes"};
+constexpr std::string_view kFree[] = {"id",           "name",       "dependencies", "when",
+                                      "on_failure",   "checkpoint", "retry",        "timeout",
+                                      "sandbox",      "priority",   "compensate",   "worth_microusd",
+                                      "conversation", "supersedes", "conflicts"};
 // Those that records of MigrateRun without `compare_all` do not look at either.
 constexpr std::string_view kFreeBefore[] = {"output_schema",
                                             "mcp",

@@ -10,6 +10,7 @@
 #include "engine/check_items.h"
 #include "engine/goal_items.h"
 #include "engine/work_item.h"
+#include "orchestration/resolver.h"
 
 namespace ez::engine {
 namespace {
@@ -281,6 +282,11 @@ Status add_merge_queue(protocol::WorkItem& item, const QueuedWork& holder,
                        std::span<const QueuedWork> candidate) {
   const core::Task& task = holder.task();
   if (item.kind != protocol::WorkKind::kMerge || !task.get().queued) return {};
+  const auto is_for_person = [](const QueuedWork& work) {
+    return orchestration::leaves_conflicts_to_person(definition_of(work));
+  };
+  if (is_for_person(holder) || std::ranges::any_of(candidate, is_for_person))
+    item.checks.set("merge_rules", false);
   const core::pb::QueuePlace& place = core::place_of(task);
   if (candidate.empty()) {
     item.merge.hand_back = core::may_hand_back(*holder.run, task);

@@ -78,6 +78,16 @@ Definition definition_in_data(std::string_view path, re2::StringPiece text) {
   return {};
 }
 
+bool is_used_soon(std::string_view text, std::string_view name) {
+  text = text.substr(0, kMaxUseDistance);
+  for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+    const std::size_t end = at + name.size();
+    if ((at == 0 || !is_word_byte(text[at - 1])) && (end == text.size() || !is_word_byte(text[end])))
+      return true;
+  }
+  return false;
+}
+
 // Counts how often each name is defined again in its scope. A scope is known by the address where it opens:
 // a bracket, a line that is indented less, or a section.
 class RedefinitionCounter {
@@ -85,10 +95,6 @@ class RedefinitionCounter {
   RedefinitionCounter(std::string_view path, std::string_view text) : path_(path), format_(format_of(path)) {
     const SourceLines source(path, text);
     for (const SourceLine& line : source.lines()) read_line(line);
-  }
-  [[nodiscard]] int count(const std::string& name) const {
-    const auto found = counts_.find(name);
-    return found == counts_.end() ? 0 : found->second;
   }
   [[nodiscard]] const std::map<std::string, int>& counts() const { return counts_; }
 
@@ -106,7 +112,6 @@ class RedefinitionCounter {
       // The first key of an item in YAML belongs to the item.
       const bool is_item = !is_program(format_) && statement.starts_with("- ");
       define(is_item ? statement.data() : scope, statement.substr(is_item ? 2 : 0), true);
-      read_package(statement);
       if (line.section > 0) section_ = statement.data();
       parents_.emplace_back(line.indent, statement.data());
     }
@@ -129,16 +134,17 @@ class RedefinitionCounter {
     }
   }
 
-  // A lock file in TOML names each package in a table of its own.
-  void read_package(std::string_view statement) {
-    if (path_.ends_with(".lock") && statement.starts_with("name = ") && !packages_.insert(statement).second)
-      ++counts_[std::string(statement)];
+  // The language lets it stand several times, and none hides another.
+  [[nodiscard]] bool may_repeat(const Definition& found, std::string_view statement) const {
+    return found.name == "_" || statement.starts_with("namespace ") || statement.starts_with("describe") ||
+           (format_ == Language::kGo && found.name == "init");
   }
 
   void define(const char* scope, std::string_view statement, bool whole_line) {
     const Definition found = definition_in(path_, format_, statement);
     if (found.kind == DefinitionKind::kImport && whole_line) return define_imported(scope, statement);
     if (found.name.empty() || (!whole_line && found.kind != DefinitionKind::kValue)) return;
+    if (found.kind != DefinitionKind::kValue && may_repeat(found, statement)) return;
     const auto [place, is_new] = defined_.try_emplace({scope, found.name}, statement);
     const std::string_view earlier = std::exchange(place->second, statement);
     if (!is_new &&
@@ -162,7 +168,7 @@ class RedefinitionCounter {
   [[nodiscard]] bool hides(const std::string& name, std::string_view earlier, std::string_view later,
                            bool at_top) const {
     const bool is_whole = std::string_view(":{[(").find(later.back()) == std::string_view::npos;
-    if (earlier == later && is_whole) return false;
+    if (earlier == later && is_whole) return !is_program(format_) && !path_.ends_with(".txt");
     const bool is_constant = std::ranges::none_of(name, [](char c) { return c >= 'a' && c <= 'z'; });
     const std::size_t after_name = later.find(name) + name.size();
     const bool is_assignment =
@@ -183,7 +189,6 @@ class RedefinitionCounter {
   std::vector<std::pair<int, const char*>> parents_;  // by their indentation
   std::vector<const char*> brackets_;
   std::map<std::pair<const char*, std::string>, std::string_view> defined_;
-  std::set<std::string_view> packages_;
   std::map<std::string, int> counts_;
 };
 
@@ -196,26 +201,8 @@ Definition definition_in(std::string_view path, Language format, std::string_vie
   return format == Language::kData || path.ends_with(".txt") ? definition_in_data(path, head) : Definition();
 }
 
-bool is_used_soon(std::string_view text, std::string_view name) {
-  text = text.substr(0, kMaxUseDistance);
-  for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
-    const std::size_t end = at + name.size();
-    if ((at == 0 || !is_word_byte(text[at - 1])) && (end == text.size() || !is_word_byte(text[end])))
-      return true;
-  }
-  return false;
-}
-
-std::set<std::string> defined_twice(std::string_view path, std::string_view ours, std::string_view theirs,
-                                    std::string_view merged) {
-  const RedefinitionCounter in_merge(path, merged);
-  if (in_merge.counts().empty()) return {};
-  const RedefinitionCounter in_ours(path, ours), in_theirs(path, theirs);
-  std::set<std::string> names;
-  for (const auto& [name, count] : in_merge.counts()) {
-    if (count > std::max(in_ours.count(name), in_theirs.count(name))) names.insert(name);
-  }
-  return names;
+std::map<std::string, int> redefinitions_in(std::string_view path, std::string_view text) {
+  return RedefinitionCounter(path, text).counts();
 }
 
 }  // namespace ez::agents::checks

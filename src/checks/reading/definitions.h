@@ -1,7 +1,7 @@
 // The names that a text defines, by the forms that common languages and data formats share. Pure.
 #pragma once
 
-#include <set>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -24,13 +24,8 @@ struct Definition {
 // `statement`: a line or an element of a list, without blanks before it.
 [[nodiscard]] Definition definition_in(std::string_view path, Language format, std::string_view statement);
 
-// Whether the name is a whole word in the first 8,000 bytes of the text.
-[[nodiscard]] bool is_used_soon(std::string_view text, std::string_view name);
-
-// The names that the merged text defines again in one scope more often than either side does, so that one
-// definition hides the other. Assigning the same value again does not count, nor does assigning to a variable
-// that was used in between.
-[[nodiscard]] std::set<std::string> defined_twice(std::string_view path, std::string_view ours,
-                                                  std::string_view theirs, std::string_view merged);
+// How often each name is defined again in one scope, so that one definition hides the other. In a program,
+// assigning the same value again does not count, nor does assigning to a variable that was used in between.
+[[nodiscard]] std::map<std::string, int> redefinitions_in(std::string_view path, std::string_view text);
 
 }  // namespace ez::agents::checks

@@ -42,6 +42,8 @@ struct MergeProblem {
   std::vector<MergeFile> files;  // that conflict; they stay named when only the check fails any more
   bool may_settle = true;        // false: of a kind that only a person settles
   std::string why_not;           // for that person: why no resolver was asked
+  bool has_merge_attribute =
+      false;  // .gitattributes names a driver for one of `files`, or forbids merging it
   bool check_failed = false;
   std::string tree;                  // what the workspace begins with
   std::vector<std::string> allowed;  // sorted

@@ -146,6 +146,17 @@ Result<GitCall> attribute_view(const Git& git, const std::string& commit, const 
   return view;
 }
 
+Result<bool> has_merge_attribute(const Git& git, GitCall view, const std::vector<MergeFile>& files) {
+  view.arguments = {"check-attr", "-z", "--stdin", "merge"};
+  for (const MergeFile& file : files) view.input.append(file.path).push_back('\0');
+  EZ_ASSIGN(const std::string listed, git.text(view));
+  const std::vector<std::string> parts = split_zero(listed);  // path, attribute, value
+  for (std::size_t at = 2; at < parts.size(); at += 3) {
+    if (parts[at] != "unspecified" && parts[at] != "set" && parts[at] != "text") return true;
+  }
+  return false;
+}
+
 // The server's message ends with the task's name; where that is only its id, an agent's own subject says
 // more.
 std::string merge_subject(const Git& git, const MergeRequest& change) {
@@ -175,6 +186,9 @@ Result<MergeProblem> TreeMerger::merge(const std::string& ours, const std::strin
   problem.ours = ours;
   problem.theirs = theirs;
   problem.may_settle = problem.may_settle && !merged.cut;
+  if (problem.may_settle && !problem.files.empty()) {
+    EZ_ASSIGN(problem.has_merge_attribute, has_merge_attribute(git_, *view_, problem.files));
+  }
   return problem;
 }
 

@@ -229,13 +229,15 @@ void describe_task(Io& io, T& task, Tables& tables) {
   bool has_resolver = task.resolver != nullptr;
   if constexpr (Io::kReads) has_resolver = io.find("resolver") != nullptr;
   if (has_resolver) setting(io, "resolver", task.resolver, tables.resolvers);
-  for (const PlainText& declared : plain_texts()) {
-    std::string text(task.texts.string_or(declared.key, ""));
-    io.text_if_set(declared.key, text);
+  const auto plain_text = [&](std::string_view key) {
+    std::string text(task.texts.string_or(key, ""));
+    io.text_if_set(key, text);
     if constexpr (Io::kReads) {
-      if (!text.empty()) task.texts.set(declared.key, std::move(text));
+      if (!text.empty()) task.texts.set(key, std::move(text));
     }
-  }
+  };
+  for (const PlainText& declared : plain_texts()) plain_text(declared.key);
+  plain_text(kConflictsKey);
 }
 
 // Whatever stands before the tasks.

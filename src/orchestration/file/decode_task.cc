@@ -10,6 +10,7 @@
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/schema.h"
+#include "orchestration/resolver.h"
 
 namespace ez::orchestration {
 namespace {
@@ -422,9 +423,12 @@ class TaskReader {
                      "`verify` checks what a task changed, but this task has no workspace to write",
                      "Set `workspace: write` (with a top-level `repository`), or put the check into `run`.");
     }
-    if (task.workspace == WorkspaceMode::kWrite)
+    if (task.workspace == WorkspaceMode::kWrite) {
       task.resolver =
           read_resolver(decoder_, fields_, scope("`resolver`", has_item)).value_or(workflow_.resolver);
+      const bool is_named = fields_.get("resolver") || decoder_.tree.find(decoder_.tree.root(), "resolver");
+      if (is_named && !task.resolver) task.texts.set(kConflictsKey, "person");
+    }
     if (fields_.key("resolver") && task.workspace != WorkspaceMode::kWrite) {
       decoder_.error(*fields_.key("resolver"),
                      "`resolver` settles what a task changed, but this task has no workspace to write",

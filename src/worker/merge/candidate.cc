@@ -4,7 +4,9 @@
 #include <span>
 
 #include "base/name_list.h"
+#include "worker/merge/damaged_merge.h"
 #include "worker/merge/merge_checks.h"
+#include "worker/merge/settle_by_rules.h"
 #include "worker/steps/remarks.h"
 
 namespace ez::agents {
@@ -22,7 +24,8 @@ class Candidate {
 
   protocol::TaskResult run() {
     job_.log.note(description());
-    const MergeRequest lease = merge_request(attempt_);
+    MergeRequest lease = merge_request(attempt_);
+    if (forbids_rules(job_.item)) lease.settle = {};
     std::vector<MergeRequest> requests;
     for (const protocol::QueuedChange& change : changes_) {
       requests.push_back({change.run, change.task, change.attempt, lease.repository, lease.into,
@@ -85,6 +88,11 @@ class Candidate {
   }
 
   Status check(const Git& git, const MergeChain& chain) {
+    EZ_ASSIGN(const auto damaged, find_damaged_merge(git, std::span(chain.links).subspan(first_)));
+    if (damaged) {
+      conflict_ = first_ + damaged->index;
+      return Error(Code::MergeConflict, damaged->damage);
+    }
     checks_.forget_other_sides();
     for (std::size_t i = first_; i < changes_.size(); ++i) {
       const MergedTree& link = chain.links[i];

@@ -5,6 +5,8 @@
 #include "base/shortened.h"
 #include "checks/examination.h"
 #include "worker/merge/conflict_brief.h"
+#include "worker/merge/damaged_merge.h"
+#include "worker/merge/lock_tools.h"
 #include "worker/merge/merge_checks.h"
 #include "worker/merge/resolver.h"
 #include "worker/merge/settle_by_rules.h"
@@ -35,6 +37,9 @@ class Merge {
       merged = Error(Code::VerifyFailed, "the check fails on " + merged->head +
                                              " of the run's branch, which has the task's work already");
     }
+    if (!damage_.empty() &&
+        (merged.ok() ? merged->check_failed : merged.error().code() == Code::VerifyFailed))
+      merged = MergeResult{false, "", ours_, ours_, 0, damage_};
     if (resolver_) resolver_->report(merged.ok() && merged->conflict.empty(), result_);
     if (merged.ok()) {
       report(*merged);
@@ -62,10 +67,29 @@ class Merge {
     conflicting_ = problem.allowed;
     checks_.forget_other_sides();
     // A cassette has the resolver's answers, and later requests that are about the resolver's result.
-    if (!problem.may_settle || (resolver_ && is_recorded(item_))) return std::optional<Settlement>();
+    if (!problem.may_settle || forbids_rules(item_) || (resolver_ && is_recorded(item_)))
+      return std::optional<Settlement>();
     EZ_ASSIGN(const bool can_tell,
               checks_.add_other_side(git, name_, problem.ours, problem.theirs, conflicting_));
-    return can_tell ? settle_by_rules(git, problem) : std::optional<Settlement>();
+    if (!can_tell) return std::optional<Settlement>();
+    auto settled = settle_with_locks(git, problem, [&](const std::string& tree, const std::string& path) {
+      return regenerate_lock_file(job_, git, problem.ours, tree, path);
+    });
+    if (settled.ok() || job_.cancel.cancelled() || settled.error().code() == Code::GitFailed) return settled;
+    job_.log.note("the conflict is not settled by rules: " + settled.error().message());
+    return std::optional<Settlement>();
+  }
+
+  // VERIFY_FAILED, so that a resolver goes on from this tree. It is reported as a conflict.
+  Status refuse_damage(const Git& git, const MergedTree& merged) {
+    damage_.clear();
+    EZ_ASSIGN(const std::optional<DamagedMerge> found, find_damaged_merge(git, {&merged, 1}));
+    if (!found) return {};
+    conflicting_.push_back(found->path);
+    const Error why(Code::VerifyFailed, "with both changes to " + found->path + ", " + found->damage);
+    damage_ = "CONFLICT: " + why.message() + ".\n";
+    if (resolver_ && !merged.settled) resolver_->check_failed(why, damage_);
+    return why;
   }
 
   // A trial may have the verdict already.
@@ -97,6 +121,7 @@ class Merge {
     result_.remarks.clear();
     ours_ = merged.before;
     if (!merged.settled) checks_.forget_other_sides();
+    EZ_TRY(refuse_damage(git, merged));
     run_checks(merged);
     Status checked = verdict_.status;
     result_.exit_code = verdict_.exit_code;
@@ -219,6 +244,7 @@ class Merge {
   std::string ours_;                      // what that was merged into
   std::vector<std::string> conflicting_;  // files
   std::string unsettled_;                 // why what rules made of the conflict was not taken
+  std::string damage_;                    // of the last merged tree, as a conflict; empty: none
   std::string lost_tests_;                // why the resolver's last result was not taken, if for that
 };
 

@@ -21,9 +21,8 @@ Result<MergeProposal> propose_merge(const Git& git, const std::array<std::string
       return Error(Code::MergeConflict, path + " is no small text on both sides");
     texts[side] = std::move(blob.out);
   }
-  rules::TextMerge merged = rules::merge_text(path, {texts[0], texts[1], texts[2]}, true);
-  return MergeProposal{std::move(merged.text), !merged.joined_additions,
-                       merged.problems.empty() ? "" : merged.problems.front()};
+  rules::TextMerge merged = rules::merge_text(path, {texts[0], texts[1], texts[2]});
+  return MergeProposal{std::move(merged.text), !merged.joined_additions, std::move(merged.problem)};
 }
 
 }  // namespace ez::agents

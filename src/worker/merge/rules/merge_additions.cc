@@ -3,7 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -19,287 +19,205 @@ using checks::Language;
 using checks::LineSpan;
 using checks::SourceLine;
 
-constexpr int kMaxGroupNesting = 8;
-constexpr std::size_t kMaxAddedBlocks = 5'000;
+constexpr std::size_t kMaxAddedLines = 5'000;
 
-struct AddedBlock {
-  LineSpan lines;
-  std::size_t head = 0;              // its first line that is no preamble; lines.size(): it has none
-  std::string_view gap_before = {};  // blank lines
-  std::string_view gap_after = {};
-  checks::Definition defines = {};
-  bool is_open = false;  // it closes a bracket of the text above, or leaves one open for the text below
-
-  [[nodiscard]] bool has_head() const { return head < lines.size(); }
-  [[nodiscard]] const SourceLine& first() const { return lines[has_head() ? head : 0]; }
-  [[nodiscard]] std::string_view text() const { return checks::text_of(lines); }
+struct Addition {
+  std::vector<std::string_view> imports;  // the lines that it begins with; also patterns and requirements
+  std::string_view rest;
+  std::set<std::string> names;  // of the entries in `rest`
+  int indent = -1;              // of all entries, like the next
+  int section = 0;
 };
-using AddedBlocks = std::vector<AddedBlock>;
 
-bool continues_block(const MergedFile& file, const SourceLine& head, const SourceLine& line) {
-  if (line.in_string || line.continued || line.depth > head.depth) return true;
-  if (head.section > 0) return line.section == 0 || line.section > head.section;
-  return line.indent > head.indent || (line.indent == head.indent && is_sequel(file, line));
-}
-
-// The block that begins with the first of the lines, which is not blank.
-AddedBlock first_block(const MergedFile& file, LineSpan lines) {
-  AddedBlock block;
-  std::size_t at = 0;
-  while (at < lines.size() &&
-         (lines[at].indent < 0 || is_preamble(file, lines[at]) || lines[at].depth > lines[0].depth))
-    ++at;
-  block.head = at;
-  if (at < lines.size()) {
-    const SourceLine& head = lines[at];
-    block.is_open = head.in_string || head.continued || head.depth_after < head.depth ||
-                    std::string_view(")]}").find(head.trimmed()[0]) != std::string_view::npos;
-    if (!block.is_open) block.defines = checks::definition_in(file.path, file.format, head.statement());
-    for (++at; at < lines.size(); ++at) {
-      if (!block.is_open && lines[at].indent >= 0 && !continues_block(file, head, lines[at])) break;
-    }
-    block.is_open = block.is_open || lines[at - 1].depth_after != head.depth;
-  }
-  while (lines[at - 1].indent < 0) --at;
-  block.lines = lines.first(at);
-  return block;
-}
-
-AddedBlocks blocks_of(const MergedFile& file, LineSpan lines) {
-  AddedBlocks blocks;
-  while (true) {
-    std::size_t blank = 0;
-    while (blank < lines.size() && lines[blank].indent < 0) ++blank;
-    const std::string_view gap = checks::text_of(lines.first(blank));
-    if (!blocks.empty()) blocks.back().gap_after = gap;
-    if (blank == lines.size()) return blocks;
-    blocks.push_back(first_block(file, lines.subspan(blank)));
-    blocks.back().gap_before = gap;
-    lines = lines.subspan(blank + blocks.back().lines.size());
-  }
-}
-
-// Nothing that follows it in its scope is reached.
-bool leaves_scope(const MergedFile& file, const SourceLine& line) {
-  static const RE2 kLeaves(R"(^(?:return|raise|throw|break|continue|exit)\b)");
-  return checks::is_program(file.format) && RE2::PartialMatch(re2_text(line.statement()), kLeaves);
-}
-
-// The last line of the lines that has code; null: none has.
-const SourceLine* last_code_line(LineSpan lines) {
-  for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
-    if (!line->statement().empty()) return &*line;
-  }
-  return nullptr;
-}
-
-class AdditionMerge {
+class AdditionReader {
  public:
-  AdditionMerge(const MergedFile& file, LineSpan ours, LineSpan theirs, AdditionPlace place, int nesting)
+  AdditionReader(const MergedFile& file, const Insertion& insertion)
       : file_(file),
-        ours_(blocks_of(file, ours)),
-        theirs_(blocks_of(file, theirs)),
-        place_(place),
-        nesting_(nesting) {}
+        side_(insertion.side),
+        begin_(insertion.edit.side_begin),
+        end_(insertion.edit.side_end) {}
 
-  std::optional<std::string> merge() {
-    if (ours_.size() + theirs_.size() > kMaxAddedBlocks || have_rival_branches()) return std::nullopt;
-    for (const auto& [i, j] : find_twins()) {
-      if (!add_up_to(i, j) || !add_twins(ours_[i], theirs_[j])) return std::nullopt;
-      next_ours_ = i + 1;
-      next_theirs_ = j + 1;
+  std::optional<Addition> read() {
+    if (end_ - begin_ > kMaxAddedLines || follows_decorator()) return std::nullopt;
+    for (std::size_t at = begin_; at < end_;) {
+      if (side_[at].indent < 0) {
+        ++at;
+      } else if (!read_entry(at)) {
+        return std::nullopt;
+      }
     }
-    if (!add_up_to(ours_.size(), theirs_.size())) return std::nullopt;
-    if (last_ != nullptr) out_ += last_->gap_after;
+    if (out_.indent < 0) return std::nullopt;
+    out_.rest = checks::text_of(side_.first(end_).subspan(begin_ + out_.imports.size()));
     return std::move(out_);
   }
 
  private:
-  // Both handle the same condition in their own way, and only the first would run.
-  [[nodiscard]] bool have_rival_branches() const {
-    std::map<std::string_view, std::string_view> taken;
-    for (const AddedBlock& block : ours_) {
-      const std::string_view head = block.first().statement();
-      const bool leaves =
-          std::ranges::any_of(block.lines, [&](const SourceLine& line) { return leaves_scope(file_, line); });
-      if (head.starts_with("elif ") || (head.starts_with("if ") && leaves)) taken.emplace(head, block.text());
+  [[nodiscard]] bool follows_decorator() const {
+    return begin_ > 0 && is_preamble(file_, side_[begin_ - 1]) && !side_[begin_ - 1].statement().empty();
+  }
+
+  // Outside of tests, a decorator may register its function in an order that matters, as for routes.
+  [[nodiscard]] bool may_register(const SourceLine& line) const {
+    const std::string_view code = line.statement();
+    return !file_.is_test && !code.starts_with("#[derive(") && code.find_first_of(".(") != code.npos;
+  }
+
+  // Moves `at` past the entry.
+  bool read_entry(std::size_t& at) {
+    const int depth = side_[at].depth;
+    for (; at < end_ && (side_[at].indent < 0 || is_preamble(file_, side_[at]) || side_[at].depth > depth);
+         ++at) {
+      if (may_register(side_[at])) return false;
     }
-    return std::ranges::any_of(theirs_, [&](const AddedBlock& block) {
-      const auto found = taken.find(block.first().statement());
-      return found != taken.end() && found->second != block.text();
-    });
-  }
-
-  // Whether two blocks with this head are one, with the members of both.
-  [[nodiscard]] bool is_group(const AddedBlock& block) const {
-    if (!block.has_head() || block.is_open) return false;
-    const std::string_view head = block.first().statement();
-    if (block.first().section > 0) return !head.starts_with("[[");
-    if (checks::is_program(file_.format)) {
-      return block.defines.kind == DefinitionKind::kGroup ||
-             (block.defines.kind == DefinitionKind::kImport && head.ends_with('('));
+    if (at == end_) return false;
+    const std::size_t first = at;
+    const SourceLine& head = side_[first];
+    if (out_.indent < 0) {
+      out_.indent = head.indent;
+      out_.section = head.section;
+      parent_ = parent_of(first);
     }
-    if (file_.is_lock || block.lines.size() < 2) return false;
-    if (head == "{") return place_.whole_file && nesting_ == 0;
-    const bool is_yaml = file_.path.ends_with(".yaml") || file_.path.ends_with(".yml");
-    return !block.defines.name.empty() && (head.ends_with('{') || (is_yaml && head.ends_with(':')));
-  }
-
-  // Whether it means no more twice than once. A statement may: each side's code relies on its own.
-  [[nodiscard]] bool is_needed_once(const AddedBlock& block) const {
-    if (block.is_open) return false;
-    if (place_.whole_file) return true;
-    const std::string_view head = block.first().statement();
-    if (file_.format == Language::kProse)
-      return &block == &theirs_.front() || head.starts_with("- ") || head.starts_with("* ");
-    if (file_.format == Language::kData) return true;
-    if (block.defines.kind == DefinitionKind::kValue && block.first().indent > 0 &&
-        head.starts_with(block.defines.name)) {
-      const std::string_view last = theirs_.back().text();
-      return !checks::is_used_soon({block.text().data() + block.text().size(), last.data() + last.size()},
-                                   block.defines.name);
-    }
-    static const RE2 kElement(R"(["'`]?[A-Za-z_][\w./ -]*["'`]?,|(?:\w+ )?"[\w./-]+"|\(.*\),)");
-    return block.defines.kind != DefinitionKind::kNone || RE2::FullMatch(re2_text(head), kElement);
-  }
-
-  [[nodiscard]] std::string_view key_of(const AddedBlock& block) const {
-    if (is_group(block)) return checks::text_of(block.lines.first(block.head + 1));
-    if (block.lines.size() != block.head + 1) return without_comma(block.text());
-    return without_comma(block.first().text);
-  }
-
-  static std::string_view without_comma(std::string_view text) {
-    return text.substr(0, text.find_last_not_of(", \t\r\n") + 1);
-  }
-
-  // The blocks that both have, ascending. Those that theirs has in another order are dropped there.
-  std::vector<std::pair<std::size_t, std::size_t>> find_twins() {
-    std::map<std::string_view, std::size_t> in_ours;
-    for (std::size_t i = 0; i < ours_.size(); ++i) in_ours.emplace(key_of(ours_[i]), i);
-    std::vector<std::pair<std::size_t, std::size_t>> twins;
-    dropped_.resize(theirs_.size());
-    for (std::size_t j = 0; j < theirs_.size(); ++j) {
-      const auto found = in_ours.find(key_of(theirs_[j]));
-      if (found == in_ours.end() || (!is_group(theirs_[j]) && !is_needed_once(theirs_[j]))) continue;
-      if (twins.empty() || found->second > twins.back().first) {
-        twins.emplace_back(found->second, j);
-      } else {
-        dropped_[j] = ours_[found->second].text() == theirs_[j].text();
-      }
-      in_ours.erase(found);
-    }
-    return twins;
-  }
-
-  // The higher one comes first. `last`: the last block of its side.
-  [[nodiscard]] std::tuple<int, int> rank_of(const AddedBlock& block, const AddedBlock& last) const {
-    const SourceLine& first = block.first();
-    if (!block.has_head()) return {-100, 0};
-    if (first.section > 0) return {-first.section, 0};
-    if (first.in_string || first.continued) return {0, 0};
-    if (block.is_open) return {first.indent, first.depth_after < first.depth ? -2 : 0};
-    if (is_sequel(file_, first)) return {first.indent, first.statement().starts_with("else:") ? 2 : 3};
-    if (block.defines.kind == DefinitionKind::kImport) return {first.indent, 1};
-    return {first.indent, leaves_scope(file_, last.first()) && last.first().indent == first.indent ? -1 : 0};
-  }
-
-  [[nodiscard]] bool theirs_first(const AddedBlock& ours, const AddedBlock& theirs) const {
-    const auto own = rank_of(ours, ours_.back()), other = rank_of(theirs, theirs_.back());
-    if (own != other) return other > own;
-    const bool sorted = file_.is_lock || ours.defines.kind == DefinitionKind::kImport;
-    const auto order = [](const AddedBlock& block) {
-      return std::pair(block.first().statement().starts_with("from "), block.text());
-    };
-    return sorted && order(theirs) < order(ours);
-  }
-
-  bool add_up_to(std::size_t ours_end, std::size_t theirs_end) {
-    while (next_ours_ < ours_end || next_theirs_ < theirs_end) {
-      if (next_theirs_ < theirs_end && dropped_[next_theirs_]) {
-        ++next_theirs_;
-        continue;
-      }
-      const bool from_theirs =
-          next_ours_ == ours_end ||
-          (next_theirs_ < theirs_end && theirs_first(ours_[next_ours_], theirs_[next_theirs_]));
-      const AddedBlock& block = from_theirs ? theirs_[next_theirs_++] : ours_[next_ours_++];
-      const bool unreached = last_ != nullptr && last_ + 1 != &block && leaves_scope(file_, last_->first()) &&
-                             block.has_head() && block.first().indent >= last_->first().indent;
-      if (unreached || (place_.whole_file && !stands_alone(block))) return false;
-      if (block.first().continued && !continue_last_line()) return false;
-      add(block, block.text());
-    }
-    return true;
-  }
-
-  // Both sides continue one line, and the first has ended it.
-  bool continue_last_line() {
-    if (last_ == nullptr || out_.ends_with("\\\n")) return true;
-    out_.insert(out_.size() - 1, " \\");
-    return last_->gap_after.empty() && std::ranges::all_of(last_->lines, &SourceLine::continued);
-  }
-
-  // Two new files of one name are joined only where they are collections, not two versions of one text.
-  [[nodiscard]] bool stands_alone(const AddedBlock& block) const {
-    const std::string_view name = checks::file_name(file_.path);
-    if (file_.format == Language::kProse) return nesting_ > 0;
-    const bool is_list = name.ends_with("ignore") || name == ".gitattributes" || name == "go.sum" ||
-                         name.starts_with("requirements");
-    const std::string_view head = block.first().statement();
-    return is_list || !block.has_head() || block.defines.kind != DefinitionKind::kNone ||
-           (nesting_ > 0 && head.starts_with('"')) || head.starts_with(R"(""")");
-  }
-
-  bool add_twins(const AddedBlock& ours, const AddedBlock& theirs) {
-    if (!is_group(ours) || !is_group(theirs) || ours.text() == theirs.text()) {
-      add(ours, ours.text());
+    at = entry_end(first);
+    if (at > end_ || side_[at - 1].depth_after != depth || head.in_string || head.continued ||
+        head.indent != out_.indent || head.section != out_.section)
+      return false;
+    const bool is_member = is_set_member(head.statement());
+    if (is_member && at == first + 1 && first == begin_ + out_.imports.size()) {
+      out_.imports.push_back(head.text);
       return true;
     }
-    const auto end_of = [&](const AddedBlock& block) {
-      const bool closed = block.lines.size() > block.head + 1 && block.first().section == 0 &&
-                          block.lines.back().indent == block.first().indent;
-      return block.lines.last(closed ? 1 : 0);
-    };
-    const auto members_of = [&](const AddedBlock& block) {
-      return block.lines.subspan(block.head + 1, block.lines.size() - block.head - 1 - end_of(block).size());
-    };
-    const std::string_view end = checks::text_of(end_of(ours));
-    if (nesting_ >= kMaxGroupNesting || without_comma(end) != without_comma(checks::text_of(end_of(theirs))))
-      return false;
-    const auto members =
-        AdditionMerge(file_, members_of(ours), members_of(theirs), {false, place_.whole_file}, nesting_ + 1)
-            .merge();
-    if (members) add(ours, std::string(key_of(ours)) + *members + std::string(end));
-    return members.has_value();
+    const std::string name = is_member ? std::string(head.statement()) : name_of(head);
+    out_.names.insert(name);
+    return !name.empty();
   }
 
-  void add(const AddedBlock& block, std::string_view text) {
-    const bool in_list = place_.after_comma || file_.path.ends_with(".json");
-    if (in_list && comma_at_ != 0 && block.has_head() && block.first().depth > 0 && !block.is_open)
-      out_.insert(comma_at_, ",");
-    const std::string_view gap = last_ == nullptr ? "" : last_->gap_after;
-    out_.append(gap.size() > block.gap_before.size() ? gap : block.gap_before).append(text);
-    last_ = &block;
-    const SourceLine* line = last_code_line(block.lines);
-    if (line == nullptr) return;
-    const std::string_view code = line->statement();
-    const std::string_view rest(code.data() + code.size(), block.text().data() + block.text().size());
-    comma_at_ = code.ends_with(',') || block.is_open ? 0 : out_.size() - rest.size();
+  [[nodiscard]] std::string_view parent_of(std::size_t head) const {
+    for (std::size_t at = head; at-- > 0 && side_[head].indent > 0;) {
+      const SourceLine& line = side_[at];
+      if (line.indent < side_[head].indent && !line.in_string && line.statement().size() > 1)
+        return line.statement();
+    }
+    return {};
+  }
+
+  // Beyond the addition, if the entry takes in lines that were there before.
+  [[nodiscard]] std::size_t entry_end(std::size_t first) const {
+    const SourceLine& head = side_[first];
+    std::size_t end = first + 1;
+    for (std::size_t at = end; at < side_.size() && end <= end_; ++at) {
+      const SourceLine& line = side_[at];
+      if (line.indent < 0 || (line.statement().empty() && line.indent <= head.indent)) continue;
+      const bool is_item = file_.syntax == FileSyntax::kYaml && line.statement().starts_with('-');
+      const bool nested = head.section > 0
+                              ? line.section == 0 || line.section > head.section
+                              : line.indent > head.indent ||
+                                    (line.indent == head.indent && (is_item || is_block_end(file_, line)));
+      if (!nested && !line.in_string && !line.continued && line.depth <= head.depth) break;
+      end = at + 1;
+    }
+    return end;
+  }
+
+  [[nodiscard]] DefinitionKind kind_of(std::string_view statement) const {
+    return checks::definition_in(file_.path, file_.format, statement).kind;
+  }
+
+  // Whether it means the same in any order, and twice no more than once.
+  [[nodiscard]] bool is_set_member(std::string_view head) const {
+    if (file_.syntax == FileSyntax::kIgnoreList) return !head.starts_with('!');
+    if (file_.syntax == FileSyntax::kRequirements) return !head.starts_with('-');
+    if (file_.syntax != FileSyntax::kProgram) return false;
+    if (kind_of(parent_) == DefinitionKind::kImport)
+      return file_.format == Language::kGo || head.ends_with(',');
+    const bool only_for_effect = file_.format == Language::kJavaScript &&
+                                 (head.starts_with("import '") || head.starts_with("import \""));
+    return kind_of(head) == DefinitionKind::kImport && !only_for_effect && !head.ends_with("import *");
+  }
+
+  [[nodiscard]] std::string name_in_program(const SourceLine& head) const {
+    static const RE2 kConstant(R"((?:export )?(?:const )?[A-Z][A-Z\d_]* = (?:[\d.]+|"[^"]*"|'[^']*');?)"
+                               R"(|(?:const|var) \w+ = require\([^()]+\);?)");
+    const std::string_view code = head.statement();
+    const checks::Definition found = checks::definition_in(file_.path, file_.format, code);
+    if (found.kind == DefinitionKind::kValue)
+      return head.indent == 0 && RE2::FullMatch(re2_text(code), kConstant) ? found.name : "";
+    const bool among_statements =
+        checks::contains(parent_, "(") && kind_of(parent_) != DefinitionKind::kGroup;
+    return among_statements || code.starts_with("case ") ? "" : found.name;
+  }
+
+  // Empty: it is not known to be independent of its neighbours.
+  [[nodiscard]] std::string name_of(const SourceLine& head) const {
+    // Keys that are patterns or paths are usually tried in their order.
+    static const RE2 kPlainKey(R"(\[?[\w@$][^*^|<{]*)");
+    static const RE2 kResource(R"re(^<([\w-]+ name="[^"]+"))re");
+    const std::string_view code = head.statement();
+    std::string name;
+    switch (file_.syntax) {
+      case FileSyntax::kProgram:
+        return name_in_program(head);
+      case FileSyntax::kProse:
+        return head.section > 0 || code.starts_with("- ") || code.starts_with("* ") ? std::string(code) : "";
+      case FileSyntax::kXml:
+        return parent_.starts_with("<resources") && RE2::PartialMatch(re2_text(code), kResource, &name) ? name
+                                                                                                        : "";
+      case FileSyntax::kSettings:
+        if (head.indent > 0) return "";  // part of a value
+        [[fallthrough]];
+      case FileSyntax::kJson:
+      case FileSyntax::kYaml:
+        name = checks::definition_in(file_.path, file_.format, code).name;
+        return RE2::FullMatch(name, kPlainKey) && !in_block_scalar() ? name : "";
+      default:
+        return "";
+    }
+  }
+
+  // Lines of a script in YAML can look like keys.
+  [[nodiscard]] bool in_block_scalar() const {
+    static const RE2 kOpens(R"([:-] +[|>][-+\d]*$)");
+    int indent = out_.indent;
+    for (std::size_t at = begin_; file_.syntax == FileSyntax::kYaml && indent > 0 && at-- > 0;) {
+      const SourceLine& line = side_[at];
+      if (line.indent >= indent || line.statement().empty()) continue;
+      if (RE2::PartialMatch(re2_text(line.statement()), kOpens)) return true;
+      indent = line.indent;
+    }
+    return false;
   }
 
   const MergedFile& file_;
-  const AddedBlocks ours_;
-  const AddedBlocks theirs_;
-  const AdditionPlace place_;
-  const int nesting_;
-  std::vector<bool> dropped_;  // of theirs
-  std::size_t next_ours_ = 0;
-  std::size_t next_theirs_ = 0;
-  std::string out_;
-  const AddedBlock* last_ = nullptr;
-  std::size_t comma_at_ = 0;  // where the last element lacks a comma; 0: it does not
+  const LineSpan side_;
+  const std::size_t begin_;
+  const std::size_t end_;
+  std::string_view parent_;  // the line that the entries are nested in; empty: none
+  Addition out_;
 };
+
+bool shares_a_name(const Addition& one, const Addition& other) {
+  const auto is_taken = [&](std::string_view name) {
+    return other.names.contains(std::string(checks::without_blanks(name)));
+  };
+  return std::ranges::any_of(one.names, is_taken) || std::ranges::any_of(one.imports, is_taken);
+}
+
+// Each side's order is kept. The result is sorted if both are, as linters ask.
+std::string joined_imports(Sequence ours, Sequence theirs) {
+  const auto order = [](std::string_view line) {
+    return std::tuple(!line.starts_with("package ") && !line.starts_with("from __future__"),
+                      line.starts_with("from "), line);
+  };
+  const std::set<std::string_view> known(ours.begin(), ours.end());
+  std::string out;
+  auto next = ours.begin();
+  for (const std::string_view line : theirs) {
+    if (known.contains(line)) continue;
+    while (next != ours.end() && order(*next) < order(line)) out += *next++;
+    out += line;
+  }
+  while (next != ours.end()) out += *next++;
+  return out;
+}
 
 }  // namespace
 
@@ -313,17 +231,22 @@ bool is_preamble(const MergedFile& file, const SourceLine& line) {
                             file.format == Language::kJavaScript);
 }
 
-bool is_sequel(const MergedFile& file, const SourceLine& line) {
-  static const RE2 kSequel(
-      R"(^(?:[)\]}]|\{$|(?:else|elif|elsif|except|catch|finally|rescue)(?:$|[:{(]| [^=]))"
-      R"(|(?:end|fi|done|esac|then|do)$))");
-  return !line.in_string && checks::is_program(file.format) &&
-         RE2::PartialMatch(re2_text(line.statement()), kSequel);
+bool is_block_end(const MergedFile& file, const SourceLine& line) {
+  const std::string_view code = line.statement();
+  return !line.in_string && file.format != Language::kProse &&
+         (code.find_first_of(")]}") == 0 || code == "end" || code.starts_with("</"));
 }
 
-std::optional<std::string> merge_additions(const MergedFile& file, LineSpan ours, LineSpan theirs,
-                                           AdditionPlace place) {
-  return AdditionMerge(file, ours, theirs, place, 0).merge();
+std::optional<std::string> merge_additions(const MergedFile& file, const Insertion& ours,
+                                           const Insertion& theirs) {
+  const std::optional<Addition> first = AdditionReader(file, ours).read();
+  const std::optional<Addition> second = AdditionReader(file, theirs).read();
+  if (!first || !second || first->indent != second->indent || first->section != second->section ||
+      shares_a_name(*first, *second) || shares_a_name(*second, *first))
+    return std::nullopt;
+  std::string out = joined_imports(first->imports, second->imports).append(first->rest);
+  if (first->rest != second->rest) out += second->rest;  // equal ones are only blank lines
+  return out;
 }
 
 }  // namespace ez::agents::rules

@@ -5,31 +5,24 @@
 #include <string>
 
 #include "checks/reading/source_lines.h"
+#include "worker/merge/rules/merged_file.h"
+#include "worker/merge/rules/sequence_diff.h"
 
 namespace ez::agents::rules {
 
-// What the rules know of a file from its name.
-struct MergedFile {
-  std::string_view path;
-  checks::Language format = checks::Language::kData;
-  bool is_lock = false;   // its entries are sorted
-  bool is_build = false;  // blanks separate the elements of its lists
+struct Insertion {
+  checks::LineSpan side;  // the whole file
+  Edit edit;
 };
 
-struct AdditionPlace {
-  bool after_comma = false;  // on both sides, the line before it ends with one
-  bool whole_file = false;   // both sides created the file
-};
-
-// Each addition is split into blocks: a statement, definition or entry with all that is nested in it. Blocks
-// stay whole and in their order, ours first, and what continues the text above comes before what is new.
-// Imports, definitions and entries that both sides add are kept once. Nullopt: the two exclude each other.
-[[nodiscard]] std::optional<std::string> merge_additions(const MergedFile& file, checks::LineSpan ours,
-                                                         checks::LineSpan theirs, AdditionPlace place);
+// Both additions, each in one piece, ours first. Imports that they begin with come before both, each once.
+// Nullopt: one of them has more than whole, named entries whose order means nothing, or they share a name.
+[[nodiscard]] std::optional<std::string> merge_additions(const MergedFile& file, const Insertion& ours,
+                                                         const Insertion& theirs);
 
 // Whether the line belongs to the definition below it: a comment, a decorator or an attribute.
 [[nodiscard]] bool is_preamble(const MergedFile& file, const checks::SourceLine& line);
-// Whether it belongs to the statement above it: a closing bracket, `else` and the like.
-[[nodiscard]] bool is_sequel(const MergedFile& file, const checks::SourceLine& line);
+// Whether it ends the block above it.
+[[nodiscard]] bool is_block_end(const MergedFile& file, const checks::SourceLine& line);
 
 }  // namespace ez::agents::rules

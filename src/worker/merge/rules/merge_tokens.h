@@ -1,4 +1,4 @@
-// Merging lines that both sides changed. Pure.
+// Merging lines that both sides changed: for the names of an import, and for proposals to a person. Pure.
 #pragma once
 
 #include "worker/merge/rules/merge_additions.h"

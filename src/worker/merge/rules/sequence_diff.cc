@@ -46,6 +46,26 @@ IndexPairs unique_pairs(Sequence base, Sequence side) {
   return chain;
 }
 
+// The pairs (i, j), ascending in both, with the highest total weight. A weight of 0 is no pair.
+IndexPairs best_pairs(std::size_t rows, std::size_t columns,
+                      const std::function<int(std::size_t, std::size_t)>& weight) {
+  std::vector<int> table((rows + 1) * (columns + 1));
+  const auto best = [&](std::size_t i, std::size_t j) -> int& { return table[i * (columns + 1) + j]; };
+  for (std::size_t i = rows; i-- > 0;) {
+    for (std::size_t j = columns; j-- > 0;)
+      best(i, j) = std::max({best(i + 1, j), best(i, j + 1), best(i + 1, j + 1) + weight(i, j)});
+  }
+  IndexPairs pairs;
+  for (std::size_t i = 0, j = 0; i < rows && j < columns;) {
+    if (const int own = weight(i, j); own > 0 && best(i, j) == best(i + 1, j + 1) + own) {
+      pairs.emplace_back(i++, j++);
+    } else {
+      ++(best(i + 1, j) >= best(i, j + 1) ? i : j);
+    }
+  }
+  return pairs;
+}
+
 Edits unshifted_edits(Sequence base, Sequence side) {
   Edits done, open{{0, base.size(), 0, side.size()}};
   std::size_t steps = 0;
@@ -96,25 +116,6 @@ Edit shifted_down(const Edit& edit) {
 }
 
 }  // namespace
-
-IndexPairs best_pairs(std::size_t rows, std::size_t columns,
-                      const std::function<int(std::size_t, std::size_t)>& weight) {
-  std::vector<int> table((rows + 1) * (columns + 1));
-  const auto best = [&](std::size_t i, std::size_t j) -> int& { return table[i * (columns + 1) + j]; };
-  for (std::size_t i = rows; i-- > 0;) {
-    for (std::size_t j = columns; j-- > 0;)
-      best(i, j) = std::max({best(i + 1, j), best(i, j + 1), best(i + 1, j + 1) + weight(i, j)});
-  }
-  IndexPairs pairs;
-  for (std::size_t i = 0, j = 0; i < rows && j < columns;) {
-    if (const int own = weight(i, j); own > 0 && best(i, j) == best(i + 1, j + 1) + own) {
-      pairs.emplace_back(i++, j++);
-    } else {
-      ++(best(i + 1, j) >= best(i, j + 1) ? i : j);
-    }
-  }
-  return pairs;
-}
 
 Edits diff_sequences(Sequence base, Sequence side, const std::function<int(const Edit&)>& cost) {
   Edits edits = unshifted_edits(base, side);

@@ -26,10 +26,6 @@ using Sequence = std::span<const std::string_view>;
 // among equals last.
 [[nodiscard]] Edits diff_sequences(Sequence base, Sequence side, const std::function<int(const Edit&)>& cost);
 
-// The pairs (i, j), ascending in both, with the highest total weight. A weight of 0 is no pair.
-[[nodiscard]] std::vector<std::pair<std::size_t, std::size_t>> best_pairs(
-    std::size_t rows, std::size_t columns, const std::function<int(std::size_t, std::size_t)>& weight);
-
 // Edits of the two sides that depend on each other: they overlap, or insert at one place.
 struct EditGroup {
   Edit ours;  // both cover the same part of the base

@@ -5,21 +5,18 @@
 #include <array>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace ez::agents::rules {
 
 struct TextMerge {
-  std::string text;               // where no rule applies, it has both sides whole, ours first
-  bool joined_additions = false;  // both sides add lines at one place
-  bool merged_tokens = false;     // both sides change one line
-  // Where no rule applies, or what is wrong with the result. Empty: it may be checked and taken.
-  std::vector<std::string> problems = {};
+  std::string text;               // with a problem, it is only a proposal for a person
+  bool joined_additions = false;  // somewhere it has both sides whole, ours first
+  // Where no rule applies, or what verify_merge.h finds. Empty: it may be checked and taken.
+  std::string problem = "";
 };
 
-// `texts`: base, ours, theirs. `has_base`: false when both sides created the file. Line ends, a byte order
-// mark and a missing last line end are merged apart from the lines.
-[[nodiscard]] TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3>& texts,
-                                   bool has_base);
+// `texts`: base, ours, theirs, which git could not merge. Line ends, a byte order mark and a missing last
+// line end are merged apart from the lines.
+[[nodiscard]] TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3>& texts);
 
 }  // namespace ez::agents::rules

@@ -12,8 +12,8 @@ constexpr const char* kRefused = "refused";
 
 std::string settled(std::string_view path, std::string_view base, std::string_view ours,
                     std::string_view theirs) {
-  const TextMerge merged = merge_text(path, {base, ours, theirs}, !base.empty());
-  return merged.problems.empty() ? merged.text : kRefused;
+  const TextMerge merged = merge_text(path, {base, ours, theirs});
+  return merged.problem.empty() ? merged.text : kRefused;
 }
 
 // What results when both sides put their text between `above` and `below`.
@@ -32,63 +32,78 @@ TEST(TextMerge, AddedBlocksStayWholeWhateverLinesTheyShare) {
   EXPECT_EQ(between("t.py", "import x\n", a, b, old), a + b);
   const std::string c = "\nfunc C() {\n\treturn\n}\n", d = "\nfunc D() {\n\treturn\n}\n";
   EXPECT_EQ(between("t.go", "func Old() {\n\treturn\n}\n", c, d), c + d);
-  const std::string e = "    ok = e()\n    assert ok\n", f = "    ok = f()\n    assert ok\n";
-  EXPECT_EQ(between("t.py", "def test():\n    start()\n", e, f), e + f);
 }
 
-TEST(TextMerge, WhatBothSidesAddIsKeptOnce) {
+TEST(TextMerge, IndependentEntriesAreJoined) {
+  for (const auto& [path, above, ours, theirs, below] : std::vector<std::array<const char*, 5>>{
+           {"a.py", "A = 1\n", "B = 20\n", "C = 30\n", ""},
+           {"a.py", "from m import (\n", "    a,\n", "    b,\n", ")\n"},
+           {"a.go", "import (\n", "\t\"fmt\"\n", "\t\"os\"\n", ")\n"},
+           {"a.test.js", "describe('x', () => {\n", "  it('a', () => {\n    is(3);\n  });\n",
+            "  it('b', () => {\n    is(3);\n  });\n", "});\n"},
+           {"A.java", "class A {\n", "  @Override\n  void a() {\n  }\n", "  @Override\n  void b() {\n  }\n",
+            "}\n"},
+           {"p.json", "{\n  \"a\": 1", ",\n  \"b\": 2", ",\n  \"c\": 3", "\n}\n"},
+           {"Cargo.toml", "[dependencies]\n", "a = \"1.0\"\n", "b = \"1.0\"\n", ""},
+           {"requirements.txt", "a==1\n", "b==2\n", "c==2\n", ""},
+           {"NEWS.md", "", "One\n===\n\n- a\n\n", "Two\n===\n\n- b\n\n", "1.0\n===\n\n- old\n"}})
+    EXPECT_EQ(between(path, above, ours, theirs, below), std::string(ours) + theirs) << path;
+}
+
+TEST(TextMerge, ImportsAreKeptOnceAndSorted) {
   EXPECT_EQ(between("a.py", "import a\n", "import re\nimport sys\n", "import os\nimport re\n"),
             "import os\nimport re\nimport sys\n");
-  const std::string helper = "\ndef helper():\n    pass\n";
-  EXPECT_EQ(between("a.py", "x = 1\n", helper + "\ndef a(): pass\n", helper + "\ndef b(): pass\n"),
-            helper + "\ndef a(): pass\n\ndef b(): pass\n");
-  EXPECT_EQ(between("NEWS.md", "# News\n", "\n## Next\n\n- a\n", "\n## Next\n\n- b\n", "\n## 1.0\n\n- old\n"),
-            "\n## Next\n\n- a\n\n- b\n");
-}
-
-TEST(TextMerge, AnUnderlinedTitleThatBothAddIsKeptOnce) {
-  for (const char* path : {"NEWS.rst", "NEWS.md"}) {
-    EXPECT_EQ(between(path, "", "Next\n====\n\n- a\n\n", "Next\n====\n\n- b\n\n", "1.0\n===\n\n- old\n"),
-              "Next\n====\n\n- a\n\n- b\n\n");
-    EXPECT_EQ(between(path, "", "One\n===\n\n- a\n\n", "Two\n===\n\n- b\n\n", "1.0\n===\n\n- old\n"),
-              "One\n===\n\n- a\n\nTwo\n===\n\n- b\n\n");
-  }
+  EXPECT_EQ(between("a.py", "from m import A, ", "Y, ", "X, ", "Z\n"), "X, Y, ");
+  EXPECT_EQ(between("a.js", "import { a", ", b", ", c", " } from './m';\n"), ", b, c");
 }
 
 TEST(TextMerge, AddedLinesGetTheLineEndsOfTheirFile) {
   EXPECT_EQ(between("NEWS.md", "- old\r\n", "- a\n", "- b\n"), "- a\r\n- b\r\n");
 }
 
-TEST(TextMerge, LinesStayWithWhatTheyBelongTo) {
-  EXPECT_EQ(between("t.py", "def a():\n    one()\n", "\ndef b():\n    pass\n", "    two()\n"),
-            "    two()\n\ndef b():\n    pass\n");
-  EXPECT_EQ(between("t.py", "import x\n\n", "@slow\n", "def b():\n    pass\n\n", "def a():\n    one()\n"),
-            "def b():\n    pass\n\n@slow\n");
-  EXPECT_EQ(between("t.py", "if a:\n    one()\n", "done()\n", "elif b:\n    two()\n"),
-            "elif b:\n    two()\ndone()\n");
-  EXPECT_EQ(between("t.py", "def a():\n    one()\n", "    return 1\n", "    two()\n"),
-            "    two()\n    return 1\n");
-  EXPECT_EQ(between("a.toml", "[a]\nx = 1\n", "\n[b]\ny = 1\n", "y = 2\n"), "y = 2\n\n[b]\ny = 1\n");
-  EXPECT_EQ(settled("t.py", "def a():\n    one()\ndef b():\n    two()\n", "def a():\n    one()\n",
-                    "def a():\n    one()\ndef b():\n    two()\n    three()\n"),
-            kRefused);
-  EXPECT_EQ(settled("t.py", "one()\ntwo()\n", "if x:\n    one()\n    two()\n", "one()\nnew()\ntwo()\n"),
-            kRefused);
+TEST(TextMerge, AdditionsThatMayDependOnEachOtherAreRefused) {
+  for (const auto& [path, above, ours, theirs, below] : std::vector<std::array<const char*, 5>>{
+           {"a.py", "def pay():\n", "    # why\n    charge()\n", "    charge()\n", "    return\n"},
+           {"a.py", "M = [\n", "    (3, 'a'),\n", "    (3, 'b'),\n", "]\n"},
+           {"a.py", "import m\n", "def step_003_a():\n    a()\n", "def step_3_b():\n    b()\n", ""},
+           {"a.py", "import m\n", "class A(M):\n    version = 1\n", "class B(M):\n    version = 1\n", ""},
+           {"a.go", "package m\n", "func upV3A() {\n}\n", "func upV3B() {\n}\n", ""},
+           {"a.h", "#define A 0x1\n", "#define B 0x2\n", "#define C 0x2\n", ""},
+           {"a.py", "import m\n", "@app.get('/<all>')\ndef a(): pass\n", "@app.get('/b')\ndef b(): pass\n",
+            ""},
+           {"a.js", "start();\n", "app.get('*', a);\n", "app.get('/b', b);\n", ""},
+           {"a.js", "import a from 'a';\n", "import './b.css';\n", "import './c.css';\n", ""},
+           {"a.py", "import x\n\n", "@slow\n", "def b():\n    pass\n\n", "def a():\n    one()\n"},
+           {"a.py", "def a():\n    one()\n", "\ndef b():\n    pass\n", "    two()\n", ""},
+           {"a.py", "def f(x", ", a=1", ", b=2", "):\n    pass\n"},
+           {"a.c", "if (a", " || b", " || c", ") stop();\n"},
+           {"a.toml", "[a]\nx = 1\n", "\n[b]\ny = 1\n", "y = 2\n", ""},
+           {"a.yaml", "steps:\n", "- run: a\n", "- run: b\n", ""},
+           {"a.yaml", "run: |\n", "  a=x\n", "  b=y\n", ""},
+           {"a.yaml", "a:\n  port: 80\n", "b:\n  port: 81\n", "c:\n  port: 81\n", ""},
+           {"a.json", "{\n", "  \"/*\": \"a\",\n", "  \"/b\": \"b\",\n", "  \"z\": 1\n}\n"},
+           {"strings.xml", "<resources>\n", " <string name=\"a\">x</string>\n",
+            " <string name=\"a\">y</string>\n", "</resources>\n"},
+           {"access.rules", "allow /a\n", "allow /*\n", "deny /b\n", ""},
+           {".gitignore", "a\n", "*.log\n", "!keep.log\n", ""},
+           {"go.sum", "a v1 h1:a=\n", "c v1 h1:c=\n", "b v1 h1:b=\n", ""}}) {
+    EXPECT_EQ(between(path, above, ours, theirs, below), kRefused) << path << " " << ours;
+    EXPECT_EQ(between(path, above, theirs, ours, below), kRefused) << path << " " << theirs;
+  }
+  EXPECT_EQ(settled("a.py", "a = 1\nb = 1\n", "a = 2\nb = 1\n", "a = 1\nb = 3\n"), kRefused);
 }
 
-TEST(TextMerge, ListsGetTheElementsOfBothSides) {
-  EXPECT_EQ(between("a.py", "def f(x", ", a=1", ", b=2", "):\n    pass\n"), ", a=1, b=2");
-  EXPECT_EQ(between("a.py", "from m import A, ", "Y, ", "X, ", "Z\n"), "X, Y, ");
-  EXPECT_EQ(between("a.py", "ALL = [", "'a'", "'b'", "]\n"), "'a', 'b'");
-  EXPECT_EQ(between("a.js", "const all = [", "[0, 1], ", "[0, 2], ", "[0, 3]];\n"), "[0, 1], [0, 2], ");
-  EXPECT_EQ(between("a.c", "if (a", " || b", " || c", ") stop();\n"), " || b || c");
-  EXPECT_EQ(between("Makefile", "SOURCES = a.c", " b.c", " c.c", "\n"), " b.c c.c");
-  EXPECT_EQ(between("Makefile", "S = a.c", " \\\n  b.c", " \\\n  c.c", "\n"), " \\\n  b.c \\\n  c.c");
-  EXPECT_EQ(between("p.json", "{\n  \"a\": 1", ",\n  \"b\": 2", ",\n  \"c\": 3", "\n}\n"),
-            ",\n  \"b\": 2,\n  \"c\": 3");
-  EXPECT_EQ(settled("a.py", "f(a)\n", "f(\n    a,\n    b=1,\n)\n", "f(a, c=2)\n"),
-            "f(\n    a,\n    b=1,\n    c=2,\n)\n");
-  EXPECT_EQ(settled("a.py", "f(a=1, b=2)\n", "f(a=5, b=2)\n", "f(a=1, b=7)\n"), "f(a=5, b=7)\n");
+TEST(TextMerge, AProposalHasBothChangesOfALine) {
+  for (const auto& [path, base, ours, theirs, both] : std::vector<std::array<const char*, 5>>{
+           {"a.py", "f(a=1, b=2)\n", "f(a=5, b=2)\n", "f(a=1, b=7)\n", "f(a=5, b=7)\n"},
+           {"a.py", "f(a)\n", "f(\n    a,\n    b=1,\n)\n", "f(a, c=2)\n",
+            "f(\n    a,\n    b=1,\n    c=2,\n)\n"},
+           {"a.c", "if (a) f();\n", "if (a || b) f();\n", "if (a || c) f();\n", "if (a || b || c) f();\n"},
+           {"Makefile", "S = a.c\n", "S = a.c b.c\n", "S = a.c c.c\n", "S = a.c b.c c.c\n"}}) {
+    const TextMerge merged = merge_text(path, {base, ours, theirs});
+    EXPECT_EQ(merged.text, both);
+    EXPECT_NE(merged.problem, "");
+  }
 }
 
 TEST(TextMerge, TwoReplacementsOfOneValueAreRefused) {
@@ -135,63 +150,20 @@ TEST(TextMerge, ANameThatIsDefinedTwiceIsRefused) {
            {"requirements.txt", "a==1\n", "b==1\n", "b>=2\n", ""},
            {"go.mod", "require (\n", "\tx.org/b v1.0.0\n", "\tx.org/b v1.1.0\n", ")\n"}})
     EXPECT_EQ(between(path, above, ours, theirs, below), kRefused) << path << " " << ours;
-  const std::string a = "- name: a\n  run: x\n", b = "- name: b\n  run: y\n";
-  EXPECT_EQ(between("a.yaml", "- name: old\n  run: x\n", a, b), a + b);
 }
 
 TEST(TextMerge, TwoNewFilesAreJoinedOnlyIfTheyAreCollections) {
-  const auto file = [](const std::string& imports, const std::string& tests) {
-    return imports + "import unittest\n\nclass T(unittest.TestCase):\n" + tests +
-           "\nif __name__ == '__main__':\n    unittest.main()\n";
-  };
-  const std::string a = "    def test_a(self):\n        pass\n", b = "    def test_b(self):\n        pass\n";
-  EXPECT_EQ(settled("t.py", "", file("import a\n", a), file("import b\n", b)),
-            file("import a\nimport b\n", a + b));
-  EXPECT_EQ(settled("a.json", "", "{\n  \"a\": 1\n}\n", "{\n  \"b\": 2\n}\n"),
-            "{\n  \"a\": 1,\n  \"b\": 2\n}\n");
+  EXPECT_EQ(settled("t.py", "", "import m\n\ndef a(): pass\n", "import m\n\ndef b(): pass\n"),
+            "import m\n\ndef a(): pass\n\ndef b(): pass\n");
   EXPECT_EQ(settled(".gitignore", "", "*.o\n/a\n", "*.o\n/b\n"), "*.o\n/a\n/b\n");
   for (const char* path : {"VERSION", "a.txt", "a.sh", "a.py"})
     EXPECT_EQ(settled(path, "", "one\n", "two\n"), kRefused) << path;
 }
 
-TEST(TextMerge, LockFilesStaySortedAndNameEachPackageOnce) {
-  const auto package = [](const std::string& name, const std::string& version = "1") {
-    return "\n[[package]]\nname = \"" + name + "\"\nversion = \"" + version + "\"\n";
-  };
-  EXPECT_EQ(between("Cargo.lock", package("a"), package("c") + package("d"), package("b") + package("d"),
-                    package("z")),
-            package("b") + package("c") + package("d"));
-  EXPECT_EQ(between("uv.lock", package("a"), package("b", "2"), package("b", "3"), package("z")), kRefused);
-  EXPECT_EQ(between("go.sum", "a v1 h1:a=\n", "c v1 h1:c=\n", "b v1 h1:b=\nc v1 h1:c=\n"),
-            "b v1 h1:b=\nc v1 h1:c=\n");
-}
-
 TEST(TextMerge, LineEndsAndTheByteOrderMarkAreKept) {
-  EXPECT_EQ(between("a.txt", "a\r\n", "b\r\n", "c\r\n"), "b\r\nc\r\n");
-  EXPECT_EQ(between("a.txt", "a", "\nb", "\nc"), "\nb\nc");
-  EXPECT_EQ(between("a.txt", "\xEF\xBB\xBF", "b\n", "c\n", "z\n"), "b\nc\n");
-  EXPECT_EQ(settled("a.txt", "a\n", "a\r\nb\r\n", "a\nc\n"), "a\r\nb\r\nc\r\n");
-}
-
-TEST(TextMerge, FunctionsAddedAnywhereAreAllKeptWhole) {
-  for (unsigned seed = 0; seed < 100; ++seed) {
-    std::mt19937 random(seed);
-    std::array<std::string, 3> texts;
-    std::vector<std::string> all;
-    for (std::size_t n = 0, size = 2 + random() % 10; n < size; ++n) {
-      std::string text = "\nfunc F" + std::to_string(n) + "() {\n";
-      for (auto lines = random() % 4; lines > 0; --lines)
-        text += random() % 2 == 0 ? "\tstep()\n" : "\tif a {\n\t}\n";
-      all.push_back(text + "}\n");
-      const std::size_t owner = n == 0 ? 0 : random() % 3;
-      for (std::size_t side = 0; side < texts.size(); ++side)
-        texts[side] += owner == 0 || owner == side ? all.back() : "";
-    }
-    const std::string merged = settled("a.go", texts[0], texts[1], texts[2]);
-    for (const std::string& text : all)
-      ASSERT_NE(merged.find(text), std::string::npos) << "seed " << seed << merged;
-    EXPECT_EQ(merged.size(), texts[1].size() + texts[2].size() - texts[0].size()) << "seed " << seed;
-  }
+  EXPECT_EQ(between("a.txt", "- a", "\n- b", "\n- c"), "\n- b\n- c");
+  EXPECT_EQ(between("a.txt", "\xEF\xBB\xBF", "- b\n", "- c\n", "- z\n"), "- b\n- c\n");
+  EXPECT_EQ(settled("a.txt", "- a\n", "- a\r\n- b\r\n", "- a\n- c\n"), "- a\r\n- b\r\n- c\r\n");
 }
 
 TEST(TextMerge, AnyTextIsReadAndAChangeOfOneSideIsTaken) {
@@ -212,8 +184,8 @@ TEST(TextMerge, AnyTextIsReadAndAChangeOfOneSideIsTaken) {
     const std::string both = settled(path, base, ours, theirs);
     EXPECT_EQ(both, settled(path, base, ours, theirs)) << "seed " << seed;
     if ((base + ours).find('\r') != std::string::npos) continue;
-    EXPECT_EQ(settled(path, base, ours, base), ours) << "seed " << seed;
-    EXPECT_EQ(settled(path, base, base, ours), ours) << "seed " << seed;
+    EXPECT_EQ(merge_text(path, {base, ours, base}).text, ours) << "seed " << seed;
+    EXPECT_EQ(merge_text(path, {base, base, ours}).text, ours) << "seed " << seed;
   }
 }
 
