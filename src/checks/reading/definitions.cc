@@ -68,7 +68,10 @@ Definition definition_in_data(std::string_view path, re2::StringPiece text) {
       R"(\s*(?:[:?<>~!]?=|[<>]|:(?:\s|$|["\[{\d])))");
   static const RE2 kSection(R"(^(\[[^\[\]]+\])$)");
   static const RE2 kModule(R"(^(?:require )?(\S+) v\d)");
+  static const RE2 kUnpinned(R"((\w[\w.-]*)(?:\[[\w,]+\])?)");
   std::string first, second, third;
+  if (path.ends_with(".txt") && RE2::FullMatch(text, kUnpinned, &first))
+    return {DefinitionKind::kValue, first};
   if (file_name(path) == "go.mod" && RE2::PartialMatch(text, kModule, &first))
     return {DefinitionKind::kValue, first};
   if (RE2::PartialMatch(text, kKey, &first, &second, &third) && third != ".PHONY")

@@ -245,6 +245,7 @@ std::optional<std::string> merge_additions(const MergedFile& file, const Inserti
       shares_a_name(*first, *second) || shares_a_name(*second, *first))
     return std::nullopt;
   std::string out = joined_imports(first->imports, second->imports).append(first->rest);
+  if (first->section > 0 && !out.ends_with("\n\n") && !second->rest.starts_with('\n')) out += '\n';
   if (first->rest != second->rest) out += second->rest;  // equal ones are only blank lines
   return out;
 }

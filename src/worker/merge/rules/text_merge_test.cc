@@ -50,6 +50,10 @@ TEST(TextMerge, IndependentEntriesAreJoined) {
     EXPECT_EQ(between(path, above, ours, theirs, below), std::string(ours) + theirs) << path;
 }
 
+TEST(TextMerge, ABlankLineSeparatesJoinedSections) {
+  EXPECT_EQ(between("a.rst", "x\n\n", "One\n===\na\n", "Two\n===\nb\n"), "One\n===\na\n\nTwo\n===\nb\n");
+}
+
 TEST(TextMerge, ImportsAreKeptOnceAndSorted) {
   EXPECT_EQ(between("a.py", "import a\n", "import re\nimport sys\n", "import os\nimport re\n"),
             "import os\nimport re\nimport sys\n");
@@ -148,6 +152,7 @@ TEST(TextMerge, ANameThatIsDefinedTwiceIsRefused) {
            {"a.ini", "[a]\n", "port = 1\n", "port = 2\n", ""},
            {"a.json", "{\n", "  \"b\": 1,\n", "  \"b\": 2,\n", "  \"z\": 1\n}\n"},
            {"requirements.txt", "a==1\n", "b==1\n", "b>=2\n", ""},
+           {"requirements.txt", "a==1\n", "b\n", "b~=2.0\n", ""},
            {"go.mod", "require (\n", "\tx.org/b v1.0.0\n", "\tx.org/b v1.1.0\n", ")\n"}})
     EXPECT_EQ(between(path, above, ours, theirs, below), kRefused) << path << " " << ours;
 }

@@ -2,9 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
+#include <cstdlib>
 #include <random>
-#include <set>
 
 #include "worker/merge/rules/text_merge.h"
 
@@ -106,11 +105,11 @@ BlockPair random_block_pair(const BlockFormat& format, std::mt19937& random) {
   return pair;
 }
 
-TEST(VerifyMerge, NoLineIsLostInTenThousandPairs) {
-  constexpr unsigned kPairsOfAFormat = 1'000;
+TEST(VerifyMerge, NoLineIsLostInRandomPairs) {
+  const unsigned pairs = std::getenv("EZ_SOAK") != nullptr ? 1'000 : 100;  // of each format
   for (const BlockFormat& format : block_formats()) {
     unsigned taken = 0;
-    for (unsigned seed = 0; seed < kPairsOfAFormat; ++seed) {
+    for (unsigned seed = 0; seed < pairs; ++seed) {
       SCOPED_TRACE(std::string(format.path) + ", seed " + std::to_string(seed));
       std::mt19937 random(seed);
       const BlockPair pair = random_block_pair(format, random);
@@ -128,8 +127,7 @@ TEST(VerifyMerge, NoLineIsLostInTenThousandPairs) {
       ASSERT_NE(settlement_damage(MergedFile(format.path), sides, damaged), "") << damaged;
     }
     RecordProperty(format.path, static_cast<int>(taken));
-    EXPECT_TRUE(format.is_settled ? taken > kPairsOfAFormat * 3 / 4 : taken == 0)
-        << format.path << " " << taken;
+    EXPECT_TRUE(format.is_settled ? taken > pairs * 3 / 4 : taken == 0) << format.path << " " << taken;
   }
 }
 
