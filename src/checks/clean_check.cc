@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "checks/colleagues.h"
+#include "checks/hidden_failures.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "sandbox/files.h"
@@ -76,6 +77,10 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
     ran.ran = looked;
     return ran;
   });
+  if (!job.item.checks.is_null() && !job.item.checks.bool_or("gated", false)) {
+    const std::string& head = item.workspace.run_head;
+    tolerate_hidden_failures(job.of(item), command.script, head.empty() ? item.workspace.base : head, run);
+  }
   if (run.ran.ok()) return run;
   const Error error = run.ran.error();
   job.log.note(error.to_string());

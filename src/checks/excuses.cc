@@ -259,7 +259,16 @@ CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses) {
 }
 
 void allow_mere_build(const Workplace& place, CheckRun& run) {
-  if (!run.passed() || run.shortfall != kOnlyBuilt) return;
+  if (!run.passed() || run.shortfall.empty() || !run.tests->ran_none() || run.tests->unfinished) return;
+  if (run.shortfall != kOnlyBuilt) {
+    if (place.item().checks.bool_or("gated", false)) return;
+    if (place.workspace().request().mode == WorkspaceMode::kWrite) {
+      const auto before =
+          run_clean_check(place.job(), place.workspace().start(), limited_by(run.process.duration));
+      if (!before.ok() || (before->tests && !before->tests->ran_none())) return;
+    }
+    return run.shortfall.clear();
+  }
   if (const Git* git = place.workspace().git(); git != nullptr && !place.workspace().start().empty()) {
     GitCall search;
     search.arguments = {"grep",

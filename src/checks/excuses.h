@@ -33,8 +33,8 @@ struct Excuses {
 // The run that decides: `first`, or a later one that lists what was excused.
 [[nodiscard]] CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses);
 
-// Go, cargo and Maven also build the project. Takes the shortfall from a run in which they found no test, if
-// they found none before the work either.
+// Takes the shortfall from a run without tests, if none ran before the work either. For protected work under
+// a gate, only where the runner has built the project: Go, cargo and Maven.
 void allow_mere_build(const Workplace& place, CheckRun& run);
 
 // A check after the attempt: at a merge, on the final tree, or for a person. It excuses no old failure that

@@ -4,7 +4,7 @@
 
 #include "base/shortened.h"
 #include "checks/excuses.h"
-#include "checks/verdict_cache.h"
+#include "checks/merged_check.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/run_merges.h"
 
@@ -20,17 +20,27 @@ protocol::TaskResult result_of_check(const Job& job, const std::string& commit, 
     conclude(job, Error(Code::TaskCancelled, "cancelled before the check"), result);
     return result;
   }
-  checks::CheckCommand command{job.item.merge.verify};
-  command.reuse = reuse;
-  const checks::CheckOnCommit run_on = [&job](const std::string& at, const checks::CheckCommand& what) {
-    return checks::check_tree(job, {view_of(job.item, at), true}, what);
-  };
-  checks::CheckRun run =
-      checks::check_as_agreed(job, command, commit, job.item.merge.green_at, false, run_on);
+  const protocol::WorkItem& item = job.item;
+  checks::MergedRequest request{commit, std::string(item.checks.string_or("checked", item.merge.green_at)),
+                                ""};
+  request.certain = true;
+  request.reuse = reuse;
+  request.agent_work = item.checks.find("agent_work");
+  std::vector<std::string> scripts;
+  for (const protocol::MergeCheck& check : item.merge.checks) scripts.push_back(check.script);
+  if (scripts.empty()) scripts.push_back(item.merge.verify);
+  checks::CheckRun run;
+  for (const std::string& script : scripts) {
+    request.script = script;
+    checks::MergedCheck check = checks::check_merged(job, request);
+    check.add_facts(result.evidence);
+    run = std::move(check.run);
+    if (!run.passed()) break;
+  }
   result.remarks = checks::test_remarks(run);
   conclude(job, run.verdict(), result);
   result.exit_code = run.failed_with;
-  if (!run.environment.empty()) result.evidence = Value::Map{{"environment", run.environment}};
+  if (!run.environment.empty()) result.evidence.set("environment", run.environment);
   if (run.retried) result.evidence.set("retried", true);
   if (!run.passed()) result.findings = std::move(run.text);
   return result;

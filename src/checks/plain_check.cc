@@ -4,9 +4,12 @@
 #include <filesystem>
 
 #include "checks/excuses.h"
+#include "checks/hidden_failures.h"
+#include "checks/merged_check.h"
 #include "checks/verdict_turn.h"
 #include "checks/workspace_state.h"
 #include "environments/key.h"
+#include "orchestration/applied_check.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents::checks {
@@ -42,6 +45,12 @@ PlainCheck::Verdict PlainCheck::run() {
     return last_;
   }
   place_.log().note("verify: " + check_name(place_.item().verify));
+  const Workspace& workspace = place_.workspace();
+  if (std::string_view(place_.item().run_command) == orchestration::kAppliedCheck &&
+      workspace.git() != nullptr) {
+    const Result<CheckRun> ran = check_applied(place_.job(), *workspace.git(), workspace.start());
+    return ran.ok() ? Verdict{ran->verdict(), ran->text, ran->failed_with} : Verdict{ran.error(), "", {}};
+  }
   // There is no tree to compare with, so only tests that are known as flaky are retried.
   const auto again = [this](const ExtraRun& extra) -> Result<CheckRun> {
     CheckCommand command{place_.item().verify};
@@ -49,7 +58,9 @@ PlainCheck::Verdict PlainCheck::run() {
     command.excused = extra.excused;
     return run_check(place_, command);
   };
-  CheckRun first = settle_check(place_.job(), run_in_place(), {again, false, true});
+  CheckRun first = run_in_place();
+  tolerate_hidden_failures(place_.job(), place_.item().verify, workspace.start(), first);
+  first = settle_check(place_.job(), std::move(first), {again, false, true});
   allow_mere_build(place_, first);
   first.demand_tests();
   if (VerdictCache* verdicts = place_.job().host.verdicts)
@@ -73,11 +84,26 @@ CheckRun PlainCheck::run_in_place() {
   CheckCommand command{job.item.verify};
   const bool may_serve = !is_quick_in_large_tree(place_, command.script) &&
                          outside_stamp(job, command.script) && began_at_run_head(workspace);
-  const std::string commit = may_serve ? commit_equal_to(place_) : "";
+  std::string commit = may_serve ? commit_equal_to(place_) : "";
+  const bool has_built = keep_built_files(commit.empty());
+  std::vector<std::string> brought;
+  if (!repeated_ && !commit.empty()) brought = job.host.workspaces.bring_ignored(workspace, commit);
+  if (!repeated_ && brought.empty()) {
+    brought = job.host.workspaces.bring_ignored(workspace, "");
+    if (!brought.empty()) commit.clear();  // they may never land, so this verdict serves no merge
+  }
   const RunInPlace check = [&](Workplace& place) {
-    return run_check_with_outputs(place, command, commit, repeated_);
+    return run_check_with_outputs(place, command, brought, repeated_);
   };
-  if (commit.empty()) return check(place_);
+  if (commit.empty()) {
+    CheckRun ran = check(place_);
+    if (!has_built || !ran.passed() || job.secrets.any()) return ran;
+    // A script that only builds has no merge whose check would hand its outputs on.
+    const auto changed =
+        workspace.git()->text(workspace.git_call({"status", "--porcelain", "--ignore-submodules"}));
+    if (changed.ok() && changed->empty()) WorkspaceManager::keep_ignored(workspace, workspace.start(), false);
+    return ran;
+  }
   command.results = place_.ez_dir();
   const SandboxSpec spec = place_.sandbox_spec();
   const bool setup_failed =
@@ -87,6 +113,17 @@ CheckRun PlainCheck::run_in_place() {
   CheckRun ran = turn.run(place_, check);
   if (ran.passed() && job.item.prompt.empty()) WorkspaceManager::keep_ignored(workspace, commit, false);
   return ran;
+}
+
+bool PlainCheck::keep_built_files(bool may_have_any) const {
+  const Job& job = place_.job();
+  const Workspace& workspace = place_.workspace();
+  if (job.host.verdicts == nullptr || !job.item.prompt.empty() || workspace.ground() != nullptr ||
+      workspace.request().mode != WorkspaceMode::kWrite)
+    return false;
+  const auto built = may_have_any ? BuiltFiles::take(workspace) : nullptr;
+  job.host.verdicts->keep_built(job, built);
+  return built != nullptr;
 }
 
 std::optional<std::string> PlainCheck::state_stamp() const {
@@ -159,6 +196,7 @@ std::string PlainCheck::check_commit(const std::string& commit, Verdict& verdict
     CheckCommand command{job.item.verify};
     command.results = place_.ez_dir();
     CheckRun again = check_tree(job, std::move(tree), command);
+    tolerate_hidden_failures(job, command.script, place_.workspace().start(), again);
     allow_mere_build(place_, again);
     again.demand_tests();
     verdict = {again.verdict(), std::move(again.text),

@@ -26,6 +26,8 @@ class PlainCheck {
 
  private:
   [[nodiscard]] CheckRun run_in_place();
+  // Keeps what a script has built for the later runs of its check. False: nothing.
+  bool keep_built_files(bool may_have_any) const;
   // Of all that the check can see and the author can change; nullopt: it cannot be told.
   [[nodiscard]] std::optional<std::string> state_stamp() const;
   // Of the files that decide what the environment holds.
@@ -39,7 +41,7 @@ class PlainCheck {
 
   Workplace& place_;
   const std::string key_stamps_;  // as the work found them
-  bool repeated_ = false;         // as in run_check_with_outputs()
+  bool repeated_ = false;         // it has failed with earlier outputs, and gets no more
   Verdict last_;
   std::optional<std::string> failed_in_;  // state_stamp() after last_, if that failed
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "checks/kept_tests.h"
 #include "checks/results/test_watch.h"
 #include "checks/verdict_turn.h"
 #include "sandbox/timed_step.h"
@@ -24,6 +25,11 @@ std::string names_of(const std::vector<std::string>& paths) {
 Status CheckRun::verdict(const std::string& what) const {
   if (!ran.ok()) return ran;
   if (refused) return Error(Code::VerifyFailed, what + ": " + shortfall);
+  if (hides_failure) {
+    return Error(Code::VerifyFailed,
+                 what + ", although its status is 0: " +
+                     (first_failure.empty() ? "tests did not build or load" : first_failure));
+  }
   Status status = end_of(process, Code::VerifyFailed, what).status;
   if (status.ok() || first_failure.empty()) return status;
   return Error(Code::VerifyFailed, status.error().message() + ": " + first_failure);
@@ -58,8 +64,10 @@ void CheckRun::name_failures(const TestList& old) {
 bool fails_beyond(const CheckRun& run, const CheckRun& work) {
   if (run.passed()) return false;
   if (!run.tests || run.tests->broken || run.first_failure.empty()) return true;
-  return std::ranges::any_of(run.tests->with(TestOutcome::kFailed),
-                             [&](const TestResult& test) { return !lists_test(work.excused, test); });
+  return std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+    const TestResult* same = work.tests ? work.tests->find(test) : nullptr;
+    return !lists_test(work.excused, test) && (same == nullptr || same->outcome != TestOutcome::kFailed);
+  });
 }
 
 CheckRun run_check(Workplace& place, const CheckCommand& command) {
@@ -95,7 +103,9 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
   run.excused = command.excused;
   // A runner's status was dropped, so its report has to account for it.
   if (!command.excused.empty() && !seen.only_excused && run.process.exit_code == 0) run.process.exit_code = 1;
-  if (run.process.exit_code != 0) run.failed_with = run.process.exit_code;
+  run.hides_failure = run.process.succeeded() && run.tests && command.excused.empty() &&
+                      (run.tests->broken || run.tests->count(TestOutcome::kFailed) > 0);
+  if (run.process.exit_code != 0 || run.hides_failure) run.failed_with = run.process.exit_code;
   run.name_failures();
   for (const std::string& note : run.report_notes) {
     if (command.logged) place.log().note(note);
@@ -120,6 +130,8 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
                    {*tree.tree.git, tree.tree.commit, environment.ground ? &*environment.ground : nullptr,
                     environment.plan.get(), !environment.failure.empty()},
                    command, tree.quiet);
+  const Git git = *tree.tree.git;
+  const std::string commit = tree.tree.commit;
   if (turn.known()) {
     run = *turn.known();
   } else {
@@ -133,17 +145,17 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
     if (visit.exit_code) run.failed_with = visit.exit_code;
   }
   run.provisional = provisional;
+  if (command.only.empty()) remember_tests(job, git, commit, command.script, run);
   return run;
 }
 
-CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command, const std::string& commit,
-                                bool& repeated) {
+CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
+                                const std::vector<std::string>& brought, bool& repeated) {
   const WorkspaceManager& workspaces = place.job().host.workspaces;
-  const std::vector<std::string> brought =
-      repeated ? std::vector<std::string>() : workspaces.bring_ignored(place.workspace(), commit);
   if (!brought.empty()) place.log().note("left by an earlier check of this run: " + names_of(brought));
   TimedStep step("verify");
   CheckRun run = run_check(place, command);
+  run.clean = brought.empty();
   (void)step.ends_with(run.verdict());
   if (run.failed_with && !brought.empty()) {
     repeated = true;

@@ -31,6 +31,7 @@ struct CheckCommand {
   std::string results = "";  // the Workplace::ez_dir() whose output and artifacts it sees; empty: none
   TestList only = {};        // runners that can be told run just these; empty: all
   TestList excused = {};     // runners that can be told go on past their failures, and past no others
+  bool needs_clean = true;   // a known verdict serves only if it is clean
 };
 
 struct CheckRun {
@@ -45,6 +46,7 @@ struct CheckRun {
   std::string coverage;     // a report that it left
   std::vector<MutationReport> mutation_reports;
   std::vector<protocol::ArtifactRef> artifacts;
+  bool clean = true;         // it saw no file that a fresh checkout lacks
   bool cached = false;       // it did not run now
   bool provisional = false;  // its environment was made from another tree, and may not hold for this one
   bool tree_breaks_setup = false;  // as in EnvironmentResponse
@@ -54,6 +56,7 @@ struct CheckRun {
   TestList excused;                          // of its command
   std::string shortfall;                     // why its status of 0 says nothing, such as "it ran no tests"
   bool refused = false;                      // for that
+  bool hides_failure = false;                // its status is 0, but a test failed or did not load
   std::string first_failure;                 // a test and its message
   std::size_t named_bytes = 0;               // of `text`, which begins with the failed tests
   // Of settle_check(): why tests were excused, and whether failed ones were run again.
@@ -61,7 +64,7 @@ struct CheckRun {
   TestList flaky;
   bool retried = false;
 
-  [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused; }
+  [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused && !hides_failure; }
   // It failed because something did not compile or load, and no test failed by itself.
   [[nodiscard]] bool did_not_build() const;
   // Makes it fail if it has a shortfall.
@@ -73,16 +76,16 @@ struct CheckRun {
 };
 
 [[nodiscard]] CheckRun run_check(Workplace& place, const CheckCommand& command);
-// Whether `run` fails in more than the tests that were excused in `work`.
+// Whether `run` fails in more than the tests that were excused or tolerated in `work`.
 [[nodiscard]] bool fails_beyond(const CheckRun& run, const CheckRun& work);
 // In a workplace of its own, unless its verdict is known. `check` runs the command there; empty: run_check().
 using RunInPlace = std::function<CheckRun(Workplace&)>;
 [[nodiscard]] CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command,
                                   const RunInPlace& check = {});
-// With the ignored files that a check of a landed tree has left; `commit` as in bring_ignored(). When it
-// fails with them it runs once more without, and sets `repeated`, after which it gets none.
+// With the files that bring_ignored() has `brought`. When it fails with them it runs once more without, and
+// sets `repeated`.
 [[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
-                                              const std::string& commit, bool& repeated);
+                                              const std::vector<std::string>& brought, bool& repeated);
 
 // Its first line, for the log.
 [[nodiscard]] std::string check_name(std::string_view script);

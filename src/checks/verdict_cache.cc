@@ -9,6 +9,7 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxFlakyRepositories = 1'024;
+constexpr std::size_t kMaxBuildingTasks = 64;  // each holds a file open
 constexpr std::chrono::milliseconds kVerdictWaitTick{50};
 
 std::string flaky_key(const Job& job) {
@@ -43,6 +44,16 @@ void VerdictSlot::end(std::optional<KnownVerdict> verdict) {
 void VerdictSlot::forget() {
   const std::lock_guard lock(mutex_);
   verdict_.reset();
+}
+
+std::shared_ptr<const TestResults> VerdictSlot::tests() {
+  const std::lock_guard lock(mutex_);
+  return verdict_ ? verdict_->run.tests : nullptr;
+}
+
+void VerdictSlot::keep_tests(std::shared_ptr<const TestResults> tests) {
+  const std::lock_guard lock(mutex_);
+  verdict_.emplace().run.tests = std::move(tests);
 }
 
 VerdictCache::VerdictCache() : inotify_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {}
@@ -81,6 +92,27 @@ bool VerdictCache::was_read(int watch) const {
   return fired;
 }
 
+std::shared_ptr<const BuiltFiles> VerdictCache::built_by(const Job& job) {
+  const std::string key = run_key(job) + "/" + job.item.task;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [task, built] : built_) {
+    if (task == key) return built;
+  }
+  return nullptr;
+}
+
+void VerdictCache::keep_built(const Job& job, std::shared_ptr<const BuiltFiles> built) {
+  const std::string key = run_key(job) + "/" + job.item.task;
+  const std::lock_guard lock(mutex_);
+  std::erase_if(built_, [&](const auto& one) { return one.first == key; });
+  if (built) built_.emplace_front(key, std::move(built));
+  for (std::size_t i = 0, bytes = 0, count = 0; i < built_.size(); ++i) {
+    bytes += built_[i].second->bytes();
+    count += built_[i].second->count();
+    if (i == kMaxBuildingTasks || bytes > kMaxBuiltBytes || count > kMaxBuiltEntries) built_.resize(i);
+  }
+}
+
 bool VerdictCache::is_flaky(const std::string& repository) {
   const std::lock_guard lock(mutex_);
   return flaky_.contains(repository);
@@ -106,6 +138,10 @@ void VerdictCache::set_quick(std::string_view script, bool quick) {
   } else {
     quick_.erase(hash);
   }
+}
+
+std::string run_key(const Job& job) {
+  return flaky_key(job) + " " + job.item.run + " " + std::to_string(job.item.workspace.run_created_ms);
 }
 
 bool has_been_flaky(const Job& job) {

@@ -13,6 +13,7 @@
 #include <mutex>
 #include <set>
 
+#include "checks/built_files.h"
 #include "checks/run_check.h"
 
 namespace ez::agents::checks {
@@ -43,6 +44,9 @@ class VerdictSlot {
   // `verdict` replaces the earlier one, also when there is none: then nobody waits for the next run.
   void end(std::optional<KnownVerdict> verdict);
   void forget();
+  // For a slot that holds only the tests of a tree. Null: it has none.
+  [[nodiscard]] std::shared_ptr<const TestResults> tests();
+  void keep_tests(std::shared_ptr<const TestResults> tests);
 
  private:
   const std::string task_;
@@ -67,6 +71,10 @@ class VerdictCache {
   // Ends a watch. True also when it cannot be told.
   [[nodiscard]] bool was_read(int watch) const;
 
+  // Of the job's task; null: nothing. The oldest go first.
+  [[nodiscard]] std::shared_ptr<const BuiltFiles> built_by(const Job& job);
+  void keep_built(const Job& job, std::shared_ptr<const BuiltFiles> built);
+
   [[nodiscard]] bool is_flaky(const std::string& repository);
   void add_flaky(const std::string& repository);
   // Whether the script was quick when it last ran.
@@ -80,10 +88,13 @@ class VerdictCache {
   std::deque<std::string> order_;  // of slots_, the oldest first
   std::deque<std::pair<std::weak_ptr<VerdictSlot>, std::size_t>> with_tests_;
   std::size_t test_bytes_ = 0;
+  std::deque<std::pair<std::string, std::shared_ptr<const BuiltFiles>>> built_;  // the newest first
   std::set<std::string> flaky_;
   std::set<std::size_t> quick_;  // hashes of scripts
 };
 
+// Tells the job's run from all others.
+[[nodiscard]] std::string run_key(const Job& job);
 // Whether this worker has seen a check of the job's repository both fail and pass on one tree.
 [[nodiscard]] bool has_been_flaky(const Job& job);
 void note_flaky(const Job& job);

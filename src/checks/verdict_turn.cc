@@ -13,7 +13,7 @@ std::string attempt_of_run(const protocol::WorkItem& item) {
 }
 
 bool verdict_serves(const KnownVerdict& known, const protocol::WorkItem& item, const CheckCommand& command) {
-  if (command.reuse == Reuse::kNever) return false;
+  if (command.reuse == Reuse::kNever || (command.needs_clean && !known.run.clean)) return false;
   if (command.timeout.count() > 0 && known.run.process.duration > command.timeout) return false;
   if (command.reuse == Reuse::kPassed) return known.run.passed();
   return known.attempt == attempt_of_run(item) || (known.run.passed() && item.attempt == 1);
@@ -71,6 +71,8 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   CheckRun kept;
   kept.process = ran.process;
   kept.failed_with = ran.failed_with;
+  kept.clean = ran.clean;
+  kept.hides_failure = ran.hides_failure;
   kept.text = ran.text;
   kept.output_sha256 = ran.output_sha256;
   kept.environment = ran.environment;

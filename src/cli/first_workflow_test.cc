@@ -41,6 +41,11 @@ class FirstWorkflowTest : public testing::Test {
   std::string folder_;
 };
 
+TEST_F(FirstWorkflowTest, TheSyntaxOfScriptsIsNoCheck) {
+  EXPECT_EQ(look({{"deploy.sh", ""}}).check(), "");
+  EXPECT_EQ(look({{"deploy.sh", ""}, {"justfile", "test:\n  ./run\n"}}).check(), "just test");
+}
+
 TEST_F(FirstWorkflowTest, KnowsHowProjectsAreTested) {
   EXPECT_EQ(look({{"package.json", R"({"scripts": {"test": "jest"}, "devDependencies": {"jest": "1"}})"},
                   {"pnpm-lock.yaml", ""}})

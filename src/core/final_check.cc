@@ -90,9 +90,20 @@ bool has_check_on(const Run& run, const Task& task, const std::string& commit) {
 }
 
 // It landed with that tree, and the worker was certain of the environment.
-bool passed_at_merge(const Task& task, const std::string& commit) {
-  return checked_commit(task) == commit &&
-         !parsed_or_null(task.get().merge_evidence).bool_or("provisional", false);
+bool passed_at_merge(const Task& task, const std::string& commit, bool needs_clean) {
+  if (checked_commit(task) != commit) return false;
+  const Value evidence = parsed_or_null(task.get().merge_evidence);
+  return !evidence.bool_or("provisional", false) && (!needs_clean || evidence.bool_or("clean", true));
+}
+
+// Older workers report no `clean`, and their verdicts stay as they were recorded.
+Value verdict_with_facts(const std::string& commit, bool passed, const Value& evidence) {
+  Value verdict(Value::Map{{"commit", commit}, {"passed", passed}});
+  if (evidence.find("clean") == nullptr) return verdict;
+  for (const char* key : {"clean", "tests", "old_failures", "lost_tests", "tests_compared"}) {
+    if (const Value* fact = evidence.find(key)) verdict.set(key, *fact);
+  }
+  return verdict;
 }
 
 // The tasks of each distinct check that is in force and has no verdict for that commit.
@@ -172,12 +183,15 @@ void begin_final_check(Context& context, Run& run) {
   FinalCheck check;
   check.commit = final_commit(run);
   for (std::vector<std::uint32_t>& tasks : distinct_checks(run, check.commit)) {
-    const auto has_passed = [&](std::uint32_t index) {
-      return passed_at_merge(run.tasks[index], check.commit);
-    };
-    if (std::ranges::any_of(tasks, has_passed)) {
-      for (const std::uint32_t index : tasks)
-        give_verdict(run, index, Value::Map{{"commit", check.commit}, {"passed", true}});
+    // A check that could only warn is not worth a second build; its verdict says that it was not clean.
+    const bool binds = std::ranges::any_of(
+        tasks, [&](std::uint32_t index) { return is_check_binding(run, run.tasks[index]); });
+    const auto passed = std::ranges::find_if(
+        tasks, [&](std::uint32_t index) { return passed_at_merge(run.tasks[index], check.commit, binds); });
+    if (passed != tasks.end()) {
+      const Value verdict =
+          verdict_with_facts(check.commit, true, parsed_or_null(run.tasks[*passed].get().merge_evidence));
+      for (const std::uint32_t index : tasks) give_verdict(run, index, verdict);
       continue;
     }
     check.pending.push_back(keys_of_check(run, std::move(tasks)));
@@ -264,12 +278,12 @@ void begin_repair(Context& context, Run& run, const std::vector<std::vector<std:
 void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::ReportResult& result) {
   const bool passed = result.outcome() == pb::ReportResult::SUCCEEDED;
   const std::string commit = run.final_check->commit;
-  Value verdict(Value::Map{{"commit", commit}, {"passed", passed}});
+  const Value evidence = parsed_or_null(result.evidence());
+  Value verdict = verdict_with_facts(commit, passed, evidence);
   const bool ran = passed || result.error_code() == kCheckFailed;
   if (!ran)
     verdict.set("error", result.error_code() + ": " +
                              std::string(utf8_prefix(result.error_message(), kMaxCheckError)));
-  const Value evidence = parsed_or_null(result.evidence());
   const Value* broken_by = passed ? nullptr : evidence.find("broken_by");
   const std::uint32_t culprit = broken_by == nullptr ? index : culprit_of(run, index, *broken_by);
   if (culprit != index) verdict.set("broken_by", run.key_of(run.tasks[culprit]));

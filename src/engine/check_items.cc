@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/sha256.h"
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
@@ -12,6 +13,8 @@
 
 namespace ez::engine {
 namespace {
+
+constexpr std::size_t kMaxLaterWork = 256;  // a worker compares no more merges
 
 Result<std::string> script_of(const core::Run& run, const core::Task* task, const Template& text,
                               std::string_view key) {
@@ -96,6 +99,18 @@ Status add_gate(protocol::WorkItem& item, const core::Run& run, UntrustedFlow& f
   return {};
 }
 
+void add_agent_work(Value& all, const core::Run& run, const core::Task& task) {
+  const orchestration::Task& definition = run.definition_of(task);
+  if (!definition.prompt || task.get().commit.empty()) return;
+  const auto rules = orchestration::rules_in_force(definition);
+  Value work(Value::Map{{"protected", rules && rules->protect}});
+  if (definition.verify) {
+    if (const auto script = script_of(run, &task, *definition.verify, "verify"); script.ok())
+      work.set("check", sha256_hex(*script));
+  }
+  all.set(task.get().commit, std::move(work));
+}
+
 Status make_final_check(protocol::WorkItem& item, const core::Run& run, const core::Task& task,
                         UntrustedFlow& flow) {
   const std::string& commit = run.final_check->commit;
@@ -107,9 +122,27 @@ Status make_final_check(protocol::WorkItem& item, const core::Run& run, const co
   item.model_gateway = {};
   item.start_to_close_ms = run.definition_of(task).timeout.start_to_close_ms;
   const std::string checked = core::checked_commit(task);
-  if (core::is_check_binding(run, task))
-    item.merge.green_at = checked.empty() ? item.workspace.base : checked;
-  return checked == commit ? add_gate(item, run, flow) : Status();
+  // A verdict on this very tree was in doubt, so it tells nothing of where the check was green.
+  const std::string& green = checked.empty() || checked == commit ? item.workspace.base : checked;
+  if (core::is_check_binding(run, task)) item.merge.green_at = green;
+  item.checks.set("checked", checked.empty() ? green : checked);
+  item.checks.set("work", task.get().commit);
+  Value later;
+  for (std::uint32_t i = 0, count = 0; i < run.tasks.size() && count < kMaxLaterWork; ++i) {
+    if (run.tasks[i].done_index <= task.done_index || run.tasks[i].get().head.empty()) continue;
+    add_agent_work(later, run, run.tasks[i]);
+    ++count;
+  }
+  if (!later.is_null()) item.checks.set("agent_work", std::move(later));
+  if (checked != commit || !run.definition().gate) return {};
+  // Apart, so that each keeps its tests' names and its cached verdict. Older workers run `merge.verify`.
+  EZ_ASSIGN(const std::string gate, gate_script(run, {}));
+  const std::string& own = item.verify;
+  if (!own.empty() && own != gate) {
+    for (const std::string& script : {own, gate})
+      item.merge.checks.push_back({{item.run + "/" + item.task}, script, "", true});
+  }
+  return add_gate(item, run, flow);
 }
 
 Status add_broken_checks(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {

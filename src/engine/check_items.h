@@ -18,6 +18,9 @@ namespace ez::engine {
 [[nodiscard]] Status add_broken_checks(protocol::WorkItem& item, const core::Run& run,
                                        const core::Task& task);
 
+// For the comparison of tests on a merged tree: how that task's work was checked, if it is an agent's.
+void add_agent_work(Value& all, const core::Run& run, const core::Task& task);
+
 // Of a run that has a gate. For a goal also the requirements that hold, or will once the tasks `ahead` have
 // landed.
 [[nodiscard]] Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead);

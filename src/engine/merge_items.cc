@@ -262,8 +262,30 @@ void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<con
   }
 }
 
+// No other change of its run is to come, so a clean checkout now saves the final check a run.
+bool is_last_merge(const QueuedWork& work, std::span<const QueuedWork> ahead,
+                   std::span<const QueuedWork> own) {
+  const core::Run& run = *work.run;
+  if (run.goal || !core::is_check_binding(run, work.task())) return false;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    if (core::is_terminal(task.state) ||
+        !std::ranges::binary_search(run.workflow->authors, task.definition) ||
+        (run.definition_of(task).for_each && task.instance == core::kNoInstance))
+      continue;
+    const auto is_it = [&](const QueuedWork& other) { return other.run->id == run.id && other.index == i; };
+    if (std::ranges::none_of(own, is_it) && std::ranges::none_of(ahead, is_it)) return false;
+  }
+  return true;
+}
+
 Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<const QueuedWork> ahead,
                   std::span<const QueuedWork> own) {
+  Value agent_work;
+  for (const QueuedWork& work : own) add_agent_work(agent_work, *work.run, work.task());
+  // A goal's gate is another script at each merge; its project's tests have a comparison of their own.
+  if (!agent_work.is_null() && !holder.run->goal) item.checks.set("agent_work", std::move(agent_work));
+  if (!own.empty() && is_last_merge(own.back(), ahead, own)) item.checks.set("last_merge", true);
   CheckList list(item, holder, ahead);
   std::map<RunId, const QueuedWork*> last_of_runs;
   for (const QueuedWork& work : own) {

@@ -270,6 +270,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   if (leased && task.rechecks) return make_final_check(item, run, task, flow);
   if (task.get().selection) set_selection(item, run, task);
+  if (run.definition().gate && !lease.merge && !item.checks.is_null()) item.checks.set("gated", true);
   return lease.merge ? add_gate(item, run, flow) : Status();
 }
 

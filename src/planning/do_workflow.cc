@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "config/text.h"
 #include "expression/expression.h"
+#include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
 #include "orchestration/prompt_endings.h"
 
@@ -163,9 +164,9 @@ std::string do_check_workflow_text(const DoWorkflow& about) {
          "repository: ${{ inputs.repo }}\nbase: ${{ inputs.commit }}\n" +
          environment_lines(about.project) +
          "defaults: {on_failure: fail, retry: {max_attempts: 1}}\n"
-         "tasks:\n  - id: check\n    workspace: read\n    run: bash -eo pipefail -c \"$CHECK\"\n"
-         "    env:\n      CHECK: " +
-         literal_template(about.verify) + "\n";
+         "tasks:\n  - id: check\n    run: " +
+         yaml_string(std::string(orchestration::kAppliedCheck)) +
+         "\n    verify: " + literal_template(about.verify) + "\n";
 }
 
 }  // namespace ez::planning

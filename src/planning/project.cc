@@ -43,6 +43,17 @@ class Look {
       if (found.language.empty()) found.known_by = "Makefile";
       break;
     }
+    if (const std::string file = first({"justfile", "Justfile", ".justfile"});
+        found.check().empty() && !file.empty()) {
+      const std::string recipes = "\n" + text(file);
+      const auto has_recipe = [&](const char* head) { return recipes.find(head) != std::string::npos; };
+      if (has_recipe("\ntest:") || has_recipe("\n@test:") || has_recipe("\ntest *")) {
+        found.test = {found.test_name = found.verify = "just test"};
+        found.programs = {"just"};
+        found.passes_empty = true;
+        if (found.language.empty()) found.known_by = file;
+      }
+    }
     if (describes_environment()) found.setup.clear();  // a workflow's own would take its place
     return found;
   }
@@ -167,7 +178,7 @@ class Look {
     for (const std::string& name : names) {
       if (out.test.size() == kMaxParts) break;
       const Project part = Look(top_, folder_ + "/" + name).look(false);
-      if (part.test.empty() || !part.setup.empty()) continue;
+      if (part.check().empty() || !part.setup.empty()) continue;
       out.test.push_back("(cd './" + name + "' && " + part.verify + ")");
       out.verify += (out.verify.empty() ? "" : " && ") + out.test.back();
       out.known_by += (out.known_by.empty() ? "" : ", ") + name + "/" + part.known_by;
@@ -231,8 +242,7 @@ class Look {
       shell.programs = {"bash"};
       shell.test = {"git ls-files -z '*.sh' | xargs -0 -r -n 1 bash -n"};
       shell.test_name = "bash -n";
-      shell.verify = shell.test[0];
-      return shell;
+      return shell;  // without `verify`: the syntax of scripts says nothing about a change
     }
     return {};
   }

@@ -8,6 +8,10 @@ from scripted_agents import ScriptedAgents
 PRICE = {"script": "echo 100 > price", "verify": "grep -qx 100 price"}
 BREAKS = {"script": "echo 1 > price; touch label", "verify": "test -f label"}
 REPAIRS = 'if grep -q "grep -qx 100 price" "$PROMPT"; then echo 100 > price; else echo 1 > price; touch label; fi'
+# A runner that always ends with 0: each file in t/ is a test, unless skip/ has its name.
+TAP = 'n=0; for f in $(ls t); do [ -e skip/$f ] || { n=$((n+1)); echo "$(cat t/$f) $n - $f"; }; done; echo 1..$n'
+SUITE = {"run": "mkdir t; echo ok > t/a; echo ok > t/b; echo built > .gitignore"}
+ONCE = {"on_failure": "fail", "retry": {"max_attempts": 1}}
 
 
 class FinalCheckTest(ScriptedAgents):
@@ -45,7 +49,7 @@ class FinalCheckTest(ScriptedAgents):
         self.assertEqual((run["state"], self.merged("price")), ("succeeded", "100\n"))
         self.assertEqual({name: task["attempt"] for name, task in tasks.items()},
                          {"price": 1, "a": 1, "label": 2, "b": 1, "c": 1, "deploy": 1})
-        self.assertEqual(tasks["price"]["final_check"], {"commit": run["head"], "passed": True})
+        self.assertEqual(tasks["price"]["final_check"], {"commit": run["head"], "passed": True, "clean": True})
         self.assertIn("repaired", [remark["kind"] for remark in tasks["label"]["remarks"]])
         self.assertIn("the merge of label broke the check", self.ez("logs", self.run_id, "price"))
         self.assertIn(f"passed on {run['head'][:12]}", self.ez("proof", self.run_id))
@@ -118,7 +122,47 @@ class FinalCheckTest(ScriptedAgents):
             self.assertEqual(head, git(self.repository, "rev-parse", f"ez/{self.run_id}").strip())
             logs = "".join(self.ez("logs", self.run_id, name) for name in same)
             self.assertEqual(logs.count("verify on the final tree"), runs)
-            self.assertEqual([self.tasks()[name]["final_check"] for name in same], [{"commit": head, "passed": True}] * 3)
+            self.assertEqual([self.tasks()[name]["final_check"] for name in same], [{"commit": head, "passed": True, "clean": True}] * 3)
+
+    def test_a_test_that_turns_red_counts_whatever_the_status_and_an_old_one_is_recorded(self):
+        red = {"run": SUITE["run"] + "; echo not ok > t/old"}
+        for kind in ("run", "script"):
+            self.start({"suite": red, "good": {kind: "touch x", "verify": TAP}, "bad": {kind: "echo not ok > t/a", "verify": TAP, **ONCE}})
+            self.assertEqual(self.end()["state"], "failed")
+            self.assertEqual(self.tasks()["good"]["merge_check"]["tests"], {"passed": 2, "failed": 1, "skipped": 0, "partial": False})
+            self.assertIn("although its status is 0", self.tasks()["bad"]["error"]["message"])
+
+    def test_scripts_that_expect_a_failure_or_run_no_test_succeed_with_these_facts(self):
+        self.start({"red": {"run": "touch a", "verify": "! { echo 1..1; echo not ok; false; }", **ONCE},
+                    "none": {"script": "touch b", "verify": "echo 1..0", **ONCE}})
+        self.assertEqual(self.end()["state"], "succeeded")
+        counts = [task["final_check"]["tests"] for task in self.tasks().values()]
+        self.assertEqual([(one["passed"], one["failed"]) for one in counts], [(0, 1), (0, 0)])
+
+    def test_stale_outputs_do_not_vouch_for_the_final_tree(self):
+        verify = "test -e built || cp t/a built; grep -qx ok built"
+        self.start({"suite": {**SUITE, "verify": verify}, "bad": {"run": "echo no > t/a", "verify": verify, **ONCE},
+                    "idle": {"run": "true"}}, gate="true")
+        self.assertEqual(self.end()["state"], "failed")
+
+    def test_the_check_of_a_script_may_use_what_it_built(self):
+        builds = {name: {"run": f"touch {name}; mkdir built; echo {name} > built/x; ln -s x built/y", "verify": f"grep {name} built/y",
+                         "dependencies": ["suite"], **ONCE} for name in "pq"}
+        self.start({"suite": SUITE, **builds})
+        run = self.end()
+        self.assertEqual([self.tasks()[name]["final_check"] for name in builds], [{"commit": run["head"], "passed": True, "clean": False}] * 2)
+
+    def test_a_test_that_vanishes_only_in_the_merge_fails_it(self):
+        both = {"verify": TAP, "dependencies": ["suite"], **ONCE}
+        self.start({"suite": SUITE, "adds": {"script": "echo ok > t/c", **both}, "hides": {"script": "mkdir skip; touch skip/c", **both}})
+        self.assertEqual(self.end()["state"], "failed")
+        self.assertIn("before the merge no longer run: c", json.dumps(self.tasks()))
+
+    def test_a_test_that_an_agent_removes_unseen_is_recorded_and_a_script_may_remove_one(self):
+        self.start({"suite": SUITE, "adds": {"script": "echo ok > t/c", "verify": TAP}, "script": {"run": "rm t/b"},
+                    "hides": {"script": "mkdir skip; touch skip/c", "verify": "test -d skip"}})
+        self.assertEqual(self.end()["state"], "succeeded")
+        self.assertEqual(self.tasks()["adds"]["final_check"]["lost_tests"], ["c"])
 
 
 if __name__ == "__main__":

@@ -93,7 +93,7 @@ class ResultsTest(Shop):
 
     def test_no_tests_do_not_pass(self) -> None:
         for work in ({}, {"run": FIX}):
-            task = self.play({"price": ""}, {"author": FIX}, verify="echo 1..0", **work)
+            task = self.play({"price": ""}, {"author": FIX}, verify="test -s price && echo 1..0 || printf '1..1\\nok 1\\n'", **work)
             self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
 
 
@@ -263,9 +263,11 @@ class RunnersTest(Shop):
                 task = self.play({**projects.DATA, **files}, {"author": FIX}, verify=verify, environment=NO_SETUP, **work)
                 self.assert_merged(task)
                 self.assertIn("no_tests", [one["kind"] for one in task["remarks"]])
-        for run, verify in (("rm tests/a.rs", "cargo test --offline"), (FIX, "cargo test --offline typo")):
-            task = self.play({**rust, "tests/a.rs": "#[test]\nfn a() {}\n"}, {}, run=run, verify=verify, environment=NO_SETUP)
-            self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
+        tested = {**rust, "tests/a.rs": "#[test]\nfn a() {}\n"}
+        task = self.play(tested, {}, run="rm tests/a.rs", verify="cargo test --offline", environment=NO_SETUP)
+        self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
+        task = self.play(tested, {}, run=FIX, verify="cargo test --offline typo", environment=NO_SETUP)
+        self.assertEqual((task["state"], task["merge_check"]["tests"]["passed"]), ("succeeded", 0))
 
     def test_failed_setups_are_told_from_failed_assertions(self) -> None:
         python = {"test_a.py": case("old", "assert 1 == 2"), "test_b.py": case("body", "os.environ['DB']"),

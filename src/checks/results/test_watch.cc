@@ -171,6 +171,7 @@ TestWatch::Seen TestWatch::finish() {
   }
   if (!hooks->of_python) all.take(output_.of_python);
   all.take(output_.listed);
+  const bool by_runner = all.reported;  // an empty report file may be a linter's
   read_files(all, seen);
   if (all.is_full()) seen.notes.emplace_back("the test reports are ignored: they hold too many tests");
   if (all.is_full() || !all.reported) return seen;
@@ -188,7 +189,7 @@ TestWatch::Seen TestWatch::finish() {
                         return test.outcome != TestOutcome::kFailed || lists_test(excused_, test);
                       });
   if (results.broken || may_run_no_tests(plain_) || contains(called_, "passWithNoTests")) return seen;
-  if (results.ran_none())
+  if (results.ran_none() && (by_runner || !results.tests.empty()))
     seen.shortfall = results.tests.empty() ? "it ran no tests" : "it ran no tests: all were skipped";
   if (results.ran_none() && results.tests.empty() && output_.built && !output_.filtered)
     seen.shortfall = kOnlyBuilt;

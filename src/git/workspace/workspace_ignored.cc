@@ -8,7 +8,7 @@
 //
 // They come back only when the tree that they were built of has landed. That is looked up in the run's branch
 // when they are needed, so it does not matter which worker has landed it. Until then they serve only the
-// other checks of the same merge commit.
+// merges that contain that tree, and as a copy the check in a task's own workspace, which a merge repeats.
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <sys/stat.h>
@@ -66,13 +66,13 @@ UniqueFd folder_around(const std::string& tree, const std::string& path, bool ma
 std::string leaf_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
 bool has_tree_landed(const Git& git, WorkspaceRequest request, const std::string& commit) {
-  request.commit.clear();
+  const std::string merge = std::exchange(request.commit, "");
   const auto head = WorkspaceManager::start_of(git, request);
   if (!head.ok()) return false;
   if (*head == commit) return true;
   const auto tree = git.text({"rev-parse", commit + "^{tree}"});
-  const auto landed = git.text({"log", "--first-parent", "--format=%T",
-                                "--max-count=" + std::to_string(kMaxLandedTrees), *head, "--"});
+  const auto landed = git.text({"log", "--format=%T", "--max-count=" + std::to_string(kMaxLandedTrees), *head,
+                                merge.empty() ? *head : merge, "--"});
   return tree.ok() && landed.ok() && landed->find(*tree) != std::string::npos;
 }
 
@@ -128,12 +128,17 @@ std::vector<std::string> WorkspaceManager::bring_ignored(Workspace& workspace,
     return brought;
   const Git& git = *workspace.git_;
   const bool of_this_merge = workspace.ignored_of_merge_ && workspace.ignored_since_ == commit;
-  if (!of_this_merge && !has_tree_landed(git, workspace.request_, workspace.ignored_since_)) return brought;
+  const bool of_other_work =
+      commit.empty() && !workspace.ignored_of_merge_ && workspace.request_.mode == WorkspaceMode::kWrite;
+  if (!of_this_merge && !of_other_work && !has_tree_landed(git, workspace.request_, workspace.ignored_since_))
+    return brought;
   // A file that the branch has lost meanwhile may live on in what was built of it.
+  const auto fork = of_other_work ? git.text({"merge-base", workspace.ignored_since_, workspace.start_})
+                                  : Result<std::string>(workspace.ignored_since_);
+  if (!fork.ok()) return brought;
   GitCall lost;
-  lost.arguments = {
-      "diff-tree",   "-r", "--no-renames",           "--diff-filter=D",
-      "--name-only", "-z", workspace.ignored_since_, commit.empty() ? workspace.start_ : commit};
+  lost.arguments = {"diff-tree",   "-r", "--no-renames", "--diff-filter=D",
+                    "--name-only", "-z", *fork,          commit.empty() ? workspace.start_ : commit};
   const auto removed = git.text(lost);
   auto own = ignored_in(workspace);
   if (!removed.ok() || !removed->empty() || !own.ok()) {

@@ -126,9 +126,14 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   const std::string owner = check.tasks.front().substr(check.tasks.front().find('/') + 1);
   job_.log.note("verify on the merged tree" + (other && !check.gate ? ", of " + owner : "") + ": " +
                 checks::check_name(script));
+  checks::MergedRequest request{commit, commit == before_ ? "" : before_, script, commit != before_};
+  request.with_outputs = !job_.item.checks.bool_or("last_merge", false) &&
+                         !(other ? *other : job_.item).goal.bool_or("final_tree", false);
+  request.shared = check.tasks.size() > 1 || check.gate;
+  if (check.required) request.agent_work = job_.item.checks.find("agent_work");
   const checks::MergedCheck& ran = ran_[index] =
-      checks::check_merged(other ? job_.of(*other) : job_, commit, commit == before_ ? "" : before_, script);
-  if (check.required) verdict.took_ms += ran.took.count();
+      checks::check_merged(other ? job_.of(*other) : job_, request);
+  if (check.required) verdict.took_ms += ran.run.process.duration.count();
   const bool is_gate = is_only_gate(check);
   const std::string name = is_gate ? "the gate" : check.required ? "the check" : "the check of " + owner;
   verdict.status = ran.run.verdict(name + " failed on the merged tree");
@@ -200,15 +205,14 @@ Value MergeChecks::evidence(const std::string& change) const {
       evidence =
           Value::Map{{"passed", true},
                      {"environment", ran.run.environment.empty() ? Value() : Value(ran.run.environment)},
-                     {"took_ms", std::max<std::int64_t>(ran.took.count(), 1)},
+                     {"took_ms", std::max<std::int64_t>(ran.run.process.duration.count(), 1)},
                      {"cached", true}};
     }
     if (!ran.run.passed()) evidence.set("passed", false);
-    if (!ran.run.old_failures.empty())
-      evidence.set("old_failures", std::int64_t{std::ssize(ran.run.old_failures)});
+    ran.add_facts(evidence);
     if (!ran.run.flaky.empty()) evidence.set("flaky", name_values(checks::ids_of(ran.run.flaky)));
-    if (!ran.cached) evidence.set("cached", false);
-    if (ran.provisional) evidence.set("provisional", true);
+    if (!ran.run.cached) evidence.set("cached", false);
+    if (ran.run.provisional) evidence.set("provisional", true);
   }
   for (const auto& [index, tests] : project_tests_) {
     if (!tests.empty() && !evidence.is_null() && is_of(checks_[index], change))
