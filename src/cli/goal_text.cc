@@ -7,6 +7,7 @@
 #include "base/split.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "cli/verdict_text.h"
 #include "cli/view_items.h"
 
 namespace ez::cli {
@@ -97,29 +98,6 @@ std::string red_suite_text(const Value& view) {
   if (std::ranges::none_of(view_items(view, "requirements"), is_red)) return "";
   return "  Warning: the project's tests failed before the work, so only those that are reported as "
          "passed protect it; --verify names others.\n";
-}
-
-std::string project_tests_text(const Value& run) {
-  std::string out;
-  for (const Value& ran : view_items(part_of(run, "goal"), "tests")) {
-    const std::string command = "`" + on_line(ran.string_or("command", ""), 60) + "`";
-    if (ran.bool_or("passed", false)) {
-      out += "  " + command + " passes on the final tree.\n";
-      continue;
-    }
-    out += "  Warning: " + command + " fails on the final tree";
-    const std::int64_t old = ran.int_or("old_failures", 0);
-    if (old == 0) {
-      out += ", and no results of its tests are known, so they protect nothing.\n";
-      continue;
-    }
-    out += ", with " + counted(old, "old failure");
-    if (const std::int64_t changed = ran.int_or("changed_failures", 0); changed > 0)
-      out += " (" + std::to_string(changed) + " with another message than at the start)";
-    out +=
-        ran.bool_or("complete", false) ? "; all other tests pass.\n" : "; it may not have run all tests.\n";
-  }
-  return out;
 }
 
 std::string spent_text(const Value& run) {
@@ -244,7 +222,8 @@ std::string goal_ending_text(const Value& view, const FrameLimits& limits) {
         part_of(run, "goal").string_or("shortfall", part_of(run, "error").string_or("message", ""));
     out += "The goal is not met: " + printable(why) + "; " + facts;
   }
-  out += project_tests_text(run);
+  if (const auto verdict = verdict::verdict_in(view); verdict && state == "succeeded")
+    out += verdict_text(*verdict, limits);
   if (part_of(run, "goal").int_or("holding", 0) > 0 && !run.string_or("head", "").empty())
     out += "\n  git merge " + printable(run.string_or("branch", "")) + "\n  ez proof " + id + "\n";
   if (state == "failed")

@@ -6,6 +6,7 @@
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/variables.h"
+#include "core/verdict_view.h"
 #include "core/view.h"
 #include "core/view_number.h"
 
@@ -177,6 +178,7 @@ Value::List requirements_view(const Run& run) {
 Value goal_view(const Run& run) {
   const goals::Goal& goal = *run.goal;
   return Value::Map{{"run", run_summary(run)},
+                    {"verdict", goal.finished ? Verdicts(run).of_run() : Value()},
                     {"description", goal_description(run)},
                     {"planner", goal.planner},
                     {"agents", Value::List(goal.agents.begin(), goal.agents.end())},

@@ -57,6 +57,20 @@ verdict::CheckFacts check_facts(const std::string& script, Value last_run) {
   return check;
 }
 
+std::string script_source(const std::optional<Template>& script) { return script ? script->source() : ""; }
+
+// A task's check and another gate are recorded together, so the counts are not those of either.
+Value without_shared_counts(const Run& run, const Task& task, Value ran) {
+  Value tests = member_at(ran, "tests");
+  if (!tests.is_map()) return ran;
+  const std::string own = script_source(run.definition_of(task).verify),
+                    gate = script_source(run.definition().gate);
+  if (own == gate || !verdict::is_check(own) || !verdict::is_check(gate)) return ran;
+  tests.set("partial", true);
+  ran.set("tests", std::move(tests));
+  return ran;
+}
+
 }  // namespace
 
 Verdicts::Verdicts(const Run& run, const std::string& commit)
@@ -86,10 +100,15 @@ bool Verdicts::is_author(std::uint32_t index) const {
 
 Value Verdicts::last_run_of(const Task& task) const {
   Value last = final_verdict(task);
-  if (last.is_map() && last.string_or("commit", commit_) == commit_) return last;
   Value merged = merge_check_view(task);
   if (merged.is_map()) merged.set("commit", checked_commit(task));
-  return merged;
+  if (!last.is_map() || last.string_or("commit", commit_) != commit_)
+    return without_shared_counts(run_, task, merged);
+  // A later check does not miss the tests that a merge has lost.
+  for (const std::string_view key : {"lost_tests", "tests_compared"}) {
+    if (const Value* fact = merged.find(key)) last.set(key, *fact);
+  }
+  return without_shared_counts(run_, task, last);
 }
 
 // A revision of a pull request lands after the final check, with the checks of the earlier tasks.
@@ -116,17 +135,12 @@ std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const 
     return {{"", all_hold ? Value(Value::Map{{"commit", commit_}, {"passed", true}}) : last_run_of(task),
              "the check of " + name_list(ids), verdict::StepKind::kRequirements}};
   }
-  const auto source = [](const std::optional<Template>& script) { return script ? script->source() : ""; };
-  const std::string own = source(run_.definition_of(task).verify), gate = source(run_.definition().gate);
+  const std::string own = script_source(run_.definition_of(task).verify),
+                    gate = script_source(run_.definition().gate);
   std::vector<verdict::CheckFacts> checks;
   if (verdict::is_check(own)) checks.push_back(check_facts(own, last_run_of_verify(task)));
-  if (verdict::is_check(gate) && gate != own) {
-    Value ran = last_merge_ == nullptr ? Value() : last_run_of(*last_merge_);
-    // It ran behind that task's own check, so the counts are not its own.
-    const std::string beside = ran.is_map() ? source(run_.definition_of(*last_merge_).verify) : "";
-    if (verdict::is_check(beside) && beside != gate) ran.set("tests", Value());
-    checks.push_back(check_facts(gate, std::move(ran)));
-  }
+  if (verdict::is_check(gate) && gate != own)
+    checks.push_back(check_facts(gate, last_merge_ == nullptr ? Value() : last_run_of(*last_merge_)));
   return checks;
 }
 

@@ -27,6 +27,8 @@ TEST(Verdict, OnlyAWholePassOnTheFinalTreeIsChecked) {
       {R"({"commit": "head", "passed": false})", Outcome::kFailed},
       {R"({"commit": "head", "passed": false, "error": "DISK_FULL"})", Outcome::kNotChecked},
       {R"({"commit": "head", "passed": false, "waived_by": "ada"})", Outcome::kNotChecked},
+      {R"({"commit": "head", "passed": true, "lost_tests": ["t"]})", Outcome::kPartlyChecked},
+      {R"({"commit": "head", "passed": true, "tests_compared": false})", Outcome::kPartlyChecked},
       {R"({"superseded_by": "b"})", Outcome::kNotChecked},
       {R"({"commit": "head", "passed": true, "clean": false})", Outcome::kPartlyChecked},
       {R"({"commit": "head", "passed": true, "tests": {"skipped": 3}})", Outcome::kNotChecked},

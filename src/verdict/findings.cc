@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/name_list.h"
 #include "base/value_members.h"
 
 namespace ez::verdict {
@@ -15,6 +14,7 @@ struct RemarkKind {
 };
 
 constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old_failures"},
+                                       {"setup_failures", Severity::kWarning, "setup_failures"},
                                        {"tests_flaky", Severity::kWarning, "flaky"},
                                        {"tests_vanished", Severity::kWarning, "vanished"},
                                        {"tests_removed", Severity::kWarning},
@@ -62,7 +62,8 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
     finding.severity = kind->severity;
     finding.tests = kind->tests.empty() ? texts_at(task.evidence, kind->name)
                                         : texts_at(member_at(task.evidence, "tests"), kind->tests);
-    if (finding.kind == "old_failures" && !task.checks.empty()) finding.command = task.checks[0].command;
+    if ((finding.kind == "old_failures" || finding.kind == "setup_failures") && !task.checks.empty())
+      finding.command = task.checks[0].command;
     if (finding.kind == "hunks_untested") {
       for (const Value& one : list_at(member_at(task.evidence, "hunks"), "locations"))
         finding.locations.push_back(location_of(one));
@@ -79,15 +80,6 @@ std::vector<Finding> findings_of(const TaskFacts& task) {
   std::vector<Finding> out;
   add_flags(task, out);
   add_remarks(task, out);
-  if (const auto tests = texts_at(member_at(task.evidence, "tests"), "setup_failures"); !tests.empty()) {
-    out.push_back({"setup_failures",
-                   Severity::kWarning,
-                   task.id,
-                   "tests failed in their set-up, and checked nothing: " + name_list(tests),
-                   {},
-                   tests,
-                   task.checks.empty() ? "" : task.checks[0].command});
-  }
   // A remark on untested hunks has all counts.
   const Value& hunks = member_at(task.evidence, "hunks");
   if (hunks.int_or("untried", 0) > 0 && hunks.int_or("untested", 0) == 0) {

@@ -30,7 +30,7 @@ std::string why_not_tried(const Step& step, const std::string& commit, const Val
   if (ran.find("error") != nullptr) return "it could not be run";
   const std::optional<TestCounts> tests = step.tests ? step.tests : test_counts_in(evidence);
   if (!ran.bool_or("passed", false) || !tests || tests->passed > 0) return "";
-  return tests->failed == 0 ? "it ran no tests" : "none of its tests passes, as before the change";
+  return tests->failed == 0 ? "it ran no tests" : "none of its tests passes";
 }
 
 std::string reservation_about(const Value& ran, const Value& evidence) {
@@ -40,10 +40,16 @@ std::string reservation_about(const Value& ran, const Value& evidence) {
     return "some tests failed in their set-up";
   const Value& own = member_at(evidence, "tests");
   if (!list_at(own, "changed_failures").empty()) return "old failures now fail in another way";
-  const bool is_excused = ran.int_or("old_failures", 0) > 0 || !list_at(ran, "flaky").empty() ||
-                          !list_at(own, "old_failures").empty() || !list_at(own, "flaky").empty();
-  if (!is_excused && member_at(ran, "tests").int_or("failed", own.int_or("failed", 0)) > 0)
-    return "it reports failed tests";
+  // Records of earlier releases have counts only in the evidence.
+  const bool hides_failures =
+      ran.find("tests") != nullptr
+          ? member_at(ran, "tests").int_or("failed", 0) > ran.int_or("old_failures", 0)
+          : own.int_or("failed", 0) > 0 && list_at(own, "old_failures").empty() &&
+                list_at(own, "flaky").empty();
+  if (hides_failures) return "it reports failed tests";
+  if (const auto lost = texts_at(ran, "lost_tests"); !lost.empty())
+    return "tests no longer run, such as " + lost[0];
+  if (!ran.bool_or("tests_compared", true)) return "its tests were not compared with the earlier ones";
   return ran.bool_or("clean", true) ? "" : "it had no clean checkout";
 }
 

@@ -50,7 +50,7 @@ class GoalCommandTest(GoalCase):
         self.agents(plan_1=plans(task("c", "C"), task("again", "B")), b="exit 1", c="echo yes > C",
                     check_b=writes_check("grep -qx maybe B"), again="echo maybe > B")
         said = self.type_in("--agent", "author", "--verify", "test -e never")
-        for words in ("3 of 3 requirements hold", "they protect nothing"):
+        for words in ("3 of 3 requirements hold", "Partly checked: "):
             self.assertIn(words, said)
         self.assertEqual(self.merged("B").strip(), "maybe")
 
