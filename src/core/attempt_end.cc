@@ -180,6 +180,14 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   }
 }
 
+// Of tasks that change the same lines, one lands in each round. Losing a round is no fault of the work, so it
+// uses none of the task's attempts. A resolver is cheaper than doing the work a third time.
+bool may_lose_round(const Context& context, const Run& run, const Task& task) {
+  constexpr std::uint32_t kMaxFreeRounds = 4;
+  return context.semantics >= kStrictChecksSemantics && !run.definition_of(task).resolver &&
+         task.attempt <= task.failures + kMaxFreeRounds;
+}
+
 void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResult& command) {
   const std::uint32_t index = lease.task;
   Task& task = run.tasks.write(index);
@@ -192,13 +200,14 @@ void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResu
   // A worker that leaves a conflict to the task's agent says what that one has to know.
   const bool handed_back =
       context.semantics >= kMergeQueueSemantics && may_hand_back(run, task) && !command.findings().empty();
+  const bool conflict_goes_back = handed_back && command.outcome() == pb::ReportResult::CONFLICT;
+  const bool is_free = conflict_goes_back && may_lose_round(context, run, task);
   judge_merged_contract(context, run, task, command);
   TaskDetail& detail = task.edit();
-  detail.handed_back = detail.handed_back || handed_back;
+  detail.handed_back = detail.handed_back || (handed_back && !is_free);
   take_resolution(detail, command);
   if (command.has_resolution() || context.semantics >= 5) add_merge_artifacts(detail, command);
   for (const pb::Remark& remark : command.remarks()) add_remark(detail, remark);
-  const bool conflict_goes_back = handed_back && command.outcome() == pb::ReportResult::CONFLICT;
   switch (conflict_goes_back ? pb::ReportResult::FAILED : command.outcome()) {
     case pb::ReportResult::SUCCEEDED:
       detail.head = command.head();
@@ -219,8 +228,8 @@ void merged(Context& context, Run& run, const Lease& lease, const pb::ReportResu
       // The check failed on the merged tree (or git did): the work is done again from the new head.
       if (context.semantics >= 5) detail.findings = bounded(command.findings(), kMaxFindingsBytes);
       leave_merge_queue(context, run, index);
-      return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),
-                            false);
+      attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(), false);
+      if (is_free && run.tasks[index].state == TaskState::kBackoff) --run.tasks.write(index).failures;
   }
 }
 

@@ -96,10 +96,11 @@ bool passed_at_merge(const Task& task, const std::string& commit, bool needs_cle
   return !evidence.bool_or("provisional", false) && (!needs_clean || evidence.bool_or("clean", true));
 }
 
-// Older workers report no `clean`, and their verdicts stay as they were recorded.
-Value verdict_with_facts(const std::string& commit, bool passed, const Value& evidence) {
+// Older workers report no `clean`.
+Value verdict_with_facts(const Context& context, const std::string& commit, bool passed,
+                         const Value& evidence) {
   Value verdict(Value::Map{{"commit", commit}, {"passed", passed}});
-  if (evidence.find("clean") == nullptr) return verdict;
+  if (context.semantics < kStrictChecksSemantics || evidence.find("clean") == nullptr) return verdict;
   for (const char* key : {"clean", "tests", "old_failures", "lost_tests", "tests_compared"}) {
     if (const Value* fact = evidence.find(key)) verdict.set(key, *fact);
   }
@@ -184,13 +185,15 @@ void begin_final_check(Context& context, Run& run) {
   check.commit = final_commit(run);
   for (std::vector<std::uint32_t>& tasks : distinct_checks(run, check.commit)) {
     // A check that could only warn is not worth a second build; its verdict says that it was not clean.
-    const bool binds = std::ranges::any_of(
-        tasks, [&](std::uint32_t index) { return is_check_binding(run, run.tasks[index]); });
+    const bool binds =
+        context.semantics >= kStrictChecksSemantics && std::ranges::any_of(tasks, [&](std::uint32_t index) {
+          return is_check_binding(run, run.tasks[index]);
+        });
     const auto passed = std::ranges::find_if(
         tasks, [&](std::uint32_t index) { return passed_at_merge(run.tasks[index], check.commit, binds); });
     if (passed != tasks.end()) {
-      const Value verdict =
-          verdict_with_facts(check.commit, true, parsed_or_null(run.tasks[*passed].get().merge_evidence));
+      const Value verdict = verdict_with_facts(context, check.commit, true,
+                                               parsed_or_null(run.tasks[*passed].get().merge_evidence));
       for (const std::uint32_t index : tasks) give_verdict(run, index, verdict);
       continue;
     }
@@ -279,7 +282,7 @@ void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::Rep
   const bool passed = result.outcome() == pb::ReportResult::SUCCEEDED;
   const std::string commit = run.final_check->commit;
   const Value evidence = parsed_or_null(result.evidence());
-  Value verdict = verdict_with_facts(commit, passed, evidence);
+  Value verdict = verdict_with_facts(context, commit, passed, evidence);
   const bool ran = passed || result.error_code() == kCheckFailed;
   if (!ran)
     verdict.set("error", result.error_code() + ": " +

@@ -44,7 +44,7 @@ void fill_classes(State& state, WorkflowVersion& version) {
     version.classes.push_back(state.class_of(task.agent.type, task.agent.capabilities));
 }
 
-goals::Ending ending_of(const Run& run, const Task& task) {
+goals::Ending ending_of(const Context& context, const Run& run, const Task& task) {
   const TaskDetail& detail = task.get();
   goals::Ending ending;
   ending.questions = conversation_of(task).questions();
@@ -53,7 +53,8 @@ goals::Ending ending_of(const Run& run, const Task& task) {
   if (task.state == TaskState::kSucceeded) {
     ending.output = detail.whole_bytes != 0 ? detail.output_whole : parsed_or_null(detail.output);
     if (!detail.commit.empty()) ending.landed = checked_commit(task);  // `head` may be an earlier attempt's
-    ending.clean = parsed_or_null(detail.merge_evidence).bool_or("clean", true);
+    ending.strict = context.semantics >= kStrictChecksSemantics;
+    ending.clean = !ending.strict || parsed_or_null(detail.merge_evidence).bool_or("clean", true);
     return ending;
   }
   const bool cancelled = task.state == TaskState::kCancelled;
@@ -168,7 +169,8 @@ std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, st
     goals::add_finding(*goal, index, remark.text());
     run.goal = goal;
   }
-  if (result.outcome() == pb::ReportResult::FAILED && result.final()) {
+  if (result.outcome() == pb::ReportResult::FAILED && result.final() &&
+      context.semantics >= kStrictChecksSemantics) {
     const Value evidence = parsed_or_null(result.evidence());
     if (const Value* ids = evidence.find("passed_before")) {
       const auto goal = std::make_shared<goals::Goal>(*run.goal);
@@ -200,7 +202,7 @@ bool advance_goal(Context& context, Run& run) {
   for (const std::uint32_t index : ended) {
     if (goal.steps[index].outcome != goals::Outcome::kOpen) continue;  // a plan has just dropped it
     note_effort(context.state, run, index);
-    goals::end_step(goal, index, ending_of(run, run.tasks[index]), moment);
+    goals::end_step(goal, index, ending_of(context, run, run.tasks[index]), moment);
     // The tasks of a requirement read its check from that output.
     if (run.tasks[index].get().whole_bytes == 0 || goal.steps[index].role == goals::Role::kCheck) continue;
     TaskDetail& detail = run.tasks.write(index).edit();

@@ -104,6 +104,10 @@ Value Verdicts::last_run_of(const Task& task) const {
   if (merged.is_map()) merged.set("commit", checked_commit(task));
   if (!last.is_map() || last.string_or("commit", commit_) != commit_)
     return without_shared_counts(run_, task, merged);
+  // Before semantics 9, a final verdict that was taken from the merge lacks its facts.
+  if (last.bool_or("passed", false) && last.find("clean") == nullptr &&
+      merged.string_or("commit", "") == commit_ && merged.find("clean") != nullptr)
+    last = merged;
   // A later check does not miss the tests that a merge has lost.
   for (const std::string_view key : {"lost_tests", "tests_compared"}) {
     if (const Value* fact = merged.find(key)) last.set(key, *fact);

@@ -24,6 +24,14 @@ bool registers_goal(const core::pb::Command& command) {
   return workflow.ok() && !(*workflow)->goal.is_null();
 }
 
+// Older members would refuse or ignore these members of a task and of a plan's edit.
+bool needs_strict_checks(const core::pb::Command& command) {
+  const std::string& json = command.has_register_workflow() ? command.register_workflow().canonical()
+                            : command.has_start_run()       ? command.start_run().goal()
+                                                            : command.change_goal().edits();
+  return json.find(R"("conflicts":"person")") != json.npos || json.find(R"("gradual":)") != json.npos;
+}
+
 constexpr std::size_t kBatchBytes = 1024 * 1024;
 constexpr std::size_t kBatchCommands = 2048;
 constexpr std::uint32_t kTimersPerTick = 1000;
@@ -120,6 +128,12 @@ void Kernel::propose(core::pb::Command command, Done done) {
   if (options_.semantics < kGoalSemantics && registers_goal(command)) {
     return done(Error(Code::WrongState, "goals need all members of the cluster to have this version",
                       "`ez cluster status` shows their versions."));
+  }
+  if (options_.semantics < core::kStrictChecksSemantics && needs_strict_checks(command)) {
+    return done(Error(
+        Code::WrongState,
+        "`resolver: none` and goals from task lists need all members of the cluster to have this version",
+        "`ez cluster status` shows their versions."));
   }
   if (command.has_report_result() && !command.report_result().output_whole().empty())
     fit_whole_output(state_, *command.mutable_report_result());

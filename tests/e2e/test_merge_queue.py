@@ -161,6 +161,18 @@ class MergeQueueTest(unittest.TestCase):
                          {"left": ("succeeded", 1), "rival": ("succeeded", 2), "right": ("succeeded", 2), "other": ("succeeded", 1)})
         self.assertEqual(git(self.repository, "diff", "--name-only", "main", "landed").split(), ["README.md", "centre", "left", "other", "rival"])
 
+    def test_a_conflict_goes_back_again_and_uses_no_attempt(self):
+        names = ["a", "b", "c"]
+        # The attempts of a round wait for each other, so that they conflict.
+        meet = f"until [ -e {self.shown}/go$EZ_ATTEMPT ]; do sleep 0.05; done"
+        run = self.start([agent_task(name, f"echo begun $EZ_ATTEMPT >&2; {meet}; echo 'route({name})' >> README.md", "true") for name in names], attempts=2)
+        self.worker(kind="author", slots=3)
+        for attempt in (1, 2, 3):
+            wait_until(lambda n=attempt: self.logs(run, *names).count(f"begun {n}") == 4 - n, "the attempts of a round", pause_s=0.2)
+            (self.shown / f"go{attempt}").touch()
+        self.assertEqual(sorted((task["state"], task["attempt"]) for task in self.end(run).values()), [("succeeded", n) for n in (1, 2, 3)])
+        self.assertEqual(git(self.repository, "show", "landed:README.md").count("route("), 3)
+
     def test_an_agent_is_told_what_another_run_has_merged(self):
         first = self.start([{**agent_task("t", "echo one > README.md", "true"), "name": "Count to one"}], name="first")
         told = 'grep -q "Count to one" $PROMPT && touch told || echo two > README.md'

@@ -217,7 +217,8 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
                                  {"written_by", step.agent.empty() ? Value() : Value(step.agent)},
                                  {"commit", step.commit},
                                  {"held_before", passes}};
-  if (ending.output.bool_or("earlier_run", false)) requirement.probe.set("earlier_run", true);
+  if (ending.strict && ending.output.bool_or("earlier_run", false))
+    requirement.probe.set("earlier_run", true);
   // A merge that is under way has not run this check.
   if (step.commit != moment.head || (passes && moment.merging)) {
     requirement.awaits_verdict = requirement.guard;
@@ -273,7 +274,7 @@ void end_verification(Goal& goal, Index index, const Ending& ending, const Momen
                                      {"task", step.id},
                                      {"took_ms", said.int_or("took_ms", 0)},
                                      {"output_sha256", shortened(said.string_or("output_sha256", ""), 64)}};
-    if (said.bool_or("early", false) && !requirement.has_held) {
+    if (ending.strict && said.bool_or("early", false) && !requirement.has_held) {
       distrust_check(goal, checked, kNone, moment.head);
       continue;
     }
