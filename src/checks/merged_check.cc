@@ -56,24 +56,27 @@ CheckRun run_on_merged(const Job& job, const MergedRequest& request, CheckComman
 
 }  // namespace
 
+Value test_counts(const TestResults& tests) {
+  const auto count = [&](TestOutcome outcome) { return static_cast<std::int64_t>(tests.count(outcome)); };
+  return Value::Map{{"passed", count(TestOutcome::kPassed)},
+                    {"failed", count(TestOutcome::kFailed)},
+                    {"skipped", count(TestOutcome::kSkipped)},
+                    {"partial", tests.partial}};
+}
+
 void MergedCheck::add_facts(Value& evidence) const {
   evidence.set("clean", run.clean && evidence.bool_or("clean", true));
   if (!lost.empty()) evidence.set("lost_tests", name_values(ids_of(lost)));
   if (!compared) evidence.set("tests_compared", false);
   if (!run.tests) return;
-  const auto count = [this](TestOutcome outcome) {
-    return static_cast<std::int64_t>(run.tests->count(outcome));
+  Value counts = test_counts(*run.tests);
+  const auto weight = [](const Value& one) {
+    return std::pair(one.int_or("failed", 0), one.int_or("passed", 0));
   };
-  const std::int64_t passed = count(TestOutcome::kPassed), failed = count(TestOutcome::kFailed);
   // A task's check and the gate mostly share tests, so the counts are those of the worse or the larger one.
   const Value* other = evidence.find("tests");
-  if (other != nullptr &&
-      std::pair(other->int_or("failed", 0), other->int_or("passed", 0)) > std::pair(failed, passed))
-    return;
-  evidence.set("tests", Value::Map{{"passed", passed},
-                                   {"failed", failed},
-                                   {"skipped", count(TestOutcome::kSkipped)},
-                                   {"partial", run.tests->partial}});
+  if (other != nullptr && weight(*other) > weight(counts)) return;
+  evidence.set("tests", std::move(counts));
   evidence.set("old_failures", std::int64_t{std::ssize(run.old_failures)});
 }
 

@@ -29,6 +29,9 @@ struct MergedCheck {
   void add_facts(Value& evidence) const;
 };
 
+// The member `tests` of that evidence.
+[[nodiscard]] Value test_counts(const TestResults& tests);
+
 [[nodiscard]] MergedCheck check_merged(const Job& job, const MergedRequest& request);
 // Of a person's branch, the first parent of `commit`, with the checked work of a run.
 [[nodiscard]] Result<CheckRun> check_applied(const Job& job, const Git& git, const std::string& commit);

@@ -166,7 +166,15 @@ verdict::GoalFacts Verdicts::goal_facts() const {
   const Value summary = goal_summary(run_);
   verdict::GoalFacts facts{summary.int_or("requirements", 0), summary.int_or("holding", 0),
                            summary.bool_or("met", false)};
+  Value lost;
+  for (std::uint32_t i = 0; i < run_.tasks.size() && is_settled_; ++i) {
+    const Value merged = merge_check_view(run_.tasks[i]);
+    for (const Value& ran : list_at(merged, "project_tests")) {
+      if (const Value* names = ran.find("lost_tests")) lost = *names;
+    }
+  }
   for (Value ran : list_at(summary, "tests")) {
+    ran.set("lost_tests", lost);
     // A goal is met with a red suite only where that was red before.
     if (ran.bool_or("complete", false) && ran.int_or("changed_failures", 0) == 0) ran.set("passed", true);
     facts.checks.push_back(check_facts(std::string(ran.string_or("command", "")), ran));

@@ -154,6 +154,7 @@ Value project_tests_request(const core::Run& run) {
     request.set("in_gate", suite->state == goals::Standing::kHolds);
   }
   if (!run.start_commit.empty()) request.set("start", run.start_commit);
+  if (run.goal->closing) request.set("final_tree", true);
   Value::List earlier;
   for (const Value& ran : core::project_test_evidence(run)) {
     if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));

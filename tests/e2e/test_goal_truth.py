@@ -51,6 +51,13 @@ class ProjectTests(GoalCase):
         self.assertEqual(self.met_with("passed", "complete", "old_failures", "changed_failures"), [(False, True, 1, 0)])
         self.assertEqual(self.merged("cart.py"), "TOTAL, YEAR = 4, 2024\n")
 
+    def test_tests_that_no_longer_run_lower_the_verdict(self):
+        tests = TESTS.replace("    def test_year", "    @unittest.skipUnless(cart.YEAR, 'off')\n    def test_year")
+        commit(self.repository, {"test_cart.py": tests, "cart.py": "TOTAL, YEAR = 4, 2025\n"})
+        self.agents(a="echo yes > A; echo 'TOTAL, YEAR = 4, 0' > cart.py")
+        self.start(suite="python3 -B -m unittest", complete=True, plan=[checked("A"), task("a", "A")])
+        self.assertRegex(self.end()["verdict"]["headline"], "^Partly checked: .*no longer run.*test_year")
+
     def test_an_old_failure_hides_neither_a_later_step_nor_a_broken_import(self):
         commit(self.repository, {"test_cart.py": TESTS, "cart.py": "TOTAL, YEAR = 4, 2024\n"})
         self.agents(a="echo yes > A; rm -f litter" + at_first("touch litter"),

@@ -6,6 +6,9 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "checks/excuses.h"
+#include "checks/merged_check.h"
+#include "checks/reading/work_changes.h"
+#include "checks/results/test_comparison.h"
 #include "planning/project.h"
 
 namespace ez::agents {
@@ -13,11 +16,11 @@ namespace {
 
 constexpr int kMaxRunsPastFailures = 4;  // each may reach one more step of the command
 constexpr std::size_t kMaxEarlierCommands = 3;
-constexpr std::size_t kMaxNamedOldFailures = 3;
+constexpr std::size_t kMaxNamedTests = 3;
 constexpr std::size_t kMaxGivenCommandText = 500;
 constexpr int kSharesOfMergeTime = 3;  // tests that hang are run on two trees
 
-// What is proposed for a folder of shell scripts without tests.
+// What earlier releases proposed for a folder of shell scripts without tests.
 bool only_parses_scripts(std::string_view command) { return command.ends_with(" bash -n"); }
 
 checks::TestList failures_in(const checks::CheckRun& run) {
@@ -69,7 +72,8 @@ class ProjectTestGuard {
         commit_(commit),
         before_(before),
         start_(job.item.goal.string_or("start", before)),
-        given_(job.item.goal.string_or("command", "")) {}
+        given_(job.item.goal.string_or("command", "")),
+        is_final_(job.item.goal.bool_or("final_tree", false)) {}
 
   ProjectTests check() {
     out_.run.process.exit_code = 0;
@@ -80,7 +84,7 @@ class ProjectTestGuard {
 
  private:
   Status check_commands() {
-    if (!given_.empty() && !job_.item.goal.bool_or("in_gate", false)) {
+    if (!given_.empty() && (is_final_ || !job_.item.goal.bool_or("in_gate", false))) {
       EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, given_));
       EZ_TRY(judge(given_, now));
     }
@@ -150,7 +154,33 @@ class ProjectTestGuard {
       job_.log.note("they failed before this change too, and no more of them fail");
       EZ_TRY(describe_old_failures(command, now, entry));
     }
+    EZ_TRY(describe_tests(command, now, entry));
     out_.evidence.push_back(std::move(entry));
+    return {};
+  }
+
+  // Tests that were removed from the text have had their review. The final tree is compared with the start,
+  // since the gate may have run the tests in between.
+  Status describe_tests(const std::string& command, const checks::CheckRun& now, Value& entry) const {
+    if (!now.tests || now.tests->partial || !now.passed()) return {};
+    entry.set("tests", checks::test_counts(*now.tests));
+    const std::string& earlier = is_final_ ? start_ : before_;
+    EZ_ASSIGN(const checks::CheckRun then, run_once(earlier, command, now.excused));
+    if (!then.tests) return {};
+    const auto lost_despite = [&](const checks::TestChanges& read) {
+      checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
+      lost.vanished.insert(lost.vanished.end(), lost.skipped.begin(), lost.skipped.end());
+      std::erase_if(lost.vanished,
+                    [](const auto& test) { return test.outcome == checks::TestOutcome::kFailed; });
+      return checks::ids_of(lost.vanished);
+    };
+    if (lost_despite({}).empty()) return {};
+    EZ_ASSIGN(const Git git, Git::open(job_.item.workspace.repository));
+    const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
+    EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git, paths, earlier, commit_));
+    std::vector<std::string> lost = lost_despite(changes.tests());
+    lost.resize(std::min(lost.size(), kMaxNamedTests));
+    if (!lost.empty()) entry.set("lost_tests", name_values(lost));
     return {};
   }
 
@@ -179,7 +209,7 @@ class ProjectTestGuard {
     };
     entry.set("old_failures", std::int64_t{std::ssize(failed)});
     entry.set("changed_failures", std::int64_t{std::ranges::count_if(failed, has_changed)});
-    failed.resize(std::min(failed.size(), kMaxNamedOldFailures));
+    failed.resize(std::min(failed.size(), kMaxNamedTests));
     entry.set("old_failure_names", name_values(checks::ids_of(failed)));
     return {};
   }
@@ -220,7 +250,7 @@ class ProjectTestGuard {
     EZ_ASSIGN(Workspace workspace, create_workspace(job_, view_of(job_.item, commit), none, true));
     const std::string command = planning::look_at_project(workspace.tree()).check();
     remove_workspace(job_, std::move(workspace));
-    return commands_[commit] = only_parses_scripts(command) ? "" : command;
+    return commands_[commit] = command;
   }
 
   const Job& job_;
@@ -228,6 +258,7 @@ class ProjectTestGuard {
   const std::string& before_;
   const std::string start_;
   const std::string given_;
+  const bool is_final_;
   std::map<std::string, std::string> commands_;  // by commit
   ProjectTests out_;
 };

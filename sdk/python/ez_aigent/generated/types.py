@@ -1150,6 +1150,7 @@ Goal = TypedDict("Goal", {
     "requirements": "list[Requirement]",
     "run": "Run",
     "tasks": "list[GoalTask]",
+    "verdict": NotRequired["Verdict | None"],
 })
 GoalChange = TypedDict("GoalChange", {
     "by": "str | None",

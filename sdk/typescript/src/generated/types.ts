@@ -1392,6 +1392,8 @@ export type Goal = {
   requirements: Array<Requirement>;
   run: Run;
   tasks: Array<GoalTask>;
+  /** Null until the goal has finished. */
+  verdict?: Verdict | null;
 };
 
 export type GoalChange = {
