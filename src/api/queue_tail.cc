@@ -58,7 +58,6 @@ class QueueTail final : public Follower {
   }
 
   void took(const Result<std::vector<queue::Delivery>>& got) {
-    std::shared_ptr<queue::EmbeddedConsumer> consumer;
     std::vector<queue::DeliveryTag> tags;
     {
       std::lock_guard lock(mutex_);
@@ -68,10 +67,10 @@ class QueueTail final : public Follower {
         waiting_.push_back(to_json(message_view((*got)[i])));
         tags.push_back((*got)[i].tag);
       }
-      consumer = consumer_;
+      // Under the lock: a copy could be the last one, and closing it here would wait for this very callback.
+      if (consumer_ != nullptr && !tags.empty())
+        consumer_->ack(std::move(tags), [](const std::vector<Status>&) {});
     }
-    if (consumer != nullptr && !tags.empty())
-      consumer->ack(std::move(tags), [](const std::vector<Status>&) {});
     wake();
   }
 
