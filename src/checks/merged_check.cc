@@ -24,16 +24,16 @@ CheckRun run_on_merged(const Job& job, const MergedRequest& request, CheckComman
   tree.mode = WorkspaceMode::kRead;
   if (!request.with_outputs) tree = view_of(job.item, request.commit);
   std::shared_ptr<const BuiltFiles> built;
+  bool brings = request.with_outputs;
   const RunInPlace check = [&](Workplace& place) {
     Workspace& workspace = place.workspace();
     std::vector<std::string> brought;
     if (built) {
       built->put_into(workspace.tree());
-    } else if (request.with_outputs) {
+    } else if (brings) {
       brought = job.host.workspaces.bring_ignored(workspace, request.commit);
     }
-    bool repeated = false;
-    CheckRun run = run_check_with_outputs(place, command, brought, repeated);
+    CheckRun run = run_check_beside(place, command, brought);
     if (built) run.clean = false;
     // What a task with secrets has built may hold them.
     if (run.passed() && request.with_outputs && !(built && job.secrets.any()))
@@ -42,6 +42,13 @@ CheckRun run_on_merged(const Job& job, const MergedRequest& request, CheckComman
   };
   command.needs_clean = !request.with_outputs;
   CheckRun run = check_tree(job, {tree, request.certain}, command, check);
+  if (run.failed_with && !run.clean) {
+    // In a new workplace, since the check may also have written outside of its tree.
+    job.log.note(kWithoutOutputsNote);
+    brings = false;
+    if (CheckRun clean = check_tree(job, {tree, request.certain}, command, check); !clean.failed_with)
+      run = std::move(clean);
+  }
   if (run.failed_with && !run.hides_failure) built = needed_built_files(job, request.script);
   if (built) {
     job.log.note("the check needs the ignored files that its task built; once more with them");

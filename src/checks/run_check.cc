@@ -149,18 +149,23 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   return run;
 }
 
-CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
-                                const std::vector<std::string>& brought, bool& repeated) {
-  const WorkspaceManager& workspaces = place.job().host.workspaces;
+CheckRun run_check_beside(Workplace& place, const CheckCommand& command,
+                          const std::vector<std::string>& brought) {
   if (!brought.empty()) place.log().note("left by an earlier check of this run: " + names_of(brought));
   TimedStep step("verify");
   CheckRun run = run_check(place, command);
   run.clean = brought.empty();
   (void)step.ends_with(run.verdict());
+  return run;
+}
+
+CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
+                                const std::vector<std::string>& brought, bool& repeated) {
+  CheckRun run = run_check_beside(place, command, brought);
   if (run.failed_with && !brought.empty()) {
     repeated = true;
-    place.log().note("the check failed; once more without what the earlier one had left");
-    workspaces.put_ignored_back(place.workspace());
+    place.log().note(kWithoutOutputsNote);
+    place.job().host.workspaces.put_ignored_back(place.workspace());
     if (CheckRun clean = run_check(place, command); !clean.failed_with) run = std::move(clean);
   }
   return run;

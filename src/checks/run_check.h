@@ -12,6 +12,8 @@ namespace ez::agents::checks {
 
 inline constexpr std::size_t kMaxCheckText = 16 * 1024;  // of what a check printed, its end
 inline constexpr std::string_view kUnchangedNote = "verdict reused: nothing has changed since the last check";
+inline constexpr std::string_view kWithoutOutputsNote =
+    "the check failed; once more without what the earlier one had left";
 
 // Which verdict of the cache (verdict_turn.h) may stand for a run of the check.
 enum class Reuse {
@@ -86,6 +88,9 @@ using RunInPlace = std::function<CheckRun(Workplace&)>;
 // sets `repeated`.
 [[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
                                               const std::vector<std::string>& brought, bool& repeated);
+// The first of those two runs.
+[[nodiscard]] CheckRun run_check_beside(Workplace& place, const CheckCommand& command,
+                                        const std::vector<std::string>& brought);
 
 // Its first line, for the log.
 [[nodiscard]] std::string check_name(std::string_view script);

@@ -124,7 +124,8 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   const goals::Goal& goal = *run.goal;
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
   if (lease.merge) {
-    if (step->role == goals::Role::kRecord && goal.closing) item.goal = Value::Map{{"final_tree", true}};
+    // The record of a milestone is the last one if nothing changes after it.
+    if (step->role == goals::Role::kRecord) item.goal = Value::Map{{"final_tree", true}};
     return {};
   }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
@@ -154,7 +155,6 @@ Value project_tests_request(const core::Run& run) {
     request.set("in_gate", suite->state == goals::Standing::kHolds);
   }
   if (!run.start_commit.empty()) request.set("start", run.start_commit);
-  if (run.goal->closing) request.set("final_tree", true);
   Value::List earlier;
   for (const Value& ran : core::project_test_evidence(run)) {
     if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));

@@ -108,6 +108,7 @@ class CheckList {
       if (work.run->id == last.run->id) check.tasks.push_back(full_name(work));
     }
     EZ_ASSIGN(protocol::WorkItem other, item_for(last, check.script));
+    request.set("final_tree", other.goal.bool_or("final_tree", false));
     other.goal = std::move(request);
     check.item = to_json(other);
     item_.merge.checks.push_back(std::move(check));
