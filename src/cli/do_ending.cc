@@ -56,6 +56,8 @@ std::string stopped_task_text(const std::string& run, const Value& task, const F
       out += "  ez approve" + both + "   accepts it\n";
     return out + "  ez retry" + both + "   has it done again\n";
   }
+  if (member_at(task, "error").string_or("code", "") == "AGENT_BLOCKED")
+    return out + "  ez retry" + both + " --redo -m TEXT   tries again with what you add\n";
   if (state == "question") return out + "  ez answer" + both + " TEXT\n";
   return out + "  ez logs" + both + "   ez retry " + run + "\n";
 }
@@ -102,7 +104,9 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
       pull_requests += "\n  " + printable(remark.text) + "\n";
   }
   out += remarks_text(run) + pull_requests;
-  if (says_merge && !run.head.empty()) out += "\n  git merge " + printable(run.branch) + "\n";
+  if (says_merge && !run.head.empty())
+    out += "\n  git merge " + printable(run.branch) +
+           (run.state == "succeeded" ? "\n" : "   takes the part that is merged so far\n");
   return out;
 }
 

@@ -95,6 +95,7 @@ bool take_seed(Context& context, Run& run, std::uint32_t index) {
   detail.output_blob = found->second.output_blob;
   set_whole_output(detail, found->second.output_whole);
   detail.artifacts = found->second.artifacts;
+  detail.evidence = found->second.evidence;
   writable.seeded = true;
   const TaskState state = found->second.state;
   complete(context, run, index,

@@ -221,6 +221,7 @@ struct Seed {
   std::string output_whole;  // JSON text
   std::vector<Artifact> artifacts;
   std::string comment;  // not empty: no outcome; the task is done again, and a person says this about it
+  std::string evidence = {};
 };
 
 // Where a run comes from that a task of another one started.

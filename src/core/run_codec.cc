@@ -393,6 +393,7 @@ void encode_run(const Run& run, pb::Run& out) {
     slot->set_output_blob(seed.output_blob);
     slot->set_output_whole(seed.output_whole);
     slot->set_comment(seed.comment);
+    slot->set_evidence(seed.evidence);
     encode_artifacts(seed.artifacts, slot->mutable_artifacts());
   }
 }
@@ -483,8 +484,8 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
     auto seeds = std::make_shared<std::map<std::string, Seed>>();
     for (const pb::SeedTask& seed : in.seeds()) {
       (*seeds)[seed.task()] = {
-          static_cast<TaskState>(seed.state()), seed.output(), seed.output_blob(), seed.output_whole(),
-          decode_artifacts(seed.artifacts()),   seed.comment()};
+          static_cast<TaskState>(seed.state()), seed.output(),  seed.output_blob(), seed.output_whole(),
+          decode_artifacts(seed.artifacts()),   seed.comment(), seed.evidence()};
     }
     run.seeds = std::move(seeds);
   }

@@ -4,12 +4,25 @@
 
 #include "base/json.h"
 
+#include "base/value_members.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
 
 namespace ez::engine {
 
 namespace {
+
+// The failures that a task was allowed to leave, and the tests that its merge lost; empty: there are none.
+std::string lasting_evidence(const core::Task& task) {
+  Value tests = member_at(parsed_or_null(task.get().evidence), "tests");
+  const Value merged = parsed_or_null(task.get().merge_evidence);
+  if (const Value* lost = merged.find("lost_tests")) {
+    if (!tests.is_map()) tests = Value::Map{{"partial", true}};
+    tests.set("lost_tests", *lost);
+  }
+  if (tests.int_or("failed", 0) == 0 && tests.find("lost_tests") == nullptr) return "";
+  return to_json(Value(Value::Map{{"tests", std::move(tests)}}));
+}
 
 // What a new run takes over: every completed task but those that are done again.
 struct Kept {
@@ -66,6 +79,7 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     seed->set_state(static_cast<std::uint32_t>(task.state));
     seed->set_output(task.get().output);
     seed->set_output_blob(task.get().output_blob);
+    seed->set_evidence(lasting_evidence(task));
     if (task.get().whole_bytes != 0) seed->set_output_whole(to_json(task.get().output_whole));
     for (const core::Artifact& artifact : task.get().artifacts) {
       core::pb::Artifact* slot = seed->add_artifacts();

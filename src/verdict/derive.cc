@@ -168,10 +168,19 @@ class Deriver {
     }
     if (!run_.failure.empty()) return {Outcome::kFailed, "the run ended with " + run_.failure};
     if (has(Progress::kUnderWay)) return {Outcome::kPending, ""};
-    if (has(Progress::kMerged)) return run_.is_settled ? decide_by_checks() : Decision(Outcome::kPending, "");
+    if (has(Progress::kMerged)) return run_.is_settled ? decide_merged() : Decision(Outcome::kPending, "");
     if (auto cancelled = decide_by({{Progress::kCancelled, Outcome::kNotChecked}})) return *cancelled;
     if (has(Progress::kAnswered)) return {Outcome::kAnswered, "nothing was changed"};
     return {Outcome::kUnchanged, ""};
+  }
+
+  // Work that was broken off is not whole, whatever the checks say of it.
+  Decision decide_merged() {
+    Decision decision = decide_by_checks();
+    if (decision.first != Outcome::kChecked) return decision;
+    const auto stopped = decide_by(
+        {{Progress::kBlocked, Outcome::kPartlyChecked}, {Progress::kCancelled, Outcome::kPartlyChecked}});
+    return stopped ? Decision(stopped->first, decision.second + ", but " + stopped->second) : decision;
   }
 
   static std::string tally_of(const GoalFacts& goal) {

@@ -59,8 +59,10 @@ TEST(Verdict, TasksThatMergedNothing) {
   EXPECT_EQ(headline_for({{"a", Progress::kAnswered}, {"b", Progress::kBlocked}}),
             "Blocked: the agent of b cannot go on");
   EXPECT_EQ(headline_for({merged("a"), {"b", Progress::kFlagged}}), "Needs review: the work of b is flagged");
+  EXPECT_EQ(headline_for({merged("a"), {"b", Progress::kCancelled}}),
+            "Partly checked: `make` passes, but b was cancelled");
   RunFacts run{"head", {merged("a"), {"b", Progress::kBlocked}}};
-  EXPECT_EQ(derive(run).lines().back(), "warning: the agent of b cannot go on");
+  EXPECT_EQ(derive(run).headline(), "Partly checked: `make` passes, but the agent of b cannot go on");
   run.is_settled = false;
   EXPECT_EQ(derive(run).outcome, Outcome::kBlocked);
   run.tasks.pop_back();

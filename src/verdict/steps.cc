@@ -47,7 +47,7 @@ std::string reservation_about(const Value& ran, const Value& evidence) {
           : own.int_or("failed", 0) > 0 && list_at(own, "old_failures").empty() &&
                 list_at(own, "flaky").empty();
   if (hides_failures) return "it reports failed tests";
-  if (const auto lost = texts_at(ran, "lost_tests"); !lost.empty())
+  if (const auto lost = texts_at(own.find("lost_tests") != nullptr ? own : ran, "lost_tests"); !lost.empty())
     return "tests no longer run, such as " + lost[0];
   if (!ran.bool_or("tests_compared", true)) return "its tests were not compared with the earlier ones";
   return ran.bool_or("clean", true) ? "" : "it had no clean checkout";

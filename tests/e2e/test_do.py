@@ -39,6 +39,14 @@ class DoCase(unittest.TestCase):
 
 
 class DoTest(DoCase):
+    def test_a_retry_remembers_what_the_kept_work_left_unchecked(self):
+        self.commit({"test_db.py": "import os, unittest\nclass D(unittest.TestCase):\n    def setUp(self):\n        os.environ['DB']\n"
+                                   "    def test_db(self):\n        pass\n"})
+        self.ez("do", "Write a by: echo a > a.md", "Write b by: [ $EZ_RUN = r2 ] || echo EZ-OUTCOME: blocked; echo b > b.md", status=1)
+        self.ez("cancel", "r1")
+        self.ez("retry", "r1")
+        self.assertRegex(self.ez("follow", "r2"), "Partly checked: .* but some tests failed in their set-up")
+
     def test_a_sentence_becomes_a_checked_branch_and_a_file_that_runs_again(self):
         said = self.ez("do", "Say ${{ nothing }} by: echo '# once' >> shop.py", "--save", "again.yaml")
         self.assertRegex(said, r"^check +python3 -m unittest discover\nproject +Python .*\nagent +mine ")

@@ -139,7 +139,7 @@ class IssueConversationTest(ForgeCase):
         self.reaches("pr-review-1", "signal")
         [request] = forge.requests
         self.assertEqual(request.title, "It breaks")
-        self.assertRegex(request.body, r"(?s)^## Summary\n\n<!-- ez:begin \S+ -->\n\nAdd the missing file\n\n- \*\*one\*\* .*### Checked"
+        self.assertRegex(request.body, r"(?s)^## Summary\n\n<!-- ez:begin \S+ -->\n\nAdd the missing file\n\n- \*\*one\*\* .*### Not checked"
                                        rf".*\(https://ez.example.test/runs/r1.*Closes #{issue.number}.*<!-- ez:end -->\s+## Checklist\n- \[ \] Docs")
         self.assertNotRegex(request.body, r"(?s)@ada|#7|\n/merge|<!-- ez:end.*<!-- ez:end")
         self.assertRegex(git(forge.bare, "log", "--format=%B", "main.." + request.branch), r"(?s)Add the missing file.*Fixes ref. #7.*Signed-off-by: Bot <")

@@ -91,7 +91,10 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
   if (!arguments.has("json")) {
     EZ_ASSIGN(const std::string text,
               do_ending_text(api, view, about.verify, !applies && !about.pull_request));
-    session.out << text << std::flush;
+    session.out << text;
+    if (apply && !succeeded)
+      session.out << "  Nothing was applied. If the run goes on, merge its branch yourself.\n";
+    session.out.flush();
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
   if (std::ranges::any_of(view_items(view, "tasks"), has_setup_failures)) {

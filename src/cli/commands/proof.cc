@@ -185,6 +185,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
       line("tests", count("passed") + ", " + count("failed") + ", " + count("skipped"));
     line("turned green", proof_names(*tests, "red_before"));
     line("still fail", proof_names(*tests, "old_failures"));
+    line("set-up fails", proof_names(*tests, "setup_failures"));
     line("flaky", proof_names(*tests, "flaky"));
     line("vanished", proof_names(*tests, "vanished"));
     line("now skipped", proof_names(*tests, "newly_skipped"));

@@ -133,7 +133,7 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   return admit(context.state, run);
 }
 
-void take_seeds(const pb::StartRun& command, Run& run) {
+void take_seeds(const Context& context, const pb::StartRun& command, Run& run) {
   if (command.seeds().empty()) return;
   auto seeds = std::make_shared<std::map<std::string, Seed>>();
   for (const pb::SeedTask& seed : command.seeds()) {
@@ -143,6 +143,7 @@ void take_seeds(const pb::StartRun& command, Run& run) {
     slot.output_blob = seed.output_blob();
     slot.output_whole = seed.output_whole();
     slot.comment = seed.comment();
+    if (context.semantics >= kStrictChecksSemantics) slot.evidence = seed.evidence();
     for (const pb::Artifact& artifact : seed.artifacts()) {
       slot.artifacts.push_back({artifact.name(), artifact.sha256(), artifact.size()});
     }
@@ -232,7 +233,7 @@ Status apply_start_run(Context& context, const pb::StartRun& command) {
   }
   Run draft;
   EZ_TRY(prepare(context, command, draft));
-  take_seeds(command, draft);
+  take_seeds(context, command, draft);
   const RunId id = draft.id;
   if (!key.empty()) {
     state.idempotency[key] = {id, context.now_ms, request_hash(command)};
