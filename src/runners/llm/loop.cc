@@ -340,13 +340,30 @@ void Loop::bound_pictures() {
   drop_old_pictures(keep);
 }
 
+// Claude's thinking is signed together with all that came before it, and is refused behind anything else.
+// Other providers need their reasoning back.
+void Loop::note_changed_history() {
+  known_messages_ = 0;  // the model's count no longer holds
+  if (model().find("claude") == std::string::npos) return;
+  for (Value& message : messages_) {
+    if (message.string_or("role", "") != "assistant") continue;
+    Value::List blocks = message.find("content")->as_list();
+    std::erase_if(blocks, [](const Value& block) {
+      const std::string_view type = block.string_or("type", "");
+      return type == "thinking" || type == "redacted_thinking";
+    });
+    if (blocks.empty()) blocks.push_back(text_block("[no answer]"));
+    message.set("content", std::move(blocks));
+  }
+}
+
 void Loop::drop_old_pictures(std::size_t keep) {
   const std::size_t count = pictures_of(messages_).size();
   if (count <= keep) return;
   replace_pictures(
       messages_, count - keep,
       picture_not_shown("it was taken out to save room; read or make it again when it is needed"));
-  known_messages_ = 0;
+  note_changed_history();
   notes_.push_back(std::to_string(count - keep) + " old images were taken out of the conversation");
 }
 
@@ -356,7 +373,10 @@ bool Loop::drop_refused_pictures(const Error& error) {
   Value::List last{messages_.back()};
   std::size_t count = replace_pictures(last, SIZE_MAX, text);
   messages_.back() = last.front();
-  if (count == 0) count = replace_pictures(messages_, SIZE_MAX, text);
+  if (count == 0) {
+    count = replace_pictures(messages_, SIZE_MAX, text);
+    if (count > 0) note_changed_history();
+  }
   if (count == 0) return false;
   known_messages_ = 0;
   notes_.push_back("asking again without " + std::to_string(count) + " images: " + error.message());
@@ -384,7 +404,7 @@ void Loop::drop_old_results(std::size_t keep) {
     known_messages_ = std::min(known_messages_, i);
   }
   if (dropped == 0) return;
-  known_messages_ = 0;  // the model's count no longer holds
+  note_changed_history();
   notes_.push_back(std::to_string(dropped) + " old tool results were taken out of the conversation");
 }
 

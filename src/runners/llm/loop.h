@@ -88,6 +88,7 @@ class Loop {
   void note_progress(const std::vector<ToolAnswer>& answers);
   void before_asking();
   void bound_pictures();
+  void note_changed_history();
   void drop_old_pictures(std::size_t keep);
   [[nodiscard]] bool drop_refused_pictures(const Error& error);
   void drop_old_results(std::size_t keep);

@@ -267,6 +267,26 @@ TEST_F(LoopTest, OldResultsGoFirstThenASummaryReplacesAll) {
   EXPECT_EQ(request.find("tool_choice"), nullptr);
 }
 
+TEST_F(LoopTest, ClaudeGetsNoThinkingBackBehindAChangedHistory) {
+  for (const bool is_claude : {true, false}) {
+    LoopSettings chosen = settings();
+    chosen.models = {is_claude ? "claude-opus-5-5" : "deepseek-chat"};
+    Loop it = loop(chosen);
+    const auto sends = [&](const char* text) {
+      return to_json(it.request()).find(text) != std::string::npos;
+    };
+    for (int i = 0; i < 30 && !sends("taken out"); ++i) {
+      EXPECT_EQ(sends("signature"), i > 0);
+      const Value thinking(Value::Map{{"type", "thinking"}, {"thinking", ""}, {"signature", "s"}});
+      it.replied(reply({thinking, read_call("id" + std::to_string(i), std::to_string(i))}));
+      it.answered({good(std::to_string(i) + std::string(3'000, 'x'))});
+    }
+    ASSERT_TRUE(sends("taken out"));
+    check_conversation(it.request());
+    EXPECT_EQ(sends("signature"), !is_claude);
+  }
+}
+
 TEST_F(LoopTest, AModelWhoseContextIsFullGetsLess) {
   Loop it = loop();
   for (int i = 0; i < 3; ++i) turn(it, "a" + std::to_string(i), std::to_string(i), std::string(900, 'x'));
