@@ -4,6 +4,7 @@ One server and one worker for all tests; each test is one run of one task.
 """
 import json
 import os
+import socket
 import subprocess
 import sys
 import unittest
@@ -43,6 +44,7 @@ AGENTS = {
     "obeys": "cd $(sed -n 's/^Work in //p' $0) && echo here > here.txt",
     "plain": "echo hi",
     "calls": "python3 /home/ez/client.py",
+    "proxied": "curl -sm 30 https://api.mine.example/; echo done",
     "signed": "cat /home/ez/.mine/auth.json; "
               "python3 -c 'import json; f = open(\"/home/ez/.mine/auth.json\", \"r+\"); d = json.load(f); d[\"turn\"] = \"new\"; "
               "f.seek(0); f.truncate(); json.dump(d, f)'; "
@@ -58,6 +60,8 @@ def types() -> dict:
                      "cli": {"command": ["bash", "-c", script, "{prompt_file}"]}}
     out["calls"]["cli"] |= {"mcp": '"{name}": {"url": "{url}"}', "files": {"mine.json": '{"servers": { {mcp} }}', "client.py": MCP_CLIENT}}
     out["signed"]["cli"] |= {"sign_in": [".mine/auth.json"], "hosts": ["api.mine.example"], "env": {"P": "{proxy}"}}
+    for name in ("calls", "proxied"):  # ez's tools are not behind the proxy
+        out[name]["cli"] |= {"sign_in": [".mine/auth.json"], "hosts": ["api.mine.example"], "env": {"HTTPS_PROXY": "{proxy}", "http_proxy": "{proxy}"}}
     return out
 
 
@@ -72,7 +76,9 @@ class Ends(unittest.TestCase):
         cls.home = cls.box.root / "home"
         (cls.home / ".mine").mkdir(parents=True)
         (cls.home / ".mine/auth.json").write_text(json.dumps({"token": TOKEN, "turn": "old"}))
-        cls.server = Server(cls.box.data, agents=2, wrapper=["env", f"HOME={cls.home}"],
+        cls.proxy = cls.enterClassContext(socket.create_server(("127.0.0.1", 0)))
+        company = [f"https_proxy=http://127.0.0.1:{cls.proxy.getsockname()[1]}", "no_proxy=localhost"]
+        cls.server = Server(cls.box.data, agents=2, wrapper=["env", f"HOME={cls.home}", *company],
                             extra=["--agent-types", "exec," + ",".join(AGENTS)]).start()
         cls.addClassCleanup(cls.server.stop)
 
@@ -145,6 +151,13 @@ class Ends(unittest.TestCase):
         view, task, log = self.ended("plain", "prompt: Add, workspace: read, mcp: {sums: {command: [/no/such/server]}}")
         self.assertEqual((view["state"], task["attempt"]), ("failed", 1), log)
         self.assertIn("takes no MCP servers", task["error"]["message"])
+
+    def test_a_subscription_goes_through_the_proxy_of_the_worker(self):
+        run = self.begin("proxied", "prompt: Look, workspace: read")
+        self.proxy.settimeout(60)
+        with self.proxy.accept()[0] as asked, asked.makefile() as lines:
+            self.assertEqual(lines.readline().split()[:2], ["CONNECT", "api.mine.example:443"])
+        self.server.wait_for_run(run)
 
     def test_a_sign_in_stays_where_it_is(self):
         view, _, log = self.ended("signed", "prompt: Look, workspace: read")

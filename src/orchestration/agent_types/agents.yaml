@@ -327,7 +327,7 @@ types:
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
-                "{resume}", --, "{prompt}"]
+                --disallowedTools=RemoteTrigger, "{resume}", --, "{prompt}"]
       resume: [--continue]
       session: [.claude/projects]
       reads: [CLAUDE.md, /.claude/rules/, /.claude/skills/]
@@ -360,6 +360,7 @@ types:
         .codex/config.toml: |
           check_for_update_on_startup = false
           web_search = "disabled"
+          features.apps = false
 
           [analytics]
           enabled = false

@@ -1,6 +1,8 @@
 #include "runners/programs/agent_proxy.h"
 
+#include "base/ascii.h"
 #include "environments/place.h"
+#include "http/proxy.h"
 #include "runners/programs/gateway_door.h"
 #include "sandbox/process_network.h"
 #include "workplace/environment/shared_network.h"
@@ -12,10 +14,18 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
                                                                 pid_t inside) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
-  if (!rules.allow.empty()) rules.site = environments::site_of_process();
+  rules.site = environments::site_of_process();
+  // The vendor may be within reach without a proxy of a kind that is not supported.
+  if (const Status usable = environments::check_site(rules.site); !usable.ok() && rules.allow.empty()) {
+    place.log().note("the agent connects directly: " + usable.error().message());
+    rules.site = {};
+  }
   for (const std::string& host : hosts) {
     rules.allow.push_back(host + ":443");
-    rules.site.internal.push_back(host + ":443");  // who runs the worker has written the type
+    const std::string example = host.starts_with('*') ? "any" + host.substr(1) : host;
+    // Who runs the worker has written the type, so its hosts may have addresses inside.
+    if (rules.site.proxy.empty() || http::proxy_for("https://" + example).url.empty())
+      rules.site.internal.push_back(host + ":443");
   }
   rules.refusal = [](const std::string& authority) {
     return "the agent asked for " + authority +
@@ -31,6 +41,9 @@ void use_agent_proxy(SandboxSpec& spec) {
   const auto url = [](std::uint16_t port) { return "http://127.0.0.1:" + std::to_string(port); };
   for (auto& [name, value] : spec.environment) {
     if (value == url(kListProxyPort)) value = url(kProxyDoorPort);
+  }
+  for (auto& variable : environments::egress_variables(kProxyDoorPort, spec.environment)) {
+    if (lower(variable.first) == "no_proxy") spec.environment.push_back(std::move(variable));
   }
 }
 

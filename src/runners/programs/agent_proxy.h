@@ -18,7 +18,8 @@ namespace ez::agents {
 [[nodiscard]] Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(
     Workplace& place, const std::vector<std::string>& hosts, pid_t inside);
 
-// Variables that name the task's proxy name this one instead: the agent may read any of them.
+// Variables that name the task's proxy name this one instead: the agent may read any of them. Loopback,
+// where ez's tools are, is exempt.
 void use_agent_proxy(SandboxSpec& spec);
 
 }  // namespace ez::agents
