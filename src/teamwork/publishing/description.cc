@@ -300,6 +300,14 @@ bool shows_requirements(const core::Run& run, const Layer& layer) {
   return run.goal && (run.head.empty() || layer.commit == run.head);
 }
 
+bool checks_nothing(const core::Run& run, const core::Task& task) {
+  const auto can_fail = [](const std::optional<Template>& script) {
+    return script && verdict::is_check(script->source());
+  };
+  const std::optional<Template>& verify = run.definition_of(task).verify;
+  return verify && !can_fail(verify) && !can_fail(run.definition().gate);
+}
+
 std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer) {
   if (shows_requirements(run, layer)) return {};
   const std::vector<CheckResult> runs = check_runs(run, layer.commit);
@@ -318,13 +326,7 @@ std::vector<CheckResult> check_results(const core::Run& run, const Layer& layer)
   if (!runs.empty() && runs.back().commit == layer.commit &&
       std::ranges::count(out, layer.commit, &CheckResult::commit) == 0)
     out.push_back(runs.back());
-  const auto can_fail = [](const std::optional<Template>& script) {
-    return script && verdict::is_check(script->source());
-  };
-  std::erase_if(out, [&](const CheckResult& check) {
-    const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
-    return definition.verify && !can_fail(definition.verify) && !can_fail(run.definition().gate);
-  });
+  std::erase_if(out, [&](const CheckResult& check) { return checks_nothing(run, run.tasks[check.task]); });
   return out;
 }
 

@@ -19,6 +19,9 @@ struct Layer {
 // The layer has the final tree of a goal. It shows the goal's requirements, and no checks of tasks.
 [[nodiscard]] bool shows_requirements(const core::Run& run, const Layer& layer);
 
+// Its `verify` cannot fail and there is no gate, so it gets no commit status.
+[[nodiscard]] bool checks_nothing(const core::Run& run, const core::Task& task);
+
 struct CheckResult {
   std::uint32_t task = 0;    // whose `verify` it is
   std::uint32_t ran_in = 0;  // the task that ran it last

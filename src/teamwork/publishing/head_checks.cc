@@ -47,6 +47,7 @@ Result<std::vector<WantedCheck>> wanted_checks(const core::Run& run, const Layer
   for (const std::uint32_t index : layer.tasks) {
     const core::Task& task = run.tasks[index];
     const orchestration::Task& definition = run.definition_of(task);
+    if (checks_nothing(run, task)) continue;
     if (definition.verify && definition.workspace == orchestration::WorkspaceMode::kWrite &&
         task.state == core::TaskState::kSucceeded && !superseded.contains(definition.id) &&
         !orchestration::is_publishing_task(run.definition(), definition.id) && out.size() < kMaxHeadStatuses)
