@@ -40,7 +40,8 @@ std::string why_stopped(const TaskFacts& task) {
   }
 }
 
-bool failed_untouched(const TaskFacts& task) {
+bool failed_untouched(const TaskFacts& task, const std::string& command) {
+  if (task.checks.empty() || task.checks[0].command != command) return false;
   const auto is_red = [](const Value& run) {
     return run.string_or("tree", "") == "before" && !run.bool_or("passed", true);
   };
@@ -211,12 +212,15 @@ class Deriver {
     }
     if (worst.result == StepResult::kNotTried) return {less, name + " shows nothing, since " + worst.reason};
     if (!worst.reason.empty()) return {less, name + " passes" + exceptions() + ", but " + worst.reason};
+    const auto was_red = [this](const TaskFacts& task) {
+      return failed_untouched(task, checks_[0].step.command);
+    };
     std::string passes = name + " passes";
     if (checks_.size() > 2) {
       passes = std::to_string(checks_.size()) + " checks pass";
     } else if (checks_.size() == 2) {
       passes = name + " and " + checks_[1].name + " pass";
-    } else if (exceptions().empty() && !run_.goal && std::ranges::any_of(run_.tasks, failed_untouched)) {
+    } else if (exceptions().empty() && !run_.goal && std::ranges::any_of(run_.tasks, was_red)) {
       passes = name + " failed before and passes now";
     }
     if (unchecked_.empty()) return {Outcome::kChecked, passes + exceptions()};

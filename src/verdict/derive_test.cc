@@ -54,6 +54,18 @@ TEST(Verdict, AFailedSetUpOfAnyTaskCounts) {
             "Partly checked: `make` passes, but some tests failed in their set-up");
 }
 
+TEST(Verdict, NoCommandIsSaidToFailForAnother) {
+  TaskFacts broke_another = merged("a");
+  broke_another.progress = Progress::kCheckFailed;
+  const Verdict verdict = derive({"head", {broke_another}});
+  EXPECT_EQ(verdict.outcome, Outcome::kFailed);
+  EXPECT_TRUE(verdict.steps.empty());
+  TaskFacts superseded = merged("a", R"({"superseded_by": "b"})",
+                                R"({"red_before": true, "runs": [{"tree": "before", "passed": false}]})");
+  superseded.checks[0].command = "other";
+  EXPECT_EQ(headline_for({superseded, merged("b")}), "Checked: `make` passes");
+}
+
 TEST(Verdict, TasksThatMergedNothing) {
   EXPECT_EQ(headline_for({{"a", Progress::kAnswered}}), "Answered: nothing was changed");
   EXPECT_EQ(headline_for({{"a", Progress::kAnswered}, {"b", Progress::kBlocked}}),

@@ -36,9 +36,8 @@ std::string why_not_tried(const Step& step, const std::string& commit, const Val
 std::string reservation_about(const Value& ran, const Value& evidence) {
   if (const std::string by(ran.string_or("waived_by", "")); !by.empty()) return by + " waived it";
   if (!ran.bool_or("passed", false)) return "";
-  if (!list_at(member_at(evidence, "tests"), "setup_failures").empty())
-    return "some tests failed in their set-up";
   const Value& own = member_at(evidence, "tests");
+  if (!list_at(own, "setup_failures").empty()) return "some tests failed in their set-up";
   if (!list_at(own, "changed_failures").empty()) return "old failures now fail in another way";
   // Records of earlier releases have counts only in the evidence.
   const bool hides_failures =
@@ -81,15 +80,11 @@ Step step_on(const std::string& commit, const CheckFacts& check, const Value& ev
 }
 
 std::optional<Step> step_before_merge(const TaskFacts& task) {
-  const bool has_passed = task.progress == Progress::kFlagged && !list_at(task.evidence, "runs").empty();
-  // A failure may be that of any of its checks.
-  const bool has_failed = task.progress == Progress::kCheckFailed && task.checks.size() == 1;
-  if (task.checks.empty() || !(has_passed || has_failed)) return std::nullopt;
+  if (task.progress != Progress::kFlagged || task.checks.empty() || list_at(task.evidence, "runs").empty())
+    return std::nullopt;
   const CheckFacts& check = task.checks[0];
-  Step step{check.kind, has_passed ? StepResult::kPassed : StepResult::kFailed,
-            name_of(check) + " with the work of " + task.id, check.command};
+  Step step{check.kind, StepResult::kPassed, name_of(check) + " with the work of " + task.id, check.command};
   step.tasks = {task.id};
-  if (has_failed) return step;
   step.commit = task.evidence.string_or("commit", "");
   step.tests = test_counts_in(task.evidence);
   step.reason = "it is not merged";

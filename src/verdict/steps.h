@@ -12,7 +12,8 @@ namespace ez::verdict {
 
 // `evidence`: of the task whose check it is; null for any other check.
 [[nodiscard]] Step step_on(const std::string& commit, const CheckFacts& check, const Value& evidence);
-// Of work that is not merged: its own check, if the record tells what that said.
+// Of flagged work: its own check. A task that failed has none, since its error may be that of another task's
+// check, or of a set-up.
 [[nodiscard]] std::optional<Step> step_before_merge(const TaskFacts& task);
 // Nothing where the check passed without the work, which is a finding.
 [[nodiscard]] std::optional<Step> red_before_step(const TaskFacts& task);
