@@ -1,5 +1,5 @@
 # Ez Aigent: the build of the one binary `ez`, its tests and its benchmarks.
-# Every module declares its tier and dependencies with ez_module(); see cmake/EzModule.cmake.
+# Every module declares its dependencies with ez_module(); see cmake/EzModule.cmake.
 cmake_minimum_required(VERSION 3.25)
 file(READ "${CMAKE_CURRENT_SOURCE_DIR}/VERSION" EZ_VERSION)
 string(STRIP "${EZ_VERSION}" EZ_VERSION)
@@ -100,14 +100,7 @@ endif()
 
 include(cmake/EzCost.cmake)
 include(cmake/EzSbom.cmake)
-foreach(module base config expression fleet log protocol telemetry verdict environments orchestration queue security
-               core http sandbox storage engine forge git identity kube loadgen mcp models secrets cluster healing knowledge
-               messaging observability planning previews rehearsal teamwork workplace api checks datadir runners serving cli
-               backup worker app)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${module}/CMakeLists.txt")
-    add_subdirectory(src/${module})
-  endif()
-endforeach()
+add_subdirectory(src)
 # The linker keeps the first copy of an inline function or template that it meets: that must be a fully optimised one.
 get_property(hot_objects GLOBAL PROPERTY EZ_HOT_OBJECTS)
 target_sources(ez PRIVATE ${hot_objects})

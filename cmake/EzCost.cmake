@@ -2,7 +2,7 @@
 #
 # The release build optimises fully only the sources named here: those that run for every task, message or model call,
 # or that loop over much data. All others mostly wait for I/O and get -Og, which compiles in half the time.
-# An entry is a glob below src/; its last part matches in all subfolders.
+# An entry is a glob below a wing of src/; its last part matches in all subfolders.
 set(EZ_HOT
   base/*.cc expression/*.cc protocol/*.cc core/*.cc telemetry/*.cc log/*.cc storage/*.cc http/*.cc engine/*.cc
   security/*.cc
@@ -55,7 +55,7 @@ set(EZ_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cmath>
 function(ez_sources_matching out)
   set(all)
   foreach(entry ${ARGN})
-    file(GLOB_RECURSE found ${CMAKE_SOURCE_DIR}/src/${entry})
+    file(GLOB_RECURSE found ${CMAKE_SOURCE_DIR}/src/*/${entry})
     if(NOT found)
       message(FATAL_ERROR "cmake/EzCost.cmake: no source matches ${entry}; correct or remove that entry")
     endif()

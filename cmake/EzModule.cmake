@@ -1,9 +1,9 @@
-# ez_module(<name> TIER <n> [DEPS <module>...] [LIBS <lib>...] [TEST_LIBS <lib>...] [PROTO <file.proto>...])
+# ez_module(<name> [DEPS <module>...] [LIBS <lib>...] [TEST_LIBS <lib>...] [PROTO <file.proto>...])
 #
-# One folder of src/ becomes one static library `ez_<name>`. Its sources are all *.cc of the folder, its tests all
+# A folder of a wing becomes one static library `ez_<name>`. Its sources are all *.cc of the folder, its tests all
 # *_test.cc (one program `<name>_tests`). Each module has an include root of its own that holds only its own folder,
 # and a module compiles with its own root and those of the DEPS it lists, nothing else: an include that is not
-# declared, or that points upwards, does not compile. TIER is checked here: a module may list only lower tiers.
+# declared, or that points upwards, does not compile. A module may list only those before it (src/CMakeLists.txt).
 #
 # ez_suite(<name> [MODULES <module>...] [LIBS <lib>...] SOURCES <file>...) is the same for programs in tests/ and bench/.
 set(EZ_ROOTS "${CMAKE_BINARY_DIR}/roots")
@@ -39,18 +39,10 @@ function(ez_unity out target)
 endfunction()
 
 function(ez_module name)
-  cmake_parse_arguments(M "" "TIER" "DEPS;LIBS;TEST_LIBS;PROTO" ${ARGN})
-  if(NOT DEFINED M_TIER)
-    message(FATAL_ERROR "ez_module(${name}): TIER is missing")
-  endif()
-  set_property(GLOBAL PROPERTY EZ_TIER_${name} ${M_TIER})
+  cmake_parse_arguments(M "" "" "DEPS;LIBS;TEST_LIBS;PROTO" ${ARGN})
   foreach(dep ${M_DEPS})
-    get_property(dep_tier GLOBAL PROPERTY EZ_TIER_${dep})
-    if(NOT DEFINED dep_tier OR dep_tier STREQUAL "")
-      message(FATAL_ERROR "ez_module(${name}): ${dep} is not a module of a lower tier")
-    endif()
-    if(NOT dep_tier LESS M_TIER)
-      message(FATAL_ERROR "ez_module(${name}): tier ${M_TIER} may not depend on ${dep} of tier ${dep_tier}")
+    if(NOT TARGET ez_${dep})
+      message(FATAL_ERROR "ez_module(${name}): ${dep} is not a module of a lower wing, or an earlier one of this wing")
     endif()
   endforeach()
 

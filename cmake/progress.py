@@ -20,7 +20,7 @@ def status_line(done: int, total: int, ends: deque[float], step: str) -> str:
     if seconds >= FIRST_GUESS_S and done < total:
         pace = (seconds - ends[0]) / (len(ends) - 1)
         line += f", about {max(1, round(pace * (total - done) / 60))} min left"
-    module = re.search(r"\b(?:src|tests|bench)/(\w+)", step)
+    module = re.search(r"\b(?:src/\w+|tests|bench)/(\w+)", step)
     return line + (f": {module[1]}" if module else "")
 
 

@@ -12,11 +12,13 @@ import re
 import sys
 from pathlib import Path
 
+ROOTS = [Path(), *Path("src").iterdir(), Path("tests")]
+
 
 @functools.cache
 def included(file: Path) -> set[Path]:
     names = re.findall(r'^#include "(.*)"', file.read_text(encoding="utf-8"), re.MULTILINE)
-    places = (root / name.replace(".pb.h", ".proto") for name in names for root in (file.parent, Path(), Path("src"), Path("tests")))
+    places = (root / name.replace(".pb.h", ".proto") for name in names for root in (file.parent, *ROOTS))
     return {place.resolve() for place in places if place.is_file()}
 
 

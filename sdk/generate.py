@@ -226,7 +226,7 @@ def plan_edits(root: Path) -> dict[str, Schema]:
 
 def sources(root: Path, document: Schema) -> dict[str, str]:
     """Texts by their path below `root`."""
-    codes = sorted(re.findall(r'(?m)^EZ_ERROR\(\w+, "(\w+)"', (root / "src/base/error_catalog.def").read_text(encoding="utf-8")))
+    codes = sorted(re.findall(r'(?m)^EZ_ERROR\(\w+, "(\w+)"', (root / "src/foundation/base/error_catalog.def").read_text(encoding="utf-8")))
     document = {**document, "components": {**document["components"], "schemas": document["components"]["schemas"] | plan_edits(root)}}
     schemas, calls = named_schemas(document, list(operations(document)))
     return {**{f"sdk/typescript/src/generated/{name}": text for name, text in typescript(schemas, calls, codes).items()},

@@ -1,4 +1,4 @@
-// For src/workplace/product/acceptance, which is plain JavaScript for Node.js.
+// For src/work/workplace/product/acceptance, which is plain JavaScript for Node.js.
 import tseslint from "typescript-eslint";
 
 const globals = Object.fromEntries(["process", "console", "URL", "setTimeout", "clearTimeout"].map((name) => [name, "readonly"]));

@@ -1,1 +1,7 @@
-ez_module(engine TIER 4 DEPS base config expression protocol orchestration core log storage)
+# What is decided about a run, as pure functions and a state machine on the log.
+add_subdirectory(verdict)
+add_subdirectory(fleet)
+add_subdirectory(orchestration)
+add_subdirectory(core)
+add_subdirectory(engine)
+add_subdirectory(rehearsal)

@@ -40,7 +40,7 @@ class Assets(unittest.TestCase):
 
     def test_the_scripts_of_acceptance_pass_the_linter(self):
         with copy_of_sources() as folder:
-            shutil.copytree(WEB.parent / "src/workplace/product/acceptance", Path(folder) / "acceptance")
+            shutil.copytree(WEB.parent / "src/work/workplace/product/acceptance", Path(folder) / "acceptance")
             done = subprocess.run(["../node_modules/.bin/eslint", "--max-warnings=0", "--config", "acceptance.eslint.js", "acceptance"],
                                   cwd=folder, text=True, capture_output=True, stdin=subprocess.DEVNULL, timeout=300)
         self.assertEqual(done.returncode, 0, done.stdout[-3000:] + done.stderr[-1000:])

@@ -1,6 +1,6 @@
 """Commands that are out for harm, on the real binary: each is stopped, each is reported, and the machine, the repository and the
 other tasks are as if it had never run. Floods of processes, memory and disk, and models: test_malicious_model.py and the tests of
-src/sandbox and src/worker; resolvers of conflicts: test_resolver.py.
+src/work/sandbox and src/work/worker; resolvers of conflicts: test_resolver.py.
 """
 import json
 import unittest

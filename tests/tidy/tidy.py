@@ -22,16 +22,16 @@ HEAVY = re.compile(
 # Header -> why it may include a heavy header all the same.
 COMMANDS = "the commands of the log are the words of this interface (docs/adr/0002-commands-are-protobuf.md)"
 HEAVY_ALLOWED: dict[str, str] = {
-    "src/security/crypto/openssl.h": "only the sources that call OpenSSL include it",
-    "src/base/re2_text.h": "only the sources that call RE2 include it",
-    "src/core/apply.h": COMMANDS,
-    "src/core/commands/command.h": COMMANDS,
-    "src/core/merge_line.h": "its callers read the two small messages in which the merge queue is stored",
-    "src/core/run_codec.h": COMMANDS,
-    "src/engine/import.h": COMMANDS,
-    "src/engine/kernel.h": COMMANDS,
-    "src/engine/resume.h": COMMANDS,
-    "src/api/context.h": COMMANDS,
+    "src/foundation/security/crypto/openssl.h": "only the sources that call OpenSSL include it",
+    "src/foundation/base/re2_text.h": "only the sources that call RE2 include it",
+    "src/engine/core/apply.h": COMMANDS,
+    "src/engine/core/commands/command.h": COMMANDS,
+    "src/engine/core/merge_line.h": "its callers read the two small messages in which the merge queue is stored",
+    "src/engine/core/run_codec.h": COMMANDS,
+    "src/engine/engine/import.h": COMMANDS,
+    "src/engine/engine/kernel.h": COMMANDS,
+    "src/engine/engine/resume.h": COMMANDS,
+    "src/server/api/context.h": COMMANDS,
 }
 
 # Modules that are older than the rule about folders, and whose folders include each other. The list only shrinks.
@@ -133,7 +133,7 @@ def rule_machine_paths(tree: Tree) -> Iterator[Finding]:
 
 def rule_errors(tree: Tree) -> Iterator[Finding]:
     """Every code of the catalogue has an operator page, and every page a code."""
-    catalog = "src/base/error_catalog.def"
+    catalog = "src/foundation/base/error_catalog.def"
     codes: dict[str, int] = {}
     ids: dict[str, int] = {}
     for number, line in lines(tree.files.get(catalog, "")):
@@ -157,7 +157,7 @@ def rule_errors(tree: Tree) -> Iterator[Finding]:
 
 class Module(NamedTuple):
     path: str
-    tier: int
+    wing: str
     deps: frozenset
 
 
@@ -165,12 +165,12 @@ def modules(tree: Tree) -> dict[str, Module]:
     """What the ez_module() calls declare."""
     found = {}
     for path, text in tree.files.items():
-        if not re.fullmatch(r"src/\w+/CMakeLists\.txt", path):
+        if not re.fullmatch(r"src/\w+/\w+/CMakeLists\.txt", path):
             continue
-        call = re.search(r"ez_module\(\s*(\w+)\s+TIER\s+(\d+)([^)]*)\)", re.sub(r"#.*", "", text))
+        call = re.search(r"ez_module\(\s*(\w+)([^)]*)\)", re.sub(r"#.*", "", text))
         if call:
-            deps = re.search(r"\bDEPS\b([\w\s]*?)(?=\b(?:LIBS|PROTO)\b|$)", call.group(3))
-            found[call.group(1)] = Module(path, int(call.group(2)), frozenset(deps.group(1).split() if deps else ()))
+            deps = re.search(r"\bDEPS\b([\w\s]*?)(?=\b(?:LIBS|PROTO)\b|$)", call.group(2))
+            found[call.group(1)] = Module(path, path.split("/")[1], frozenset(deps.group(1).split() if deps else ()))
     return found
 
 
@@ -186,14 +186,17 @@ def reachable(arrows: dict[str, set[str]], start: str) -> set[str]:
 
 
 def direct_arrows(declared: dict[str, Module]) -> set[tuple[str, str]]:
-    """The dependencies that no chain of others implies."""
-    arrows = {name: set(module.deps) for name, module in declared.items()}
+    """The dependencies between wings that no chain of others implies."""
+    arrows: dict[str, set[str]] = {}
+    for module in declared.values():
+        wings = {declared[dep].wing for dep in module.deps if dep in declared}
+        arrows.setdefault(module.wing, set()).update(wings - {module.wing})
     return {(name, dep) for name, deps in arrows.items() for dep in deps
             if not any(dep in reachable(arrows, other) for other in deps - {dep})}
 
 
 def rule_diagram(tree: Tree) -> Iterator[Finding]:
-    """The diagram has the dependencies that the build declares, without the implied ones; the page names each module."""
+    """The diagram has the dependencies between wings, without the implied ones; the page names each module."""
     page = "docs/ARCHITECTURE.md"
     text = tree.files.get(page, "")
     declared = modules(tree)
@@ -203,15 +206,12 @@ def rule_diagram(tree: Tree) -> Iterator[Finding]:
              for to in re.findall(r"\w+", targets)}
     wanted = direct_arrows(declared)
     for source, to in sorted(wanted - drawn):
-        yield Finding(page, start, "diagram", f"missing: {source} --> {to} (declared in {declared[source].path})")
+        yield Finding(page, start, "diagram", f"missing: {source} --> {to}")
     for source, to in sorted(drawn - wanted):
         yield Finding(page, start, "diagram", f"{source} --> {to} is not declared, or other arrows imply it")
-    for name, module in sorted(declared.items()):
+    for name in sorted(declared):
         if f"`{name}`" not in text:
             yield Finding(page, 1, "diagram", f"does not say what `{name}` is for")
-        for dep in sorted(module.deps):
-            if dep in declared and declared[dep].tier >= module.tier:
-                yield Finding(module.path, 1, "diagram", f"tier {module.tier} may not depend on {dep}")
 
 
 def rule_folders(tree: Tree) -> Iterator[Finding]:
@@ -219,7 +219,7 @@ def rule_folders(tree: Tree) -> Iterator[Finding]:
     def folder(path: str) -> str:
         return "/".join(path.split("/")[:-1][:2])
 
-    includes = [(path, number, folder(path.removeprefix("src/")), folder(found.group(1)))
+    includes = [(path, number, folder(path.split("/", 2)[-1]), folder(found.group(1)))
                 for path, text in tree.code() if path.startswith("src/") and not is_test(path)
                 for number, line in lines(text) if (found := re.match(r'#include "([^"]+)"', line))]
     arrows: dict[str, set[str]] = {}
@@ -235,7 +235,7 @@ def rule_includes(tree: Tree) -> Iterator[Finding]:
     """A module includes itself and what it lists."""
     declared = modules(tree)
     for path, text in tree.code():
-        owner = re.match(r"src/(\w+)/", path)
+        owner = re.match(r"src/\w+/(\w+)/", path)
         if not owner or owner.group(1) not in declared:
             continue
         name = owner.group(1)

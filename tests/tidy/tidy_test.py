@@ -10,15 +10,15 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import tidy  # noqa: E402
 
 GOOD = {
-    "src/base/CMakeLists.txt": "ez_module(base TIER 0 LIBS re2)\n",
-    "src/base/error_catalog.def": 'EZ_ERROR(Internal, "INTERNAL", 500, 70, false, "A bug.")\n',
-    "src/base/x.h": "// What x is for.\n#pragma once\n",
-    "src/base/x.cc": '#include "base/x.h"\n',
-    "src/log/CMakeLists.txt": "ez_module(log TIER 4\n  DEPS base  # the ground\n  LIBS zstd)\n",
-    "src/log/log.cc": '#include <sqlite3.h>\n\n#include "base/x.h"\n',
-    "src/log/log_test.cc": 'void f() { EXPECT_TRUE(g()); }\n',
+    "src/foundation/base/CMakeLists.txt": "ez_module(base LIBS re2)\n",
+    "src/foundation/base/error_catalog.def": 'EZ_ERROR(Internal, "INTERNAL", 500, 70, false, "A bug.")\n',
+    "src/foundation/base/x.h": "// What x is for.\n#pragma once\n",
+    "src/foundation/base/x.cc": '#include "base/x.h"\n',
+    "src/engine/log/CMakeLists.txt": "ez_module(log\n  DEPS base  # the ground\n  LIBS zstd)\n",
+    "src/engine/log/log.cc": '#include <sqlite3.h>\n\n#include "base/x.h"\n',
+    "src/engine/log/log_test.cc": 'void f() { EXPECT_TRUE(g()); }\n',
     "docs/errors/INTERNAL.md": "# INTERNAL\n",
-    "docs/ARCHITECTURE.md": "# Map\n\n## The map\n\n`base`, `log`\n\n```mermaid\ngraph TD\n  log --> base\n```\n"
+    "docs/ARCHITECTURE.md": "# Map\n\n## The map\n\n`base`, `log`\n\n```mermaid\ngraph TD\n  engine --> foundation\n```\n"
                             "[code](errors/INTERNAL.md) [here](#the-map) [web](https://example.org/x) [all](errors/)\n",
 }
 
@@ -43,23 +43,23 @@ class TidyTest(unittest.TestCase):
         self.assertEqual(self.findings(), [])
 
     def test_sizes(self):
-        self.breaks("src/log/long.cc", "\n" * 601, "file-size")
-        self.assertEqual(self.findings({"src/log/long.cc": "\n" * 600}), [])
-        self.breaks("src/log/wide.cc", "//" + "x" * 109 + "\n", "line-length")
-        self.assertEqual(self.findings({"src/log/wide.cc": "//" + "é" * 108 + "\n"}), [])
+        self.breaks("src/engine/log/long.cc", "\n" * 601, "file-size")
+        self.assertEqual(self.findings({"src/engine/log/long.cc": "\n" * 600}), [])
+        self.breaks("src/engine/log/wide.cc", "//" + "x" * 109 + "\n", "line-length")
+        self.assertEqual(self.findings({"src/engine/log/wide.cc": "//" + "é" * 108 + "\n"}), [])
 
     def test_words(self):
         for word in ("TODO", "FIXME", "XXX", "HACK"):
-            self.breaks("src/log/a.cc", f"// {word}: later\n", "word")
-        self.assertEqual(self.findings({"src/log/a.cc": "// HACKING, mkdtemp(XXXXXX), TODOS\n"}), [])
-        self.breaks("src/log/a_test.cc", "std::this_thread::sleep_for(1s);\n", "word")
+            self.breaks("src/engine/log/a.cc", f"// {word}: later\n", "word")
+        self.assertEqual(self.findings({"src/engine/log/a.cc": "// HACKING, mkdtemp(XXXXXX), TODOS\n"}), [])
+        self.breaks("src/engine/log/a_test.cc", "std::this_thread::sleep_for(1s);\n", "word")
         self.breaks("tests/sim/a.cc", "usleep (5);\n", "word")
-        self.assertEqual(self.findings({"src/log/a.cc": "std::this_thread::sleep_for(pause);\n"}), [])
-        self.breaks("src/log/a_test.cc", "GTEST_SKIP();\n", "word")
-        self.breaks("src/log/a_test.cc", 'GTEST_SKIP() << "";\n', "word")
-        self.assertEqual(self.findings({"src/log/a_test.cc": 'GTEST_SKIP() << "no bubblewrap here";\n'}), [])
-        self.breaks("src/log/a_test.cc", "EXPECT_TRUE( true );\n", "word")
-        self.breaks("src/log/a_test.cc", "ASSERT_FALSE(false);\n", "word")
+        self.assertEqual(self.findings({"src/engine/log/a.cc": "std::this_thread::sleep_for(pause);\n"}), [])
+        self.breaks("src/engine/log/a_test.cc", "GTEST_SKIP();\n", "word")
+        self.breaks("src/engine/log/a_test.cc", 'GTEST_SKIP() << "";\n', "word")
+        self.assertEqual(self.findings({"src/engine/log/a_test.cc": 'GTEST_SKIP() << "no bubblewrap here";\n'}), [])
+        self.breaks("src/engine/log/a_test.cc", "EXPECT_TRUE( true );\n", "word")
+        self.breaks("src/engine/log/a_test.cc", "ASSERT_FALSE(false);\n", "word")
 
     def test_machine_paths(self):
         for path in ("/work/some/x", "/home/someone/src", "cd /root/thing"):
@@ -67,46 +67,46 @@ class TidyTest(unittest.TestCase):
         self.assertEqual(self.findings({"docs/a.md": "POST /v1/work, https://x.org/home/a, ./work/x, /v1/work/7\n"}), [])
 
     def test_errors(self):
-        self.assertIn(("src/base/error_catalog.def", "errors"), self.findings({"docs/errors/INTERNAL.md": None}))
+        self.assertIn(("src/foundation/base/error_catalog.def", "errors"), self.findings({"docs/errors/INTERNAL.md": None}))
         self.breaks("docs/errors/GONE.md", "# GONE\n", "errors")
         self.breaks("docs/errors/INTERNAL.md", "# OTHER\n", "errors")
-        twice = self.findings({"src/base/error_catalog.def": GOOD["src/base/error_catalog.def"] * 2})
-        self.assertEqual(twice, [("src/base/error_catalog.def", "errors")] * 2)
+        twice = self.findings({"src/foundation/base/error_catalog.def": GOOD["src/foundation/base/error_catalog.def"] * 2})
+        self.assertEqual(twice, [("src/foundation/base/error_catalog.def", "errors")] * 2)
 
     def test_diagram(self):
         page = GOOD["docs/ARCHITECTURE.md"]
         name = "docs/ARCHITECTURE.md"
-        self.breaks(name, page.replace("  log --> base\n", ""), "diagram")
-        self.breaks(name, page.replace("  log --> base\n", "  log --> base\n  base --> log\n"), "diagram")
-        self.breaks("src/storage/CMakeLists.txt", "ez_module(storage TIER 4)\n", "diagram", name)
-        api = {"src/api/CMakeLists.txt": "ez_module(api TIER 5 DEPS base log)\n"}
+        self.breaks(name, page.replace("  engine --> foundation\n", ""), "diagram")
+        self.breaks(name, page.replace("  engine --> foundation\n", "  engine --> foundation\n  foundation --> engine\n"), "diagram")
+        self.breaks("src/foundation/storage/CMakeLists.txt", "ez_module(storage)\n", "diagram", name)
+        api = {"src/server/api/CMakeLists.txt": "ez_module(api DEPS base log)\n"}
         page = page.replace("`log`", "`log`, `api`")
-        self.assertEqual(self.findings({**api, name: page.replace("TD\n", "TD\n  api --> log\n")}), [])
-        implied = page.replace("TD\n", "TD\n  api --> log & base\n")
+        self.assertEqual(self.findings({**api, name: page.replace("TD\n", "TD\n  server --> engine\n")}), [])
+        implied = page.replace("TD\n", "TD\n  server --> engine & foundation\n")
         self.assertEqual(self.findings({**api, name: implied}), [(name, "diagram")])
 
     def test_folders(self):
-        down = {"src/log/a/x.cc": '#include "log/b/y.h"\n', "src/log/b/y.cc": '#include "log/z.h"\n'}
+        down = {"src/engine/log/a/x.cc": '#include "log/b/y.h"\n', "src/engine/log/b/y.cc": '#include "log/z.h"\n'}
         self.assertEqual(self.findings(down), [])
-        found = self.findings({**down, "src/log/z.cc": '#include "log/a/x.h"\n'})
-        self.assertEqual(found, [(path, "folders") for path in (*down, "src/log/z.cc")])
+        found = self.findings({**down, "src/engine/log/z.cc": '#include "log/a/x.h"\n'})
+        self.assertEqual(found, [(path, "folders") for path in (*down, "src/engine/log/z.cc")])
 
     def test_includes(self):
-        self.breaks("src/base/y.cc", '#include "log/log.h"\n', "include")
-        self.breaks("src/log/y.cc", '#include "../base/x.h"\n', "include")
-        self.breaks("src/log/y.cc", '#include "y.h"\n', "include")
+        self.breaks("src/foundation/base/y.cc", '#include "log/log.h"\n', "include")
+        self.breaks("src/engine/log/y.cc", '#include "../base/x.h"\n', "include")
+        self.breaks("src/engine/log/y.cc", '#include "y.h"\n', "include")
 
     def test_headers(self):
-        self.breaks("src/log/y.h", "#pragma once\n", "header")
-        self.breaks("src/log/y.h", "// Why.\nint f();\n", "header")
+        self.breaks("src/engine/log/y.h", "#pragma once\n", "header")
+        self.breaks("src/engine/log/y.h", "// Why.\nint f();\n", "header")
         for heavy in ("<boost/beast/http.hpp>", "<boost/asio.hpp>", "<google/protobuf/message.h>", '"log/command.pb.h"',
                       "<yaml-cpp/yaml.h>", "<sqlite3.h>", "<spdlog/spdlog.h>", "<re2/re2.h>",
                       "<librdkafka/rdkafka.h>"):
-            self.breaks("src/log/y.h", f"// Why.\n#pragma once\n#include {heavy}\n", "header")
+            self.breaks("src/engine/log/y.h", f"// Why.\n#pragma once\n#include {heavy}\n", "header")
 
     def test_links(self):
         self.breaks("docs/a.md", "[x](absent.md)\n", "link")
-        self.breaks("docs/a.md", "[x](../src/base/absent.h)\n", "link")
+        self.breaks("docs/a.md", "[x](../src/foundation/base/absent.h)\n", "link")
         self.breaks("docs/a.md", "[x](ARCHITECTURE.md#absent)\n", "link")
         self.assertEqual(self.findings({"docs/a.md": "[x](ARCHITECTURE.md#the-map) `[no](link)`\n```\n[x](y)\n```\n"}), [])
 

@@ -1,6 +1,0 @@
-ez_module(cli TIER 8 DEPS base config expression protocol orchestration fleet telemetry security log storage
-          http queue environments models loadgen planning kube sandbox git workplace checks runners forge mcp
-          verdict)
-
-include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)
-ez_sbom(cli sbom_text)

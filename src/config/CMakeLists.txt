@@ -1,1 +1,0 @@
-ez_module(config TIER 1 DEPS base LIBS yaml)

@@ -1,2 +1,0 @@
-ez_module(core TIER 3 DEPS base config expression orchestration verdict
-          LIBS protobuf::libprotobuf-lite PROTO command.proto merge_queue.proto selection.proto snapshot.proto)

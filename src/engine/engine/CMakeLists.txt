@@ -1,0 +1,1 @@
+ez_module(engine DEPS base config expression protocol orchestration core log storage)

@@ -1,0 +1,1 @@
+ez_module(rehearsal DEPS base config expression orchestration core log engine LIBS protobuf::libprotobuf-lite)

@@ -1,0 +1,1 @@
+ez_module(verdict DEPS base)

@@ -1,2 +1,0 @@
-# Of libarchive only its reader of tar files is linked: the shared library would load others for formats unused here.
-ez_module(environments TIER 2 DEPS base config LIBS CURL::libcurl -l:libarchive.a z zstd re2)

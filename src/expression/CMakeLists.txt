@@ -1,1 +1,0 @@
-ez_module(expression TIER 1 DEPS base LIBS re2)

@@ -1,1 +1,0 @@
-ez_module(fleet TIER 1 DEPS base)

@@ -1,0 +1,10 @@
+# Values, formats, storage and transport; nothing here knows what a run is.
+add_subdirectory(base)
+add_subdirectory(config)
+add_subdirectory(expression)
+add_subdirectory(protocol)
+add_subdirectory(telemetry)
+add_subdirectory(security)
+add_subdirectory(http)
+add_subdirectory(log)
+add_subdirectory(storage)

@@ -1,0 +1,1 @@
+ez_module(config DEPS base LIBS yaml)

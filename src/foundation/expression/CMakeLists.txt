@@ -1,0 +1,1 @@
+ez_module(expression DEPS base LIBS re2)

@@ -1,0 +1,1 @@
+ez_module(http DEPS base config security LIBS CURL::libcurl OpenSSL::SSL)

@@ -1,0 +1,1 @@
+ez_module(protocol DEPS base)

@@ -1,0 +1,1 @@
+ez_module(security DEPS base config expression LIBS OpenSSL::Crypto zstd)

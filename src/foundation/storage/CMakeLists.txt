@@ -1,0 +1,1 @@
+ez_module(storage DEPS base security LIBS sqlite3 zstd)

@@ -1,0 +1,1 @@
+ez_module(forge DEPS base config telemetry security http)

@@ -1,1 +1,0 @@
-ez_module(loadgen TIER 4 DEPS base config security http)

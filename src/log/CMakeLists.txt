@@ -1,1 +1,0 @@
-ez_module(log TIER 1 DEPS base)

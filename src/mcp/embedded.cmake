@@ -1,1 +1,0 @@
-ez_embed(mcp tools_json ${CMAKE_SOURCE_DIR}/src/mcp/tools.json)

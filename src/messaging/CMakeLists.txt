@@ -1,1 +1,0 @@
-ez_module(messaging TIER 5 DEPS base expression protocol orchestration core telemetry storage log queue engine)

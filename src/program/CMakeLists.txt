@@ -1,0 +1,4 @@
+# The command line, and the binary itself.
+add_subdirectory(loadgen)
+add_subdirectory(cli)
+add_subdirectory(app)

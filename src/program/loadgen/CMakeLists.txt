@@ -1,0 +1,1 @@
+ez_module(loadgen DEPS base config security http)

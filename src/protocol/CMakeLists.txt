@@ -1,1 +1,0 @@
-ez_module(protocol TIER 1 DEPS base)

@@ -1,1 +1,0 @@
-ez_module(sandbox TIER 3 DEPS base protocol environments LIBS seccomp)

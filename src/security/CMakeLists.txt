@@ -1,1 +1,0 @@
-ez_module(security TIER 2 DEPS base config expression LIBS OpenSSL::Crypto zstd)

@@ -1,0 +1,13 @@
+# What a server offers on top of the engine.
+add_subdirectory(planning)
+add_subdirectory(mcp)
+add_subdirectory(healing)
+add_subdirectory(knowledge)
+add_subdirectory(messaging)
+add_subdirectory(observability)
+add_subdirectory(previews)
+add_subdirectory(teamwork)
+add_subdirectory(api)
+add_subdirectory(datadir)
+add_subdirectory(serving)
+add_subdirectory(backup)

@@ -1,0 +1,2 @@
+ez_module(knowledge DEPS base config expression orchestration core telemetry security log storage http
+          secrets models engine LIBS re2)

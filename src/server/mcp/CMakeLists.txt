@@ -1,0 +1,3 @@
+ez_module(mcp DEPS base config security http verdict)
+
+include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)

@@ -1,0 +1,1 @@
+ez_module(previews DEPS base config expression orchestration core security log storage http engine)

@@ -1,1 +1,0 @@
-ez_module(storage TIER 3 DEPS base security LIBS sqlite3 zstd)

@@ -1,4 +1,0 @@
-ez_module(teamwork TIER 5 DEPS base config expression orchestration core telemetry security log storage http
-          queue environments engine protocol forge sandbox git verdict LIBS re2)
-
-ez_embed(teamwork notice_templates_text notices/templates.yaml)

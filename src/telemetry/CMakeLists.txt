@@ -1,1 +1,0 @@
-ez_module(telemetry TIER 1 DEPS base)

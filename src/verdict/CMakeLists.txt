@@ -1,1 +1,0 @@
-ez_module(verdict TIER 1 DEPS base)

@@ -1,0 +1,1 @@
+ez_module(git DEPS base languages protocol environments http sandbox config LIBS CURL::libcurl)

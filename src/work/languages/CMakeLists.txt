@@ -1,0 +1,1 @@
+ez_module(languages DEPS base config LIBS re2)

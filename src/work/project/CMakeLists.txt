@@ -1,0 +1,1 @@
+ez_module(project DEPS base languages config expression orchestration environments LIBS re2)

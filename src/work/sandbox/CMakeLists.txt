@@ -1,0 +1,1 @@
+ez_module(sandbox DEPS base languages protocol environments LIBS seccomp)

@@ -1,0 +1,272 @@
+#include "worker/goal/project_tests.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/name_list.h"
+#include "base/shortened.h"
+#include "checks/excuses.h"
+#include "checks/merged_check.h"
+#include "checks/reading/work_changes.h"
+#include "checks/results/test_comparison.h"
+#include "project/project.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr int kMaxRunsPastFailures = 4;  // each may reach one more step of the command
+constexpr std::size_t kMaxEarlierCommands = 3;
+constexpr std::size_t kMaxNamedTests = 3;
+constexpr std::size_t kMaxGivenCommandText = 500;
+constexpr int kSharesOfMergeTime = 3;  // tests that hang are run on two trees
+
+// What earlier releases proposed for a folder of shell scripts without tests.
+bool only_parses_scripts(std::string_view command) { return command.ends_with(" bash -n"); }
+
+checks::TestList failures_in(const checks::CheckRun& run) {
+  return run.tests ? run.tests->with(checks::TestOutcome::kFailed) : checks::TestList();
+}
+
+bool is_all_green(const checks::CheckRun& run) { return run.passed() && failures_in(run).empty(); }
+
+// A test that it does not list as failed did not fail.
+bool lists_all_failures(const checks::CheckRun& run) {
+  return run.passed() || (!failures_in(run).empty() && !run.tests->broken && !run.tests->unfinished);
+}
+
+// `then` may have stopped at a failure that is fixed now, and so have hidden other old ones.
+bool may_get_further(const checks::CheckRun& then, const checks::CheckRun& now) {
+  return !then.passed() && now.tests && std::ranges::any_of(failures_in(then), [&](const auto& test) {
+    const checks::TestResult* same = now.tests->find(test);
+    return same != nullptr && same->outcome == checks::TestOutcome::kPassed;
+  });
+}
+
+// How `now`, which is not green, is worse than `then`; empty: it is not.
+std::string regression_since(const checks::CheckRun& then, const checks::CheckRun& now) {
+  const bool is_known = lists_all_failures(then) && !may_get_further(then, now);
+  checks::TestList worse = failures_in(now);
+  std::erase_if(worse, [&](const checks::TestResult& test) {
+    const checks::TestResult* same = then.tests ? then.tests->find(test) : nullptr;
+    return same == nullptr ? !is_known : same->outcome == checks::TestOutcome::kFailed;
+  });
+  if (!worse.empty()) return "has new failures: " + name_list(checks::ids_of(worse));
+  if (now.passed()) return "";
+  if (then.passed() || (is_known && !lists_all_failures(now))) return "fails with this change";
+  if (!then.tests || lists_all_failures(now)) return "";
+  worse = then.tests->with(checks::TestOutcome::kPassed);
+  std::erase_if(worse, [&](const auto& test) { return now.tests && now.tests->find(test) != nullptr; });
+  return worse.empty() ? "" : "no longer reaches " + name_list(checks::ids_of(worse));
+}
+
+bool has_all_tests_of(const checks::CheckRun& run, const checks::CheckRun& other) {
+  if (!run.tests || !other.tests || other.tests->partial) return false;
+  return std::ranges::all_of(other.tests->tests,
+                             [&](const auto& test) { return run.tests->find(test) != nullptr; });
+}
+
+class ProjectTestGuard {
+ public:
+  ProjectTestGuard(const Job& job, const std::string& commit, const std::string& before)
+      : job_(job),
+        commit_(commit),
+        before_(before),
+        start_(job.item.goal.string_or("start", before)),
+        given_(job.item.goal.string_or("command", "")),
+        is_final_(job.item.goal.bool_or("final_tree", false)) {}
+
+  ProjectTests check() {
+    out_.run.process.exit_code = 0;
+    const Status status = check_commands();
+    out_.run.ran = status;
+    return std::move(out_);
+  }
+
+ private:
+  Status check_commands() {
+    if (!given_.empty() && (is_final_ || !job_.item.goal.bool_or("in_gate", false))) {
+      EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, given_));
+      EZ_TRY(judge(given_, now));
+    }
+    if (!out_.run.passed()) return {};
+    EZ_ASSIGN(const std::string found, command_at(commit_));
+    if (!given_.empty() && !only_parses_scripts(given_)) {
+      if (found == given_) return {};
+      EZ_ASSIGN(const std::string first, command_at(start_));
+      if (first != given_) return {};  // a person has named other tests than those that are found
+    }
+    checks::CheckRun now;
+    if (!found.empty()) {
+      EZ_ASSIGN(now, run_to_the_end(commit_, found));
+      EZ_TRY(judge(found, now));
+    }
+    return check_earlier_commands(found, now);
+  }
+
+  // A new part of the project may hide the command of an older one.
+  Status check_earlier_commands(const std::string& found, const checks::CheckRun& of_found) {
+    EZ_ASSIGN(const std::string last, command_at(before_));
+    std::set<std::string> commands{last};
+    if (const Value* earlier = job_.item.goal.find("earlier"); earlier != nullptr && earlier->is_list()) {
+      for (const Value& command : earlier->as_list()) {
+        if (command.is_string() && commands.size() <= kMaxEarlierCommands)
+          commands.insert(command.as_string());
+      }
+    }
+    for (const std::string& command : commands) {
+      if (!out_.run.passed() || command.empty() || command == found || command == given_) continue;
+      EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, command));
+      if (!found.empty()) {
+        EZ_ASSIGN(const bool replaced, is_replaced(command, now, of_found));
+        if (replaced) continue;
+      }
+      EZ_TRY(judge(command, now));
+    }
+    return {};
+  }
+
+  // The new command has its tests, or it has stopped working with the change that brings the new one.
+  Result<bool> is_replaced(const std::string& command, const checks::CheckRun& now,
+                           const checks::CheckRun& of_found) {
+    if (now.passed()) return has_all_tests_of(of_found, now);
+    EZ_ASSIGN(const std::string last, command_at(before_));
+    return command == last && failures_in(now).empty() && !(now.tests && now.tests->broken);
+  }
+
+  Status judge(const std::string& command, const checks::CheckRun& now) {
+    const bool green = is_all_green(now);
+    const std::string name = "`" + checks::check_name(command) + "`";
+    job_.log.note("the project's tests, " + name + (green ? ": passed" : ": failed"));
+    out_.run.process.duration += now.process.duration;
+    Value entry =
+        Value::Map{{"command", command == given_ ? shortened(command, kMaxGivenCommandText) : command},
+                   {"found", command != given_},
+                   {"passed", green}};
+    if (!green) {
+      job_.log.append(now.text);
+      EZ_ASSIGN(const checks::CheckRun then, run_before(command));
+      if (const std::string why = regression_since(then, now); !why.empty()) {
+        out_.run.refused = true;
+        out_.run.shortfall = name + " " + why;
+        out_.run.text = out_.run.shortfall + "\n" + now.text;
+        return {};
+      }
+      job_.log.note("they failed before this change too, and no more of them fail");
+      EZ_TRY(describe_old_failures(command, now, entry));
+    }
+    EZ_TRY(describe_tests(command, now, entry));
+    out_.evidence.push_back(std::move(entry));
+    return {};
+  }
+
+  // Tests that were removed from the text have had their review. The final tree is compared with the start,
+  // since the gate may have run the tests in between.
+  Status describe_tests(const std::string& command, const checks::CheckRun& now, Value& entry) const {
+    if (!now.tests || now.tests->partial || !now.passed()) return {};
+    entry.set("tests", checks::test_counts(*now.tests));
+    const std::string& earlier = is_final_ ? start_ : before_;
+    EZ_ASSIGN(const checks::CheckRun then, run_once(earlier, command, now.excused));
+    if (!then.tests) return {};
+    const auto lost_despite = [&](const checks::TestChanges& read) {
+      checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
+      lost.vanished.insert(lost.vanished.end(), lost.skipped.begin(), lost.skipped.end());
+      std::erase_if(lost.vanished,
+                    [](const auto& test) { return test.outcome == checks::TestOutcome::kFailed; });
+      return checks::ids_of(lost.vanished);
+    };
+    if (lost_despite({}).empty()) return {};
+    EZ_ASSIGN(const Git git, Git::open(job_.item.workspace.repository));
+    const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
+    EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git, paths, earlier, commit_));
+    std::vector<std::string> lost = lost_despite(changes.tests());
+    lost.resize(std::min(lost.size(), kMaxNamedTests));
+    if (!lost.empty()) entry.set("lost_tests", name_values(lost));
+    return {};
+  }
+
+  // Tests that the change brings have no old failures.
+  Result<checks::CheckRun> run_before(const std::string& command) {
+    EZ_ASSIGN(checks::CheckRun then, run_to_the_end(before_, command));
+    if (then.passed() || (then.tests && (!then.tests->tests.empty() || then.tests->broken))) return then;
+    EZ_ASSIGN(const std::string last, command_at(before_));
+    EZ_ASSIGN(const std::string found, command_at(commit_));
+    if (last == found || last == command) return then;
+    if (!last.empty()) return command == found ? run_to_the_end(before_, last) : then;
+    checks::CheckRun none;
+    none.process.exit_code = 0;
+    return none;
+  }
+
+  // A goal may make a red test green in several steps, so one that fails differently is only reported.
+  Status describe_old_failures(const std::string& command, const checks::CheckRun& now, Value& entry) const {
+    checks::TestList failed = failures_in(now);
+    entry.set("complete", now.passed() && std::ranges::none_of(failed, &checks::TestResult::checked_nothing));
+    if (failed.empty()) return {};
+    EZ_ASSIGN(const checks::CheckRun first, run_once(start_, command, now.excused));
+    const auto has_changed = [&](const checks::TestResult& test) {
+      const checks::TestResult* same = first.tests ? first.tests->find(test) : nullptr;
+      return same == nullptr || same->outcome != test.outcome || !checks::fails_alike(test, *same);
+    };
+    entry.set("old_failures", std::int64_t{std::ssize(failed)});
+    entry.set("changed_failures", std::int64_t{std::ranges::count_if(failed, has_changed)});
+    failed.resize(std::min(failed.size(), kMaxNamedTests));
+    entry.set("old_failure_names", name_values(checks::ids_of(failed)));
+    return {};
+  }
+
+  // Failed tests must not hide the steps that follow them.
+  Result<checks::CheckRun> run_to_the_end(const std::string& commit, const std::string& command) const {
+    EZ_ASSIGN(checks::CheckRun run, run_once(commit, command, {}));
+    for (int round = 0; round < kMaxRunsPastFailures && !run.passed(); ++round) {
+      const checks::TestList failed = failures_in(run);
+      if (failed.size() <= run.excused.size() || failed.size() > checks::kMaxExcusedTests ||
+          run.tests->broken)
+        break;
+      EZ_ASSIGN(run, run_once(commit, command, failed));
+    }
+    return run;
+  }
+
+  Result<checks::CheckRun> run_once(const std::string& commit, const std::string& script,
+                                    const checks::TestList& excused) const {
+    protocol::WorkItem item = job_.item;
+    item.goal = {};
+    item.verify = item.merge.verify = script;
+    checks::CheckCommand command{script};
+    command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
+    command.logged = false;
+    command.reuse = commit == commit_ ? checks::Reuse::kPassed : checks::Reuse::kAny;
+    command.excused = excused;
+    checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, commit)}, command);
+    if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the project's tests");
+    if (commit == commit_ || !run.tree_breaks_setup) EZ_TRY(run.ran);
+    return run;
+  }
+
+  // Empty: that tree has no tests.
+  Result<std::string> command_at(const std::string& commit) {
+    if (const auto known = commands_.find(commit); known != commands_.end()) return known->second;
+    EnvironmentResponse none;
+    EZ_ASSIGN(Workspace workspace, create_workspace(job_, view_of(job_.item, commit), none, true));
+    const std::string command = planning::look_at_project(workspace.tree()).check();
+    remove_workspace(job_, std::move(workspace));
+    return commands_[commit] = command;
+  }
+
+  const Job& job_;
+  const std::string& commit_;
+  const std::string& before_;
+  const std::string start_;
+  const std::string given_;
+  const bool is_final_;
+  std::map<std::string, std::string> commands_;  // by commit
+  ProjectTests out_;
+};
+
+}  // namespace
+
+ProjectTests check_project_tests(const Job& job, const std::string& commit, const std::string& before) {
+  return ProjectTestGuard(job, commit, before).check();
+}
+
+}  // namespace ez::agents
