@@ -2,7 +2,8 @@
 # all modules declared so far, the libraries that are only headers, and the allocator.
 function(ez_sbom module function)
   find_file(CLI11_HEADER CLI/CLI.hpp REQUIRED)
-  set(parts stdc++ ${CLI11_HEADER} ${Boost_INCLUDE_DIRS}/boost/beast.hpp)
+  find_file(TOML_HEADER toml++/toml.h REQUIRED)
+  set(parts stdc++ ${CLI11_HEADER} ${TOML_HEADER} ${Boost_INCLUDE_DIRS}/boost/beast.hpp)
   if(NOT EZ_SANITIZE)
     list(APPEND parts jemalloc)
   endif()
