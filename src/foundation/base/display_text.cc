@@ -40,4 +40,11 @@ std::string clipped(std::string_view text, std::size_t width) {
   return out;
 }
 
+std::string padded(std::string_view text, std::size_t width) {
+  std::string out(text);
+  const std::size_t have = count_code_points(text);
+  if (have < width) out.append(width - have, ' ');
+  return out;
+}
+
 }  // namespace ez

@@ -14,4 +14,7 @@ namespace ez {
 // At most `width` code points, the last an ellipsis when something was cut.
 [[nodiscard]] std::string clipped(std::string_view text, std::size_t width);
 
+// Filled with blanks to `width` code points.
+[[nodiscard]] std::string padded(std::string_view text, std::size_t width);
+
 }  // namespace ez

@@ -1,5 +1,5 @@
 ez_module(cli DEPS base languages config expression protocol orchestration fleet telemetry security log storage
-          http queue environments models loadgen project planning kube sandbox git workplace checks runners forge mcp
+          http queue environments models loadgen evaluation project planning kube sandbox git workplace checks runners forge mcp
           verdict)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)

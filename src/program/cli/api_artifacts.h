@@ -19,13 +19,4 @@ class ApiArtifacts final : public agents::ArtifactPort {
   Api& api_;
 };
 
-// For work without a server.
-class NoArtifacts final : public agents::ArtifactPort {
- public:
-  Status fetch(const std::string& sha256, const std::string&) override {
-    return Error(Code::BlobNotFound, sha256);
-  }
-  Result<protocol::ArtifactRef> store(const std::string&) override { return protocol::ArtifactRef{}; }
-};
-
 }  // namespace ez::cli

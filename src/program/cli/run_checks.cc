@@ -3,13 +3,10 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
-#include <optional>
-#include <set>
 #include <thread>
 
 #include "base/json.h"
 #include "base/stop_signals.h"
-#include "checks/final_check.h"
 #include "cli/api_artifacts.h"
 #include "cli/frame.h"
 #include "cli/log_filter.h"
@@ -17,9 +14,10 @@
 #include "cli/run_picture.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "git/workspace/run_merges.h"
-#include "workplace/environment/environments.h"
-#include "workplace/job/run_job.h"
+#include "config/repository_source.h"
+#include "evaluation/hidden_check.h"
+#include "evaluation/recheck.h"
+#include "workplace/job/no_ports.h"
 
 namespace ez::cli {
 namespace {
@@ -28,111 +26,11 @@ namespace fs = std::filesystem;
 using std::chrono::milliseconds;
 
 constexpr std::size_t kMaxChecks = 20'000;
-constexpr std::size_t kKeptOutput = 16 * 1024;  // of what one check printed: its end
-constexpr std::size_t kShownLines = 20;         // of it, under a failed check
+constexpr std::size_t kShownLines = 20;  // of output, under a failed check
 constexpr milliseconds kLookForSignals{1'000};
 
-// Keeps the end of what a check prints, and hands all of it on when somebody wants to watch.
-class CheckLog final : public agents::LogPort {
- public:
-  explicit CheckLog(std::ostream* watch) : watch_(watch), filter_(watch != nullptr && wants_color()) {}
-
-  Result<std::uint64_t> size() override { return size_; }
-  Status append(std::uint64_t offset, std::string_view bytes) override {
-    if (offset < size_) bytes.remove_prefix(std::min<std::uint64_t>(size_ - offset, bytes.size()));
-    size_ += bytes.size();
-    end_.append(bytes);
-    if (end_.size() > 2 * kKeptOutput) end_.erase(0, end_.size() - kKeptOutput);
-    if (watch_ != nullptr) *watch_ << filter_.take(bytes) << std::flush;
-    return {};
-  }
-  [[nodiscard]] std::string end() const {
-    return end_.size() > kKeptOutput ? end_.substr(end_.size() - kKeptOutput) : end_;
-  }
-
- private:
-  std::ostream* const watch_;
-  LogFilter filter_;
-  std::uint64_t size_ = 0;
-  std::string end_;
-};
-
-struct Check {
-  std::string task;
-  std::string commit;     // the work
-  std::string head;       // of the branch after the merge, as recorded
-  std::string passed_on;  // where its check passed when it landed; empty: on that merge
-  protocol::WorkItem work;
-  std::string superseded_by;
-  std::string requirement;  // its state, when `task` is the id of a goal's requirement
-  std::string at;           // the commit whose tree is checked; empty: there is none
-  std::string verdict;      // passed, failed, unchecked, missing
-  std::string why;          // of failed and missing: "CODE: message"
-  std::string code;
-  std::optional<std::int64_t> exit_code;
-  std::int64_t duration_ms = 0;
-  std::string output;
-  Value::List notes;  // what was excused
-};
-
-struct Place {
-  std::string repository;
-  std::string branch;
-  std::string head;  // of what is tested; of the run's branch when tasks are validated, empty: it is gone
-};
-
-Result<std::vector<Check>> read_checks(const Value::List& items, const std::string& run,
-                                       const std::vector<std::string>& tasks) {
-  std::vector<Check> checks;
-  std::set<std::string> found;
-  for (const Value& item : items) {
-    Check check;
-    check.task = item.string_or("task", "");
-    check.requirement = item.string_or("requirement", "");
-    check.commit = item.string_or("commit", "");
-    check.head = item.string_or("merged_head", "");
-    if (const Value* landed = item.find("merge_check")) check.passed_on = landed->string_or("commit", "");
-    if (check.passed_on == check.head) check.passed_on.clear();
-    if (const Value* last = item.find("final_check"))
-      check.superseded_by = last->string_or("superseded_by", "");
-    if (!tasks.empty()) {
-      // A for_each is meant with all of its instances.
-      const auto wanted = std::find_if(tasks.begin(), tasks.end(), [&](const std::string& task) {
-        return check.task == task || check.task.substr(0, check.task.rfind('.')) == task;
-      });
-      if (wanted == tasks.end()) continue;
-      found.insert(*wanted);
-    }
-    const Value* work = item.find("work");
-    if (work == nullptr) return Error(Code::Internal, "the server lists a check without its work");
-    // Nobody holds a lease for it, and an item without one is none.
-    Value leased = *work;
-    Value lease = work->find("lease") == nullptr ? Value() : *work->find("lease");
-    lease.set("heartbeat_ms", Value(1));
-    leased.set("lease", std::move(lease));
-    leased.set("fence", Value(1));
-    EZ_ASSIGN(check.work, protocol::parse_work_item(to_json(leased)));
-    if (check.requirement == "waived") {
-      check.verdict = "unchecked";
-    } else if (!check.requirement.empty() && check.work.merge.verify.empty()) {
-      check.verdict = "missing";
-      check.why = "the requirement has no check";
-    } else if (item.bool_or("incomplete", false) && !check.work.merge.verify.empty()) {
-      return Error(Code::InvalidArgument,
-                   "the check of " + check.task + " needs variables or files that a proof does not hold",
-                   "Repeat it where the run's record is (ez proof " + run +
-                       " --rerun), or name other tasks with --task.");
-    }
-    checks.push_back(std::move(check));
-  }
-  for (const std::string& task : tasks) {
-    if (found.contains(task)) continue;
-    const bool of_goal = !items.empty() && !items.front().string_or("requirement", "").empty();
-    return Error(Code::TaskNotFound,
-                 "run " + run + (of_goal ? " has no requirement " : " merged no work of a task ") + task);
-  }
-  return checks;
-}
+using Check = evaluation::Check;
+using Place = evaluation::Place;
 
 Result<Place> place_of(Session& session, const Arguments& arguments, const Value& view,
                        const std::vector<Check>& checks) {
@@ -151,85 +49,6 @@ Result<Place> place_of(Session& session, const Arguments& arguments, const Value
         "Run it where the repository is, or give a clone that has the run's branch: --repository PATH.");
   }
   return place;
-}
-
-// Where each task's check passed (its merge, or the last of its batch), and whether that is part of the
-// branch.
-Status find_own_merges(const agents::Git& git, const std::string& run, const Value& view, const Place& place,
-                       std::vector<Check>& checks) {
-  std::vector<agents::MergedTask> tasks;
-  for (const Check& check : checks) tasks.push_back({check.task, check.commit, check.head});
-  EZ_ASSIGN(const agents::RunMerges merges,
-            agents::find_run_merges(git, run, tasks, parse_time(view.string_or("created_at", "")) / 1000));
-  for (Check& check : checks) {
-    // The newest, when the task was merged more than once.
-    const auto found =
-        std::find_if(merges.merges.begin(), merges.merges.end(), [&](const agents::RunMerge& merge) {
-          return check.commit.empty() ? merge.task == check.task : merge.work == check.commit;
-        });
-    if (found == merges.merges.end()) {
-      check.verdict = "missing";
-      check.why = "the repository does not have its merge";
-      continue;
-    }
-    check.at = found->commit;
-    if (!check.passed_on.empty()) {
-      EZ_ASSIGN(const std::string last, git.commit_of(check.passed_on));
-      EZ_ASSIGN(const bool follows, last.empty() ? Result<bool>(false) : git.is_ancestor(check.at, last));
-      if (!follows) {
-        check.verdict = "missing";
-        check.why = "the repository does not have the last merge of its batch";
-        continue;
-      }
-      check.at = last;
-    }
-    if (place.head.empty()) continue;
-    EZ_ASSIGN(const bool part, git.is_ancestor(check.at, place.head));
-    if (part) continue;
-    check.verdict = "missing";
-    check.why = (check.passed_on.empty() ? "its merge " : "its batch ") + check.at.substr(0, 12) +
-                " is not part of " + place.branch + " any more";
-  }
-  return {};
-}
-
-// The commit with which a goal ended, and whether that is part of the branch.
-Status find_goal_commit(const agents::Git& git, const Place& place, std::vector<Check>& checks) {
-  EZ_ASSIGN(const std::string last, git.commit_of(checks.front().head));
-  EZ_ASSIGN(const bool part, last.empty() || place.head.empty() ? Result<bool>(!last.empty())
-                                                                : git.is_ancestor(last, place.head));
-  for (Check& check : checks) {
-    check.at = checks.front().head;
-    if (part || !check.verdict.empty()) continue;
-    check.verdict = "missing";
-    check.why = last.empty() ? "the repository does not have the goal's last commit"
-                             : "the goal's last commit is not part of " + place.branch + " any more";
-  }
-  return {};
-}
-
-Status choose_commits(const agents::Git& git, const Arguments& arguments, const std::string& run,
-                      RunCheck what, const Value& view, Place& place, std::vector<Check>& checks) {
-  const bool of_goal = !checks.front().requirement.empty();
-  if (what == RunCheck::kValidate) {
-    EZ_ASSIGN(place.head, git.commit_of("refs/heads/" + place.branch));
-    return of_goal ? find_goal_commit(git, place, checks) : find_own_merges(git, run, view, place, checks);
-  }
-  // A goal that merged nothing has no branch.
-  const bool unchanged = of_goal && view.string_or("head", "").empty();
-  const std::string at = arguments.text("at", unchanged ? checks.front().head : "refs/heads/" + place.branch);
-  EZ_ASSIGN(place.head, git.commit_of(at));
-  if (place.head.empty()) {
-    return Error(
-        Code::GitFailed,
-        place.repository + " has no " + (arguments.has("at") ? "commit " + at : "branch " + place.branch),
-        "Give the commit or the branch that is to be tested: --at main.");
-  }
-  for (Check& check : checks) {
-    check.at = place.head;
-    if (!check.superseded_by.empty()) check.verdict = "unchecked";
-  }
-  return {};
 }
 
 Value check_value(const Check& check) {
@@ -264,15 +83,20 @@ class Checker {
   }
 
   Result<int> check(const std::string& run, const Value& view, const Value::List& items) {
-    EZ_ASSIGN(checks_, read_checks(items, run, arguments_.list("task")));
+    EZ_ASSIGN(checks_, evaluation::read_checks(items, run, arguments_.list("task")));
     if (checks_.empty()) return nothing(run + " merged no work");
     const bool any = std::any_of(checks_.begin(), checks_.end(),
                                  [](const Check& check) { return !check.work.merge.verify.empty(); });
     if (!any)
       return nothing((of_goal() ? "no requirement of " : "no merged task of ") + run + " has a check");
     EZ_ASSIGN(place_, place_of(session_, arguments_, view, checks_));
-    EZ_ASSIGN(const agents::Git git, agents::Git::open(place_.repository));
-    EZ_TRY(choose_commits(git, arguments_, run, what_, view, place_, checks_));
+    // A goal that merged nothing has no branch.
+    const bool unchanged = of_goal() && view.string_or("head", "").empty();
+    EZ_TRY(what_ == RunCheck::kValidate
+               ? evaluation::choose_own_commits(run, parse_time(view.string_or("created_at", "")), place_,
+                                                checks_)
+               : evaluation::choose_one_commit(arguments_.text("at", unchanged ? checks_.front().head : ""),
+                                               place_, checks_));
     EZ_TRY(run_checks());
     if (signal_ != 0) return kExitInterrupted;
     return report(run);
@@ -285,24 +109,14 @@ class Checker {
 
   Status run_checks() {
     EZ_ASSIGN(const std::string data, Session::data_dir(arguments_));
-    agents::WorkspaceManager::Options places;
-    places.root = data + "/workspaces";
-    std::error_code failed;
-    fs::create_directories(places.root, failed);
-    if (failed) return Error(Code::IoFailed, "create " + places.root + ": " + failed.message());
-    places.cloning = environments::find_cloning(places.root).best;
-    agents::WorkspaceManager workspaces(std::move(places));
-    const agents::Sandbox sandbox(
-        agents::Sandbox::Options{"", arguments_.list("show"), data, {arguments_.text("token-file")}, true});
-    EZ_TRY(sandbox.check_shown());
-    EZ_TRY(sandbox.probe());
-    agents::Environments prepared(sandbox, workspaces, data + "/environments");
+    evaluation::LocalChecks local(data, arguments_.list("show"), arguments_.text("token-file"), cancel_);
+    EZ_TRY(local.probe());
     std::size_t width = 8;
     for (const Check& check : checks_) width = std::max(width, check.task.size());
     for (Check& check : checks_) {
       if (check.work.merge.verify.empty() && check.verdict.empty()) check.verdict = "unchecked";
       if (check.verdict.empty()) {
-        EZ_TRY(run_one({sandbox, workspaces, &prepared}, check));
+        EZ_TRY(run_one(local.host(), check));
         if (signal_ != 0) return {};
       }
       if (!json()) print(check, std::min<std::size_t>(width, 40));
@@ -311,15 +125,14 @@ class Checker {
   }
 
   Status run_one(const agents::Host& host, Check& check) {
-    protocol::WorkItem item = check.work;
-    item.workspace.repository = place_.repository;
-    CheckLog log(arguments_.has("verbose") && !json() ? &session_.out : nullptr);
-    Cancellation cancel;
-    protocol::TaskResult result;
+    evaluation::RecheckPorts ports{host, artifacts_, cancel_, {}};
+    LogFilter filter(limits_.color);
+    if (arguments_.has("verbose") && !json())
+      ports.on_output = [&](std::string_view bytes) { session_.out << filter.take(bytes) << std::flush; };
+    Status ran;
     std::atomic<bool> done{false};
     std::thread worker([&] {
-      result = agents::run_job({host, artifacts_, item, log, cancel},
-                               [&](const agents::Job& job) { return agents::recheck(job, check.at); });
+      ran = evaluation::recheck(ports, place_, check);
       done.store(true);
       signals_.wake();
     });
@@ -327,27 +140,10 @@ class Checker {
       const int signal = signals_.wait_for(kLookForSignals);
       if (signal == 0 || signal_ != 0) continue;
       signal_ = signal;
-      cancel.cancel();
+      cancel_.cancel();
     }
     worker.join();
-    if (signal_ != 0) return {};
-    check.duration_ms = result.duration_ms;
-    check.exit_code = result.exit_code;
-    check.output = log.end();
-    for (const protocol::Remark& remark : result.remarks) check.notes.emplace_back(remark.text);
-    if (result.outcome == protocol::Outcome::kSucceeded) {
-      check.verdict = "passed";
-      return {};
-    }
-    if (!agents::is_check_verdict(result.error_code)) {
-      const CodeInfo* code = find_code(result.error_code);
-      return Error(code == nullptr ? Code::Internal : code->code, result.error_message)
-          .in("the check of " + check.task);
-    }
-    check.verdict = "failed";
-    check.code = result.error_code;
-    check.why = result.error_message;
-    return {};
+    return signal_ != 0 ? Status() : ran;
   }
 
   void print(const Check& check, std::size_t width) {
@@ -422,6 +218,7 @@ class Checker {
   }
 
   StopSignals signals_;
+  Cancellation cancel_;
   Session& session_;
   const Arguments& arguments_;
   const RunCheck what_;
@@ -455,7 +252,7 @@ Result<int> check_run(Session& session, const Arguments& arguments, const std::s
 
 Result<int> validate_listed(Session& session, const Arguments& arguments, const Value& view,
                             const Value::List& items) {
-  NoArtifacts artifacts;
+  agents::NoArtifacts artifacts;
   return Checker(session, artifacts, arguments, RunCheck::kValidate)
       .check(std::string(view.string_or("run", "")), view, items);
 }

@@ -8,6 +8,7 @@
 #include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/server_file.h"
+#include "http/url.h"
 
 namespace ez::cli {
 namespace {
@@ -245,24 +246,7 @@ Result<Value::List> list_all(Api& api, const std::string& target, std::size_t mo
   return items;
 }
 
-std::string encode(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool plain = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
-                       (byte >= '0' && byte <= '9') || byte == '-' || byte == '.' || byte == '_' ||
-                       byte == '~';
-    if (plain) {
-      out.push_back(c);
-    } else {
-      out.push_back('%');
-      out.push_back(kHex[byte >> 4]);
-      out.push_back(kHex[byte & 15]);
-    }
-  }
-  return out;
-}
+std::string encode(std::string_view text) { return http::percent_encode(text); }
 
 std::string run_target(std::string_view run, std::string_view rest) {
   return "/v1/runs/" + encode(run) + std::string(rest);

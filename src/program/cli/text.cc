@@ -37,13 +37,6 @@ std::string clock_text(std::int64_t unix_ms) {
   return formatted("%02lld:%02lld:%02lld", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
-std::string padded(std::string_view text, std::size_t width) {
-  std::string out(text);
-  const std::size_t have = count_code_points(text);
-  if (have < width) out.append(width - have, ' ');
-  return out;
-}
-
 std::string table_text(const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths;
   for (const auto& row : rows) {

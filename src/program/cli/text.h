@@ -18,9 +18,6 @@ namespace ez::cli {
 // "16:48:00" (UTC) of it.
 [[nodiscard]] std::string clock_text(std::int64_t unix_ms);
 
-// Filled with blanks to `width` code points.
-[[nodiscard]] std::string padded(std::string_view text, std::size_t width);
-
 // Columns as wide as their longest cell (the first row is the head), two blanks apart, no blanks at line
 // ends.
 [[nodiscard]] std::string table_text(const std::vector<std::vector<std::string>>& rows);

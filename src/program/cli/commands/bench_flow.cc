@@ -14,6 +14,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "loadgen/flow_load.h"
+#include "loadgen/percentile.h"
 
 namespace ez::cli {
 namespace {
@@ -51,9 +52,7 @@ double metric(Api& api, const std::string& name) {
 }
 
 double percentile_ms(std::vector<std::int64_t>& us, std::size_t percent) {
-  if (us.empty()) return 0;
-  std::sort(us.begin(), us.end());
-  return static_cast<double>(us[(us.size() - 1) * percent / 100]) / 1000.0;
+  return static_cast<double>(loadgen::percentile(us, percent)) / 1000.0;
 }
 
 Result<int> bench_flow(Session& session, const Arguments& arguments) {

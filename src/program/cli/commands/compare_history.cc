@@ -56,11 +56,11 @@ class HistoryCommand {
     EZ_TRY(choose_agents());
     const std::string folder = data_ + "/comparisons/" + sha256_hex(source.common_dir()).substr(0, 16);
     EZ_ASSIGN(const agents::FileLock lock, take_folder(folder));
-    EZ_ASSIGN(const history::Trees trees, history::Trees::open(source, folder + "/scratch.git"));
-    history::LocalChecks local(data_, shown_, arguments_.text("token-file"), cancel_);
+    EZ_ASSIGN(const evaluation::Trees trees, evaluation::Trees::open(source, folder + "/scratch.git"));
+    evaluation::LocalChecks local(data_, shown_, arguments_.text("token-file"), cancel_);
     EZ_TRY(local.probe());
     session_.err << "Running the tests of past commits. This costs nothing, and is kept for the next time.\n";
-    const auto search = [&] { return history::mine(trees, local, mining_, cancel_, session_.err); };
+    const auto search = [&] { return evaluation::mine(trees, local, mining_, cancel_, session_.err); };
     EZ_ASSIGN(mined_, interruptibly(cancel_, search));
     if (mined_.tasks.empty() && !cancel_.cancelled()) {
       return Error(Code::NothingToCheck, "the history has no task: " + mined_.summary(), mined_.advice());
@@ -187,7 +187,7 @@ class HistoryCommand {
     return api;
   }
 
-  Result<int> compare(const history::Trees& trees, history::LocalChecks& local) {
+  Result<int> compare(const evaluation::Trees& trees, evaluation::LocalChecks& local) {
     EZ_TRY(agents::remove_tree(terms_.folder));
     EZ_ASSIGN(const auto api, connect());
     const history::TrialResults results = interruptibly(cancel_, [&] {
@@ -238,8 +238,8 @@ class HistoryCommand {
   Cancellation cancel_;
   std::string data_;
   std::vector<std::string> shown_;
-  history::MiningRequest mining_;
-  history::Mined mined_;
+  evaluation::MiningRequest mining_;
+  evaluation::Mined mined_;
   history::Quote quote_;
   history::TrialTerms terms_;
 };

@@ -34,7 +34,7 @@ tasks:
     on_failure: fail
 )";
 
-std::string trial_workflow(const std::string& agent, const HiddenCheck& check) {
+std::string trial_workflow(const std::string& agent, const evaluation::HiddenCheck& check) {
   const std::size_t slash = agent.find('/');
   Value who(Value::Map{{"type", agent.substr(0, slash)}});
   if (slash != std::string::npos) who.set("model", agent.substr(slash + 1));
@@ -71,7 +71,7 @@ std::int64_t working_ms(const Value& run) {
 }
 
 struct LiveTrial {
-  const MinedTask* task;
+  const evaluation::MinedTask* task;
   std::string agent;
   agents::Git repository;
   std::string run;
@@ -84,10 +84,10 @@ class Trials {
   Trials(const TrialPorts& ports, const TrialTerms& terms)
       : ports_(ports), terms_(terms), free_microusd_(terms.budget_microusd) {}
 
-  Status run(const std::vector<MinedTask>& tasks) {
+  Status run(const std::vector<evaluation::MinedTask>& tasks) {
     EZ_TRY(probe());
     const auto share = terms_.budget_microusd / (std::ssize(tasks) * std::ssize(terms_.entrants));
-    for (const MinedTask& task : tasks) {
+    for (const evaluation::MinedTask& task : tasks) {
       for (const Entrant& entrant : terms_.entrants) {
         const std::int64_t limit =
             std::max(kAmpleTasksOfOneRun * entrant.ample_microusd(), kSharesOfOneRun * share);
@@ -154,7 +154,7 @@ class Trials {
     return interrupted();
   }
 
-  Status start(const MinedTask& task, const std::string& agent, std::int64_t limit_microusd) {
+  Status start(const evaluation::MinedTask& task, const std::string& agent, std::int64_t limit_microusd) {
     // Environments, used worktrees and build outputs are shared by this path, so it is never used twice.
     const std::string folder = terms_.folder + "/" + std::to_string(system_random().next());
     EZ_ASSIGN(agents::Git repository, ports_.trees.isolate(task.trees.before, folder));
@@ -230,7 +230,7 @@ class Trials {
 
   // Work that the visible check refused is judged too: the commit may have changed what old tests expect.
   [[nodiscard]] Result<bool> judge(const LiveTrial& trial, const Value& view) const {
-    const MinedTask& task = *trial.task;
+    const evaluation::MinedTask& task = *trial.task;
     std::string work(view.string_or("head", ""));
     if (work.empty()) {
       EZ_ASSIGN(work, trial.repository.text({"for-each-ref", "--count=1", "--sort=-version:refname",
@@ -263,7 +263,7 @@ class Trials {
 
 }  // namespace
 
-TrialResults run_trials(const TrialPorts& ports, const std::vector<MinedTask>& tasks,
+TrialResults run_trials(const TrialPorts& ports, const std::vector<evaluation::MinedTask>& tasks,
                         const TrialTerms& terms) {
   Trials trials(ports, terms);
   const Status end = trials.run(tasks);

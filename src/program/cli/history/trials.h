@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/history/lineup.h"
-#include "cli/history/miner.h"
+#include "evaluation/miner.h"
 
 namespace ez::cli::history {
 
@@ -28,8 +28,8 @@ struct TrialTerms {
 
 struct TrialPorts {
   Api& api;
-  const Trees& trees;
-  LocalChecks& local;
+  const evaluation::Trees& trees;
+  evaluation::LocalChecks& local;
   const Cancellation& cancel;
   std::ostream& progress;
 };
@@ -40,7 +40,8 @@ struct TrialResults {
 };
 
 // Task by task, so that an early end leaves all agents with nearly the same tasks. No run stays alive.
-[[nodiscard]] TrialResults run_trials(const TrialPorts& ports, const std::vector<MinedTask>& tasks,
+[[nodiscard]] TrialResults run_trials(const TrialPorts& ports,
+                                      const std::vector<evaluation::MinedTask>& tasks,
                                       const TrialTerms& terms);
 
 }  // namespace ez::cli::history

@@ -4,10 +4,10 @@
 #include <map>
 #include <ostream>
 
-#include "cli/history/hidden_check.h"
-#include "cli/history/trees.h"
+#include "evaluation/hidden_check.h"
+#include "evaluation/trees.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 
 struct MinedTask {
   std::string commit;  // of the person's repository
@@ -60,4 +60,4 @@ struct MiningRequest {
 [[nodiscard]] Result<Mined> mine(const Trees& trees, LocalChecks& local, const MiningRequest& request,
                                  const Cancellation& cancel, std::ostream& progress);
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -9,7 +9,7 @@
 #include "git/workspace/git.h"
 #include "project/project.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 
 struct TaskTrees {
   std::string before;
@@ -52,4 +52,4 @@ class Trees {
   std::string environment_entry_;
 };
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -1,4 +1,4 @@
-#include "cli/history/trees.h"
+#include "evaluation/trees.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,7 +12,7 @@
 #include "orchestration/file/environment.h"
 #include "sandbox/files.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 namespace {
 
 namespace checks = agents::checks;
@@ -198,4 +198,4 @@ Status Trees::receive(const Git& from, const std::string& commit, const std::str
   return copy_objects(from, {commit, "^" + base}, scratch_);
 }
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -1,4 +1,4 @@
-#include "cli/history/miner.h"
+#include "evaluation/miner.h"
 
 #include <re2/re2.h>
 
@@ -7,17 +7,17 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/display_text.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "base/shortened.h"
 #include "checks/reading/work_changes.h"
-#include "cli/history/commits.h"
-#include "cli/text.h"
+#include "evaluation/commits.h"
 #include "git/mirror/bare.h"
 #include "planning/goal_workflow.h"
 #include "sandbox/files.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 namespace {
 
 namespace checks = agents::checks;
@@ -345,4 +345,4 @@ Result<Mined> mine(const Trees& trees, LocalChecks& local, const MiningRequest& 
   return std::move(miner.mined);
 }
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -7,7 +7,7 @@
 #include "checks/run_check.h"
 #include "workplace/environment/environments.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 
 struct HiddenCheck {
   std::string verify;
@@ -28,6 +28,7 @@ class LocalChecks {
               const Cancellation& cancel);
   // SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
   [[nodiscard]] Status probe() const;
+  [[nodiscard]] agents::Host host() { return {sandbox_, workspaces_, &environments_}; }
   // ENVIRONMENT_FAILED when missing dependencies keep the tests from running; TASK_CANCELLED; those of
   // the workspace.
   [[nodiscard]] Result<agents::checks::CheckRun> run(const agents::Git& git, const std::string& commit,
@@ -42,4 +43,4 @@ class LocalChecks {
   agents::Environments environments_;
 };
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -6,7 +6,7 @@
 
 #include "git/workspace/git.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 
 inline constexpr std::size_t kMaxCommits = 5'000;
 inline constexpr std::size_t kMaxBranchCommits = 10;  // a merge of more is not one task
@@ -28,4 +28,4 @@ struct PastChange {
 [[nodiscard]] Result<std::string> request_of(const agents::Git& git, const PastChange& change,
                                              std::vector<std::string> messages);
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

@@ -1,4 +1,4 @@
-#include "cli/history/commits.h"
+#include "evaluation/commits.h"
 
 #include <re2/re2.h>
 
@@ -9,7 +9,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 namespace {
 
 constexpr std::size_t kMaxRequestBytes = 12'000;
@@ -102,4 +102,4 @@ Result<std::string> request_of(const agents::Git& git, const PastChange& change,
   return without_commit_ids(git, shortened(request, kMaxRequestBytes));
 }
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation

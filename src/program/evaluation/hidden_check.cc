@@ -1,26 +1,19 @@
-#include "cli/history/hidden_check.h"
+#include "evaluation/hidden_check.h"
 
 #include <algorithm>
 
 #include "checks/clean_check.h"
-#include "cli/api_artifacts.h"
-#include "cli/view_items.h"
 #include "sandbox/files.h"
+#include "workplace/job/no_ports.h"
 #include "workplace/job/run_job.h"
 #include "workplace/steps/workspace.h"
 
-namespace ez::cli::history {
+namespace ez::evaluation {
 namespace {
 
 namespace checks = agents::checks;
 
 constexpr std::chrono::milliseconds kLongestFirstCheck = std::chrono::minutes(30);
-
-class UnreadLog final : public agents::LogPort {
- public:
-  Result<std::uint64_t> size() override { return std::uint64_t{0}; }
-  Status append(std::uint64_t, std::string_view) override { return {}; }
-};
 
 agents::WorkspaceManager::Options workspaces_in(const std::string& data) {
   agents::WorkspaceManager::Options options;
@@ -37,9 +30,10 @@ Value::List stored_tests(const checks::TestList& tests) {
   return list;
 }
 
-checks::TestList restored_tests(std::span<const Value> list) {
+checks::TestList restored_tests(const Value* list) {
   checks::TestList tests;
-  for (const Value& test : list)
+  if (list == nullptr || !list->is_list()) return tests;
+  for (const Value& test : list->as_list())
     tests.push_back({std::string(test.string_or("suite", "")), std::string(test.string_or("name", ""))});
   return tests;
 }
@@ -69,7 +63,7 @@ Value HiddenCheck::to_value() const {
 HiddenCheck HiddenCheck::from_value(const Value& value) {
   const Value* stored = value.find("environment");
   return {std::string(value.string_or("verify", "")), stored == nullptr ? Value() : *stored,
-          restored_tests(view_items(value, "excused")), restored_tests(view_items(value, "turned")),
+          restored_tests(value.find("excused")), restored_tests(value.find("turned")),
           value.int_or("usual_ms", 0)};
 }
 
@@ -109,10 +103,9 @@ Result<checks::CheckRun> LocalChecks::run(const agents::Git& git, const std::str
     if (ran->ran.ok()) ran = checks::check_tree(job, std::move(tree), command);
     return agents::unfinished_result(job);
   };
-  NoArtifacts artifacts;
-  UnreadLog log;
-  const protocol::TaskResult result =
-      agents::run_job({{sandbox_, workspaces_, &environments_}, artifacts, item, log, cancel_}, work);
+  agents::NoArtifacts artifacts;
+  agents::UnreadLog log;
+  const protocol::TaskResult result = agents::run_job({host(), artifacts, item, log, cancel_}, work);
   if (cancel_.cancelled()) return Error(Code::TaskCancelled, "interrupted");
   if (!ran) return Error(Code::IoFailed, result.error_message);
   if (!ran->ran.ok() && ran->ran.error().code() == Code::RequestInvalid)  // the tree's environment file
@@ -129,4 +122,4 @@ void LocalChecks::drop_environments(const agents::Git& git) {
   }
 }
 
-}  // namespace ez::cli::history
+}  // namespace ez::evaluation
