@@ -72,7 +72,7 @@ if(EZ_SANITIZE)
   add_compile_options(-fsanitize=${EZ_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${EZ_SANITIZE})
   if(EZ_SANITIZE MATCHES "thread")
-    add_compile_definitions(__SANITIZE_THREAD__=1)  # tests ask for it, and clang 19 does not define it
+    add_compile_definitions($<$<COMPILE_LANGUAGE:CXX>:__SANITIZE_THREAD__=1>)  # tests ask for it, and clang 19 does not define it
   endif()
   if(EZ_SANITIZE MATCHES "undefined")
     # A third of the build for what the address sanitizer, the compiler's warnings or the processor report as well.

@@ -55,7 +55,7 @@ ez_client_part(mcp *.cc)
 ez_client_part(project project.cc)
 ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc tool_files.cc tool_versions.cc)
 ez_client_part(git file_lock.cc git.cc git_locks.cc spool.cc)
-ez_client_part(languages language.cc)
+ez_client_part(languages language.cc syntax.cc)
 ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc compare_history.cc history/*.cc

@@ -16,11 +16,12 @@ function(ez_sbom module function)
       list(APPEND parts ${library})
     endif()
   endforeach()
+  get_property(pins GLOBAL PROPERTY EZ_GRAMMAR_PINS)
   set(out ${CMAKE_BINARY_DIR}/sbom.cdx.json)
   add_custom_command(OUTPUT ${out}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/sbom.py ${out} ${CMAKE_SOURCE_DIR} ${CMAKE_C_COMPILER}
             --sysroot=${CMAKE_SYSROOT} ${parts}
-    DEPENDS ${CMAKE_SOURCE_DIR}/cmake/sbom.py ${CMAKE_SOURCE_DIR}/VERSION ${CMAKE_SOURCE_DIR}/web/package.json
+    DEPENDS ${CMAKE_SOURCE_DIR}/cmake/sbom.py ${CMAKE_SOURCE_DIR}/VERSION ${CMAKE_SOURCE_DIR}/web/package.json ${pins}
     DEPFILE ${out}.d VERBATIM)
   ez_embed(${module} ${function} ${out})
   add_custom_command(OUTPUT ${EZ_ROOTS}/${module}.gen/${module}/${function}.cc APPEND DEPENDS ${out})

@@ -3,7 +3,7 @@
 
 One file becomes `std::string_view FUNCTION()`; folders become `std::span<const ez::EmbeddedFile> FUNCTION()`, with the
 paths of their files from the folder's own name on (with --gzip: from inside of the folder, each with its compressed
-form). OUT.cc.d tells the build what it was made from.
+form). So do several files, each with the name of its folder. OUT.cc.d tells the build what it was made from.
 """
 import gzip
 import os
@@ -43,8 +43,9 @@ def main(out: str, space: str, function: str, *paths: str) -> None:
     else:
         text += [f"std::span<const EmbeddedFile> {function}();", f"std::span<const EmbeddedFile> {function}() {{",
                  "  static constexpr EmbeddedFile kFiles[] = {"]
-        for folder in paths:
-            for path in files_of(folder):
+        for given in paths:
+            folder = given if os.path.isdir(given) else os.path.dirname(given)
+            for path in files_of(given) if given == folder else [given]:
                 data = read(path)
                 name = os.path.relpath(path, folder if packed else os.path.dirname(folder))
                 compressed = literal(gzip.compress(data, 9, mtime=0)) if packed else "{}"

@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 from urllib.parse import quote
 
+from grammars import digest_of, read_pins
 from target_system import TargetSystem, target_system
 
 # The packages of web/ that end up in the console; the others only build and test it.
@@ -82,13 +83,19 @@ def console_components(manifest: Path) -> list[dict]:
     return [component(name, versions[name], f"pkg:npm/{quote(name)}@{versions[name]}") for name in CONSOLE]
 
 
+def grammar_components(languages: Path) -> list[dict]:
+    return [{**component(pin["package"], pin["version"], f"pkg:npm/{quote(pin['package'])}@{pin['version']}"),
+             "licenses": [{"expression": pin["license"]}], "hashes": [{"alg": "SHA-512", "content": digest_of(pin)}]}
+            for pin in read_pins(sorted(languages.glob("*/grammars.json")))]
+
+
 def main(out: str, source: str, compiler: str, sysroot: str, *parts: str) -> None:
     target = target_system(sysroot.removeprefix("--sysroot="))
     direct = {file_of(part, compiler, target) for part in parts}
     libraries = library_components(direct | loaded_by(direct, target), target)
-    console = console_components(Path(source, "web/package.json"))
-    components = {one["bom-ref"]: one for one in [*libraries.values(), *console]}
-    needed = {one["bom-ref"] for one in [*(libraries[file] for file in direct), *console]}
+    from_npm = console_components(Path(source, "web/package.json")) + grammar_components(Path(source, "src/work/languages"))
+    components = {one["bom-ref"]: one for one in [*libraries.values(), *from_npm]}
+    needed = {one["bom-ref"] for one in [*(libraries[file] for file in direct), *from_npm]}
     version = Path(source, "VERSION").read_text().strip()
     Path(out).write_text(json.dumps({
         "bomFormat": "CycloneDX",

@@ -18,7 +18,7 @@ class Sbom(unittest.TestCase):
         references = [one["bom-ref"] for one in self.sbom["components"]]
         self.assertEqual(len(references), len(set(references)))
         self.assertLess(set(self.sbom["dependencies"][0]["dependsOn"]), set(references))
-        for compiled_in in ("preact", "archive", "boost", "cli"):
+        for compiled_in in ("preact", "archive", "boost", "cli", "tree-sitter@", "tree-sitter-bash@"):
             self.assertIn(compiled_in, " ".join(references).lower())
 
     @unittest.skipUnless(shutil.which("dpkg-query"), "there is no dpkg to ask")

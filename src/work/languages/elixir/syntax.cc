@@ -1,0 +1,16 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::elixir {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Elixir",
+       .extensions = "ex exs",
+       .grammar = "elixir",
+       .queries = "elixir/",
+       .strings = "string charlist sigil quoted_atom"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::elixir

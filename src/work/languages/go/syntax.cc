@@ -1,0 +1,16 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::go {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Go",
+       .extensions = "go",
+       .grammar = "go",
+       .queries = "go/",
+       .strings = "interpreted_string_literal raw_string_literal rune_literal"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::go

@@ -1,0 +1,1 @@
+((function_declaration name: (_) @name) @test (#match? @name "^Test"))

@@ -1,0 +1,27 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::javascript {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "JavaScript",
+       .extensions = "js jsx mjs cjs",
+       .grammar = "javascript",
+       .queries = "javascript/",
+       .strings = "string template_string regex"},
+      {.name = "TypeScript",
+       .extensions = "ts mts cts",
+       .grammar = "typescript",
+       .queries = "javascript/ javascript/typescript_",
+       .strings = "string template_string regex"},
+      {.name = "TSX",
+       .extensions = "tsx",
+       .grammar = "tsx",
+       .queries = "javascript/ javascript/typescript_",
+       .strings = "string template_string regex"},
+      {.name = "Components", .extensions = "vue svelte"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::javascript

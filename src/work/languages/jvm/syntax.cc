@@ -1,0 +1,28 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::jvm {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Java",
+       .extensions = "java",
+       .grammar = "java",
+       .queries = "jvm/java_",
+       .strings = "string_literal character_literal"},
+      {.name = "Kotlin",
+       .extensions = "kt kts",
+       .grammar = "kotlin",
+       .queries = "jvm/kotlin_",
+       .strings = "string_literal multiline_string_literal character_literal"},
+      {.name = "Scala",
+       .extensions = "scala",
+       .grammar = "scala",
+       .queries = "jvm/scala_",
+       .strings = "string interpolated_string character_literal",
+       .indentation_matters = true},
+      {.name = "Groovy", .extensions = "groovy"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::jvm

@@ -1,0 +1,16 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::ruby {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Ruby",
+       .extensions = "rb",
+       .grammar = "ruby",
+       .queries = "ruby/",
+       .strings = "string heredoc_body regex subshell delimited_symbol"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::ruby

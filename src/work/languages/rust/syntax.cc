@@ -1,0 +1,16 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::rust {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Rust",
+       .extensions = "rs",
+       .grammar = "rust",
+       .queries = "rust/",
+       .strings = "string_literal raw_string_literal char_literal"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::rust

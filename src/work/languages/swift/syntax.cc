@@ -1,0 +1,16 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages::swift {
+
+std::span<const Syntax> syntaxes() {
+  static constexpr Syntax kAll[] = {
+      {.name = "Swift",
+       .extensions = "swift",
+       .grammar = "swift",
+       .queries = "swift/",
+       .strings = "line_string_literal multi_line_string_literal raw_string_literal regex_literal"},
+  };
+  return kAll;
+}
+
+}  // namespace ez::languages::swift

@@ -1,0 +1,48 @@
+#include "languages/syntax/syntax.h"
+
+namespace ez::languages {
+namespace {
+
+bool has_listed_extension(std::string_view list, std::string_view path) {
+  const std::size_t dot = path.rfind('.');
+  return dot != std::string_view::npos && is_listed(list, path.substr(dot + 1));
+}
+
+}  // namespace
+
+bool is_listed(std::string_view list, std::string_view word) {
+  if (word.empty() || word.find(' ') != std::string_view::npos) return false;
+  for (std::size_t at = list.find(word); at != std::string_view::npos; at = list.find(word, at + 1)) {
+    const std::size_t end = at + word.size();
+    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
+  }
+  return false;
+}
+
+const std::vector<const Syntax*>& all_syntaxes() {
+  static const std::vector<const Syntax*> kAll = [] {
+    std::vector<const Syntax*> all;
+#define EZ_LANGUAGE(folder) \
+  for (const Syntax& syntax : folder::syntaxes()) all.push_back(&syntax);
+#include "languages/list.def"
+#undef EZ_LANGUAGE
+    return all;
+  }();
+  return kAll;
+}
+
+const Syntax* syntax_of(std::string_view path) {
+  for (const Syntax* syntax : all_syntaxes()) {
+    if (has_listed_extension(syntax->extensions, path)) return syntax;
+  }
+  return nullptr;
+}
+
+bool is_program(std::string_view path) {
+  return syntax_of(path) != nullptr ||
+         has_listed_extension("clj cr d dart elm erl hs jl lua ml nim pl pm proto ps1 r R", path);
+}
+
+bool is_prose(std::string_view path) { return has_listed_extension("md markdown rst txt doctest", path); }
+
+}  // namespace ez::languages

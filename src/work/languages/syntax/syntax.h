@@ -1,0 +1,37 @@
+// How the source files of a language are read: one half of what a folder of list.def provides. Plain data.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace ez::languages {
+
+// Lists are words with blanks between them.
+struct Syntax {
+  std::string_view name;
+  std::string_view extensions;
+  // Its key in the folder's grammars.json. Empty: files are known to be programs, but cannot be parsed.
+  std::string_view grammar{};
+  // Beginnings of paths below languages/. The query `tests` is made of all files PREFIX + "tests.scm".
+  std::string_view queries{};
+  std::string_view strings{};  // the kinds of nodes that are one token, whatever is inside
+  bool indentation_matters = false;
+};
+
+#define EZ_LANGUAGE(folder)                         \
+  namespace folder {                                \
+  [[nodiscard]] std::span<const Syntax> syntaxes(); \
+  }
+#include "languages/list.def"
+#undef EZ_LANGUAGE
+
+[[nodiscard]] const std::vector<const Syntax*>& all_syntaxes();
+// By the extension; null for data, prose and languages without a folder.
+[[nodiscard]] const Syntax* syntax_of(std::string_view path);
+// Also true for some languages without a folder.
+[[nodiscard]] bool is_program(std::string_view path);
+[[nodiscard]] bool is_prose(std::string_view path);
+[[nodiscard]] bool is_listed(std::string_view list, std::string_view word);
+
+}  // namespace ez::languages
