@@ -1,5 +1,6 @@
 # What a server offers on top of the engine.
 add_subdirectory(planning)
+add_subdirectory(jobs)
 add_subdirectory(mcp)
 add_subdirectory(healing)
 add_subdirectory(knowledge)

@@ -5,7 +5,9 @@
 
 namespace ez::orchestration {
 
-// The first line of its script, which runs the variable CHECK.
+inline constexpr std::string_view kBaselineTask = "baseline";
+// The whole `run` of that task: the worker then runs the variable CHECK. In a workflow of an older version, a
+// script that does so follows this line.
 inline constexpr std::string_view kBaselineMark = "# ez reads the test results of $CHECK.";
 
 }  // namespace ez::orchestration

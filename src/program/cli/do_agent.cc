@@ -9,7 +9,7 @@
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
-#include "planning/goal_workflow.h"
+#include "jobs/agents.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "sandbox/tool_chains.h"
@@ -33,7 +33,7 @@ constexpr std::chrono::milliseconds kPauseForWorkers{100};
 // Its own workers register after it is ready.
 bool has_just_started(Api& server) {
   const auto status = server.get("/v1/status");
-  return status.ok() && status->int_or("uptime_ms", INT64_MAX) < planning::kWorkersComeWithinMs;
+  return status.ok() && status->int_or("uptime_ms", INT64_MAX) < jobs::kWorkersComeWithinMs;
 }
 
 class AgentSearch {
@@ -71,7 +71,7 @@ class AgentSearch {
 
   [[nodiscard]] Result<FoundAgent> first() const {
     std::vector<std::string> reasons;
-    for (const std::string& name : planning::preferred_agents(types_)) {
+    for (const std::string& name : jobs::preferred_agents(types_)) {
       auto found = usable(*types_.find(name), "");
       if (found.ok()) return found;
       if (std::ranges::count(reasons, found.error().message()) == 0)

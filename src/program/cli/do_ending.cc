@@ -12,8 +12,8 @@
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "cli/view_items.h"
+#include "orchestration/baseline.h"
 #include "orchestration/publishing.h"
-#include "planning/do_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -42,7 +42,7 @@ std::string stopped_task_text(const std::string& run, const Value& task, const F
   const std::string_view state = task.string_or("state", "");
   if (state != "failed" && !waits_for_person(state)) return "";
   const std::string both = " " + run + " " + id;
-  if (id == planning::kBaselineTask) {
+  if (id == orchestration::kBaselineTask) {
     return state_mark(state, limits) +
            " The check could not run on the untouched tree: " + printable(error_text(task)) +
            "\n  No agent was started, and nothing was spent.\n  ez logs" + both + "\n";
@@ -74,7 +74,8 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   bool red_before = false;
   for (const Value& task : view_items(view, "tasks")) {
     const Value output = task.find("output") == nullptr ? Value() : *task.find("output");
-    if (task.string_or("id", "") == planning::kBaselineTask) red_before = !output.bool_or("passed", true);
+    if (task.string_or("id", "") == orchestration::kBaselineTask)
+      red_before = !output.bool_or("passed", true);
     if (const std::string_view summary = output.string_or("summary", ""); !strip(summary).empty())
       out += "\n" + indented_lines(summary, "  ");
     stopped += stopped_task_text(run.id, task, limits);

@@ -25,8 +25,8 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "orchestration/baseline.h"
 #include "orchestration/publishing.h"
-#include "planning/do_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -242,7 +242,7 @@ class RunFollower {
       const std::string line = change_line(picture_, *picture_.find(id));
       if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
     }
-    if (state == "succeeded" && id == planning::kBaselineTask) tell_setup_failures(id);
+    if (state == "succeeded" && id == orchestration::kBaselineTask) tell_setup_failures(id);
     if (state == "running") tell_choice(id);
     if (state == "signal" && id == orchestration::review_task(1)) tell_pull_requests();
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);

@@ -14,7 +14,7 @@
 #include "checks/reading/work_changes.h"
 #include "evaluation/commits.h"
 #include "git/mirror/bare.h"
-#include "planning/goal_workflow.h"
+#include "jobs/repository.h"
 #include "sandbox/files.h"
 
 namespace ez::evaluation {
@@ -201,7 +201,7 @@ class Miner {
       const bool has_own = request_.detects && !project.check().empty() && !project.only_builds;
       HiddenCheck check;
       check.verify = has_own ? std::string(strip(project.check())) : request_.verify;
-      check.environment = planning::environment_of(project);
+      check.environment = jobs::environment_of(project);
       if (std::ranges::count(all, check.verify, &HiddenCheck::verify) == 0) all.push_back(std::move(check));
     }
     std::ranges::stable_partition(all, [&](const HiddenCheck& one) { return working_.contains(one.verify); });

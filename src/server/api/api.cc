@@ -4,7 +4,6 @@
 #include "api/backups.h"
 #include "api/context.h"
 #include "api/forge_setup.h"
-#include "api/generated_runs.h"
 #include "api/knowledge.h"
 #include "api/mcp_calls.h"
 #include "api/mcp_trust.h"
@@ -88,7 +87,6 @@ void Api::add_routes(Router& router) {
   add_namespace_routes(router, context);
   add_migrate_routes(router, context);
   add_goal_routes(router, context);
-  add_goal_start_routes(router, context);
   add_job_routes(router, context);
   add_schedule_routes(router, context);
   add_pause_routes(router, context);

@@ -6,6 +6,10 @@
 #include "checks/results/test_watch.h"
 #include "orchestration/baseline.h"
 
+namespace ez::checks {
+std::string_view baseline_script();  // baseline.sh
+}
+
 namespace ez::agents::checks {
 
 bool is_baseline(const protocol::WorkItem& item) {
@@ -22,9 +26,11 @@ ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks)
   const auto show = [&](const std::string& text) {
     if (!text.empty()) place.log().append(text);
   };
+  std::string script = place.item().run_command;
+  if (script == orchestration::kBaselineMark) script = ez::checks::baseline_script();
   const auto outcome = place.run_shell(
-      place.item().run_command, std::chrono::milliseconds(0),
-      [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
+      script, std::chrono::milliseconds(0), [&](std::string_view bytes) { show(watch.read(bytes)); }, true,
+      nullptr,
       [&](SandboxSpec& spec) {
         watch.show_in(spec);
         spec.environment.emplace_back("CHECK", watch.script());

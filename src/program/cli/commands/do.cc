@@ -1,27 +1,22 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
 #include <algorithm>
-#include <cmath>
 #include <sstream>
 
 #include "base/ascii.h"
-#include "base/output_file.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/run_file.h"
-#include "cli/do_agent.h"
 #include "cli/do_apply.h"
 #include "cli/do_ending.h"
+#include "cli/do_job.h"
 #include "cli/project_tools.h"
 #include "cli/repository.h"
-#include "cli/run_terms.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
-#include "planning/do_workflow.h"
 
 namespace ez::cli {
 namespace {
 
-Result<std::vector<planning::DoTask>> sentences_of(const Arguments& arguments) {
-  std::vector<planning::DoTask> sentences;
+Result<jobs::Changes> sentences_of(const Arguments& arguments) {
+  jobs::Changes sentences;
   for (const std::string& given : arguments.all("SENTENCE")) {
     if (strip(given).empty()) return Error(Code::InvalidArgument, "a sentence is empty");
     sentences.emplace_back().sentence = strip(given);
@@ -29,12 +24,12 @@ Result<std::vector<planning::DoTask>> sentences_of(const Arguments& arguments) {
   const auto is_word = [](const std::string& text) {
     return std::ranges::all_of(text, [](unsigned char c) { return c > ' ' && c < 0x80; });
   };
-  if (sentences.size() > 1 && std::ranges::any_of(sentences, is_word, &planning::DoTask::sentence)) {
+  if (sentences.size() > 1 && std::ranges::any_of(sentences, is_word, &jobs::Change::sentence)) {
     return Error(Code::InvalidArgument,
                  "each argument is a task of its own, and one of these is a single word",
                  "Put the sentence in quotes: ez do 'Totals are rounded twice; fix that'");
   }
-  EZ_TRY(planning::check_do_size(sentences));
+  EZ_TRY(jobs::check_size(sentences));
   return sentences;
 }
 
@@ -44,36 +39,40 @@ Result<std::string> repository_here() {
   return no_commit_here(top);
 }
 
-std::string project_line(const planning::Project& project, const std::string& top) {
-  if (project.language.empty()) return "not recognised";
+std::string project_line(const jobs::Repository& repository, const std::string& top) {
+  if (!repository.project || repository.project->language.empty()) return "not recognised";
+  const auto& project = *repository.project;
   const std::string tools = tools_text(project, top);
   return project.language + " (" + project.known_by + ")" + (tools.empty() ? "" : ", " + tools);
 }
 
-Status save_workflow(const std::string& path, const planning::DoWorkflow& about) {
-  EZ_ASSIGN(const auto file, OutputFile::create(path));
-  EZ_TRY(file->write(planning::do_workflow_text(about)));
-  return file->finish();
-}
+struct DoJob {
+  jobs::Request request;
+  jobs::Repository repository;
+  std::string check;
+};
 
 // A second run, on the server of the first.
-Status check_merge_commit(Session& session, const Arguments& given, const planning::DoWorkflow& about,
+Status check_merge_commit(Session& session, const Arguments& given, const DoJob& about,
                           const std::string& top, const std::string& commit) {
   std::ostringstream unprinted;  // --json prints one run
   Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
   inner.out << "\nYour branch has new commits, so the work is checked together with them." << std::endl;
   Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json"});
-  arguments.add("follow", "");
-  arguments.add("input", "repo=" + top);
   arguments.add("input", "commit=" + commit);
-  MadeRun made = made_run_of("ez do", planning::do_check_workflow_text(about));
+  jobs::Request request;
+  request.work = jobs::MergeCheck{};
+  request.verify = about.check;
+  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, about.repository));
+  EZ_ASSIGN(std::string source, job_source(arguments, job));
+  MadeRun made = made_run_of("ez do", std::move(source));
   made.sum_up = [](Api& api, const std::string& run) -> Result<int> {
     EZ_ASSIGN(const Value view, api.get(run_target(run)));
     if (view.string_or("state", "") == "succeeded") return kExitOk;
     return Error(Code::VerifyFailed, "--apply: the check does not pass with your new commits; `ez logs " +
                                          run + " check` says why");
   };
-  EZ_ASSIGN(const int status, run_made(inner, arguments, made));
+  EZ_ASSIGN(const int status, run_job(inner, arguments, made, top, true));
   return status == kExitOk ? Status() : Error(Code::CallCancelled, "--apply: the check was interrupted");
 }
 
@@ -84,13 +83,13 @@ bool has_setup_failures(const Value& task) {
 }
 
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
-                   const planning::DoWorkflow& about, const std::optional<Applying>& apply) {
+                   const DoJob& about, const std::optional<Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
   const bool succeeded = view.string_or("state", "") == "succeeded";
   const bool applies = apply && succeeded && !view.string_or("head", "").empty();
   if (!arguments.has("json")) {
     EZ_ASSIGN(const std::string text,
-              do_ending_text(api, view, about.verify, !applies && !about.pull_request));
+              do_ending_text(api, view, about.check, !applies && !about.request.pull_request));
     session.out << text;
     if (apply && !succeeded)
       session.out << "  Nothing was applied. If the run goes on, merge its branch yourself.\n";
@@ -113,16 +112,14 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
 }
 
 Result<int> run_do(Session& session, const Arguments& given) {
-  planning::DoWorkflow about;
-  EZ_ASSIGN(about.tasks, sentences_of(given));
-  EZ_ASSIGN(const double budget, dollars_option(given, "budget", 0));
-  about.budget_microusd = std::llround(budget * 1e6);
-  about.pull_request = given.has("pr");
+  DoJob about;
+  EZ_ASSIGN(about.request, read_job_options(given, 0));
+  EZ_ASSIGN(about.request.work, sentences_of(given));
   EZ_ASSIGN(const std::string top, repository_here());
   std::optional<Applying> apply;
   if (given.has("apply") || given.has("squash") || given.has("signoff"))
     apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), "", ""};
-  if (apply && (about.pull_request || given.has("with-changes")))
+  if (apply && (about.request.pull_request || given.has("with-changes")))
     return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
   if (apply) EZ_TRY(prepare_applying(*apply));
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
@@ -130,33 +127,27 @@ Result<int> run_do(Session& session, const Arguments& given) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
 
-  about.project = planning::look_at_project(top);
-  about.verify = strip(given.text("verify", about.project.check()));
-  if (apply && about.verify.empty()) {
+  about.repository = jobs::look_at_repository(top);
+  about.check = jobs::check_of(about.request, about.repository);
+  if (apply && about.check.empty()) {
     return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
                  "Name one with --verify; `--verify true` applies the work unchecked.");
   }
-  say("check", about.verify.empty() ? "none: no tests were found; --verify names a command" : about.verify);
-  say("project", project_line(about.project, top));
+  say("check", about.check.empty() ? "none: no tests were found; --verify names a command" : about.check);
+  say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  if (about.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
+  if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   say("agent", agent.text);
-  about.agent_type = agent.type;
-  about.agent_model = agent.model;
-  if (given.has("save")) EZ_TRY(save_workflow(given.text("save"), about));
+  about.request.agent = job_agent_name(agent);
 
-  Arguments arguments = given;
-  arguments.add("follow", "");
-  arguments.add("input", "repo=" + top);
-  if (!server) {
-    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
-  }
-  MadeRun made = made_run_of(given.text("save", "ez do"), planning::do_workflow_text(about));
+  EZ_ASSIGN(const jobs::Job job, jobs::make_job(about.request, about.repository));
+  EZ_ASSIGN(std::string source, job_source(given, job));
+  MadeRun made = made_run_of(given.text("save", "ez do"), std::move(source));
   made.sum_up = [&](Api& api, const std::string& run) {
     return sum_up(session, given, api, run, about, apply);
   };
-  return run_made(session, arguments, made);
+  return run_job(session, given, made, top, server != nullptr);
 }
 
 }  // namespace

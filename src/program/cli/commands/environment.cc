@@ -20,6 +20,7 @@
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/environment/environments.h"
+#include "workplace/job/no_ports.h"
 #include "workplace/job/run_job.h"
 #include "workplace/visit.h"
 
@@ -254,7 +255,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   EZ_TRY(sandbox.probe());
   agents::Environments prepared(sandbox, workspaces, folder);
   prepared.set_renew(renew);
-  NoArtifacts artifacts;
+  agents::NoArtifacts artifacts;
   protocol::WorkItem item;
   item.run = "r0";
   item.task = "try";

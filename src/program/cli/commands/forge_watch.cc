@@ -1,25 +1,21 @@
 // ez forge watch and ez tracker watch: the workflow of `ez do`, started by an issue or a ticket. It is an
 // ordinary workflow and trigger.
 #include <algorithm>
-#include <cmath>
 
 #include "base/ascii.h"
-#include "base/output_file.h"
 #include "base/sha256.h"
 #include "cli/commands/forge.h"
-#include "cli/do_agent.h"
 #include "cli/do_apply.h"
+#include "cli/do_job.h"
 #include "cli/repository.h"
-#include "cli/run_terms.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
-#include "planning/do_workflow.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
 
-constexpr double kIssueBudgetUsd = 10;
+constexpr std::int64_t kIssueBudgetMicrousd = 10'000'000;
 
 // Empty when there is none; without a password.
 std::string origin_of_clone(const std::string& top) {
@@ -32,17 +28,17 @@ std::string origin_of_clone(const std::string& top) {
 }
 
 // In the clone here, or else in one that is made with the person's own credentials.
-Result<planning::Project> look_at_watched(const std::string& top, const std::string& address) {
+Result<jobs::Repository> look_at_watched(const std::string& top, const std::string& address) {
   EZ_ASSIGN(const config::RepositorySource watched, config::parse_repository_source(address));
   const auto origin = config::parse_repository_source(origin_of_clone(top));
   if (origin.ok() && origin->is_address() && lower("/" + watched.path).ends_with(lower("/" + origin->path)))
-    return planning::look_at_project(top);
+    return jobs::look_at_repository(top);
   const agents::TemporaryFolder folder("watch");
   if (!folder.path().empty() &&
       own_git_line(folder.path(), {"-c", "core.askPass=true", "-c", "core.symlinks=false", "clone", "--quiet",
                                    "--depth=1", "--", address + ".git", "."})
           .ok())
-    return planning::look_at_project(folder.path());
+    return jobs::look_at_repository(folder.path());
   return Error(Code::InvalidArgument, "your git cannot clone " + address + " to find its tests",
                "Run this command in a clone of it, or name the check with --verify COMMAND.");
 }
@@ -55,13 +51,12 @@ std::string watch_name(const std::string& address, const std::string& label) {
   return std::string(strip(name + "-" + sha256_hex(lower(address + "#" + label)).substr(0, 6), "-"));
 }
 
-Status choose_watch_check(const Arguments& arguments, const std::string& top, const std::string& address,
-                          planning::DoWorkflow& about) {
-  const auto project = look_at_watched(top, address);
-  if (!project.ok() && !arguments.has("verify")) return project.error();
-  if (project.ok()) about.project = *project;
-  about.verify = strip(arguments.text("verify", about.project.test.empty() ? "" : about.project.verify));
-  if (!about.verify.empty()) return {};
+Result<jobs::Repository> repository_with_check(const jobs::Request& request, const std::string& top,
+                                               const std::string& address) {
+  const auto found = look_at_watched(top, address);
+  if (!found.ok() && !request.verify) return found.error();
+  jobs::Repository repository = found.ok() ? *found : jobs::Repository();
+  if (!jobs::check_of(request, repository).empty()) return repository;
   return Error(Code::InvalidArgument, "no tests were found in " + address,
                "Name a check with --verify; with `--verify true`, pull requests are opened unchecked.");
 }
@@ -78,14 +73,9 @@ Status refuse_second_repository(Api& api, const std::string& name, const std::st
 
 // Gives the trigger.
 Result<Value> register_watch(Api& api, const Arguments& arguments, const std::string& name,
-                             const planning::DoWorkflow& about, const Value& source) {
-  const std::string text = planning::issue_workflow_text(name, about);
+                             const jobs::Job& job, const Value& source) {
   EZ_ASSIGN(const std::string name_space, api.name_space());
-  if (arguments.has("save")) {
-    EZ_ASSIGN(const auto file, OutputFile::create(arguments.text("save")));
-    EZ_TRY(file->write(text));
-    EZ_TRY(file->finish());
-  }
+  EZ_ASSIGN(const std::string text, job_source(arguments, job));
   EZ_TRY(api.post("/v1/workflows", Value::Map{{"source", text}, {"namespace", name_space}}));
   const Value inputs(Value::Map{{"repo", "${{ event.repository }}"},
                                 {"title", "${{ event.issue.title }}"},
@@ -133,10 +123,8 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(Value source, read_watch_cause(arguments));
   const std::string cause = watch_cause(source);
   const bool of_tickets = arguments.has("PROJECT");
-  planning::DoWorkflow about;
-  EZ_ASSIGN(const double budget, dollars_option(arguments, "budget", kIssueBudgetUsd));
-  about.budget_microusd = std::llround(budget * 1e6);
-  about.allow = arguments.list(of_tickets ? "reviewer" : "allow");
+  EZ_ASSIGN(jobs::Request request, read_job_options(arguments, kIssueBudgetMicrousd));
+  const std::vector<std::string> reviewers = arguments.list(of_tickets ? "reviewer" : "allow");
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (of_tickets) {
     EZ_ASSIGN(const Value tried,
@@ -147,28 +135,29 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
     if (!tried.bool_or("healthy", false)) return print_findings(session, arguments, tried);
     source.set("tracker", tried.string_or("repository", ""));
   }
-  EZ_ASSIGN(Value report, api->post("/v1/forges/check", Value::Map{{"repository", given},
-                                                                   {"needs_writers", about.allow.empty()}}));
+  EZ_ASSIGN(Value report, api->post("/v1/forges/check",
+                                    Value::Map{{"repository", given}, {"needs_writers", reviewers.empty()}}));
   if (!report.bool_or("healthy", false)) return print_findings(session, arguments, report);
 
   const std::string address(report.string_or("repository", ""));
-  EZ_TRY(choose_watch_check(arguments, top, address, about));
+  EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   EZ_ASSIGN(const FoundAgent agent, find_agent(arguments.text("agent"), data, api.get()));
-  about.agent_type = agent.type;
-  about.agent_model = agent.model;
+  request.agent = job_agent_name(agent);
   const std::string watched(source.string_or("tracker", address));
   const std::string name = watch_name(watched, cause);
+  request.work = jobs::Issue{name, reviewers};
+  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
   if (of_tickets) EZ_TRY(refuse_second_repository(*api, name, address));
   source.set("repository", address);
   if (!of_tickets)
     EZ_TRY(api->post("/v1/forges/labels", Value::Map{{"repository", address}, {"name", cause}}));
-  EZ_ASSIGN(const Value trigger, register_watch(*api, arguments, name, about, source));
+  EZ_ASSIGN(const Value trigger, register_watch(*api, arguments, name, job, source));
   report.set("name", name);
   print_findings(session, arguments, report);
   if (arguments.has("json")) return kExitOk;
-  session.out << "\ncheck    " << printable(about.verify) << "\nagent    " << printable(agent.text)
-              << "\nbudget   " << money_text(about.budget_microusd)
+  session.out << "\ncheck    " << printable(jobs::check_of(request, repository)) << "\nagent    "
+              << printable(agent.text) << "\nbudget   " << money_text(request.budget_microusd)
               << (of_tickets ? " for each ticket\n" : " for each issue\n") << ticket_states_text(trigger)
               << (of_tickets ? "\nGive a ticket of " : "\nGive an issue of ") << printable(watched) << " the "
               << (arguments.has("assignee") ? "assignee" : source.string_or("on", "")) << " "

@@ -1,47 +1,42 @@
 // ez goal: from a description or a specification to a branch on which its requirements hold.
 #include <algorithm>
-#include <cmath>
 
 #include "base/ascii.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/run_file.h"
-#include "cli/do_agent.h"
 #include "cli/do_apply.h"
+#include "cli/do_job.h"
 #include "cli/goal_dialogue.h"
 #include "cli/goal_files.h"
 #include "cli/goal_text.h"
 #include "cli/local_models.h"
-#include "cli/project_tools.h"
 #include "cli/repository.h"
-#include "cli/run_terms.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "config/usual_budget.h"
+#include "jobs/agents.h"
 #include "orchestration/goal/goal.h"
-#include "planning/goal_workflow.h"
 
 namespace ez::cli {
 namespace {
 
-Result<planning::GoalRequest> read_goal_request(const Arguments& given, GoalPlace& place) {
-  planning::GoalRequest request;
+Result<jobs::Request> read_goal_request(const Arguments& given, GoalPlace& place) {
+  EZ_ASSIGN(jobs::Request request, read_job_options(given, config::kUsualBudgetMicrousd));
+  jobs::Goal& goal = request.work.emplace<jobs::Goal>();
   const std::string text = given.text("TEXT");
   const bool of_file = text.starts_with('@') && !text.starts_with("@@");
-  if (!of_file) request.description = strip(text.substr(text.starts_with('@') ? 1 : 0));
+  if (!of_file) goal.description = strip(text.substr(text.starts_with('@') ? 1 : 0));
   const bool is_word =
-      std::ranges::all_of(request.description, [](unsigned char c) { return c > ' ' && c < 0x80; });
+      std::ranges::all_of(goal.description, [](unsigned char c) { return c > ' ' && c < 0x80; });
   if (given.has("TEXT") && !of_file && is_word) {
     return Error(
         Code::InvalidArgument,
-        request.description.empty() ? "the description is empty" : "the description is a single word",
+        goal.description.empty() ? "the description is empty" : "the description is a single word",
         "Say in quotes what is wanted, or name a file as @FILE. `ez goal --help` lists the subcommands.");
   }
-  EZ_ASSIGN(const double usd,
-            dollars_option(given, "budget", static_cast<double>(config::kUsualBudgetMicrousd) / 1e6));
-  request.budget_microusd = std::llround(usd * 1e6);
-  request.deadline = given.text("deadline");
-  request.yes = given.has("yes");
-  request.pull_request = given.has("pr");
+  goal.agents = given.list("types");
+  goal.deadline = given.text("deadline");
+  goal.yes = given.has("yes");
   EZ_ASSIGN(place, look_at_goal_place(of_file ? text.substr(1) : ""));
   const std::string recorded(orchestration::goals::kRequirementsPath);
   if (!place.is_new && !given.has("with-changes") && place.files.contains(recorded) &&
@@ -49,31 +44,24 @@ Result<planning::GoalRequest> read_goal_request(const Arguments& given, GoalPlac
     return Error(Code::InvalidArgument, recorded + " has changes that are not committed",
                  "Commit them first: the run writes that file too, and its branch would not merge.");
   }
-  request.files = place.files;
-  const planning::Project project = planning::look_at_project(place.top);
-  request.suite = strip(given.text("verify", project.check()));
-  request.environment = planning::environment_of(project);
+  goal.files = place.files;
   return request;
 }
 
 // What the planner is, for people.
 Result<std::string> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
-                                     planning::GoalRequest& request) {
-  const auto name_of = [](const FoundAgent& found) {
-    return found.type + (found.model.empty() ? "" : "/" + found.model);
-  };
-  request.agents = given.list("types");
-  for (const std::string& agent : request.agents) {
+                                     jobs::Request& request) {
+  const std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
+  for (const std::string& agent : agents) {
     if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
   }
-  const bool first_plans = !request.agents.empty() && request.agents[0] != orchestration::kAutoType;
+  const bool first_plans = !agents.empty() && agents[0] != orchestration::kAutoType;
   EZ_ASSIGN(const FoundAgent planner,
-            find_agent(given.text("agent", first_plans ? request.agents[0] : ""), data, server));
-  request.planner = name_of(planner);
+            find_agent(given.text("agent", first_plans ? agents[0] : ""), data, server));
+  request.agent = job_agent_name(planner);
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
   const auto local = load_local_models(data);
-  EZ_TRY(planning::check_goal_budget(request, types,
-                                     local.ok() ? *local->prices : models::PriceTable::builtin()));
+  EZ_TRY(jobs::check_budget(request, types, local.ok() ? *local->prices : models::PriceTable::builtin()));
   return planner.text;
 }
 
@@ -94,38 +82,33 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   if (given.has("json") && !given.has("yes"))
     return Error(Code::InvalidArgument, "--json cannot ask for your yes to the plan", "Say --yes as well.");
   GoalPlace place;
-  EZ_ASSIGN(planning::GoalRequest request, read_goal_request(given, place));
+  EZ_ASSIGN(jobs::Request request, read_goal_request(given, place));
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  request.planner = orchestration::kAutoType;
-  EZ_TRY(planning::goal_workflow(request));  // what is wrong with the text comes first
+  const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
+  jobs::Repository repository = jobs::look_at_repository(place.top);
+  if (given.has("with-changes")) repository.requirements.clear();  // the working tree decides
+  EZ_TRY(jobs::make_job(request, repository));                     // what is wrong with the text comes first
   if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));
   EZ_ASSIGN(const std::string planner, find_goal_agents(given, data, server.get(), request));
-  EZ_ASSIGN(planning::GoalWorkflow workflow, planning::goal_workflow(request));
+  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
   if (place.is_new) EZ_TRY(make_first_commit(place.top));
 
   const auto say = [&](std::string_view title, const std::string& text) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
   say("folder", place.top + (place.is_new ? " (a new git repository)" : ""));
-  if (!request.suite.empty()) say("tests", request.suite);
+  if (const std::string check = jobs::check_of(request, repository); !check.empty()) say("tests", check);
   say("planner", planner);
-  say("budget",
-      money_text(request.budget_microusd) + (request.deadline.empty() ? "" : ", " + request.deadline));
-  for (const std::string& note : workflow.notes) session.err << "note: " << printable(note) << "\n";
+  say("budget", money_text(request.budget_microusd) + (goal.deadline.empty() ? "" : ", " + goal.deadline));
+  for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
 
-  Arguments arguments = given.only(
-      {"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show", "with-changes"});
-  arguments.add("follow", "");
-  arguments.add("input", "repo=" + place.top);
-  if (!server) {
-    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
-  }
-  MadeRun made = made_run_of("ez goal", std::move(workflow.source));
+  EZ_ASSIGN(std::string source, job_source(given, job));
+  MadeRun made = made_run_of("ez goal", std::move(source));
   made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
-  if (!request.yes)
+  if (!goal.yes)
     made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
-  return run_made(session, arguments, made);
+  return run_job(session, given, made, place.top, server != nullptr);
 }
 
 }  // namespace

@@ -9,9 +9,9 @@
 #include "cli/local_models.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "jobs/agents.h"
 #include "planning/estimate.h"
 #include "planning/goal_estimate.h"
-#include "planning/goal_workflow.h"
 
 namespace ez::cli::history {
 namespace {
@@ -29,7 +29,7 @@ Result<std::vector<std::string>> agents_at_hand(const orchestration::AgentTypes&
   }
   const orchestration::AgentTypes built_in = orchestration::builtin_agent_types();
   std::vector<std::string> names;
-  for (const std::string& name : planning::preferred_agents(types)) {
+  for (const std::string& name : jobs::preferred_agents(types)) {
     const orchestration::AgentType& type = *types.find(name);
     if (server != nullptr && !served.contains(name)) continue;
     const bool is_usual_program = type.runner == "cli" && built_in.find(name) != nullptr;

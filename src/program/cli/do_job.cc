@@ -1,0 +1,46 @@
+#include "cli/do_job.h"
+
+#include <cmath>
+
+#include "base/output_file.h"
+#include "cli/project_tools.h"
+#include "cli/run_terms.h"
+#include "jobs/workflow_text.h"
+
+namespace ez::cli {
+
+Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usual_microusd) {
+  jobs::Request request;
+  EZ_ASSIGN(const double usd, dollars_option(given, "budget", static_cast<double>(usual_microusd) / 1e6));
+  request.budget_microusd = std::llround(usd * 1e6);
+  if (given.has("verify")) request.verify = given.text("verify");
+  request.pull_request = given.has("pr");
+  return request;
+}
+
+std::string job_agent_name(const FoundAgent& agent) {
+  return agent.type + (agent.model.empty() ? "" : "/" + agent.model);
+}
+
+Result<std::string> job_source(const Arguments& given, const jobs::Job& job) {
+  std::string source = jobs::workflow_text(job.workflow);
+  if (!given.has("save")) return source;
+  EZ_ASSIGN(const auto file, OutputFile::create(given.text("save")));
+  EZ_TRY(file->write(source));
+  EZ_TRY(file->finish());
+  return source;
+}
+
+Result<int> run_job(Session& session, const Arguments& given, const MadeRun& made, const std::string& top,
+                    bool has_server) {
+  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json",
+                                    "show", "with-changes", "input"});
+  arguments.add("follow", "");
+  arguments.add("input", "repo=" + top);
+  if (!has_server) {
+    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
+  }
+  return run_made(session, arguments, made);
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,91 @@
+#include "jobs/job.h"
+
+#include "base/ascii.h"
+#include "base/value_members.h"
+#include "config/text.h"
+#include "jobs/workflows.h"
+#include "orchestration/goal/goal.h"
+
+namespace ez::jobs {
+namespace {
+
+constexpr std::size_t kMaxSentenceBytes = 60'000;  // of all; they are a variable of the baseline
+
+Value common_workflow(const Request& request, const Repository& repository) {
+  Value workflow = Value::Map{{"name", workflow_name(request)}, {"repository", "${{ inputs.repo }}"}};
+  set_within(workflow, "inputs", "repo", Value::Map{{"type", "git"}});
+  if (const Value needs = repository.project ? environment_of(*repository.project) : Value();
+      !needs.is_null())
+    workflow.set("environment", needs);
+  if (request.budget_microusd > 0)
+    set_within(workflow, "budget", "cost_usd", config::exact_dollars(request.budget_microusd));
+  if (request.pull_request) {
+    workflow.set("publish",
+                 Value::Map{{"pull_request", Value::Map{}}, {"follow_up", Value::Map{{"tries", 0}}}});
+  }
+  return workflow;
+}
+
+}  // namespace
+
+Result<Job> make_job(const Request& request, const Repository& repository) {
+  Job job{common_workflow(request, repository), {}};
+  const std::string check = check_of(request, repository);
+  if (const auto* asked = std::get_if<Goal>(&request.work)) {
+    Goal goal = *asked;
+    if (!repository.requirements.empty())
+      goal.files.try_emplace(std::string(orchestration::goals::kRequirementsPath), repository.requirements);
+    EZ_TRY(add_goal(job, request, goal, check));
+  } else if (!repository.project && !request.verify) {
+    return Error(Code::RequestInvalid,
+                 "verify: is required, because the server has no working tree in which to find the tests",
+                 "Name the command that runs the project's tests; `true` if it has none.");
+  } else if (const auto* changes = std::get_if<Changes>(&request.work)) {
+    EZ_TRY(check_size(*changes));
+    add_changes(job.workflow, request, *changes, check);
+  } else if (const auto* issue = std::get_if<Issue>(&request.work)) {
+    add_issue(job.workflow, request, *issue, check);
+  } else {
+    add_merge_check(job.workflow, check);
+  }
+  return job;
+}
+
+std::string workflow_name(const Request& request) {
+  if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
+  if (std::holds_alternative<Goal>(request.work)) return "goal";
+  return std::holds_alternative<Changes>(request.work) ? "do" : "do-check";
+}
+
+std::string check_of(const Request& request, const Repository& repository) {
+  return std::string(strip(request.verify.value_or(repository.project ? repository.project->check() : "")));
+}
+
+Status check_size(const Changes& changes) {
+  std::size_t bytes = 0;
+  for (const Change& change : changes) bytes += change.sentence.size();
+  if (changes.size() <= kMaxChanges && bytes <= kMaxSentenceBytes) return {};
+  return Error(Code::InvalidArgument,
+               "at most " + std::to_string(kMaxChanges) + " sentences of " +
+                   std::to_string(kMaxSentenceBytes) + " bytes together are allowed",
+               "Put long texts into a file of the repository, and name that file.");
+}
+
+void set_within(Value& workflow, std::string_view key, std::string_view member, Value value) {
+  Value map = member_at(workflow, key);
+  map.set(member, std::move(value));
+  workflow.set(key, std::move(map));
+}
+
+void add_text_input(Value& workflow, std::string_view name) {
+  set_within(workflow, "inputs", name, Value::Map{{"type", "string"}});
+}
+
+Value agent_value(const std::string& agent) {
+  const std::size_t slash = agent.find('/');
+  Value need = Value::Map{{"type", agent.substr(0, slash)}};
+  if (slash != std::string::npos && slash + 1 < agent.size()) need.set("model", agent.substr(slash + 1));
+  return need;
+}
+
+}  // namespace ez::jobs

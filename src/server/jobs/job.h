@@ -1,0 +1,65 @@
+// Work that is asked for without a workflow file. Every client states a Request, and make_job() alone decides
+// what runs: `ez do`, `ez goal`, `ez new`, watched issues, MCP and the console. Pure.
+#pragma once
+
+#include <optional>
+#include <variant>
+
+#include "jobs/repository.h"
+#include "planning/specs/specs.h"
+
+namespace ez::jobs {
+
+inline constexpr std::size_t kMaxChanges = 20;
+inline constexpr std::size_t kMaxGoalDescription = 256 * 1024;
+
+struct Change {
+  std::string sentence;
+  std::string id;  // empty: change, change2, …
+  std::vector<std::string> after;
+  std::string verify;  // in addition to the job's check
+};
+
+// The check on the untouched tree, then one task for each change.
+using Changes = std::vector<Change>;
+
+// The same for the issue in the inputs `title` and `body`. It always opens a pull request.
+struct Issue {
+  std::string workflow;                // its name
+  std::vector<std::string> reviewers;  // whose reviews count; empty: all who may write
+};
+
+// The check alone, on the merge in the input `commit`.
+struct MergeCheck {};
+
+struct Goal {
+  std::string description;  // empty: that of the files
+  planning::SpecFiles files;
+  std::vector<std::string> agents;  // that do the work; empty: the one that plans
+  std::string deadline;             // "2h"; empty: none
+  bool yes = false;                 // its plan needs no approval
+};
+
+struct Request {
+  std::variant<Changes, Issue, MergeCheck, Goal> work;
+  std::string agent;                  // "type" or "type/model"; of a goal, the one that plans
+  std::optional<std::string> verify;  // in place of the project's tests; empty: no check
+  std::int64_t budget_microusd = 0;   // 0: no limit
+  bool pull_request = false;
+};
+
+struct Job {
+  Value workflow;                  // with the input `repo`; no text of the request is a template in it
+  std::vector<std::string> notes;  // what was left out of a specification
+};
+
+// Errors: INVALID_ARGUMENT, PAYLOAD_TOO_LARGE, REQUEST_INVALID, and those of planning::read_specs().
+[[nodiscard]] Result<Job> make_job(const Request& request, const Repository& repository);
+
+[[nodiscard]] std::string workflow_name(const Request& request);
+// The command that guards every merge; empty: there is none.
+[[nodiscard]] std::string check_of(const Request& request, const Repository& repository);
+// INVALID_ARGUMENT for too many changes, or too much text.
+[[nodiscard]] Status check_size(const Changes& changes);
+
+}  // namespace ez::jobs

@@ -1,0 +1,81 @@
+#include "jobs/job.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "base/value_members.h"
+#include "config/source_tree.h"
+#include "jobs/workflow_text.h"
+#include "orchestration/file/parse.h"
+
+namespace ez::jobs {
+namespace {
+
+Repository tested_repository() {
+  Repository repository;
+  auto& project = repository.project.emplace();
+  project.test = {"make test"};
+  project.verify = "make test";
+  project.setup = {"npm ci", "pip install ."};
+  project.registry = "npm, pypi";
+  return repository;
+}
+
+std::vector<Request> requests_of_each_kind(const std::string& text) {
+  std::vector<Request> requests(4);
+  requests[0].work = Changes{{text, "", {}, ""}, {text, "null", {"change"}, text}};
+  requests[0].pull_request = true;
+  requests[1].work = Issue{"bugs", {"ada"}};
+  requests[2].work = MergeCheck{};
+  requests[3].work.emplace<Goal>().description = text;
+  for (Request& request : requests) request.agent = "gpt/vendor/model-1";
+  return requests;
+}
+
+TEST(Job, EachKindOfWorkGetsTheTestsAndWhatTheyNeed) {
+  for (const Request& request : requests_of_each_kind("Fix ${{ this }}: \"now\"\n- #1")) {
+    const Value workflow = make_job(request, tested_repository())->workflow;
+    const std::string text = workflow_text(workflow);
+    const auto parsed = orchestration::parse_workflow(text);
+    EXPECT_TRUE(parsed.ok()) << text << parsed.diagnostics[0].to_string();
+    EXPECT_THAT(text, testing::HasSubstr(": \"make test\"\n"));
+    EXPECT_EQ(member_at(workflow, "environment"), environment_of(*tested_repository().project));
+  }
+}
+
+TEST(Job, ANamedCheckReplacesTheTests) {
+  for (Request& request : requests_of_each_kind("Fix it.")) {
+    request.verify = "./check";
+    EXPECT_THAT(workflow_text(make_job(request, tested_repository())->workflow),
+                testing::AllOf(testing::HasSubstr("./check"), testing::Not(testing::HasSubstr("make test"))));
+  }
+}
+
+TEST(Job, ChangesToFilesThatCannotBeReadNeedANamedCheck) {
+  Request request = requests_of_each_kind("Fix it.")[0];
+  EXPECT_EQ(make_job(request, {}).error().code(), Code::RequestInvalid);
+  request.verify = "true";
+  EXPECT_TRUE(make_job(request, {}).ok());
+}
+
+TEST(WorkflowText, AnyTextReadsBack) {
+  const std::vector<std::string> pieces{"\n",   "\n",  "\n",   " ",      "\t",     "\r",    "a",
+                                        "#",    ": ",  "-",    "|",      "\"",     "\\",    "---",
+                                        "0",    "1e3", "x1",   "true",   "~",      "é",     "\x7f",
+                                        "\x01", "...", "null", "\u2028", "\uFEFF", "\u0085"};
+  std::mt19937 random(1);
+  for (int i = 0; i < 5'000; ++i) {
+    std::string text;
+    for (auto count = random() % 7; count > 0; --count) text += pieces[random() % pieces.size()];
+    const Value value =
+        Value::Map{{"a", Value::List{text, Value::Map{{"b", text}, {"c", Value::List{}}}, 1.5}}, {"z", text}};
+    config::SourceError error;
+    const auto tree = config::SourceTree::parse(workflow_text(value), error);
+    ASSERT_TRUE(tree && tree->to_value(tree->root()) == value) << workflow_text(value) << error.message;
+  }
+}
+
+}  // namespace
+}  // namespace ez::jobs

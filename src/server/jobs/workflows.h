@@ -1,0 +1,19 @@
+// What each kind of work adds to the workflow that make_job() has begun. `check` is empty without one.
+#pragma once
+
+#include "jobs/job.h"
+
+namespace ez::jobs {
+
+void add_changes(Value& workflow, const Request& request, const Changes& changes, const std::string& check);
+void add_issue(Value& workflow, const Request& request, const Issue& issue, const std::string& check);
+void add_merge_check(Value& workflow, const std::string& check);
+[[nodiscard]] Status add_goal(Job& job, const Request& request, const Goal& goal, const std::string& check);
+
+// Sets a member of the map at `key`.
+void set_within(Value& workflow, std::string_view key, std::string_view member, Value value);
+void add_text_input(Value& workflow, std::string_view name);
+// The `agent` of a task, from "type" or "type/model".
+[[nodiscard]] Value agent_value(const std::string& agent);
+
+}  // namespace ez::jobs
