@@ -64,11 +64,22 @@ def link(path: Path, target: str):
     path.symlink_to(target)
 
 
+def place_claude_code(folder: Path):
+    """The one script that is needed: it puts the program for this machine in its place."""
+    run(["node", "install.cjs"], folder / "node_modules/@anthropic-ai/claude-code", 120)
+
+
 def npm_agents() -> Path:
-    def finish(folder: Path):
-        # The one script that is needed: it puts the program for this machine in its place.
-        run(["node", "install.cjs"], folder / "node_modules/@anthropic-ai/claude-code", 120)
-    return npm_folder("cli-agents", HERE, finish)
+    return npm_folder("cli-agents", HERE, place_claude_code)
+
+
+def newest_npm_agents() -> Path:
+    """The same three as the registry has them now."""
+    folder = npm_folder("newest-cli-agents", HERE, lambda _: None)
+    run(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund",
+         "@anthropic-ai/claude-code@latest", "@openai/codex@latest", "@google/gemini-cli@latest"], folder, 600)
+    place_claude_code(folder)
+    return folder
 
 
 def more_npm_agents() -> Path:

@@ -164,7 +164,7 @@ class Ends(unittest.TestCase):
         self.assertEqual(view["state"], "succeeded", log)
         kept = json.loads((self.home / ".mine/auth.json").read_text())
         self.assertEqual(kept, {"token": TOKEN, "turn": "new"})  # the agent renewed the person's own file
-        self.assertIn("[key]", log)
+        self.assertIn("[redacted]", log)
         self.assertNotIn(TOKEN, log)
         self.assertIn("403", log)
         self.assertIn("the agent asked for evil.example:443, which its type does not name", log)

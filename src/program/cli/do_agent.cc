@@ -114,8 +114,8 @@ class AgentSearch {
     }
     if (!served_ && !type.cli.sign_in.empty()) {
       const char* home = std::getenv("HOME");
-      if (!agents::find_agent_sign_in(type, home == nullptr ? "" : home).ok())
-        return missing("nobody is signed in to " + found.program);
+      const auto sign_in = agents::find_agent_sign_in(type, home == nullptr ? "" : home);
+      if (!sign_in.ok()) return missing(sign_in.error().message());
     }
     const bool needs_key = type.runner != "cli" || agents::asks_gateway(type.cli);
     const auto has_key = [&](const std::string& name) { return has_key_for(name); };
@@ -152,6 +152,13 @@ Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::Age
   AgentSearch search;
   search.use(std::move(types), std::move(has_key));
   return asked.empty() ? search.first() : search.named(asked);
+}
+
+Status prepare_sign_in(const FoundAgent& agent, const std::string& data) {
+  EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
+  const AgentType* type = types.find(agent.type);
+  const char* home = std::getenv("HOME");
+  return type == nullptr ? Status() : agents::prepare_agent_sign_in(*type, home == nullptr ? "" : home);
 }
 
 }  // namespace ez::cli

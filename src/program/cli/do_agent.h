@@ -25,4 +25,7 @@ struct FoundAgent {
 [[nodiscard]] Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
                                                   std::function<bool(const std::string&)> has_key);
 
+// Before a run without a server: renews the agent's sign-in if that is due. SIGN_IN_MISSING.
+[[nodiscard]] Status prepare_sign_in(const FoundAgent& agent, const std::string& data);
+
 }  // namespace ez::cli

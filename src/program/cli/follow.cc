@@ -239,7 +239,10 @@ class RunFollower {
     }
     if (lines()) {
       std::lock_guard lock(mutex_);
-      const std::string line = change_line(picture_, *picture_.find(id));
+      const TaskPicture& changed = *picture_.find(id);
+      const bool is_told = state == "backoff" && changed.error_code == "SIGN_IN_MISSING" &&
+                           std::exchange(told_sign_in_, changed.error) == changed.error;
+      const std::string line = is_told ? id + " waits for the sign-in" : change_line(picture_, changed);
       if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
     }
     if (state == "succeeded" && id == orchestration::kBaselineTask) tell_setup_failures(id);
@@ -508,6 +511,7 @@ class RunFollower {
   std::condition_variable detail_wake_;
   // Guarded by mutex_ while the threads live:
   RunPicture picture_;
+  std::string told_sign_in_;
   std::deque<std::string> notes_;  // lines that wait to be printed
   bool ended_ = false;
   bool stands_ = false;

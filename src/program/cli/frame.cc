@@ -281,6 +281,7 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "failed") return task.id + " failed" + why;
   if (state == "backoff" && task.error_code == "AGENT_LIMIT_REACHED")
     return task.id + " waits until " + format_time(task.next_ms) + why;
+  if (state == "backoff" && task.error_code == "SIGN_IN_MISSING") return task.id + " waits" + why;
   if (state == "backoff")
     return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {

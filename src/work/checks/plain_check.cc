@@ -158,7 +158,7 @@ Status PlainCheck::check_in_new_environment(Verdict& verdict) {
   const Job& job = place_.job();
   const Workspace& workspace = place_.workspace();
   // No process may be alive in the tree while secrets are cut out.
-  const bool paused = job.secrets.any() && place_.pause_services();
+  const bool paused = job.secrets.guarded() && place_.pause_services();
   EZ_TRY(keep_secrets_out(workspace, job.secrets));
   EZ_ASSIGN(const Commit work, job.host.workspaces.snapshot(workspace));
   const bool failed_before = !verdict.status.ok();

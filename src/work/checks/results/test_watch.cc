@@ -80,7 +80,7 @@ Value ids_value(const TestList& tests) {
 }
 
 TestCollector::Mask mask_of_tests(const AttemptSecrets& secrets) {
-  if (!secrets.any()) return {};
+  if (!secrets.guarded()) return {};
   return [&secrets](std::string_view text) { return secrets.masked(text); };
 }
 

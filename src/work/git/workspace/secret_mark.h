@@ -18,4 +18,10 @@ namespace ez::agents {
   return ::access(secret_mark(workspace).c_str(), F_OK) == 0;
 }
 
+// The sign-in tokens that its agent could read, one a line. What a worker that died has left is committed
+// unless it holds one of them.
+[[nodiscard]] inline std::string token_list(const Workspace& workspace) {
+  return workspace.root() + "/sign-in-tokens";
+}
+
 }  // namespace ez::agents

@@ -430,6 +430,7 @@ Status WorkspaceManager::discard(Workspace& workspace) {
 }
 
 Status WorkspaceManager::remove(Workspace workspace, const Commit* just_made) {
+  ::unlink(token_list(workspace).c_str());
   if (!holds_secrets(workspace) && park(workspace, just_made)) return {};
   return discard(workspace);
 }
@@ -461,10 +462,22 @@ Status WorkspaceManager::keep_unfinished(Workspace& workspace) {
   EZ_ASSIGN(const std::string head, workspace.git_->commit_of("refs/heads/" + workspace.branch_));
   if (!head.empty()) workspace.start_ = head;
   const std::string message = workspace.request_.task + ": unfinished work of a worker that died";
+  const bool had_tokens = ::access(token_list(workspace).c_str(), F_OK) == 0;
+  const auto may_hold_token = [&](const std::string& tree) {
+    GitCall search;
+    search.arguments = {"grep", "--quiet", "--fixed-strings", "-f", token_list(workspace), tree, "--"};
+    const auto found = workspace.git_->run(search);
+    return !found.ok() || found->exit_code != 1;
+  };
   if (::access((workspace.root_ + "/changes/tree").c_str(), F_OK) == 0) {
     EZ_ASSIGN(const std::string tree, tree_of_changes(workspace));
+    if (had_tokens && may_hold_token(tree)) return {};
     Commit made;
     return commit_tree(workspace, tree, message, made);
+  }
+  if (had_tokens) {
+    EZ_ASSIGN(const Commit work, snapshot(workspace));
+    if (work.id.empty() || may_hold_token(work.id)) return {};
   }
   auto kept = commit(workspace, message);
   return kept.ok() ? Status() : Status(kept.error());

@@ -39,7 +39,7 @@ Value with_pictures_changed(const Value& value, const std::function<Value(const 
 }
 
 bool holds_secret(const AttemptSecrets& secrets, const std::string& bytes) {
-  return secrets.any() && secrets.masked(bytes) != bytes;
+  return secrets.guarded() && secrets.masked(bytes) != bytes;
 }
 
 // Where a path in running text, Markdown or JSON ends.

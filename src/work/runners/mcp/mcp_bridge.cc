@@ -99,6 +99,17 @@ void McpBridge::rest() {
   mcp_.close();
 }
 
+void McpBridge::report_unconnected(Workplace& place) {
+  const std::lock_guard lock(mutex_);
+  for (const Server& server : servers_) {
+    if (connected_.contains(server.name)) continue;
+    place.note_not_given("the tools of the MCP server " + server.name +
+                         ", because it did not connect. Check "
+                         "`cli.mcp` and the proxy variables of the agent type " +
+                         place.item().agent_type);
+  }
+}
+
 http::LoopbackReply McpBridge::answer(const http::LoopbackCall& call) {
   const auto server = std::find_if(servers_.begin(), servers_.end(),
                                    [&](const Server& one) { return one.path == call.path; });
@@ -114,6 +125,10 @@ http::LoopbackReply McpBridge::answer(const http::LoopbackCall& call) {
   const Value* id = message->find("id");
   const std::string method(message->string_or("method", ""));
   if (id == nullptr || method.empty()) return {202, "", ""};  // a notification, or an answer to nothing
+  if (method.starts_with("tools/")) {
+    const std::lock_guard lock(mutex_);
+    connected_.insert(server->name);
+  }
   Value error;
   Value result = result_of(server->name, method, message->find("params"), error);
   Value reply(Value::Map{{"jsonrpc", "2.0"}, {"id", *id}});

@@ -10,6 +10,7 @@
 
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,8 @@ class McpBridge {
   [[nodiscard]] const std::vector<Server>& servers() const { return servers_; }
   // Ends the servers until the next call, before the task's check looks at the files.
   void rest();
+  // Tells the person of each server whose tools the agent has not asked for.
+  void report_unconnected(Workplace& place);
 
  private:
   McpBridge(Workplace& place, const RunnerPorts& ports) : mcp_(place, ports) {}
@@ -56,6 +59,7 @@ class McpBridge {
   };
   std::vector<Tool> tools_;
   std::vector<Server> servers_;
+  std::set<std::string> connected_;               // under the mutex
   std::unique_ptr<http::LoopbackServer> server_;  // first to end
 };
 

@@ -1,6 +1,5 @@
-// The sign-in of a person at a command-line agent's vendor (`sign_in` of an agent type). It stays where it
-// is: the file of the worker's user is shown in the agent's home, so that the agent renews it in its place,
-// and a variable is handed on. Nothing is copied, sent to the server or kept.
+// The sign-in of a person at a command-line agent's vendor (`sign_in` of an agent type): variables of the
+// worker, and files of its user (runners/sign_in). None of it is sent to the server.
 #pragma once
 
 #include <string>
@@ -9,18 +8,28 @@
 
 #include "base/result.h"
 #include "orchestration/agent_types/agent_types.h"
-#include "sandbox/sandbox.h"
+#include "runners/sign_in/sign_in_file.h"
 
 namespace ez::agents {
 
 struct AgentSignIn {
-  std::vector<SandboxMount> mounts;
+  std::vector<SignInFile> files;
   std::vector<std::pair<std::string, std::string>> variables;
-  std::vector<std::string> secrets;  // to be taken out of what the agent prints
 };
 
-// What there is of type.cli.sign_in. `home`: of the worker's user. SIGN_IN_MISSING when there is nothing.
+// What there is of type.cli.sign_in; starts no program. `home`: of the worker's user. SIGN_IN_MISSING, with
+// the command that fixes it, when there is nothing.
 [[nodiscard]] Result<AgentSignIn> find_agent_sign_in(const orchestration::AgentType& type,
                                                      const std::string& home);
+
+// The vendor of the type's sign-in file; may be null.
+[[nodiscard]] const SignInVendor* sign_in_vendor_of(const orchestration::AgentType& type);
+
+// Where a renewal looks for the vendor's program. `shown`: the folders of --show.
+[[nodiscard]] std::string renewal_search_path(const orchestration::AgentType& type,
+                                              const std::vector<std::string>& shown);
+
+// Renews what is due, so that no run is started on a sign-in that has ended. SIGN_IN_MISSING.
+[[nodiscard]] Status prepare_agent_sign_in(const orchestration::AgentType& type, const std::string& home);
 
 }  // namespace ez::agents

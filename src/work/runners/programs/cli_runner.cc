@@ -1,13 +1,9 @@
 #include "runners/programs/cli_runner.h"
 
 #include <fcntl.h>
-#include <fnmatch.h>
-#include <stdlib.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <memory>
 #include <set>
 
@@ -24,8 +20,9 @@
 #include "runners/llm/tool_box.h"
 #include "runners/mcp/mcp_bridge.h"
 #include "runners/programs/acp_client.h"
+#include "runners/programs/agent_leaves.h"
 #include "runners/programs/agent_proxy.h"
-#include "runners/programs/agent_sign_in.h"
+#include "runners/programs/attempt_sign_in.h"
 #include "runners/programs/cli_events.h"
 #include "runners/programs/cli_session.h"
 #include "runners/programs/cli_verdict.h"
@@ -91,8 +88,8 @@ class CliRunner final : public Runner {
     if (done.ok()) return true;
     const Code code = done.error().code();
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        code == Code::BudgetExceeded || code == Code::AgentLimitReached || talk_->has_asked() ||
-        (code == Code::AgentBlocked && !is_about_gaps(failure)))
+        code == Code::BudgetExceeded || code == Code::AgentLimitReached || code == Code::SignInMissing ||
+        talk_->has_asked() || (code == Code::AgentBlocked && !is_about_gaps(failure)))
       return done.error();
     log_->note("the agent could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
@@ -151,10 +148,7 @@ class CliRunner final : public Runner {
     }
     EZ_ASSIGN(program_, locate_cli_program(type_, place.job().host.sandbox, place.sandbox_spec()));
     if (asks_models && mentions(type_.cli, "{model}")) EZ_TRY(check_model(place));
-    if (!type_.cli.sign_in.empty()) {
-      const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-      EZ_ASSIGN(sign_in_, find_agent_sign_in(type_, home == nullptr ? "" : home));
-    }
+    sign_in_.emplace(place, type_, *response_);
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(place.workspace()));
     EZ_TRY(start_mcp(request));
@@ -173,8 +167,7 @@ class CliRunner final : public Runner {
         place.log(),
         2 * kCliMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.output_mb)));
     checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
-    sign_in_.secrets.push_back(item.model_gateway.key);
-    talk_->hide(sign_in_.secrets);
+    talk_->hide({item.model_gateway.key});
     return {};
   }
 
@@ -300,8 +293,6 @@ class CliRunner final : public Runner {
     }
     for (const auto& [name, text] : variables_of(type_.cli))
       spec.environment.emplace_back(name, filled(text, item, ""));
-    spec.environment.insert(spec.environment.end(), sign_in_.variables.begin(), sign_in_.variables.end());
-    spec.mounts.insert(spec.mounts.end(), sign_in_.mounts.begin(), sign_in_.mounts.end());
     EZ_TRY(session_->show_in(spec));
     for (const std::string& path : standing_.hidden) {
       if (open_beneath(place.workspace().tree(), path).ok())
@@ -314,8 +305,10 @@ class CliRunner final : public Runner {
 
   // When it ends with a question that no person gets, it is told to decide by itself.
   Status start_and_answer(Workplace& place, const std::string& more) {
-    const auto life = [&](const std::string& words) {
-      const Status lived = start(place, session_->resumes() ? words : prompt(place, words));
+    const auto life = [&](const std::string& words) -> Status {
+      Status lived = start(place, session_->resumes() ? words : prompt(place, words));
+      EZ_ASSIGN(const bool renewed, sign_in_->end_life(lived, session_->has_progressed()));
+      if (renewed) session_->note_renewal();
       if (lived.ok()) transcript_->add("done", Value::Map{{"text", said_}});
       return lived;
     };
@@ -345,6 +338,7 @@ class CliRunner final : public Runner {
   Status start(Workplace& place, const std::string& prompt) {
     const protocol::WorkItem& item = place.item();
     EZ_ASSIGN(SandboxSpec spec, command_spec(place, prompt));
+    EZ_TRY(sign_in_->show_in(spec));
     EZ_ASSIGN(auto ways_out, doors(item));
     std::unique_ptr<environments::Egress> proxy;
     spec.prepared = [&](int inside) -> Status {
@@ -368,21 +362,22 @@ class CliRunner final : public Runner {
     if (type_.cli.acp) acp.emplace(place, *log_, *talk_, acp_turn(item, prompt));
     const auto printed = acp ? nullptr : cli_events(type_.cli.events, *log_, *transcript_);
     CliEvents* const events = acp ? &*acp : printed.get();
-    std::string errors;  // the end of what it printed there
-    const std::vector<std::string>& secrets = sign_in_.secrets;
-    LineCutter out(secrets, [&](std::string_view line, bool cut) {
-      events->line(line, cut);
+    std::string errors;                                   // the end of what it printed there
+    const AttemptSecrets& secrets = place.job().secrets;  // a renewal adds to them while it prints
+    LineCutter out({item.model_gateway.key}, [&](std::string_view line, bool cut) {
+      events->line(secrets.masked(line), cut);
       session_->note_progress(events->report());
     });
-    LineCutter err(secrets, [&](std::string_view line, bool cut) {
-      transcript_->add("stderr", Value::Map{{"text", std::string(line)}, {"cut", cut}});
+    LineCutter err({item.model_gateway.key}, [&](std::string_view raw, bool cut) {
+      const std::string line = secrets.masked(raw);
+      transcript_->add("stderr", Value::Map{{"text", line}, {"cut", cut}});
       log_->end_line();
       log_->text(line);
       log_->end_line();
       errors.append(line).push_back('\n');
       if (errors.size() > 2 * kMaxErrorTail) errors.erase(0, errors.size() - kMaxErrorTail);
     });
-    const std::set<std::string> before = own_names(place);
+    const std::set<std::string> before = find_leaves(place.workspace().tree(), type_.cli.leaves);
     CliClock::time_point last = CliClock::now();
     const auto heard = [&](LineCutter& cutter, std::string_view bytes) {
       last = CliClock::now();
@@ -391,6 +386,7 @@ class CliRunner final : public Runner {
     spec.errors = [&](std::string_view bytes) { heard(err, bytes); };
     bool lingered = false;
     spec.watch = [&]() -> Status {
+      EZ_TRY(sign_in_->follow());
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
       if (events->report().ended && quiet > milliseconds(type_.cli.linger_ms)) {
         lingered = true;
@@ -409,7 +405,8 @@ class CliRunner final : public Runner {
     ways_out.clear();
     proxy.reset();
     if (bridge_) bridge_->rest();  // whoever is alive could still change what is checked and committed
-    remove_leaves(place, before);
+    remove_leaves(place.workspace().tree(), type_.cli.leaves, before, *log_);
+    EZ_TRY(sign_in_->follow());
     if (!ran.ok()) return ran.error();
     out.end();
     err.end();
@@ -427,6 +424,7 @@ class CliRunner final : public Runner {
       usage_->add(session_->usage_of_life(*report.usage));
     }
     said_ = report.text;
+    if (bridge_ && session_->has_progressed()) bridge_->report_unconnected(place);
     transcript_->add("exit",
                      Value::Map{{"exit_code", ran->process.exit_code},
                                 {"ended", report.ended},
@@ -501,33 +499,6 @@ class CliRunner final : public Runner {
     return {};
   }
 
-  // What stands at the top of the working tree and is the agent's own, by its type.
-  [[nodiscard]] std::set<std::string> own_names(const Workplace& place) const {
-    std::set<std::string> names;
-    if (type_.cli.leaves.empty()) return names;
-    std::error_code failed;
-    for (const auto& entry : std::filesystem::directory_iterator(place.workspace().tree(), failed)) {
-      const std::string name = entry.path().filename().string();
-      for (const std::string& glob : type_.cli.leaves) {
-        if (::fnmatch(glob.c_str(), name.c_str(), 0) == 0) names.insert(name);
-      }
-    }
-    return names;
-  }
-
-  void remove_leaves(const Workplace& place, const std::set<std::string>& before) {
-    for (const std::string& name : own_names(place)) {
-      if (before.contains(name)) continue;
-      const std::string path = place.workspace().tree() + "/" + name;
-      // A link is removed, not followed; nobody else is alive in that tree.
-      struct stat info {};
-      if (::lstat(path.c_str(), &info) == 0 && !S_ISDIR(info.st_mode) && ::unlink(path.c_str()) == 0)
-        continue;
-      if (const Status gone = remove_tree(path); !gone.ok())
-        log_->note(name + " of the agent stays: " + gone.error().to_string());
-    }
-  }
-
   void reconcile(Workplace& place, Value& line) {
     auto gateway = ask_usage(ports_.web, place.item(), place.cancel());
     if (!gateway.ok()) {
@@ -555,7 +526,7 @@ class CliRunner final : public Runner {
   StandingInstructions standing_;
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
-  AgentSignIn sign_in_;
+  std::optional<AttemptSignIn> sign_in_;
   bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
   std::string otel_text_;

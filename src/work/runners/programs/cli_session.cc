@@ -120,6 +120,7 @@ bool CliSession::starts_again(const Error& error, const Inbox::Server& server) {
   };
   const Code code = error.code();
   if (life_.stop == Stop::kAtTurn) return true;
+  if (life_.stop == Stop::kRenewed) return again("its sign-in was renewed");
   const bool had_prompt = !cli_.acp || life_.acp_id.has_value();
   if (life_.stop == Stop::kStuck || (code == Code::AgentSilent && had_prompt)) {
     if (restarts_left_ == 0) return false;

@@ -30,11 +30,16 @@ class CliSession {
   [[nodiscard]] Status show_in(SandboxSpec& spec) const;
   [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet);
   void note_progress(const CliReport& report);
+  [[nodiscard]] bool has_progressed() const { return life_.progressed; }
+  // This life has failed for a token that is renewed now.
+  void note_renewal() {
+    if (life_.stop == Stop::kNone) life_.stop = Stop::kRenewed;
+  }
   // What this life used, of a program that counts its whole session.
   [[nodiscard]] CliUsage usage_of_life(CliUsage counted);
 
  private:
-  enum class Stop { kNone, kAtTurn, kStuck };
+  enum class Stop { kNone, kAtTurn, kStuck, kRenewed };
   struct LifeState {
     Stop stop = Stop::kNone;
     bool progressed = false;

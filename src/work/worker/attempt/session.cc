@@ -32,8 +32,8 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
     return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
   };
   if (!result.question.text.empty() ||
-      among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "BUDGET_EXCEEDED", "MODEL_UNAVAILABLE",
-             "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
+      among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "SIGN_IN_MISSING", "BUDGET_EXCEEDED",
+             "MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
     return "interrupted";
   return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
                 "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID"})

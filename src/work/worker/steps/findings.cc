@@ -18,8 +18,10 @@ std::string findings_of(const FindingsRequest& request) {
       " kept as commit " + result.commit + " (git show " + result.commit.substr(0, 12) + ")";
   if (request.put_off) {
     if (result.commit.empty()) return {};
-    return "A limit of the account ended attempt " + number +
-           " in the middle of the work. What was there is" + kept + ": take from it what is good.";
+    const std::string cause =
+        result.error_code == "SIGN_IN_MISSING" ? "A lost sign-in" : "A limit of the account";
+    return cause + " ended attempt " + number + " in the middle of the work. What was there is" + kept +
+           ": take from it what is good.";
   }
   if (std::ranges::none_of(kOfTheWork, [&](Code code) { return result.error_code == info(code).name; }))
     return {};

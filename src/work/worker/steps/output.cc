@@ -14,7 +14,8 @@ constexpr JsonLimits kOutputLimits{protocol::kMaxOutputBytes, 56, 1'000'000};
 
 Status keep_output(const Workplace& place, const Value& given, OutputResponse& response) {
   const Job& job = place.job();
-  const Value value = job.secrets.any() ? job.secrets.mask().value(given) : given;
+  const auto guarded = job.secrets.guarded();
+  const Value value = guarded ? guarded->value(given) : given;
   const std::string compact = to_json(value);
   response = {};
   if (compact.size() <= protocol::kMaxInlineOutputBytes) {

@@ -58,31 +58,33 @@ protocol::TaskResult not_begun(const protocol::WorkItem& item, const Error& erro
 
 class MaskedArtifacts final : public ArtifactPort {
  public:
-  MaskedArtifacts(ArtifactPort& inner, const SecretMask& mask, LogSpool& log)
-      : inner_(inner), mask_(mask), log_(log) {}
+  MaskedArtifacts(ArtifactPort& inner, const AttemptSecrets& secrets, LogSpool& log)
+      : inner_(inner), secrets_(secrets), log_(log) {}
 
   Status fetch(const std::string& sha256, const std::string& path) override {
     return inner_.fetch(sha256, path);
   }
 
   Result<protocol::ArtifactRef> store(const std::string& path) override {
+    const auto mask = secrets_.guarded();
+    if (!mask) return inner_.store(path);
     const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.valid()) return system_error(Code::IoFailed, Code::IoFailed, "open " + path, errno);
-    EZ_ASSIGN(const bool found, mask_.scan(file.get()));
+    EZ_ASSIGN(const bool found, mask->scan(file.get()));
     if (!found) return inner_.store(path);
     const TemporaryFolder folder("artifact");
     if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder for an artifact");
     const std::string masked = folder.path() + "/masked";
     const UniqueFd copy(::open(masked.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
     if (!copy.valid()) return system_error(Code::IoFailed, Code::DiskFull, "create " + masked, errno);
-    EZ_TRY(mask_.scan(file.get(), copy.get()));
+    EZ_TRY(mask->scan(file.get(), copy.get()));
     log_.note("a secret was cut out of an artifact");
     return inner_.store(masked);
   }
 
  private:
   ArtifactPort& inner_;
-  const SecretMask& mask_;
+  const AttemptSecrets& secrets_;
   LogSpool& log_;
 };
 
@@ -91,17 +93,20 @@ class MaskedArtifacts final : public ArtifactPort {
 protocol::TaskResult AttemptSecrets::around(const SecretSources& sources, const Job& job, const Work& work) {
   source_ = sources.server;
   const bool sealed = sources.sealed != nullptr && sources.sealed->are_in(job.item);
-  if (!needs_secrets(job.item) && !sealed) return work(job);
+  const auto work_on = [&](const protocol::WorkItem& item) {
+    MaskedArtifacts artifacts(job.artifacts, *this, job.log);
+    protocol::TaskResult result = work({job.host, item, job.log, job.cancel, artifacts, *this, job.began});
+    cut_from(result);
+    return result;
+  };
+  if (!needs_secrets(job.item) && !sealed) return work_on(job.item);
   protocol::WorkItem opened = job.item;
   if (const Status loaded = load(sources, opened, job.log, job.cancel); !loaded.ok()) {
     job.log.note(loaded.error().to_string());
     return not_begun(job.item, loaded.error(), job.cancel.cancelled());
   }
-  job.log.mask(mask());
-  MaskedArtifacts artifacts(job.artifacts, mask(), job.log);
-  protocol::TaskResult result = work({job.host, opened, job.log, job.cancel, artifacts, *this, job.began});
-  cut_from(result);
-  return result;
+  job.log.mask(mask_);
+  return work_on(opened);
 }
 
 Status AttemptSecrets::load(const SecretSources& sources, protocol::WorkItem& item, LogSpool& log,
@@ -151,8 +156,37 @@ Status AttemptSecrets::make_mask(const std::vector<std::string>& values, LogSpoo
     return Error(Code::PayloadTooLarge, "the task's secrets have more than " +
                                             std::to_string(kMaxAttemptSecretBytes) + " bytes together");
   }
-  mask_ = std::make_unique<SecretMask>(values);
+  guarded_ = mask_ = std::make_shared<const SecretMask>(values);
+  guarded_values_ = values;
   return {};
+}
+
+Status AttemptSecrets::add_guarded(const std::vector<std::string>& tokens, LogSpool& log) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> values = guarded_values_;
+  for (const std::string& token : tokens) {
+    if (std::ranges::count(values, token) == 0) values.push_back(token);
+  }
+  if (values.size() == guarded_values_.size()) return {};
+  std::size_t bytes = 0;
+  for (const std::string& value : values) bytes += value.size();
+  if (bytes > 2 * kMaxAttemptSecretBytes)
+    return Error(Code::PayloadTooLarge,
+                 "the agent's sign-in has more tokens than can be kept out of its work");
+  guarded_ = std::make_shared<const SecretMask>(values);
+  guarded_values_ = std::move(values);
+  log.mask(guarded_);
+  return {};
+}
+
+std::shared_ptr<const SecretMask> AttemptSecrets::guarded() const {
+  const std::lock_guard lock(mutex_);
+  return guarded_;
+}
+
+std::string AttemptSecrets::masked(std::string_view text) const {
+  const auto all = guarded();
+  return all ? all->text(text) : std::string(text);
 }
 
 void AttemptSecrets::add(const protocol::SecretNeed& need, const std::string& field,
@@ -174,12 +208,13 @@ void AttemptSecrets::show_in(SandboxSpec& spec) const {
 
 Result<SandboxOutcome> AttemptSecrets::run(const Sandbox& sandbox, SandboxSpec spec,
                                            const Sandbox::Sink& sink, const Cancellation& cancel) const {
-  if (!any()) return sandbox.run(spec, sink, &cancel);
+  const auto all = guarded();
+  if (!all) return sandbox.run(spec, sink, &cancel);
   const auto pass = [](const Sandbox::Sink& to, const std::string& bytes) {
     if (to && !bytes.empty()) to(bytes);
   };
-  MaskedStream output(*mask_);
-  MaskedStream errors(*mask_);
+  MaskedStream output(*all);
+  MaskedStream errors(*all);
   const Sandbox::Sink error_sink = spec.errors;
   if (error_sink) spec.errors = [&](std::string_view bytes) { pass(error_sink, errors.feed(bytes)); };
   auto outcome = sandbox.run(
@@ -190,7 +225,9 @@ Result<SandboxOutcome> AttemptSecrets::run(const Sandbox& sandbox, SandboxSpec s
 }
 
 void AttemptSecrets::cut_from(protocol::TaskResult& result) const {
-  const auto cut = [this](std::string& text) { text = mask_->text(text); };
+  const auto all = guarded();
+  if (!all) return;
+  const auto cut = [&](std::string& text) { text = all->text(text); };
   for (std::string* text : {&result.error_message, &result.findings, &result.conflict}) cut(*text);
   for (protocol::ResolverTry& each : result.resolver_tries) cut(each.error_message);
   const auto cut_findings = [&](auto& said) {
@@ -198,7 +235,7 @@ void AttemptSecrets::cut_from(protocol::TaskResult& result) const {
       cut(remark.text);
       std::for_each(remark.files.begin(), remark.files.end(), cut);
     }
-    said.evidence = mask_->value(said.evidence);
+    said.evidence = all->value(said.evidence);
   };
   cut_findings(result);
   std::ranges::for_each(result.changes, cut_findings);

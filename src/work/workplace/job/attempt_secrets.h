@@ -1,11 +1,13 @@
 // AttemptSecrets: the secrets and sealed inputs of one attempt. They go into its sandboxes, and are cut out
 // of what comes back: output of commands, the log, artifacts, the result (and the commit: tree_secrets.h).
 //
-// It does not change while the work runs, which may use it from any thread.
+// The tokens of an agent's sign-in are cut out too, but are not the task's: any() does not count them. Only
+// they are added while the work runs, which may use this from any thread.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <mutex>
 
 #include "protocol/task_result.h"
 #include "sandbox/sandbox.h"
@@ -46,7 +48,7 @@ class AttemptSecrets {
  public:
   using Work = std::function<protocol::TaskResult(const Job&)>;
   // Does the work with the secrets of the job's item, if it has any. Without them the work is not begun.
-  // Once; this outlives the log.
+  // Once.
   [[nodiscard]] protocol::TaskResult around(const SecretSources& sources, const Job& job, const Work& work);
 
   // In place of around(), for commands that have these secrets and not those of the task.
@@ -57,9 +59,11 @@ class AttemptSecrets {
   [[nodiscard]] SecretPort* source() const { return source_; }  // of around(); may be null
   [[nodiscard]] bool any() const { return mask_ != nullptr; }
   [[nodiscard]] const SecretMask& mask() const { return *mask_; }  // only with any()
-  [[nodiscard]] std::string masked(std::string_view text) const {
-    return any() ? mask_->text(text) : std::string(text);
-  }
+  // Cuts these out from now on. PAYLOAD_TOO_LARGE.
+  [[nodiscard]] Status add_guarded(const std::vector<std::string>& tokens, LogSpool& log) const;
+  // Of the secrets and those tokens; null: there are none.
+  [[nodiscard]] std::shared_ptr<const SecretMask> guarded() const;
+  [[nodiscard]] std::string masked(std::string_view text) const;
   void show_in(SandboxSpec& spec) const;
   // As Sandbox::run(), with secrets cut out before anybody shortens what the command printed.
   [[nodiscard]] Result<SandboxOutcome> run(const Sandbox& sandbox, SandboxSpec spec,
@@ -77,7 +81,10 @@ class AttemptSecrets {
   SecretPort* source_ = nullptr;
   std::vector<std::pair<std::string, std::string>> variables_;
   std::vector<std::pair<std::string, std::string>> files_;
-  std::unique_ptr<const SecretMask> mask_;
+  std::shared_ptr<const SecretMask> mask_;
+  mutable std::mutex mutex_;  // for the two below
+  mutable std::vector<std::string> guarded_values_;
+  mutable std::shared_ptr<const SecretMask> guarded_;
 };
 
 }  // namespace ez::agents

@@ -35,9 +35,12 @@ LogSpool::~LogSpool() {
     const Status dropped = finish(std::chrono::milliseconds(0));
 }
 
-void LogSpool::mask(const SecretMask& secrets) {
+void LogSpool::mask(std::shared_ptr<const SecretMask> secrets) {
   std::lock_guard lock(mutex_);
-  masked_ = std::make_shared<MaskedStream>(secrets);
+  const std::string held = masked_ ? masked_->finish() : "";
+  masked_ = std::make_shared<MaskedStream>(*secrets);
+  secrets_ = std::move(secrets);
+  write(masked_->feed(held));
 }
 
 void LogSpool::append(std::string_view bytes) {

@@ -46,8 +46,8 @@ class LogSpool {
   void append(std::string_view bytes);
   // A line of ez itself, marked as such.
   void note(std::string_view text);
-  // From now on secrets are cut out of what is appended. The mask outlives the spool.
-  void mask(const SecretMask& secrets);
+  // From now on these secrets are cut out of what is appended.
+  void mask(std::shared_ptr<const SecretMask> secrets);
 
   // Uploads the rest, at most that long. An error when not everything arrived. Once, at the end.
   [[nodiscard]] Status finish(std::chrono::milliseconds wait);
@@ -66,6 +66,7 @@ class LogSpool {
   bool closing_ = false;
   std::chrono::steady_clock::time_point give_up_ = std::chrono::steady_clock::time_point::max();
   Status failure_;
+  std::shared_ptr<const SecretMask> secrets_;
   std::shared_ptr<MaskedStream> masked_;
   std::thread thread_;
 };

@@ -26,7 +26,7 @@ std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port) {
 protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Work& work) {
   const auto began = std::chrono::steady_clock::now();
   StepRecorder steps;
-  AttemptSecrets secrets;  // outlives the log, which masks with it
+  AttemptSecrets secrets;
   protocol::TaskResult result;
   if (const std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log)) {
     const Job job{request.host, request.item, *log, request.cancel, request.artifacts, secrets, began};

@@ -77,8 +77,9 @@ Result<bool> cut_secrets_from_path(const std::string& tree, const std::string& p
 }
 
 Status keep_secrets_out(const Workspace& workspace, const AttemptSecrets& secrets) {
-  if (!secrets.any() || workspace.request().mode != WorkspaceMode::kWrite) return {};
-  const SecretMask& mask = secrets.mask();
+  const auto guarded = secrets.guarded();
+  if (!guarded || workspace.request().mode != WorkspaceMode::kWrite) return {};
+  const SecretMask& mask = *guarded;
   EZ_ASSIGN(const auto paths, paths_to_commit(workspace));
   std::string names;
   for (const std::string& path : paths) {
@@ -91,8 +92,9 @@ Status keep_secrets_out(const Workspace& workspace, const AttemptSecrets& secret
 
 Status refuse_secrets_in(const Workspace& workspace, const AttemptSecrets& secrets,
                          const std::string& commit) {
-  if (!secrets.any() || commit.empty()) return {};
-  const SecretMask& mask = secrets.mask();
+  const auto guarded = secrets.guarded();
+  if (!guarded || commit.empty()) return {};
+  const SecretMask& mask = *guarded;
   const Git& git = *workspace.git();
   const std::string& start = workspace.start();
   const Error leak(Code::SecretInWork,

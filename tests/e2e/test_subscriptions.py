@@ -1,0 +1,178 @@
+"""The real Claude Code, Codex and Gemini CLI on sign-ins that end, are renewed and are revoked."""
+import json
+import unittest
+from pathlib import Path
+
+import browser_tools
+from acceptance_case import ADDS, FILES, FORM, adding, page
+from goal_case import requirement, task, writes_check
+from goal_models import calls, question, shell
+from harness import EZ, git, wait_until
+from subscription_case import SubscriptionCase
+
+WORK = [[shell("echo one >> $EZ_TASK")], [shell("echo two >> $EZ_TASK")]]
+
+
+class AnyVendor:
+    def own_file(self):
+        return f"~/{self.file.relative_to(self.home)}"
+
+    def test_a_token_that_ends_during_the_work_costs_no_attempt_and_no_turn(self):
+        self.sign_in()
+        self.model.before["a", 0] = self.vendors.end_tokens
+        self.begin({"a": WORK})
+        self.assert_succeeds()
+        self.assertEqual((self.merged("a"), self.model.turns("a"), self.tasks()["a"]["attempt"]), ("one\ntwo\n", [0, 1, 2], 1))
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+        self.assertNotIn("did not connect", self.ez("logs", self.run_id, "a"))
+        self.assert_signed_in()
+
+    def test_a_renewed_token_reaches_no_commit_artifact_or_log(self):
+        self.sign_in(-100)
+        file = self.own_file()
+        self.begin({"a": [[shell(f"cat {file}; cp {file} copy; base64 {file} > coded; cp {file} /ez/out/output.json; cp {file} $EZ_ARTIFACTS/copy")]]})
+        view = self.server.wait_for_run(self.run_id, 300)
+        self.assertRegex(str(view["tasks"][0]["error"]), "SECRET_IN_WORK.*coded, copy")
+        self.assertNotIn("made-up-", json.dumps(view) + git(self.repository, "log", "--all", "-p") + self.ez("logs", self.run_id, "a"))
+        self.begin({"b": [[shell(f"cp {file} /ez/out/output.json; cp {file} $EZ_ARTIFACTS/copy")]]})
+        self.assert_succeeds()
+        for text in (self.ez("artifacts", self.run_id, "--get", "copy", "--out", "-"), str(self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/b"))):
+            self.assertIn("[redacted]", text)
+            self.assertNotIn("made-up-", text)
+
+    def test_a_revoked_sign_in_waits_for_the_person_and_uses_no_attempt(self):
+        self.sign_in()
+        self.model.before["a", 0] = self.vendors.revoke
+        self.begin({"a": WORK})
+        error = wait_until(lambda: self.tasks()["a"]["error"], "its error", 300, 0.1)
+        self.assertRegex(f"{error['code']} {error['message']}", f"SIGN_IN_MISSING .*Sign in with `{self.program}")
+        self.sign_in()
+        self.ez("retry", self.run_id, "a")
+        self.assert_succeeds()
+        self.assertEqual((self.merged("a"), self.model.turns("a")), ("one\ntwo\n", [0, 1, 2]))
+
+
+class SingleUse(AnyVendor):
+    def test_eight_tasks_renew_once(self):
+        self.sign_in(-100)
+        self.begin({f"t{n}": WORK[:1] for n in range(8)})
+        self.assert_succeeds()
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+        self.assert_signed_in()
+
+    def test_a_token_is_renewed_before_its_end_and_reaches_the_running_program(self):
+        self.serve()
+        self.sign_in(250)
+        old = set(self.vendors.ends).pop()
+        self.model.before["a", 1] = lambda: self.vendors.ends.pop(old)
+        answer = self.hold("a", 0)
+        self.begin({"a": [[shell(f"while grep -q {old[-20:]} {self.own_file()}; do sleep 0.1; done")], *WORK]})
+        wait_until(lambda: self.vendors.renewals, "the renewal")
+        answer.set()
+        self.assert_succeeds()
+        self.assertNotIn("started again", self.ez("logs", self.run_id, "a"))
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+
+    def test_a_renewal_outlives_the_worker(self):
+        self.sign_in(-100)
+        self.vendors.in_renewal.append(lambda: self.kill("worker"))
+        self.begin({"a": WORK[:1]}, retry={"max_attempts": 2, "backoff": "1ms"})
+        self.assert_succeeds()
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+        self.assert_signed_in()
+
+    def test_no_run_starts_on_a_bad_sign_in(self):
+        self.variables["EZ_DATA"] = str(self.box.data)
+        for spoil in (self.vendors.revoke, lambda: self.file.write_text(self.file.read_text()[:50]), self.file.unlink):
+            self.sign_in(-100)
+            spoil()
+            done = self.in_terminal(EZ, "do", "Do a.", "--verify", "true")
+            self.assertEqual((done.returncode != 0, done.stdout.count(f"Sign in with `{self.program} ")), (True, 1), done.stdout)
+            self.assertNotIn("running", done.stdout)
+
+    def test_a_moved_folder_is_renewed_and_stays_hidden_and_unchanged(self):
+        inside = self.own_file()
+        self.file = self.file.parent.rename(self.home / "at work") / self.file.name
+        self.variables[{"claude": "CLAUDE_CONFIG_DIR", "codex": "CODEX_HOME"}[self.program]] = str(self.file.parent)
+        self.file.with_name("private-notes").touch()
+        self.sign_in(-100)
+        self.begin({"a": [[shell(f"cat {inside}; cd $(dirname {inside}); ls; touch planted; echo ' ' >> {inside}")]]})
+        self.assert_succeeds()
+        self.assertIn("made-up-access", self.model.heard["a"])
+        self.assertNotRegex(self.model.heard["a"], "made-up-refresh|private-notes")
+        self.assertFalse(self.file.with_name("planted").exists() or self.file.read_text().endswith(" \n"))
+        self.assert_signed_in()
+
+    def test_a_whole_goal_with_a_browser_scenario(self):
+        self.folders += map(Path, browser_tools.shown().split(","))
+        self.sign_in(-100)
+        self.commit(FILES)
+        self.model.before["form", 0] = self.vendors.end_tokens
+        self.play({"plan": [calls(requirement("R1", text="Notes can be added.", accept=[ADDS]), requirement("A")),
+                            calls(task("form", "R1"), task("a", "A")), "A form and a file."],
+                   "check-A": [[shell(writes_check("grep -qx yes A"))]], "form": [page(FORM)],
+                   "try-adds": [*([step] for step in adding()), self.verdict("holds")]})
+        self.end()
+        self.assertEqual((self.states(), self.vendors.renewals), ({"R1": "holds", "A": "holds"}, 2))
+        self.assertEqual("".join(self.scripts_on_branch().values()).count("\nawait "), 4)
+
+    def test_a_question_reaches_the_person(self):
+        self.sign_in()
+        self.hold("a", 1)
+        self.begin({"a": [[question("Which word?")]]})
+        self.wait_for("a", "question")
+        self.ez("answer", self.run_id, "a", "Marmalade.")
+        self.model.before.clear()
+        self.assert_succeeds()
+        self.assert_heard("a", "Marmalade.")
+
+
+class ClaudeCode(SingleUse, SubscriptionCase):
+    def test_a_renewal_runs_none_of_the_persons_hooks(self):
+        hook = [{"hooks": [{"type": "command", "command": f"touch {self.home}/hooked"}]}]
+        self.file.with_name("settings.json").write_text(json.dumps({"hooks": {"SessionStart": hook, "Stop": hook}}))
+        self.sign_in(-100)
+        self.begin({"a": WORK[:1]})
+        self.assert_succeeds()
+        self.assertFalse((self.home / "hooked").exists())
+        self.assert_signed_in()
+        self.assertTrue((self.home / "hooked").exists())
+
+    def test_a_refused_variable_names_its_command(self):
+        self.variables["CLAUDE_CODE_OAUTH_TOKEN"] = "made-up-and-never-issued"
+        self.begin({"a": WORK}, retry={"max_attempts": 3})
+        failed = self.wait_for("a", "failed")
+        self.assertEqual((failed["attempt"], "claude setup-token" in failed["error"]["message"]), (1, True), failed)
+
+    def test_the_work_of_a_killed_worker_is_kept_unless_it_holds_a_token(self):
+        self.sign_in()
+        for name in "ab":
+            self.hold(name, 1)
+        self.begin({"a": WORK, "b": [[shell(f"cp {self.own_file()} copy")]]}, retry={"max_attempts": 2, "backoff": "1ms"})
+        for name in "ab":
+            self.wait_for_turn(name, 1)
+        self.kill("worker")
+        self.assert_succeeds()
+        self.assertEqual(self.merged("a"), "one\ntwo\n")
+        self.assertNotIn("made-up-", git(self.repository, "log", "--all", "--reflog", "-p"))
+
+    def test_a_tool_server_that_it_does_not_connect_to_is_reported(self):
+        (self.scripts / "claude").write_text(
+            f'#!/bin/sh\nunset NO_PROXY no_proxy\nexec {self.folders[0]}/node_modules/.bin/claude "$@"\n')
+        (self.scripts / "claude").chmod(0o755)
+        self.sign_in()
+        self.begin({"a": WORK[:1]})
+        self.assert_succeeds()
+        self.assertIn("MCP server ez, because it did not connect", self.ez("show", self.run_id))
+
+
+class Codex(SingleUse, SubscriptionCase):
+    program = "codex"
+
+
+class GeminiCli(AnyVendor, SubscriptionCase):
+    program = "gemini"
+
+
+if __name__ == "__main__":
+    unittest.main()
