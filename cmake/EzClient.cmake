@@ -49,13 +49,14 @@ ez_client_part(security *.cc BUT audit_log.cc)
 ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc message.cc parser.cc problem.cc proxy.cc sse_client.cc
                tls.cc tls_files.cc transfers.cc upgrade.cc url.cc wire.cc)
-ez_client_part(environments guess.cc installers.cc product_files.cc product_guess.cc python_packages.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(mcp *.cc)
-ez_client_part(project project.cc)
+ez_client_part(project product_guess.cc project.cc trees.cc)
 ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc tool_files.cc tool_versions.cc)
 ez_client_part(git file_lock.cc git.cc git_locks.cc spool.cc)
-ez_client_part(languages language.cc syntax.cc)
+ez_client_part(languages language.cc syntax.cc
+               ecosystem.cc installer.cc packages.cc products.cc runners.cc toolchain.cc  # of each folder that has them
+               file_tree.cc manifests.cc projects.cc test_results.cc text.cc)
 ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc local_models.cc run_checks.cc compare_history.cc history/*.cc

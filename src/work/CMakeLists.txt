@@ -1,9 +1,9 @@
 # How one task is carried out and checked in a repository.
 add_subdirectory(languages)
 add_subdirectory(environments)
-add_subdirectory(project)
 add_subdirectory(sandbox)
 add_subdirectory(git)
+add_subdirectory(project)
 add_subdirectory(workplace)
 add_subdirectory(checks)
 add_subdirectory(runners)

@@ -12,6 +12,8 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "base/tree_file.h"
+#include "languages/ecosystem.h"
+#include "languages/text.h"
 
 namespace ez::cli {
 namespace {
@@ -24,28 +26,8 @@ constexpr std::string_view kKeysWithCommands =
     "include*.path";
 constexpr std::string_view kScriptPatterns = "*.sh *.bash *.py *.js *.[cm]js *.ts *.rb *.pl *.php *.mk";
 
-// Programs that hooks start, and the files from which they take commands without being told to.
-constexpr std::pair<std::string_view, std::string_view> kFilesOfHookTools[] = {
-    {"pre-commit prek", ".pre-commit-config.y*ml prek.toml"},
-    {"lefthook", "lefthook*.* .lefthook*.* .lefthook*/*"},
-    {"overcommit", ".overcommit.yml .git-hooks/*"},
-    {"husky-run", ".huskyrc* husky.config.*"},
-    {"npm npx pnpm yarn bun bunx lint-staged", "package.json .npmrc .yarnrc* .pnpmfile.cjs node_modules/*"},
-    {"lint-staged", ".lintstagedrc* lint-staged.config.*"},
-    {"commitlint", ".commitlintrc* commitlint.config.*"},
-    {"eslint", ".eslintrc* eslint.config.*"},
-    {"prettier", ".prettierrc* prettier.config.*"},
-    {"make", "GNUmakefile Makefile makefile"},
-    {"just", "justfile Justfile .justfile"},
-    {"bundle rake", "Gemfile Rakefile"},
-    {"composer", "composer.json"},
-    {"tox nox", "tox.ini noxfile.py"},
-    {"pip pip3 uv poetry", "pyproject.toml setup.py"}};
-
 bool fits_a_pattern(std::string_view patterns, const std::string& text) {
-  return std::ranges::any_of(split_between(patterns, ' '), [&](const std::string& pattern) {
-    return ::fnmatch(pattern.c_str(), text.c_str(), 0) == 0;
-  });
+  return languages::fits_any(languages::words_of(patterns, " "), text);
 }
 
 // The other members of a package.json name the sources of the product.
@@ -163,7 +145,8 @@ class HookReach {
         name += (name.empty() ? "" : "/") + part;
       }
     }
-    for (const auto& [tools, files] : kFilesOfHookTools) {
+    static const auto files_of_tools = languages::list_of_all(&languages::Ecosystem::read_in_git_hooks);
+    for (const auto& [tools, files] : files_of_tools) {
       if (!fits_a_pattern(tools, name.substr(name.rfind('/') + 1))) continue;
       for (const std::string& file : split_between(files, ' ')) globs_.insert(file);
     }

@@ -3,11 +3,9 @@
 #include <filesystem>
 
 #include "base/json.h"
-#include "base/tree_file.h"
 #include "cli/text.h"
-#include "environments/product_files.h"
-#include "environments/product_guess.h"
 #include "orchestration/file/environment.h"
+#include "project/product_guess.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -15,13 +13,13 @@ namespace {
 
 constexpr std::size_t kMaxProductSourceBytes = 1 << 20;
 
-bool declares(const std::string& text, const environments::ProductGuess& guess) {
+bool declares(const std::string& text, const project::ProductGuess& guess) {
   const auto read = orchestration::parse_environment_file(text);
   return read.ok() && read->product && read->product->run == guess.run && read->product->seed == guess.seed;
 }
 
 // With quotes only where YAML needs them.
-std::string product_lines(const environments::ProductGuess& guess) {
+std::string product_lines(const project::ProductGuess& guess) {
   const auto lines = [&](const auto& scalar) {
     return "product:\n  run: " + scalar(guess.run) + "\n" +
            (guess.seed.empty() ? "" : "  seed: " + scalar(guess.seed) + "\n");
@@ -31,7 +29,7 @@ std::string product_lines(const environments::ProductGuess& guess) {
 }
 
 // False: the file declares a product already.
-Result<bool> append_product(const std::string& top, const environments::ProductGuess& guess) {
+Result<bool> append_product(const std::string& top, const project::ProductGuess& guess) {
   const std::string file(orchestration::kEnvironmentFile);
   const std::filesystem::path path = top + "/" + file;
   if (agents::passes_link(top, file)) return Error(Code::IoFailed, "a link leads to it");
@@ -53,9 +51,7 @@ Result<bool> append_product(const std::string& top, const environments::ProductG
 }  // namespace
 
 std::string declare_product(const std::string& top) {
-  const auto guess = environments::guess_product({environments::product_files(top), [&](const auto& name) {
-                                                    return read_in_tree(top, name, kMaxProductSourceBytes);
-                                                  }});
+  const auto guess = project::guess_product(project::folder_tree(top, project::kNearTop));
   if (!guess) return "";
   const auto appended = append_product(top, *guess);
   if (appended.ok() && !*appended) return "";

@@ -1,4 +1,5 @@
 #include "cli/first_workflow.h"
+#include "languages/ecosystem.h"
 
 namespace ez::cli {
 namespace {
@@ -55,12 +56,16 @@ constexpr std::string_view kTest = R"(
 constexpr std::string_view kNetwork =
     "    sandbox: {network: true}          # it installs packages; without this line a task has no network\n";
 
-// The summaries of unittest, node --test, mocha, RSpec, Minitest, PHPUnit and CTest that counted no test.
-constexpr std::string_view kNoTestRan = R"( 2>&1 | tee "$HOME/tests.log"
+// Follows a command, and fails if its summary counts no test.
+std::string fail_without_tests() {
+  const std::string summaries = languages::pattern_of_all(&languages::Ecosystem::found_no_tests);
+  return R"( 2>&1 | tee "$HOME/tests.log"
       # This command also passes when it finds no test.
-      none='^Ran 0 tests|^[^ ]+ tests 0$|^ +0 passing|^0 (examples|runs),|^No tests (executed|were found)'
+      none=')" +
+         summaries + R"('
       if grep -Eq "$none" < <(tail -n 10 "$HOME/tests.log"); then echo 'No test was found.'; exit 1; fi
 )";
+}
 
 constexpr std::string_view kImprove = R"(
   # An agent does what you describe. It needs a key (ANTHROPIC_API_KEY and others) where `ez up` runs, or a
@@ -79,15 +84,15 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
-std::string test_task(const planning::Project& project) {
+std::string test_task(const project::Project& project) {
   std::string out = std::string(kTest) + std::string(project.network ? kNetwork : "");
   out += "    run: |";
   for (const std::string& line : project.test) out += "\n      " + line;
-  return out + std::string(project.passes_empty ? kNoTestRan : "\n");
+  return out + (project.passes_empty ? fail_without_tests() : "\n");
 }
 
 // Its check has no network, so what the tests install is its environment.
-std::string agent_task(const planning::Project& project) {
+std::string agent_task(const project::Project& project) {
   const bool tested = !project.test.empty();
   std::string out = replaced(std::string(kImprove), "BEFORE", tested ? "test" : "guide");
   if (!project.setup.empty()) {
@@ -100,7 +105,7 @@ std::string agent_task(const planning::Project& project) {
 }  // namespace
 
 std::string first_workflow_text(const FirstWorkflow& about) {
-  const planning::Project& project = about.project;
+  const project::Project& project = about.project;
   const bool tested = !project.test.empty();
   const std::string guide =
       replaced(std::string(kGuide), "TESTED",

@@ -9,7 +9,7 @@ namespace ez::cli {
 
 struct FirstWorkflow {
   std::string file;  // its own name: "ez.yaml"
-  planning::Project project;
+  project::Project project;
   std::string guide = "AGENTS.md";  // the file that it makes
 };
 

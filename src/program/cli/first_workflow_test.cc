@@ -25,14 +25,14 @@ class FirstWorkflowTest : public testing::Test {
   ~FirstWorkflowTest() override { std::filesystem::remove_all(folder_); }
 
   // Of a folder that holds these files and no others.
-  planning::Project look(const std::map<std::string, std::string>& files) {
+  project::Project look(const std::map<std::string, std::string>& files) {
     std::filesystem::remove_all(folder_);
     for (const auto& [path, text] : files) {
       std::filesystem::create_directories(std::filesystem::path(folder_ + "/" + path).parent_path());
       std::ofstream(folder_ + "/" + path) << text;
     }
     std::filesystem::create_directories(folder_);
-    const planning::Project found = planning::look_at_project(folder_);
+    const project::Project found = project::look_at_project(folder_);
     const auto parsed = orchestration::parse_workflow(first_workflow_text({"ez.yaml", found}));
     EXPECT_TRUE(parsed.ok()) << parsed.diagnostics[0].to_string() << first_workflow_text({"ez.yaml", found});
     return found;
@@ -56,11 +56,11 @@ TEST_F(FirstWorkflowTest, KnowsHowProjectsAreTested) {
   EXPECT_TRUE(
       look({{"package.json", R"({"scripts": {"test": "echo \"Error: no test specified\" && exit 1"}})"}})
           .test.empty());
-  const planning::Project python =
+  const project::Project python =
       look({{"pyproject.toml", "[tool.pytest.ini_options]\n"}, {"tests/test_a.py", ""}});
   EXPECT_EQ(python.test_name, "python3 -m pytest");
   EXPECT_TRUE(python.network);
-  const planning::Project plain = look({{"test_a.py", "import unittest\n"}});
+  const project::Project plain = look({{"test_a.py", "import unittest\n"}});
   EXPECT_EQ(plain.test, (std::vector<std::string>{"python3 -m unittest discover"}));
   EXPECT_FALSE(plain.network);
   // unittest passes when it finds nothing.

@@ -129,7 +129,7 @@ std::string outline_of_files(std::vector<std::string> paths) {
 
 std::string overview_of_tree(const std::string& tree, const std::vector<std::string>& paths) {
   std::string out;
-  const planning::Project project = planning::look_at_project(tree);
+  const project::Project project = project::look_at_project(tree);
   if (!project.language.empty()) out += "Language: " + project.language + " (" + project.known_by + ").\n";
   if (!project.test.empty()) out += "Its tests seem to run with: " + project.verify + "\n";
   out += "\n## Files\n\n" + outline_of_files(paths);

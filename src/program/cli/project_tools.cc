@@ -5,7 +5,7 @@
 
 namespace ez::cli {
 
-std::string tools_text(const planning::Project& project, const std::string& top) {
+std::string tools_text(const project::Project& project, const std::string& top) {
   const agents::ToolChains tools;
   std::string out;
   for (const std::string& program : project.programs) {

@@ -197,7 +197,7 @@ class Miner {
   [[nodiscard]] Result<std::vector<HiddenCheck>> checks_of(const MinedTask& task) const {
     EZ_ASSIGN(const auto ways, trees_.project_at(task.trees.before));
     std::vector<HiddenCheck> all;
-    for (const planning::Project& project : ways) {
+    for (const project::Project& project : ways) {
       const bool has_own = request_.detects && !project.check().empty() && !project.only_builds;
       HiddenCheck check;
       check.verify = has_own ? std::string(strip(project.check())) : request_.verify;

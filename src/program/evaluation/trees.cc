@@ -10,6 +10,7 @@
 #include "git/mirror/bare.h"
 #include "git/workspace/linked_content.h"
 #include "orchestration/file/environment.h"
+#include "project/commit_tree.h"
 #include "sandbox/files.h"
 
 namespace ez::evaluation {
@@ -133,17 +134,10 @@ Result<std::string> Trees::snapshot(const std::string& commit) const {
   return edited(commit, own.empty() ? environment_entry_ : "");
 }
 
-Result<std::vector<planning::Project>> Trees::project_at(const std::string& commit) const {
-  const agents::TemporaryFolder folder("history");
-  if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder for a checkout");
-  GitCall call;
-  call.index_file = folder.path() + "/index";
-  call.work_tree = folder.path() + "/tree";
-  EZ_TRY(agents::make_folders(call.work_tree));
-  call.arguments = {"read-tree", "--reset", "-u", commit};
-  EZ_TRY(scratch_.text(call));
-  std::vector<planning::Project> ways = planning::plainer_checks(call.work_tree);
-  ways.insert(ways.begin(), planning::look_at_project(call.work_tree));
+Result<std::vector<project::Project>> Trees::project_at(const std::string& commit) const {
+  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(scratch_, commit));
+  std::vector<project::Project> ways = project::plainer_checks(tree);
+  ways.insert(ways.begin(), project::look_at_project(tree));
   return ways;
 }
 

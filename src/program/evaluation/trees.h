@@ -27,7 +27,7 @@ class Trees {
   // Of a commit of the source. It gets the environment file of HEAD unless it has its own.
   [[nodiscard]] Result<std::string> snapshot(const std::string& commit) const;
   // With its usual check, and then with each plainer one.
-  [[nodiscard]] Result<std::vector<planning::Project>> project_at(const std::string& commit) const;
+  [[nodiscard]] Result<std::vector<project::Project>> project_at(const std::string& commit) const;
   // The code of `work` with the tests and test settings of `task.after`, and without its own test files.
   [[nodiscard]] Result<std::string> with_hidden_tests(const TaskTrees& task, const std::string& work,
                                                       const std::string& verify) const;

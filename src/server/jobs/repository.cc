@@ -9,16 +9,16 @@ namespace ez::jobs {
 
 Repository look_at_repository(const std::string& folder) {
   const auto git = agents::Git::open(folder);
-  if (!git.ok()) return {planning::look_at_project(folder), ""};
+  if (!git.ok()) return {project::look_at_project(folder), ""};
   Repository repository;
-  if (!git->top().empty()) repository.project = planning::look_at_project(git->top());
+  if (!git->top().empty()) repository.project = project::look_at_project(git->top());
   const std::string path(orchestration::goals::kRequirementsPath);
   if (const auto recorded = git->text({"cat-file", "blob", "HEAD:" + path}); recorded.ok())
     repository.requirements = *recorded + "\n";
   return repository;
 }
 
-Value environment_of(const planning::Project& project) {
+Value environment_of(const project::Project& project) {
   if (project.setup.empty()) return {};
   std::string setup;
   for (const std::string& line : project.setup) setup += line + "\n";

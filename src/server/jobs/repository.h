@@ -10,7 +10,7 @@
 namespace ez::jobs {
 
 struct Repository {
-  std::optional<planning::Project> project;  // none: its files cannot be read here
+  std::optional<project::Project> project;  // none: its files cannot be read here
   std::string requirements;                  // .ez/requirements.md of its last commit; empty: none
 };
 
@@ -18,6 +18,6 @@ struct Repository {
 [[nodiscard]] Repository look_at_repository(const std::string& folder);
 
 // The `environment` of a workflow that runs its tests; null: a worker finds that itself.
-[[nodiscard]] Value environment_of(const planning::Project& project);
+[[nodiscard]] Value environment_of(const project::Project& project);
 
 }  // namespace ez::jobs

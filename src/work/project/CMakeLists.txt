@@ -1,1 +1,1 @@
-ez_module(project DEPS base languages config expression orchestration environments LIBS re2)
+ez_module(project DEPS base languages config expression orchestration sandbox git LIBS re2)

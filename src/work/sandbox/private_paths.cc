@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "base/private_mode.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 
@@ -29,7 +30,7 @@ constexpr const char* kPersonalCredentials[] = {"/.ssh",
                                                 "/.git-credentials",
                                                 "/.config/gh",
                                                 "/.config/gcloud",
-                                                "/.cargo/credentials.toml",
+
                                                 "/.local/share/keyrings",
                                                 "/.local/share/kwalletd"};
 
@@ -182,6 +183,8 @@ PrivateView PrivatePaths::look() {
   }
   if (home.empty() || shown_.empty()) return view;
   for (const char* name : kPersonalCredentials) view.add(home + name, false);
+  for (const std::string_view name : languages::list_of_all(&languages::Ecosystem::credentials))
+    view.add(home + "/" + std::string(name), false);
   return view;
 }
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "base/tree_file.h"
+#include "languages/ecosystem.h"
+#include "languages/text.h"
 #include "sandbox/files.h"
 #include "sandbox/process.h"
 #include "sandbox/tool_files.h"
@@ -18,15 +20,8 @@ using ChainPath = std::filesystem::path;
 constexpr std::chrono::seconds kToolViewLife{5};
 constexpr std::size_t kMaxToolViews = 32;
 constexpr std::size_t kMaxVersionFileBytes = 64 * 1024;
-constexpr std::size_t kMaxPythonsOfUv = 6;
+constexpr std::size_t kMaxInterpreters = 6;    // among which one program chooses
 constexpr std::size_t kMaxPackagedTools = 40;  // of pipx and `uv tool`
-
-constexpr std::string_view kKnownPrograms =
-    "python3 python pip3 pip uv uvx poetry pipx pdm hatch pipenv tox nox pytest ruff mypy black "
-    "node npm npx corepack pnpm pnpx yarn bun bunx deno playwright-mcp "
-    "go gofmt golangci-lint staticcheck gotestsum "
-    "rustc cargo rustdoc rustfmt cargo-fmt cargo-clippy cargo-nextest cargo-insta "
-    "java javac mvn gradle kotlinc sbt ruby bundle rake dotnet zig cmake ctest ninja meson just";
 
 bool is_system_folder(const ChainPath& folder) {
   return folder == "/usr/bin" || folder == "/bin" || folder == "/usr/local/bin";
@@ -95,7 +90,9 @@ class ToolSearch {
     if (!asked_.empty()) choose_programs(asked_);
     for (const auto& [name, program] : view_.programs) show_tool_files(program, view_);
     make_path();
-    set_java_home();
+    for (const auto& tool : managed_tools()) {
+      if (!tool.home_variable.empty()) set_home(std::string(tool.program), std::string(tool.home_variable));
+    }
     for (const auto& [name, program] : view_.programs) make_reachable(name, program);
     const auto is_launcher = [](const auto& link) { return link.first.starts_with(kLaunchers); };
     if (!view_.scripts.empty() || std::ranges::any_of(view_.links, is_launcher))
@@ -109,16 +106,17 @@ class ToolSearch {
   }
 
   [[nodiscard]] std::vector<std::string> names_to_find() const {
-    std::vector<std::string> names = words_between(kKnownPrograms, " ");
+    static const auto known = languages::list_of_all(&languages::Ecosystem::programs);
+    static const auto packaged = languages::list_of_all(&languages::Ecosystem::packaged_programs);
+    std::vector<std::string> names(known.begin(), known.end());
     const std::size_t most = names.size() + kMaxPackagedTools;
     for (const ChainPath& folder : folders_) {
       if (folder == "/usr/bin" || folder == "/bin" || folder.filename() == "sbin") continue;
       for (const ChainPath& entry : entries_of_folder(folder)) {
         std::error_code no_link;
         const std::string target = std::filesystem::read_symlink(entry, no_link);
-        const auto has = [&](const char* part) { return target.find(part) != std::string::npos; };
-        if (names.size() < most && (has("/pipx/venvs/") || has("/uv/tools/")))
-          names.push_back(entry.filename());
+        const auto has = [&](std::string_view part) { return target.find(part) != std::string::npos; };
+        if (names.size() < most && std::ranges::any_of(packaged, has)) names.push_back(entry.filename());
       }
     }
     return names;
@@ -128,8 +126,8 @@ class ToolSearch {
     view_.programs = fixed;
     for (const std::string& name : names_to_find()) {
       const ChainPath found = first_program(folders_, name);
-      // These would work with the Python that was replaced.
-      const bool is_bound = name == "pip" || name == "pip3" || name == "pytest";
+      const bool is_bound = std::ranges::any_of(
+          managed_tools(), [&](const auto& tool) { return languages::is_listed(tool.bound, name); });
       if (found.empty() || (is_bound && is_replaced(found.parent_path()))) continue;
       const std::string shown = find_program(name, shown_path_);
       if (shown.empty() || real_path_of(shown) == real_path_of(found)) view_.programs.emplace(name, found);
@@ -176,12 +174,13 @@ class ToolSearch {
       const auto is_in_it = [&](const auto& one) { return ChainPath(one.second).parent_path() == folder; };
       if (!is_replaced(folder) && std::ranges::any_of(view_.programs, is_in_it)) add(folder);
     }
-    std::vector<ChainPath> pythons =
-        view_.programs.contains("uv") ? pythons_of_uv() : std::vector<ChainPath>();
-    pythons.resize(std::min(pythons.size(), kMaxPythonsOfUv));
-    for (const ChainPath& python : pythons) {
-      show_tool_files(python, view_);
-      add(python.parent_path());
+    for (const auto& program : view_.programs) {
+      std::vector<ChainPath> interpreters = interpreters_of(program.first);
+      interpreters.resize(std::min(interpreters.size(), kMaxInterpreters));
+      for (const ChainPath& interpreter : interpreters) {
+        show_tool_files(interpreter, view_);
+        add(interpreter.parent_path());
+      }
     }
     view_.path.clear();
     for (const std::string& folder : before) view_.path += folder + ":";
@@ -189,14 +188,13 @@ class ToolSearch {
     for (const std::string& folder : after) view_.path += ":" + folder;
   }
 
-  // Maven and Gradle prefer it to PATH.
-  void set_java_home() {
-    const ChainPath java =
-        real_path_of(asked_.contains("java") ? asked_["java"] : own_variable("JAVA_HOME") + "/bin/java");
-    if (java.empty() || (!asked_.contains("java") && own_variable("JAVA_HOME").empty())) return;
-    show_tool_files(java, view_);
-    view_.variables.emplace_back("JAVA_HOME", java.parent_path().parent_path());
-    view_.stamp += java.string() + "\n";
+  void set_home(const std::string& name, const std::string& variable) {
+    const std::string home = own_variable(variable.c_str());
+    const ChainPath program = real_path_of(asked_.contains(name) ? asked_[name] : home + "/bin/" + name);
+    if (program.empty() || (!asked_.contains(name) && home.empty())) return;
+    show_tool_files(program, view_);
+    view_.variables.emplace_back(variable, program.parent_path().parent_path());
+    view_.stamp += program.string() + "\n";
   }
 
   void make_reachable(const std::string& name, const ChainPath& program) {
@@ -269,7 +267,11 @@ std::string ToolChains::find(const std::string& name, const TreeReader& tree) co
 std::string ToolChains::describe(const std::string& name, const TreeReader& tree) const {
   const std::string file = find(name, tree);
   if (file.empty()) return "";
-  const std::string version = version_of_program(name == "cargo" ? find("rustc", tree) : file);
+  std::string asked = file;
+  for (const auto& tool : managed_tools()) {
+    if (languages::is_listed(tool.same_version, name)) asked = find(std::string(tool.program), tree);
+  }
+  const std::string version = version_of_program(asked);
   return name + (version.empty() ? "" : " " + version) + " (" + file + ")";
 }
 

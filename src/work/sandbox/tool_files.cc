@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "languages/ecosystem.h"
 #include "sandbox/tool_versions.h"
 
 namespace ez::agents {
@@ -11,31 +12,6 @@ using InstalledPath = std::filesystem::path;
 
 constexpr int kMaxToolDepth = 4;  // of programs that start programs
 constexpr int kMaxLinkSteps = 8;
-
-// Settings that may hold credentials are in none of the parts: Node's etc/npmrc, pip.conf and .condarc,
-// Maven's conf/settings.xml, Gradle's init.d, the receipts of pipx and uv.
-struct InstallationKind {
-  std::string_view mark;   // below its top; a star is allowed at the end
-  std::string_view parts;  // that are shown
-};
-constexpr InstallationKind kInstallationKinds[] = {
-    {"pyvenv.cfg", "bin lib lib64 pyvenv.cfg"},
-    {"lib/python*", "bin lib include share ssl"},
-    {"lib/pypy*", "bin lib include"},
-    {"lib/node_modules/npm", "bin lib include"},
-    {"include/node", "bin lib include"},
-    {"lib/rustlib", "bin lib libexec"},
-    {"lib/ruby", "bin lib include"},
-    {"pkg/tool", "bin pkg src lib api misc go.env VERSION"},
-    {"lib/jvm.cfg", "bin lib conf include jmods release"},
-    {"jre/lib/rt.jar", "bin lib jre include release"},
-    {"bin/m2.conf", "bin boot lib conf/logging"},
-    {"lib/gradle-*", "bin lib"},
-    {"lib/kotlin-*", "bin lib build.txt"},
-    {"bin/sbt-launch.jar", "bin"},
-    {"share/cmake-*", "bin share"},
-    {"host/fxr", "dotnet host sdk sdk-manifests shared packs templates"},
-    {"lib/std/std.zig", "zig lib"}};
 
 bool lies_below(const InstalledPath& path, const InstalledPath& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
@@ -70,7 +46,7 @@ void add_tool_path(const InstalledPath& path, ToolView& view) {
 bool show_installation(const InstalledPath& top, ToolView& view) {
   if (is_shared_prefix(top)) return false;
   bool known = false;
-  for (const InstallationKind& kind : kInstallationKinds) {
+  for (const auto& kind : languages::list_of_all(&languages::Ecosystem::installations)) {
     if (marks_below(top, kind.mark).empty()) continue;
     known = true;
     for (const std::string& part : words_between(kind.parts, " ")) add_tool_path(top / part, view);
@@ -81,13 +57,7 @@ bool show_installation(const InstalledPath& top, ToolView& view) {
 
 // Of an interpreter or compiler that was installed with a prefix such as ~/.local.
 void show_libraries_in_prefix(const InstalledPath& top, const std::string& name, ToolView& view) {
-  constexpr std::pair<std::string_view, std::string_view> kLibraries[] = {
-      {"python", "lib/python* lib/libpython* include/python*"},
-      {"node", "include/node"},
-      {"rustc", "lib/rustlib lib/librustc* lib/libstd* lib/libLLVM*"},
-      {"ruby", "lib/ruby lib/libruby*"},
-      {"cmake", "share/cmake-*"}};
-  for (const auto& [program, marks] : kLibraries) {
+  for (const auto& [program, marks] : languages::list_of_all(&languages::Ecosystem::libraries)) {
     if (!name.starts_with(program)) continue;
     for (const std::string& mark : words_between(marks, " ")) {
       for (const InstalledPath& path : marks_below(top, mark)) add_tool_path(path, view);
@@ -214,30 +184,15 @@ void show_tool_files(const InstalledPath& program, ToolView& view) {
 
 std::string prelude_of_tool(const InstalledPath& program, ToolView& view) {
   const InstalledPath real = real_path_of(program);
-  const InstalledPath top = real.parent_path().parent_path();
-  const std::string home = own_variable("HOME");
-  if (top.filename() == ".local" &&
-      interpreter_of_script(real).starts_with("python")) {  // pip install --user
-    for (const InstalledPath& packages : marks_below(top, "lib/python*")) add_tool_path(packages, view);
-    return "export PYTHONUSERBASE=" + quoted_for_launcher(top) + "\n";
+  const std::string interpreter = interpreter_of_script(real);
+  std::string script;
+  for (const languages::Ecosystem& ecosystem : languages::all_ecosystems()) {
+    if (ecosystem.prelude == nullptr) continue;
+    const languages::ToolPrelude prelude = ecosystem.prelude(real, interpreter);
+    for (const InstalledPath& path : prelude.shown) add_tool_path(path, view);
+    script += prelude.script;
   }
-  if (top.filename() != "corepack") return "";
-  // Corepack writes to its cache, so the task has one of its own that begins with links to the person's.
-  std::string cache = own_variable("COREPACK_HOME");
-  if (cache.empty()) {
-    const std::string caches = own_variable("XDG_CACHE_HOME");
-    cache = (caches.empty() ? home + "/.cache" : caches) + "/node/corepack";
-  }
-  if (!cache.starts_with('/') || real_path_of(cache + "/v1").empty()) return "";
-  for (const char* part : {"/v1", "/lastKnownGood.json"}) add_tool_path(cache + part, view);
-  return "from=" + quoted_for_launcher(cache) + R"sh( to=$HOME/.cache/node/corepack
-[ -e "$to/v1" ] || {
-  for one in "$from"/v1/*/*; do
-    name=${one#"$from"/}; mkdir -p "$to/${name%/*}"; ln -s "$one" "$to/$name"
-  done
-  cp "$from/lastKnownGood.json" "$to/"
-} 2> /dev/null
-)sh";
+  return script;
 }
 
 }  // namespace ez::agents

@@ -1,95 +1,45 @@
 #include "sandbox/tool_versions.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 
 #include "base/ascii.h"
-#include "base/json.h"
+#include "base/value_members.h"
+#include "languages/ecosystem.h"
+#include "languages/text.h"
 #include "sandbox/process.h"
 
 namespace ez::agents {
 namespace {
 
+using languages::Ecosystem;
+using languages::folder_named_by;
+using languages::is_present;
+using languages::lines_without_comments;
+using languages::ManagedTool;
 using ManagedPath = std::filesystem::path;
 
-constexpr std::size_t kMaxHeadBytes = 32 * 1024;
-constexpr std::size_t kMaxFolderEntries = 2'000;
 constexpr std::size_t kMaxWishBytes = 64;
 constexpr std::size_t kMaxKnownVersions = 200;
-constexpr int kMaxAliasSteps = 4;
 constexpr std::chrono::seconds kVersionPatience{10};
 constexpr std::string_view kVersionCharacters = "0123456789.";
-
-struct ManagedTool {
-  std::string_view program;
-  std::string_view names;           // in asdf, mise and SDKMAN
-  std::string_view version_option;  // empty: it is not asked
-  std::size_t series;               // so many numbers of a version decide about compatibility
-};
-constexpr ManagedTool kManagedTools[] = {{"node", "node nodejs", "--version", 1},
-                                         {"python3", "python", "--version", 2},
-                                         {"rustc", "rust", "--version", 2},
-                                         {"go", "go golang", "version", 2},
-                                         {"java", "java", "-version", 1},
-                                         {"ruby", "ruby", "--version", 2},
-                                         {"mvn", "maven", "", 1},
-                                         {"gradle", "gradle", "", 1},
-                                         {"bun", "bun", "--version", 1},
-                                         {"deno", "deno", "--version", 1},
-                                         {"uv", "uv", "--version", 1},
-                                         {"poetry", "poetry", "", 1},
-                                         {"pnpm", "pnpm", "", 1},
-                                         {"yarn", "yarn", "", 1}};
+constexpr std::string_view kFilesOfAllTools = "mise.toml .mise.toml .tool-versions .sdkmanrc";
 
 const ManagedTool* managed_tool(std::string_view name) {
-  for (const ManagedTool& tool : kManagedTools) {
+  for (const ManagedTool& tool : managed_tools()) {
     if (tool.program == name || std::ranges::count(words_between(tool.names, " "), name) > 0) return &tool;
   }
   return nullptr;
 }
 
-bool is_present(const ManagedPath& path) { return ::access(path.c_str(), F_OK) == 0; }
-
-ManagedPath folder_named_by(const char* variable, const ManagedPath& usual) {
-  const std::string named = own_variable(variable);
-  return named.starts_with('/') ? ManagedPath(named) : own_variable("HOME") / usual;
-}
-
-ManagedPath user_data_folder() { return folder_named_by("XDG_DATA_HOME", ".local/share"); }
-ManagedPath rustup_folder() { return folder_named_by("RUSTUP_HOME", ".rustup"); }
-ManagedPath nvm_folder() { return folder_named_by("NVM_DIR", ".nvm"); }
-ManagedPath volta_folder() { return folder_named_by("VOLTA_HOME", ".volta") / "tools"; }
-ManagedPath uv_python_folder() {
-  return folder_named_by("UV_PYTHON_INSTALL_DIR", user_data_folder() / "uv/python");
-}
-
 // The folders that hold one folder for each installed version of that tool.
 std::vector<ManagedPath> stores_of(const ManagedTool& tool) {
-  const ManagedPath home = own_variable("HOME");
-  std::vector<ManagedPath> stores;
+  std::vector<ManagedPath> stores = tool.stores == nullptr ? languages::Paths() : tool.stores();
   std::vector<ManagedPath> general = {
       folder_named_by("ASDF_DATA_DIR", ".asdf") / "installs",
-      folder_named_by("MISE_DATA_DIR", user_data_folder() / "mise") / "installs",
-      folder_named_by("SDKMAN_DIR", ".sdkman") / "candidates", volta_folder() / "image"};
-  for (const ManagedPath folder : words_between(own_variable("PATH"), ":")) {
-    if (!folder.is_absolute() || folder.filename() != "shims") continue;
-    general.push_back(folder.parent_path() / "installs");
-    if (tool.program == "python3" && folder.parent_path().string().ends_with("pyenv"))
-      stores.push_back(folder.parent_path() / "versions");
-  }
-  if (tool.program == "node") {
-    stores = {nvm_folder() / "versions/node", home / ".config/nvm/versions/node", home / ".nodenv/versions",
-              folder_named_by("FNM_DIR", user_data_folder() / "fnm") / "node-versions"};
-  }
-  if (tool.program == "python3")
-    stores.insert(stores.end(), {folder_named_by("PYENV_ROOT", ".pyenv") / "versions", uv_python_folder()});
-  if (tool.program == "rustc") stores = {rustup_folder() / "toolchains"};
-  if (tool.program == "go") stores = {home / ".goenv/versions"};
-  if (tool.program == "java") stores = {home / ".jdks", "/usr/lib/jvm"};
-  if (tool.program == "ruby") stores = {folder_named_by("RBENV_ROOT", ".rbenv") / "versions"};
+      folder_named_by("MISE_DATA_DIR", languages::user_data_folder() / "mise") / "installs",
+      folder_named_by("SDKMAN_DIR", ".sdkman") / "candidates"};
+  for (const ManagedPath& root : languages::roots_of_shims()) general.push_back(root / "installs");
   for (const ManagedPath& folder : general) {
     for (const std::string& name : words_between(tool.names, " ")) stores.push_back(folder / name);
   }
@@ -168,38 +118,41 @@ ManagedPath version_in(const std::vector<ManagedPath>& all, const std::string& w
   return found == all.end() ? ManagedPath() : *found;
 }
 
-std::vector<std::string> lines_without_comments(std::string_view text) {
-  std::vector<std::string> lines;
-  for (const std::string& line : words_between(text, "\r\n")) {
-    const std::string_view kept = strip(std::string_view(line).substr(0, line.find('#')));
-    if (!kept.empty()) lines.emplace_back(kept);
-  }
-  return lines;
-}
-
 using NamedVersions = std::vector<std::pair<std::string, std::string>>;
 
-// The first two words of each line of that section of a TOML file. With an empty `section`, also of
-// .tool-versions and .sdkmanrc. `node = { version = "22" }` and `node = ["22", "20"]` give 22.
-NamedVersions pairs_in_section(std::string_view text, std::string_view section) {
+// Of .tool-versions and .sdkmanrc.
+NamedVersions versions_in_lines(std::string_view text) {
   NamedVersions pairs;
-  std::string present;
   for (const std::string& line : lines_without_comments(text)) {
-    if (line[0] == '[') present = strip(line, "[] ");
-    if (line[0] == '[' || present != section) continue;
-    const std::vector<std::string> words = words_between(line, " \t=\"'[]{},");
-    const auto key = std::ranges::find(words, "version");
-    const auto value = key == words.end() ? 1 : static_cast<std::size_t>(key - words.begin()) + 1;
-    if (value < words.size()) pairs.emplace_back(words[0], words[value]);
+    const std::vector<std::string> words = words_between(line, " \t=");
+    if (words.size() > 1) pairs.emplace_back(words[0], words[1]);
   }
   return pairs;
 }
 
-std::string value_in_section(std::string_view text, std::string_view section, std::string_view key) {
-  for (const auto& [name, value] : pairs_in_section(text, section)) {
-    if (name == key) return value;
+// `node = { version = "22" }` and `node = ["22", "20"]` give 22.
+NamedVersions versions_of_mise(std::string_view text) {
+  const Value tools = member_at(languages::parse_manifest("mise.toml", text), "tools");
+  if (!tools.is_map()) return {};
+  NamedVersions pairs;
+  for (const auto& [name, entry] : tools.as_map()) {
+    const Value& first = entry.is_list() && !entry.as_list().empty() ? entry.as_list().front() : entry;
+    const Value& version = first.is_map() ? member_at(first, "version") : first;
+    if (version.is_string()) pairs.emplace_back(name, version.as_string());
+    if (version.is_int()) pairs.emplace_back(name, std::to_string(version.as_int()));
   }
-  return "";
+  return pairs;
+}
+
+NamedVersions versions_in_file(const std::string& file, std::string_view text) {
+  const std::vector<std::string> lines = lines_without_comments(text);
+  if (lines.empty()) return {};
+  for (const ManagedTool& tool : managed_tools()) {
+    if (!languages::is_listed(tool.version_files, file)) continue;
+    const std::string version = tool.version_in_file == nullptr ? "" : tool.version_in_file(text);
+    return {{std::string(tool.program), version.empty() && lines[0][0] != '[' ? lines[0] : version}};
+  }
+  return file.ends_with(".toml") ? versions_of_mise(text) : versions_in_lines(text);
 }
 
 // pyenv, rbenv, nodenv, goenv and jenv have `versions`; asdf and mise have `installs`.
@@ -214,8 +167,8 @@ void add_behind_shims(const ManagedPath& root, std::vector<ManagedPath>& folders
   if (!is_present(root / "installs")) return;
   const ManagedPath mise =
       folder_named_by("MISE_CONFIG_DIR", folder_named_by("XDG_CONFIG_HOME", ".config") / "mise");
-  NamedVersions wanted = pairs_in_section(head_of_file(mise / "config.toml"), "tools");
-  for (auto& one : pairs_in_section(head_of_file(own_variable("HOME") + "/.tool-versions"), ""))
+  NamedVersions wanted = versions_of_mise(head_of_file(mise / "config.toml"));
+  for (auto& one : versions_in_lines(head_of_file(own_variable("HOME") + "/.tool-versions")))
     wanted.push_back(std::move(one));
   for (const auto& [name, version] : wanted) {
     const ManagedTool* tool = managed_tool(name);
@@ -231,87 +184,34 @@ void add_behind_shims(const ManagedPath& root, std::vector<ManagedPath>& folders
   }
 }
 
-void add_behind_rustup(std::vector<ManagedPath>& folders) {
-  std::string chosen = own_variable("RUSTUP_TOOLCHAIN");
-  if (chosen.empty())
-    chosen = value_in_section(head_of_file(rustup_folder() / "settings.toml"), "", "default_toolchain");
-  const ManagedPath folder = version_in(newest_first({rustup_folder() / "toolchains"}), chosen);
-  if (!folder.empty()) folders.push_back(folder / "bin");
-}
-
-void add_behind_volta(std::vector<ManagedPath>& folders) {
-  const auto platform = parse_json(head_of_file(volta_folder() / "user/platform.json"));
-  if (!platform.ok() || !platform->is_map()) return;
-  for (const char* name : {"yarn", "pnpm"}) {
-    if (const std::string_view version = platform->string_or(name, ""); !version.empty())
-      folders.push_back(volta_folder() / "image" / name / version / "bin");
+void add_behind_proxies(const ManagedPath& folder_of_path, std::vector<ManagedPath>& folders) {
+  for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
+    if (ecosystem.behind_proxies == nullptr) continue;
+    for (const auto& [store, version] : ecosystem.behind_proxies(folder_of_path)) {
+      const ManagedPath folder = version_in(newest_first({store}), version);
+      if (!folder.empty()) folders.push_back(folder / "bin");
+    }
   }
-  if (const Value* node = platform->find("node"); node != nullptr && node->is_map())
-    folders.push_back(volta_folder() / "image/node" / node->string_or("runtime", "") / "bin");
-}
-
-// "lts/*" leads to "lts/jod", and that to a version.
-std::string behind_nvm_alias(std::string version) {
-  for (int step = 0; step < kMaxAliasSteps && version.find("..") == std::string::npos; ++step) {
-    const auto lines = lines_without_comments(head_of_file(nvm_folder().string() + "/alias/" + version));
-    if (lines.empty()) break;
-    version = lines[0];
-  }
-  return version;
 }
 
 }  // namespace
 
-std::string own_variable(const char* name) {
-  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets these
-  return value == nullptr ? "" : value;
-}
-
-ManagedPath real_path_of(const ManagedPath& path) {
-  std::error_code failed;
-  return std::filesystem::canonical(path, failed);
-}
-
-bool is_program_file(const ManagedPath& path) {
-  std::error_code failed;
-  return ::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, failed);
-}
-
-std::string head_of_file(const ManagedPath& path) {
-  std::error_code failed;
-  if (!std::filesystem::is_regular_file(path, failed)) return "";
-  std::string text(kMaxHeadBytes, '\0');
-  std::ifstream file(path, std::ios::binary);
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  return text;
-}
-
-std::vector<ManagedPath> entries_of_folder(const ManagedPath& folder) {
-  std::vector<ManagedPath> entries;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator at(folder, failed), end;
-       !failed && at != end && entries.size() < kMaxFolderEntries; at.increment(failed))
-    entries.push_back(at->path());
-  std::ranges::sort(entries);
-  return entries;
+const std::vector<ManagedTool>& managed_tools() {
+  static const std::vector<ManagedTool> tools = languages::list_of_all(&Ecosystem::tools);
+  return tools;
 }
 
 std::vector<std::string> words_between(std::string_view text, std::string_view separators) {
-  std::vector<std::string> words;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of(separators), text.size());
-    if (end > 0) words.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
+  const std::vector<std::string_view> words = languages::words_of(text, separators);
+  return {words.begin(), words.end()};
 }
 
 const std::vector<std::string>& version_file_names() {
-  static const std::vector<std::string> names = {"mise.toml",     ".mise.toml",          ".tool-versions",
-                                                 ".nvmrc",        ".node-version",       ".python-version",
-                                                 ".ruby-version", "rust-toolchain.toml", "rust-toolchain",
-                                                 ".sdkmanrc",     ".java-version",       ".go-version"};
+  static const std::vector<std::string> names = [] {
+    std::string all(kFilesOfAllTools);
+    for (const ManagedTool& tool : managed_tools()) all.append(" ").append(tool.version_files);
+    return words_between(all, " ");
+  }();
   return names;
 }
 
@@ -319,18 +219,7 @@ std::vector<VersionWish> version_wishes(const TreeReader& tree) {
   std::vector<VersionWish> wishes;
   if (!tree) return wishes;
   for (const std::string& file : version_file_names()) {
-    const std::string text = tree(file).value_or("");
-    const std::vector<std::string> lines = lines_without_comments(text);
-    if (lines.empty()) continue;
-    NamedVersions named;
-    if (file.starts_with("rust")) {
-      named = {{"rust", lines[0][0] == '[' ? value_in_section(text, "toolchain", "channel") : lines[0]}};
-    } else if (file == ".nvmrc" || file.ends_with("-version")) {
-      named = {{file == ".nvmrc" ? "node" : file.substr(1, file.find('-') - 1), lines[0]}};
-    } else {
-      named = pairs_in_section(text, file.ends_with(".toml") ? "tools" : "");
-    }
-    for (const auto& [name, version] : named) {
+    for (const auto& [name, version] : versions_in_file(file, tree(file).value_or(""))) {
       const ManagedTool* tool = managed_tool(name);
       const bool is_word = !version.empty() && version.size() <= kMaxWishBytes &&
                            std::ranges::all_of(version, [](char c) { return c > ' ' && c <= '~'; });
@@ -344,10 +233,11 @@ std::vector<VersionWish> version_wishes(const TreeReader& tree) {
 bool is_manager_proxy(const ManagedPath& program) {
   std::error_code failed;
   const ManagedPath real = real_path_of(program);
-  const ManagedPath name = real.filename();
-  return name == "rustup" || name == "volta-shim" || name == "mise" || name == "snap" ||
-         real.parent_path().filename() == "shims" ||
-         std::filesystem::equivalent(real, real.parent_path() / "rustup", failed);
+  static const auto proxies = languages::list_of_all(&Ecosystem::proxies);
+  const auto is_same_file = [&](std::string_view proxy) {
+    return std::filesystem::equivalent(real, real.parent_path() / proxy, failed);
+  };
+  return real.parent_path().filename() == "shims" || std::ranges::any_of(proxies, is_same_file);
 }
 
 std::vector<ManagedPath> folders_of_path() {
@@ -359,15 +249,14 @@ std::vector<ManagedPath> folders_of_path() {
       add_behind_shims(folder.parent_path(), folders);
       continue;
     }
-    if (is_present(folder / "cargo") && is_manager_proxy(folder / "cargo")) add_behind_rustup(folders);
-    if (is_present(folder / "volta-shim")) add_behind_volta(folders);
+    add_behind_proxies(folder, folders);
     if (!folder.empty()) folders.push_back(folder);
   }
   return folders;
 }
 
 ManagedPath managed_folder_of(const ManagedPath& file) {
-  for (const ManagedTool& tool : kManagedTools) {
+  for (const ManagedTool& tool : managed_tools()) {
     for (const ManagedPath& store : stores_of(tool)) {
       const ManagedPath real = real_path_of(store);
       const auto [rest, below] = std::mismatch(real.begin(), real.end(), file.begin(), file.end());
@@ -377,14 +266,16 @@ ManagedPath managed_folder_of(const ManagedPath& file) {
   return {};
 }
 
-std::vector<ManagedPath> pythons_of_uv() {
-  std::vector<ManagedPath> pythons;
-  for (const ManagedPath& folder : newest_first({uv_python_folder()})) {
-    std::error_code failed;
-    if (!std::filesystem::is_symlink(folder, failed) && is_program_file(folder / "bin/python3"))
-      pythons.push_back(folder / "bin/python3");
+std::vector<ManagedPath> interpreters_of(std::string_view program) {
+  std::vector<ManagedPath> all;
+  for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
+    if (ecosystem.interpreters_of != nullptr)
+      std::ranges::move(ecosystem.interpreters_of(program), std::back_inserter(all));
   }
-  return pythons;
+  std::ranges::stable_sort(all, std::greater(), [](const ManagedPath& file) {
+    return version_parts(file.parent_path().parent_path().filename().string());
+  });
+  return all;
 }
 
 std::string version_of_program(const ManagedPath& program) {
@@ -416,13 +307,13 @@ std::string version_of_program(const ManagedPath& program) {
 
 VersionChoice choose_version(const VersionWish& wish, const ManagedPath& usual) {
   const ManagedTool& tool = *managed_tool(wish.program);
-  const std::string wanted = tool.program == "node" ? behind_nvm_alias(wish.version) : wish.version;
+  const std::string wanted = tool.resolve_alias != nullptr ? tool.resolve_alias(wish.version) : wish.version;
   std::vector<ManagedPath> all = newest_first(stores_of(tool));
   std::erase_if(all, [&](const ManagedPath& one) { return program_in_version(one, tool.program).empty(); });
   for (const ManagedPath& folder : all) {
     if (is_version_named(folder, wanted)) return {program_in_version(folder, tool.program), true};
   }
-  for (const std::string_view any : {"system", "latest", "stable", "node"}) {
+  for (const std::string_view any : {"system", "latest", "stable"}) {
     if (wanted != any) continue;
     if (!usual.empty() || all.empty()) return {usual, !usual.empty()};
     return {program_in_version(all[0], tool.program), true};

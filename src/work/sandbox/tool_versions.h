@@ -7,9 +7,18 @@
 #include <string_view>
 #include <vector>
 
+#include "languages/toolchain.h"
 #include "sandbox/tool_chains.h"
 
 namespace ez::agents {
+
+using languages::entries_of_folder;
+using languages::head_of_file;
+using languages::is_program_file;
+using languages::own_variable;
+using languages::real_path_of;
+
+[[nodiscard]] const std::vector<languages::ManagedTool>& managed_tools();
 
 struct VersionWish {
   std::string program;  // that stands for the tool: "node", "python3", "rustc"
@@ -29,8 +38,8 @@ struct VersionWish {
 [[nodiscard]] bool is_manager_proxy(const std::filesystem::path& program);
 // The folder of one version, in which a manager has put that file; empty: no manager has.
 [[nodiscard]] std::filesystem::path managed_folder_of(const std::filesystem::path& file);
-// The interpreters that uv has installed, the newest first.
-[[nodiscard]] std::vector<std::filesystem::path> pythons_of_uv();
+// The interpreters among which that program chooses by itself, the newest first.
+[[nodiscard]] std::vector<std::filesystem::path> interpreters_of(std::string_view program);
 
 struct VersionChoice {
   std::filesystem::path program;  // empty: the tool is not installed at all
@@ -41,12 +50,6 @@ struct VersionChoice {
 // "22.3.0", of a compiler or interpreter, which is run once to tell. Empty: unknown, or another program.
 [[nodiscard]] std::string version_of_program(const std::filesystem::path& program);
 
-// Small helpers of the files tool_*.cc. None of them fails: what is absent is empty.
-[[nodiscard]] std::string own_variable(const char* name);
-[[nodiscard]] std::filesystem::path real_path_of(const std::filesystem::path& path);
-[[nodiscard]] bool is_program_file(const std::filesystem::path& path);
-[[nodiscard]] std::string head_of_file(const std::filesystem::path& path);
-[[nodiscard]] std::vector<std::filesystem::path> entries_of_folder(const std::filesystem::path& folder);
 [[nodiscard]] std::vector<std::string> words_between(std::string_view text, std::string_view separators);
 
 }  // namespace ez::agents

@@ -1,2 +1,2 @@
-ez_module(workplace DEPS base languages protocol orchestration environments sandbox git config)
+ez_module(workplace DEPS base languages protocol orchestration environments sandbox git project config)
 ez_embed(workplace acceptance_files product/acceptance)

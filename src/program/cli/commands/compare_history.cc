@@ -114,7 +114,7 @@ class HistoryCommand {
   Result<agents::Git> read_project() {
     const std::string top = repository_of(".");
     if (top.empty() || !has_commit(top)) return no_commit_here(top);
-    const planning::Project project = planning::look_at_project(top);
+    const project::Project project = project::look_at_project(top);
     mining_.verify = strip(arguments_.text("verify", project.check()));
     mining_.detects = !arguments_.has("verify");
     const std::string tools = tools_text(project, top);

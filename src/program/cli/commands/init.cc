@@ -41,11 +41,11 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   }
   FirstWorkflow about;
   about.file = arguments.text("output", "ez.yaml");
-  about.project = planning::look_at_project(top);
+  about.project = project::look_at_project(top);
   std::error_code failed;
   if (fs::exists(top + "/" + about.guide, failed)) about.guide = "MAP.md";
   EZ_TRY(write_new(about.file, first_workflow_text(about)));
-  const planning::Project& project = about.project;
+  const project::Project& project = about.project;
   if (!project.language.empty())
     session.out << "A " << project.language << " project (" << project.known_by << ")"
                 << (project.manager.empty() || std::ranges::count(project.programs, project.manager) > 0

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "base/split.h"
 #include "config/repository_source.h"
-#include "environments/product_guess.h"
 #include "orchestration/file/environment.h"
+#include "project/commit_tree.h"
+#include "project/product_guess.h"
 #include "teamwork/publishing/description.h"
 
 namespace ez::teamwork {
@@ -20,19 +20,10 @@ Result<bool> has_product(const Ports& ports, const core::Run& run, const std::st
             config::repository_folder(ports.data, run.workflow->namespace_name, run.repository));
   EZ_ASSIGN(const auto git,
             folder == run.repository ? agents::Git::open(folder) : agents::Git::open_dir(folder));
-  environments::ProductSources sources;
-  sources.text = [&](const std::string& path) {
-    const auto text = git.text({"cat-file", "blob", commit + ":" + path});
-    return text.ok() ? *text : "";
-  };
-  const auto written =
-      orchestration::parse_environment_file(sources.text(std::string(orchestration::kEnvironmentFile)));
+  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit, project::kNearTop));
+  const auto written = orchestration::parse_environment_file(tree.text(orchestration::kEnvironmentFile));
   if (written.ok() && written->product) return true;
-  EZ_ASSIGN(const std::string names, git.text({"ls-tree", "-r", "-z", "--name-only", "--full-tree", commit}));
-  for (const std::string_view name : split_ended<std::string_view>(names, '\0')) {
-    if (std::ranges::count(name, '/') <= environments::kProductDepth) sources.files.emplace_back(name);
-  }
-  return environments::guess_product(sources).has_value();
+  return project::guess_product(tree).has_value();
 }
 
 }  // namespace

@@ -4,73 +4,14 @@
 
 #include <set>
 
-#include "base/json.h"
 #include "base/re2_text.h"
+#include "base/value_members.h"
 #include "checks/reading/check_text.h"
 #include "config/source_tree.h"
+#include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
 namespace {
-
-Value member_or_null(const Value& map, std::string_view key) {
-  const Value* found = map.find(key);
-  return found == nullptr ? Value() : *found;
-}
-
-Result<Value> manifest_json(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  return parse_json(text.empty() ? "{}" : text);
-}
-
-bool keeps_json_settings(std::string_view before, std::string_view after) {
-  const auto was = manifest_json(before);
-  const auto now = manifest_json(after);
-  if (!was.ok() || !now.ok()) return false;
-  for (const std::string_view key : words_of(
-           "jest mocha ava tap c8 nyc babel eslintConfig eslintIgnore prettier config workspaces", " ")) {
-    if (member_or_null(*was, key) != member_or_null(*now, key)) return false;
-  }
-  // A new script is harmless unless it runs by itself.
-  static const RE2 kHook("(?:pre|post).*|install|dependencies|test");
-  const Value old_scripts = member_or_null(*was, "scripts");
-  const Value new_scripts = member_or_null(*now, "scripts");
-  for (const Value* scripts : {&old_scripts, &new_scripts}) {
-    if (!scripts->is_map()) continue;
-    for (const auto& [name, script] : scripts->as_map()) {
-      const bool matters = old_scripts.find(name) != nullptr || RE2::FullMatch(name, kHook);
-      if (matters && member_or_null(old_scripts, name) != member_or_null(new_scripts, name)) return false;
-    }
-  }
-  return true;
-}
-
-// Of TOML and INI: all but the sections that describe the package and what it depends on.
-std::string tool_sections(std::string_view text) {
-  static const RE2 kSection(R"(^\s*\[+\s*([^\]]*?)\s*\]+\s*(?:#.*)?$)");
-  static const RE2 kOfPackage(
-      R"(project(?:\.urls|\.scripts)?|package|metadata|options(?:\.extras_require)?|features|tool\.poetry|)"
-      R"(tool\.uv.*|tool\.setuptools.*|.*dependenc.*)");
-  static const RE2 kDecides(R"(^\s*(?:autotests|entry.points)\b)");
-  std::string out;
-  bool decides = true;
-  for (const std::string_view line : lines_of(text)) {
-    if (std::string name; RE2::PartialMatch(re2_text(line), kSection, &name))
-      decides = !RE2::FullMatch(name, kOfPackage);
-    if (!line.empty() && (decides || RE2::PartialMatch(re2_text(line), kDecides)))
-      out.append(line).push_back('\n');
-  }
-  return out;
-}
-
-std::string deciding_part(std::string_view name, std::string_view text) {
-  static const RE2 kMaven(R"((?s)<dependencies>.*?</dependencies>|<version>[^<]*</version>|\s+)");
-  static const RE2 kGradle(R"((?m)^[ \t]*(?:api|\w*(?:mplementation|ompileOnly|untimeOnly))\b[^;{\n]*\n)");
-  if (name.ends_with(".toml") || name.ends_with(".cfg")) return tool_sections(text);
-  if (name != "pom.xml" && !name.starts_with("build.gradle")) return {};
-  std::string rest(text);
-  RE2::GlobalReplace(&rest, name == "pom.xml" ? kMaven : kGradle, "");
-  return rest;
-}
 
 // A dependency that is there already could be exchanged for a package of the agent's own.
 bool redirects_dependency(std::string_view before, std::string_view after) {
@@ -102,18 +43,16 @@ bool only_declares_product(std::string_view before, std::string_view after) {
   const Value was = members_of(before);
   const Value now = members_of(after);
   if (!was.is_map() || !now.is_map()) return false;
-  const Value old_services = member_or_null(was, "services");
-  const Value new_services = member_or_null(now, "services");
+  const Value old_services = member_at(was, "services");
+  const Value new_services = member_at(now, "services");
   for (const Value* file : {&was, &now}) {
     for (const auto& [key, value] : file->as_map()) {
-      if (key != "product" && key != "services" && member_or_null(was, key) != member_or_null(now, key))
-        return false;
+      if (key != "product" && key != "services" && member_at(was, key) != member_at(now, key)) return false;
       if (key != "services" || !value.is_map()) continue;
       for (const auto& [name, service] : value.as_map()) {
         const bool is_added = old_services.find(name) == nullptr && service.find("run") == nullptr &&
                               service.find("ready") == nullptr;
-        if (!is_added && member_or_null(old_services, name) != member_or_null(new_services, name))
-          return false;
+        if (!is_added && member_at(old_services, name) != member_at(new_services, name)) return false;
       }
     }
   }
@@ -123,8 +62,7 @@ bool only_declares_product(std::string_view before, std::string_view after) {
 bool keeps_check_settings(std::string_view path, std::string_view before, std::string_view after) {
   const std::string_view name = file_name(path);
   if (redirects_dependency(before, after)) return false;
-  if (name.ends_with(".json")) return keeps_json_settings(before, after);
-  return deciding_part(name, before) == deciding_part(name, after);
+  return languages::keeps_settings({name, before, after});
 }
 
 std::string with_new_sources(std::string_view before, std::string_view after,

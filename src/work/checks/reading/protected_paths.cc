@@ -8,6 +8,7 @@
 #include "base/path_glob.h"
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "languages/ecosystem.h"
 #include "languages/language.h"
 
 namespace ez::agents::checks {
@@ -21,42 +22,13 @@ constexpr std::string_view kTestDataPatterns =
     "snapshots/ _snapshots/ golden/ goldens/ expected/ test-data/ test_data/ __fixtures__/ expected.* "
     "expected[_-]* *[._-]expected.* golden.* golden_* *_golden.*";
 
-constexpr Convention kConventions[] = {
-    {FileRole::kGenerated, "caches and installed tools",
-     "__pycache__/ *.pyc .pytest_cache/ .mypy_cache/ .ruff_cache/ .tox/ .venv/ /venv/ *.egg-info/ "
-     "*.dist-info/ "
-     "node_modules/ .eslintcache .cache/ .gradle/ /target/ CMakeFiles/ CMakeCache.txt CTestTestfile.cmake "
-     "*.o"},
-    {FileRole::kSetting, "CI files",
-     "/.github/workflows/ /.github/actions/ .gitlab-ci.yml /.circleci/ /.forgejo/ /.buildkite/ Jenkinsfile "
-     "azure-pipelines.yml .travis.yml /.ez/ /.devcontainer/"},
-    {FileRole::kSetting, "settings of test tools",
-     "conftest.py pytest.ini .pytest.ini pytest.toml .pytest.toml tox.ini noxfile.py .coveragerc "
-     "sitecustomize.py "
-     "usercustomize.py jest.config.* jest.setup.* vitest.config.* vitest.setup.* playwright.config.* "
-     "karma.conf.* .mocharc* .nycrc* .c8rc* __mocks__/ .npmrc .yarnrc* go.work .cargo/ CMakePresets.json "
-     "CTestConfig.cmake CTestCustom.cmake .rspec phpunit.xml* .mvn/ mvnw gradlew .gitattributes"},
-    {FileRole::kSetting, "settings of linters",
-     "ruff.toml .ruff.toml .flake8 .pylintrc mypy.ini .mypy.ini pyrightconfig.json .pre-commit-config.yaml "
-     ".eslintrc* .eslintignore eslint.config.* biome.json* .prettierrc* .prettierignore tsconfig*.json "
-     ".golangci.* .clang-tidy .clang-format clippy.toml rustfmt.toml .rubocop.yml .shellcheckrc"},
-    {FileRole::kBuild, "build files, but for the names of new sources",
-     "Makefile makefile GNUmakefile *.mk CMakeLists.txt *.cmake meson.build BUILD.bazel [Jj]ustfile "
-     "Taskfile.y*ml "
-     "Rakefile"},
-    {FileRole::kManifest, "manifests, but for their dependencies",
-     "package.json pyproject.toml setup.cfg requirements*.txt Pipfile go.mod Cargo.toml pom.xml "
-     "build.gradle* "
-     "Gemfile composer.json"},
-    {FileRole::kLock, "lock files, unless a manifest changes with them",
-     "package-lock.json npm-shrinkwrap.json yarn.lock pnpm-lock.yaml bun.lock* uv.lock poetry.lock "
-     "Pipfile.lock "
-     "go.sum Cargo.lock gradle.lockfile Gemfile.lock composer.lock"},
-    {FileRole::kTest, "tests",
-     "test/ tests/ /spec/ e2e/ __tests__/ testdata/ test.* tests.* test_*.* test-*.* *_test.* "
-     "*_tests.* *_unittest.* *-test.* *.test.* *.spec.* *_spec.rb *Test.* *Tests.*"},
-    {FileRole::kTest, "snapshots", kSnapshotPatterns},
-    {FileRole::kTest, "golden files and test data, but for programs", kTestDataPatterns}};
+std::string patterns_of_all(std::string_view languages::Ecosystem::*member) {
+  std::string all;
+  for (const std::string_view pattern : languages::list_of_all(member)) {
+    if (!languages::is_listed(all, pattern)) all.append(all.empty() ? "" : " ").append(pattern);
+  }
+  return all;
+}
 
 bool matches_any(std::string_view patterns, std::string_view path) {
   if (patterns == kTestDataPatterns && is_program(language_of(path))) return false;
@@ -65,7 +37,7 @@ bool matches_any(std::string_view patterns, std::string_view path) {
 }
 
 FileRole conventional_role(std::string_view path) {
-  for (const Convention& convention : kConventions) {
+  for (const Convention& convention : conventions()) {
     if (matches_any(convention.patterns, path)) return convention.role;
   }
   return FileRole::kSource;
@@ -73,7 +45,26 @@ FileRole conventional_role(std::string_view path) {
 
 }  // namespace
 
-std::span<const Convention> conventions() { return kConventions; }
+std::span<const Convention> conventions() {
+  using languages::Ecosystem;
+  static const std::vector<Convention> all = {
+      {FileRole::kGenerated, "caches and installed tools", patterns_of_all(&Ecosystem::generated_files)},
+      {FileRole::kSetting, "CI files",
+       "/.github/workflows/ /.github/actions/ .gitlab-ci.yml /.circleci/ /.forgejo/ /.buildkite/ Jenkinsfile "
+       "azure-pipelines.yml .travis.yml /.ez/ /.devcontainer/"},
+      {FileRole::kSetting, "settings of test tools", patterns_of_all(&Ecosystem::test_settings)},
+      {FileRole::kSetting, "settings of linters", patterns_of_all(&Ecosystem::linter_settings)},
+      {FileRole::kBuild, "build files, but for the names of new sources",
+       patterns_of_all(&Ecosystem::build_files)},
+      {FileRole::kManifest, "manifests, but for their dependencies",
+       patterns_of_all(&Ecosystem::protected_manifests)},
+      {FileRole::kLock, "lock files, unless a manifest changes with them",
+       patterns_of_all(&Ecosystem::protected_locks)},
+      {FileRole::kTest, "tests", patterns_of_all(&Ecosystem::test_files)},
+      {FileRole::kTest, "snapshots", std::string(kSnapshotPatterns)},
+      {FileRole::kTest, "golden files and test data, but for programs", std::string(kTestDataPatterns)}};
+  return all;
+}
 
 bool is_snapshot(std::string_view path) { return matches_any(kSnapshotPatterns, path); }
 
@@ -103,15 +94,14 @@ std::vector<std::string> patterns_of_verify(std::string_view verify, std::string
   // Any other file that a check names is what it looks at.
   static const RE2 kScript(R"((?:[\w.-]+/)*(?:[\w-]+[_-]|run)?(?:checks?|tests?|verify|lint|ci))"
                            R"((?:[_-][\w-]+)?(?:\.(?:sh|bash|py|[cm]?js|rb|pl))?)");
-  static const RE2 kModule(R"(pytest|unittest|doctest|nose2|tox|nox|coverage|mypy|ruff|flake8|pylint|black)");
   const bool makes = contains(verify, "make ");  // a file `test` would make that target up to date
   std::vector<std::string> patterns;
   for (std::string_view word : words_of(verify, " \t\r\n;&|()<>\"'")) {
-    if (RE2::FullMatch(re2_text(word), kModule)) {
-      patterns.push_back("/" + std::string(word) + ".py");
-      patterns.push_back("/" + std::string(word) + "/__*__.py");
-    } else if ((makes || word.find_first_of("./") != std::string_view::npos) &&
-               RE2::FullMatch(re2_text(word), kScript)) {
+    for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+      if (one.stand_ins != nullptr) std::ranges::move(one.stand_ins(word), std::back_inserter(patterns));
+    }
+    if ((makes || word.find_first_of("./") != std::string_view::npos) &&
+        RE2::FullMatch(re2_text(word), kScript)) {
       if (word.starts_with("./")) word.remove_prefix(2);
       patterns.push_back("/" + std::string(word));
     }

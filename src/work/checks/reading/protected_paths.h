@@ -23,7 +23,7 @@ enum class FileRole {
 struct Convention {
   FileRole role;
   std::string_view title;
-  std::string_view patterns;  // with blanks between them
+  std::string patterns;  // with blanks between them
 };
 // The first that matches a path gives its role.
 [[nodiscard]] std::span<const Convention> conventions();

@@ -2,6 +2,7 @@
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
 
@@ -15,32 +16,31 @@ void LineCutter::read(std::string_view bytes, const Line& line) {
   if (held_.append(bytes).size() > kMaxLine) line(rest());
 }
 
+OutputReader::OutputReader(RunnerEvents shown_as, const TestCollector::Mask& mask)
+    : RunnerOutput{TestCollector(mask), shown_as} {
+  for (const auto make : languages::list_of_all(&languages::Ecosystem::result_lines))
+    formats_.push_back(make(*this));
+}
+
 std::string OutputReader::read(std::string_view bytes) {
   std::string shown;
   cutter_.read(bytes, [&](std::string_view line) { read_line(line, shown); });
-  return events_ == GoEvents::kAsTheyAre ? std::string(bytes) : shown;
+  return events == RunnerEvents::kAsTheyAre ? std::string(bytes) : shown;
 }
 
 std::string OutputReader::end() {
   std::string shown;
   read_line(cutter_.rest(), shown);
-  tap_.end();
-  cargo_.end();
-  go_.end(shown);
-  return events_ == GoEvents::kAsTheyAre ? "" : shown;
+  for (const auto& format : formats_) format->end(shown);
+  return events == RunnerEvents::kAsTheyAre ? "" : shown;
 }
 
 void OutputReader::read_line(std::string_view whole, std::string& shown) {
   std::string_view line = whole.substr(0, whole.find_last_not_of("\r\n") + 1);
   if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
-  if (listed.results.tests.empty()) {
-    const bool of_cargo = line.starts_with("test result: ");
-    built = built || of_cargo || contains(line, "[no test files]") || line.ends_with("] No tests to run.") ||
-            contains(line, "coverage: 0.0% of statements");
-    filtered =
-        filtered || contains(line, "[no tests to run]") || (of_cargo && !contains(line, "; 0 filtered out"));
+  for (const auto& format : formats_) {
+    if (format->read_event(line, shown)) return;
   }
-  if (go_.read_event(line, events_ == GoEvents::kAsVerboseText, shown)) return;
   shown += whole;
   std::string plain;
   if (contains(line, "\x1b")) {
@@ -49,30 +49,10 @@ void OutputReader::read_line(std::string_view whole, std::string& shown) {
     RE2::GlobalReplace(&plain, kStyle, "");
     line = plain;
   }
-  tap_.read(line);
-  spec_.read(line);
-  cargo_.read(line);
-  go_.read(line);
-  read_python_summary(line, of_python);
-  read_maven(line);
+  for (const auto& format : formats_) format->read(line);
   if (line == "[ez] the check goes on after these failures" &&
       std::exchange(failures_explained_, listed.failures) < listed.failures)
     ++explained;
-}
-
-void OutputReader::read_maven(std::string_view line) {
-  if (!line.starts_with('[') && !line.starts_with("Tests run: ")) return;
-  static const RE2 kTotal(
-      R"(Tests run: (\d+), Failures: (\d+), Errors: (\d+), Skipped: \d+(?:, Flakes: \d+)?$)");
-  static const RE2 kCrash(R"(^\[ERROR\].*(?:forked VM|forked process|in the fork))");
-  std::size_t ran = 0, failures = 0, errors = 0;
-  if (RE2::PartialMatch(re2_text(line), kTotal, &ran, &failures, &errors)) {
-    maven_failures += failures + errors;
-    maven_tests += ran;
-    listed.reported = true;
-  }
-  if (line == "[INFO] No tests to run.") listed.reported = true;
-  if (RE2::PartialMatch(re2_text(line), kCrash)) listed.results.unfinished = true;
 }
 
 }  // namespace ez::agents::checks

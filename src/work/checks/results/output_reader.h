@@ -3,7 +3,8 @@
 
 #include <utility>
 
-#include "checks/results/line_formats.h"
+#include "checks/results/test_results.h"
+#include "languages/runners.h"
 
 namespace ez::agents::checks {
 
@@ -18,13 +19,12 @@ class LineCutter {
   std::string held_;
 };
 
-// How the events of `go test -json` are shown. People get text where the script did not ask for events.
-enum class GoEvents { kAsTheyAre, kAsText, kAsVerboseText };
+using languages::RunnerEvents;
 
-class OutputReader {
+class OutputReader : public languages::RunnerOutput {
  public:
-  explicit OutputReader(GoEvents events = GoEvents::kAsTheyAre, const TestCollector::Mask& mask = {})
-      : listed(mask), events_(events) {}
+  explicit OutputReader(RunnerEvents shown_as = RunnerEvents::kAsTheyAre,
+                        const TestCollector::Mask& mask = {});
   OutputReader(const OutputReader&) = delete;
   OutputReader& operator=(const OutputReader&) = delete;
 
@@ -32,25 +32,13 @@ class OutputReader {
   [[nodiscard]] std::string read(std::string_view bytes);
   [[nodiscard]] std::string end();
 
-  TestCollector listed;
-  TestCollector of_python;      // see read_python_summary()
-  std::size_t explained = 0;    // runners that were let go on (hooks/go-on.sh), and had named failed tests
-  std::size_t maven_tests = 0;  // by its summaries, like the next
-  std::size_t maven_failures = 0;
-  // While no test is listed: Go, cargo or Maven has found none in some part; a filter has left some out.
-  bool built = false;
-  bool filtered = false;
+  std::size_t explained = 0;  // runners that were let go on (hooks/go-on.sh), and had named failed tests
 
  private:
   void read_line(std::string_view whole, std::string& shown);
-  void read_maven(std::string_view line);
 
-  const GoEvents events_;
   LineCutter cutter_;
-  TapLines tap_{listed};
-  NodeSpecLines spec_{listed};
-  CargoLines cargo_{listed};
-  GoLines go_{listed};
+  std::vector<std::unique_ptr<languages::ResultLines>> formats_;
   std::size_t failures_explained_ = 0;
 };
 

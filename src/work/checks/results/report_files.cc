@@ -12,6 +12,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/results/junit_reader.h"
 #include "checks/results/output_reader.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 
 namespace ez::agents::checks {
@@ -48,14 +49,15 @@ class ReportPieces {
 std::vector<std::string> report_candidates(const std::string& tree, std::string_view commands) {
   static const RE2 kNamed(R"((?:\./|/workspace/)?(\w[\w./-]*\.(?:xml|tap|jsonl?)))");
   static const RE2 kUsual(R"((?i).*(?:junit|report|result|test).*\.xml|.*\.tap)");
-  static const RE2 kFolder(R"((?:^|/)(?:target|build|(?:surefire-|failsafe-|test-)?reports)"
-                           R"(|(?:test-results|nextest)(?:/[^/]+)?)$)");
+  static const RE2 kFolder("(?:^|/)(?:" + languages::pattern_of_all(&languages::Ecosystem::report_folders) +
+                           ")$");
+  static const RE2 kModules(languages::pattern_of_all(&languages::Ecosystem::reports_in_modules));
   std::set<std::string> found;
   for (const std::string_view word : words_of(commands, " \t\r\n;&|()<>\"'=:,")) {
     if (std::string path; RE2::FullMatch(re2_text(word), kNamed, &path) && !contains(path, ".."))
       found.insert(path);
   }
-  const bool has_modules = contains(commands, "mvn") || contains(commands, "gradle");
+  const bool has_modules = RE2::PartialMatch(re2_text(commands), kModules);
   std::vector<std::string> folders{""};
   std::size_t seen = 0;
   for (std::size_t i = 0; i < folders.size(); ++i) {
@@ -90,16 +92,18 @@ Status read_report(const std::string& folder, const std::string& name, std::int6
   if (!file.ok()) return {};
   ReportPieces pieces(file->get());
   const std::string_view head = pieces.next();
+  static const RE2 kLookalike(languages::pattern_of_all(&languages::Ecosystem::report_lookalikes));
   const bool is_xml = name.ends_with(".xml");
   const bool is_report =
-      is_xml ? (contains(head, "<testsuite") && !contains(head, "<phpunit")) || contains(name, "junit")
+      is_xml ? (contains(head, "<testsuite") && !RE2::PartialMatch(re2_text(head), kLookalike)) ||
+                   contains(name, "junit")
              : name.ends_with(".tap") || (contains(head, "\"Action\"") && contains(head, "\"Package\""));
   if (!is_report) return {};
   if (changed_at_ns(folder + "/" + name) <= since_ns)
     return Error(Code::InvalidArgument, "it is stale: this run of the check did not write it");
   EZ_TRY(pieces.fits());
   pieces.rewind();
-  OutputReader reader(GoEvents::kAsTheyAre, mask);
+  OutputReader reader(RunnerEvents::kAsTheyAre, mask);
   if (is_xml) {
     EZ_TRY(read_junit([&] { return pieces.next(); }, reader.listed));
   } else {
@@ -133,11 +137,11 @@ Result<HookReport> read_hook_report(const std::string& folder, const std::string
     if (kind == "passed" || kind == "skipped") {
       out.add(part(1), part(2), kind == "passed" ? TestOutcome::kPassed : TestOutcome::kSkipped);
     } else if (kind == "failed") {
-      out.add(part(1), part(2), TestOutcome::kFailed, part(3), failure_kind_of(part(4)));
+      out.add(part(1), part(2), TestOutcome::kFailed, part(3), languages::failure_kind_of(part(4)));
     } else if (kind == "begin") {
       out.reported = true;
       ++report.open;
-      report.of_python = report.of_python || part(1) == "python";
+      if (report.hooks.size() < languages::all_ecosystems().size()) report.hooks.emplace(part(1));
     } else if (kind == "end" && report.open > 0) {
       --report.open;
     } else if (kind == "broken") {

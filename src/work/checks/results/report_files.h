@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <set>
 #include "base/result.h"
 #include "checks/results/test_results.h"
 
@@ -20,9 +21,9 @@ namespace ez::agents::checks {
                                  const TestCollector::Mask& mask, TestCollector& out);
 
 struct HookReport {
-  bool of_python = false;
-  std::size_t open = 0;     // runners that began and did not end
-  std::size_t went_on = 0;  // runners whose status was dropped without a look at their tests
+  std::set<std::string> hooks;  // that have reported
+  std::size_t open = 0;         // runners that began and did not end
+  std::size_t went_on = 0;      // runners whose status was dropped without a look at their tests
 };
 // What the files of hooks/ have written: a JSON list on each line.
 [[nodiscard]] Result<HookReport> read_hook_report(const std::string& folder, const std::string& name,

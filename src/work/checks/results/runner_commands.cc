@@ -5,11 +5,10 @@
 #include "base/ascii.h"
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
 namespace {
-
-constexpr std::size_t kMaxSelectionBytes = 16 * 1024;
 
 struct ScriptCommand {
   std::vector<std::string_view> words;  // parts of the script
@@ -41,47 +40,21 @@ std::vector<ScriptCommand> commands_in_script(std::string_view script) {
   return rest.empty() ? commands : std::vector<ScriptCommand>();
 }
 
-std::string go_run_option(const TestList& only) {
-  static const RE2 kFunction(R"((?:Test|Example|Fuzz)\w*)");
-  std::string names;
-  for (const TestResult& test : only) {
-    const std::string function = test.name.substr(0, test.name.find('/'));
-    if (!RE2::FullMatch(function, kFunction) || names.size() > kMaxSelectionBytes) return "";
-    names += (names.empty() ? "" : "|") + function;
+// For an assignment to the search path by which a hook is loaded: what keeps the hook in it.
+std::string hook_in_search_path(std::string_view assignment) {
+  const std::size_t sign = assignment.find('=');
+  for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+    if (one.hook.separator == ':' && one.hook.variable == assignment.substr(0, sign) &&
+        !strip(assignment.substr(sign + 1), "'\"").empty())
+      return ":" + std::string(one.hook.value);
   }
-  return names.empty() ? "" : " -run '^(" + names + ")$'";
-}
-
-std::string cargo_filters(const TestList& only) {
-  static const RE2 kPath(R"(\w[\w:]*)");
-  std::string names;
-  for (const TestResult& test : only) {
-    if (!RE2::FullMatch(test.name, kPath) || names.size() > kMaxSelectionBytes) return "";
-    names += " " + test.name;
-  }
-  return names.empty() ? "" : " --" + names;
-}
-
-// Whole classes: the names of methods in a report need not be those in the source.
-std::string maven_test_options(const TestList& only) {
-  static const RE2 kClass(R"((?:\w+\.)*([A-Z]\w*)(?:\$[\w$]+)?)");
-  std::string names;
-  for (const TestResult& test : only) {
-    std::string name;
-    if (!RE2::FullMatch(test.suite, kClass, &name) || names.size() > kMaxSelectionBytes) return "";
-    names += (names.empty() ? "" : ",") + name;
-  }
-  return names.empty()
-             ? ""
-             : " -Dtest=" + names + " -DfailIfNoTests=false -Dsurefire.failIfNoSpecifiedTests=false";
+  return "";
 }
 
 }  // namespace
 
 AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on) {
   static const RE2 kAssignment(R"(^(?:\w+=|env$|export$))");
-  static const RE2 kOtherGoUse(R"(\s--?(?:json|c|C|n|bench|list|fuzz|exec)\b)");
-  static const RE2 kOtherMavenUse(R"(test=|verify|install|integration-test|\$)");
   AskingScript out;
   std::size_t copied = 0;
   const auto put_at = [&](const char* place, const std::string& text) {
@@ -95,26 +68,20 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
   const std::string go_on = "/bin/sh " + std::string(kTestHooks) + "/go-on.sh ";
   for (const ScriptCommand& command : commands_in_script(script)) {
     auto word = command.words.begin();
-    for (; word != command.words.end() && RE2::PartialMatch(re2_text(*word), kAssignment); ++word) {
-      if (word->starts_with("PYTHONPATH=") && !strip(word->substr(11), "'\"").empty())
-        put_after(*word, ":" + std::string(kTestHooks));
-    }
-    if (!command.direct || command.words.end() - word < 2) continue;
+    for (; word != command.words.end() && RE2::PartialMatch(re2_text(*word), kAssignment); ++word)
+      put_after(*word, hook_in_search_path(*word));
+    if (!command.direct || word == command.words.end()) continue;
     const std::string_view line(word->data(), command.words.back().data() + command.words.back().size());
-    if (word[0] == "go" && word[1] == "test" && !RE2::PartialMatch(re2_text(line), kOtherGoUse)) {
-      if (goes_on && !contains(script, "failfast")) put_at(word->data(), go_on + "1 ");
-      put_after(word[1], " -json" + go_run_option(only));  // the script's own -run comes later, and wins
-      out.events = std::ranges::count(command.words, "-v") > 0 ? GoEvents::kAsVerboseText : GoEvents::kAsText;
-    } else if (word[0] == "cargo" && word[1] == "test") {
-      if (goes_on) put_at(word->data(), go_on + "101 ");
-      if (goes_on && !contains(line, "--no-fail-fast")) put_after(word[1], " --no-fail-fast");
-      if (std::ranges::count(command.words, "--") == 0 && !contains(line, "$"))
-        put_after(line, cargo_filters(only));
-    } else if (word[0] == "mvn" || word[0] == "./mvnw") {
-      if (goes_on) put_after(word[0], " -Dmaven.test.failure.ignore=true");
-      // In later phases, -Dtest would hand Failsafe's tests to Surefire.
-      if (std::ranges::count(command.words, "test") > 0 && !RE2::PartialMatch(re2_text(line), kOtherMavenUse))
-        put_after(word[0], maven_test_options(only));
+    const languages::RunnerCommand runner{script, line, {word, command.words.end()}, only, goes_on};
+    for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+      const auto added = one.runner_options == nullptr ? std::nullopt : one.runner_options(runner);
+      if (!added) continue;
+      if (added->status_of_failures != 0)
+        put_at(line.data(), go_on + std::to_string(added->status_of_failures) + " ");
+      put_after(runner.words.at(added->after_word), added->options);
+      put_after(line, added->at_end);
+      if (added->events != RunnerEvents::kAsTheyAre) out.events = added->events;
+      break;
     }
   }
   out.text.append(script.substr(copied));
@@ -122,10 +89,7 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
 }
 
 bool may_run_no_tests(std::string_view commands) {
-  static const RE2 kMeant(
-      R"(passWithNoTests|skipTests|test\.skip|\s--?(?:list|bench|fuzz)\b|-run[ =]['"]?(?:\^\$|NONE|[Xx]{3}))"
-      R"(|-eq 5\b|= 5\b|(?:test|jest|mvn)[^;&\n]*\|\| *(?:true|:))"
-      R"(|-count[ =]0\b|--(?:onlyChanged|changed|lastCommit|findRelatedTests|testmon))");
+  static const RE2 kMeant(languages::pattern_of_all(&languages::Ecosystem::runs_no_tests));
   return RE2::PartialMatch(re2_text(commands), kMeant);
 }
 

@@ -1,4 +1,4 @@
-// Adds options to the commands of a check that start Go's, Rust's or Maven's tests. A command is changed only
+// Adds options to the commands of a check that start a known test runner. A command is changed only
 // where nothing but ez reads its output, and a script that is not understood stays as it is. Pure.
 #pragma once
 
@@ -10,7 +10,7 @@ inline constexpr std::string_view kTestHooks = "/ez/hooks";  // in the sandbox
 
 struct AskingScript {
   std::string text;
-  GoEvents events = GoEvents::kAsTheyAre;
+  RunnerEvents events = RunnerEvents::kAsTheyAre;
 };
 // `only`: the tests that are enough. `goes_on`: failed tests do not end the script.
 [[nodiscard]] AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on);

@@ -9,6 +9,7 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/report_files.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 
 namespace ez::checks {
@@ -22,12 +23,13 @@ constexpr std::size_t kMaxCalledFiles = 64;
 constexpr std::size_t kMaxCalledBytes = 256 * 1024;  // of each
 constexpr std::size_t kMaxReportNotes = 3;
 constexpr std::size_t kMaxArtifactReports = 1'000;
-constexpr std::int64_t kGoEventsGrowth = 16;  // of the output, against plain text
+constexpr std::int64_t kEventsGrowth = 16;  // of the output, against plain text
 
 // Makefiles, manifests and shell scripts that the script names, and those that these name.
 std::string called_texts(const std::string& tree, std::string_view script) {
   static const RE2 kScript(
       R"((?:\./)?([\w.][\w./-]*\.(?:sh|bash|mk)|(?:scripts?|bin|ci)/[\w-]+)|\./([\w-]+))");
+  static const auto files_of_programs = languages::list_of_all(&languages::Ecosystem::read_in_checks);
   std::set<std::string> tried;
   std::string all;
   std::vector<std::string> folders{""};
@@ -38,15 +40,10 @@ std::string called_texts(const std::string& tree, std::string_view script) {
       if ((last == "cd" || last == "-C") && folders.size() < kMaxCalledFiles)
         folders.push_back(std::string(word) + "/");
       last = word;
-      if (word == "make") names.insert(names.end(), {"Makefile", "makefile", "GNUmakefile"});
-      if (word == "jest" || word == "vitest") {
-        for (const char* ending : {".config.js", ".config.ts", ".config.mjs"})
-          names.push_back(std::string(word) + ending);
+      for (const auto& [programs, files] : files_of_programs) {
+        if (!languages::is_listed(programs, word)) continue;
+        for (const std::string_view file : words_of(files, " ")) names.emplace_back(file);
       }
-      if (word == "just") names.insert(names.end(), {"justfile", ".env"});
-      if (word == "pipenv" || word == "dotenv" || word == ".env") names.emplace_back(".env");
-      if (word == "npm" || word == "pnpm" || word == "yarn")
-        names.insert(names.end(), {"package.json", ".npmrc"});
       if (std::string path, plain; RE2::FullMatch(re2_text(word), kScript, &path, &plain))
         names.push_back(path + plain);
     }
@@ -105,15 +102,14 @@ TestWatch::TestWatch(const Workplace& place, std::string_view script, const Test
 }
 
 void TestWatch::show_in(SandboxSpec& spec) const {
-  static const RE2 kPython(
-      R"(python|pytest|py\.test|unittest|\b(?:coverage|tox|nox|hatch|poetry|pdm|uv)\b|\.py\b)");
-  static const RE2 kNode(R"(jest|vitest|react-scripts|\s--test\b)");
   const std::string commands = std::string(plain_) + called_;
-  // Commands that name a variable may depend on its being unset.
-  const bool python = RE2::PartialMatch(commands, kPython) && !contains(commands, "PYTHONPATH");
-  const bool node = RE2::PartialMatch(commands, kNode) && !contains(commands, "NODE_OPTIONS") &&
-                    !contains(commands, "node-options") && !contains(commands, "-permission");
-  if (began_ns_ < 0 || (!python && !node && script_.text == plain_)) return;
+  std::vector<languages::RunnerHook> wanted;
+  for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+    if (!one.hook.variable.empty() && languages::has_match(commands, one.hook.wanted_by) &&
+        !languages::has_match(commands, one.hook.prevented_by))
+      wanted.push_back(one.hook);
+  }
+  if (began_ns_ < 0 || (wanted.empty() && script_.text == plain_)) return;
   const std::string hooks(kTestHooks);
   for (const EmbeddedFile& file : ez::checks::test_hook_files())
     spec.files.emplace_back(hooks + "/" + std::string(file_name(file.path)), file.bytes);
@@ -122,24 +118,25 @@ void TestWatch::show_in(SandboxSpec& spec) const {
       to_json(Value(Value::Map{{"only", ids_value(only_)}, {"excused", ids_value(excused_)}})));
   spec.mounts.push_back({folder_, "/ez/tests", true});
   spec.measured.push_back(folder_);
-  if (python) extend_variable(spec, "PYTHONPATH", ':', hooks);
-  if (node) extend_variable(spec, "NODE_OPTIONS", ' ', "--require=" + hooks + "/node.cjs");
-  if (script_.events != GoEvents::kAsTheyAre) spec.limits.output_mb *= kGoEventsGrowth;
+  for (const languages::RunnerHook& hook : wanted)
+    extend_variable(spec, std::string(hook.variable), hook.separator, std::string(hook.value));
+  if (script_.events != RunnerEvents::kAsTheyAre) spec.limits.output_mb *= kEventsGrowth;
 }
 
 std::string TestWatch::shown(std::string text) const {
-  if (mask_ && script_.events != GoEvents::kAsTheyAre) return mask_(text);  // JSON may have hidden a secret
+  if (mask_ && script_.events != RunnerEvents::kAsTheyAre)
+    return mask_(text);  // JSON may have hidden a secret
   return text;
 }
 
 void TestWatch::read_files(TestCollector& all, Seen& seen) const {
   // Any other file most likely repeats what a runner has told already.
-  const bool only_java = !all.results.tests.empty() && !all.results.partial;
+  const bool only_test_files = !all.results.tests.empty() && !all.results.partial;
   TestCollector filed;
   const auto read = [&](const std::string& folder, const std::vector<std::string>& names) {
     for (const std::string& name : names) {
       if (filed.is_full() || place_.cancel().cancelled()) return;
-      if (only_java && !file_name(name).starts_with("TEST-") &&
+      if (only_test_files && !file_name(name).starts_with("TEST-") &&
           changed_at_ns(std::string(folder).append("/").append(name)) > began_ns_)
         continue;
       const Status status = read_report(folder, name, began_ns_, mask_, filed);
@@ -153,9 +150,9 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
   read(tree, report_candidates(tree, std::string(plain_) + called_));
   const std::string artifacts = place_.ez_dir() + "/artifacts";
   if (!filed.reported) read(artifacts, list_files(artifacts, kMaxArtifactReports).files);
-  if (output_.maven_failures > filed.failures) filed.results.unfinished = true;
-  if (output_.maven_tests > filed.results.tests.size()) filed.results.partial = true;
-  if (!only_java && !filed.results.tests.empty() && filed.failures >= all.failures && excused_.empty())
+  if (output_.filed_failures > filed.failures) filed.results.unfinished = true;
+  if (output_.filed_tests > filed.results.tests.size()) filed.results.partial = true;
+  if (!only_test_files && !filed.results.tests.empty() && filed.failures >= all.failures && excused_.empty())
     all = TestCollector();
   all.take(filed);
 }
@@ -169,16 +166,23 @@ TestWatch::Seen TestWatch::finish() {
     seen.notes.push_back("the runner's test report is ignored: " + hooks.error().message());
     return seen;
   }
-  if (!hooks->of_python) all.take(output_.of_python);
+  for (auto& [hook, summary] : output_.unless_hooked) {
+    if (!hooks->hooks.contains(hook)) all.take(summary);
+  }
   all.take(output_.listed);
+  // The reports that runners were asked to write.
+  for (const std::string& name : list_files(folder_, kMaxArtifactReports).files) {
+    if (!read_report(folder_, name, -1, mask_, all).ok()) all.results.unfinished = true;
+  }
   const bool by_runner = all.reported;  // an empty report file may be a linter's
   read_files(all, seen);
   if (all.is_full()) seen.notes.emplace_back("the test reports are ignored: they hold too many tests");
   if (all.is_full() || !all.reported) return seen;
   if (hooks->open > 0) all.results.unfinished = true;
-  if (!only_.empty()) {  // node:test lists a file in which nothing was selected
+  if (!only_.empty()) {
+    static const RE2 kFile(languages::pattern_of_all(&languages::Ecosystem::test_is_file));
     std::erase_if(all.results.tests, [this](const TestResult& test) {
-      return test.outcome == TestOutcome::kPassed && test.suite.empty() && is_script_file(test.name) &&
+      return test.outcome == TestOutcome::kPassed && test.suite.empty() && RE2::FullMatch(test.name, kFile) &&
              !lists_test(only_, test);
     });
   }

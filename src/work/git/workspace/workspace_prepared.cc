@@ -16,6 +16,8 @@
 #include "git/workspace/git_diff.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
+#include "languages/ecosystem.h"
+#include "languages/text.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -28,10 +30,8 @@ constexpr std::size_t kMaxNamed = 10;
 // Folders that package managers make; where .gitignore does not name them, they are kept out all the same.
 // What a setup leaves besides, a task would commit as its own work.
 bool is_installed(std::string_view path) {
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  constexpr std::string_view kNames[] = {".venv", "venv", "node_modules", "target", "__pycache__", ".gradle"};
-  return name.ends_with(".egg-info") ||
-         std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
+  static const auto names = languages::list_of_all(&languages::Ecosystem::installed);
+  return languages::fits_any(names, languages::file_name(path));
 }
 
 // A line of an exclude file that means this path and no other.

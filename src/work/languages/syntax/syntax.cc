@@ -10,15 +10,6 @@ bool has_listed_extension(std::string_view list, std::string_view path) {
 
 }  // namespace
 
-bool is_listed(std::string_view list, std::string_view word) {
-  if (word.empty() || word.find(' ') != std::string_view::npos) return false;
-  for (std::size_t at = list.find(word); at != std::string_view::npos; at = list.find(word, at + 1)) {
-    const std::size_t end = at + word.size();
-    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
-  }
-  return false;
-}
-
 const std::vector<const Syntax*>& all_syntaxes() {
   static const std::vector<const Syntax*> kAll = [] {
     std::vector<const Syntax*> all;

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "languages/text.h"
+
 namespace ez::languages {
 
 // Lists are words with blanks between them.
@@ -32,6 +34,5 @@ struct Syntax {
 // Also true for some languages without a folder.
 [[nodiscard]] bool is_program(std::string_view path);
 [[nodiscard]] bool is_prose(std::string_view path);
-[[nodiscard]] bool is_listed(std::string_view list, std::string_view word);
 
 }  // namespace ez::languages

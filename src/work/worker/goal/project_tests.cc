@@ -248,7 +248,7 @@ class ProjectTestGuard {
     if (const auto known = commands_.find(commit); known != commands_.end()) return known->second;
     EnvironmentResponse none;
     EZ_ASSIGN(Workspace workspace, create_workspace(job_, view_of(job_.item, commit), none, true));
-    const std::string command = planning::look_at_project(workspace.tree()).check();
+    const std::string command = project::look_at_project(workspace.tree()).check();
     remove_workspace(job_, std::move(workspace));
     return commands_[commit] = command;
   }

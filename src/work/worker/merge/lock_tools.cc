@@ -5,6 +5,7 @@
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "git/workspace/merge_problem.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 #include "workplace/visit.h"
 
@@ -13,27 +14,15 @@ namespace {
 
 constexpr std::chrono::minutes kLockToolTime{2};  // the merge queue waits meanwhile
 
-struct LockTool {
-  std::string_view file;
-  std::string_view command;
-};
-constexpr std::string_view kNpmLock =
-    "npm install --package-lock-only --ignore-scripts --no-audit --fetch-retries=0";
-constexpr LockTool kLockTools[] = {
-    {"package-lock.json", kNpmLock},
-    {"npm-shrinkwrap.json", kNpmLock},
-    {"pnpm-lock.yaml", "pnpm install --lockfile-only --no-frozen-lockfile --ignore-scripts"},
-    {"Cargo.lock", "cargo update --workspace"},
-    {"go.sum", "go mod tidy"},
-    {"uv.lock", "uv lock"}};
-
 }  // namespace
 
 Result<std::string> regenerate_lock_file(const Job& job, const Git& git, const std::string& ours,
                                          const std::string& tree, const std::string& path) {
-  const auto* tool = std::ranges::find(kLockTools, checks::file_name(path), &LockTool::file);
-  if (tool == std::end(kLockTools)) return Error(Code::MergeConflict, "no tool is known for " + path);
-  const std::string command(tool->command);
+  const languages::TextPairs tools = languages::list_of_all(&languages::Ecosystem::lock_tools);
+  const auto tool =
+      std::ranges::find_if(tools, [&](const auto& one) { return one.first == checks::file_name(path); });
+  if (tool == tools.end()) return Error(Code::MergeConflict, "no tool is known for " + path);
+  const std::string command(tool->second);
   job.log.note("regenerating " + path + ": " + command);
   EZ_ASSIGN(const std::string commit, git.text({"commit-tree", tree, "-p", ours, "-m", "Merged manifests"}));
   VisitRequest visit{view_of(job.item, commit)};
@@ -42,7 +31,7 @@ Result<std::string> regenerate_lock_file(const Job& job, const Git& git, const s
   EZ_TRY(provide_environment(job, {landed}, visit.environment.emplace()));
   protocol::WorkItem item = checks::side_item(job.item);
   item.run_command = "cd \"./$EZ_LOCK_FOLDER\"\n" + command;
-  item.env.emplace_back("EZ_LOCK_FOLDER", path.substr(0, path.size() - tool->file.size()));
+  item.env.emplace_back("EZ_LOCK_FOLDER", path.substr(0, path.size() - tool->first.size()));
   item.secrets.clear();
   if (const auto& plan = visit.environment->plan; plan && !item.sandbox.network && item.sandbox.hosts.empty())
     item.sandbox.hosts = plan->wish.network;

@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "base/path_glob.h"
 #include "git/workspace/git_diff.h"
+#include "languages/ecosystem.h"
 #include "protocol/session.h"
 #include "sandbox/files.h"
 
@@ -13,14 +14,12 @@ namespace ez::agents {
 namespace {
 
 constexpr std::string_view kLoosePrefix = "workspace/";
-// What tools make again.
-constexpr std::string_view kGeneratedFolders[] = {
-    ".git", "node_modules", ".venv", "venv", "__pycache__", ".pytest_cache", ".mypy_cache", ".ruff_cache"};
 
 // Adds the name of that folder to `generated`.
 bool is_in_generated_folder(const std::string& path, std::set<std::string>& generated) {
   const std::vector<std::string> parts = path_parts(path);
-  const auto found = std::ranges::find_first_of(parts, kGeneratedFolders);
+  static const auto caches = languages::list_of_all(&languages::Ecosystem::caches);
+  const auto found = std::ranges::find_first_of(parts, caches);
   if (found != parts.end()) generated.insert(*found);
   return found != parts.end();
 }

@@ -6,6 +6,8 @@
 #include <map>
 #include "base/ascii.h"
 #include "git/workspace/git_diff.h"
+#include "languages/ecosystem.h"
+#include "languages/text.h"
 
 namespace ez::agents {
 namespace {
@@ -18,13 +20,9 @@ std::string_view base_name(std::string_view path) {
 
 // What decides how a check runs, whatever it is called with.
 bool is_check_setting(std::string_view path) {
-  static constexpr std::array<std::string_view, 22> kNames{
-      "makefile",          "gnumakefile",     "justfile",     "taskfile.yml", "taskfile.yaml",
-      "package.json",      "tox.ini",         "pytest.ini",   "setup.cfg",    "conftest.py",
-      "noxfile.py",        "rakefile",        ".rspec",       "phpunit.xml",  "phpunit.xml.dist",
-      "ctestconfig.cmake", ".mocharc.json",   ".mocharc.yml", ".coveragerc",  "jest.config.js",
-      "jest.config.ts",    "vitest.config.ts"};
-  return std::find(kNames.begin(), kNames.end(), lower(base_name(path))) != kNames.end();
+  static const auto settings = languages::list_of_all(&languages::Ecosystem::test_settings);
+  static const auto commands = languages::list_of_all(&languages::Ecosystem::command_files);
+  return languages::fits_any(settings, base_name(path)) || languages::fits_any(commands, base_name(path));
 }
 
 bool is_test(std::string_view path) {

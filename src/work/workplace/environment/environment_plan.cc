@@ -7,12 +7,14 @@
 
 #include "config/network_list.h"
 #include "environments/devcontainer.h"
-#include "environments/guess.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/object_cache.h"
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
+#include "languages/ecosystem.h"
+#include "project/commit_tree.h"
+#include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
 
@@ -20,22 +22,11 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxListingBytes = 64 * 1024 * 1024;
-constexpr std::size_t kMaxListedFolders = 500;  // of one level, in which projects are looked for
-
-// One registry that does not answer must not hold a task for long that has not asked for it.
-const std::vector<std::pair<std::string, std::string>>& impatient() {
-  static const std::vector<std::pair<std::string, std::string>> list = {{"npm_config_fetch_retries", "1"},
-                                                                        {"npm_config_fetch_timeout", "30000"},
-                                                                        {"PIP_RETRIES", "1"},
-                                                                        {"CARGO_NET_RETRY", "1"}};
-  return list;
-}
 
 struct TreeEntry {
   std::string path;
   std::string id;
   bool is_file = false;
-  bool is_folder = false;
 };
 
 // "100644 blob <id>\t<path>", each ended by NUL.
@@ -46,7 +37,7 @@ std::vector<TreeEntry> tree_entries(const std::string& listing) {
     const std::size_t blank = line.rfind(' ', tab);
     if (tab == std::string::npos || blank == std::string::npos) continue;
     out.push_back({line.substr(tab + 1), line.substr(blank + 1, tab - blank - 1),
-                   line.find(" blob ") < tab && !line.starts_with("120000"), line.starts_with("040000")});
+                   line.find(" blob ") < tab && !line.starts_with("120000")});
   }
   return out;
 }
@@ -62,26 +53,6 @@ Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& comm
   call.max_output_bytes = kMaxListingBytes;
   EZ_ASSIGN(const std::string listing, text_about_objects(git, call, {commit}));
   return tree_entries(listing);
-}
-
-// The files of `top`, and of its folders down to the depth at which projects are looked for.
-Result<std::vector<std::string>> files_near_top(const Git& git, const std::string& commit,
-                                                std::vector<TreeEntry> top, int depth) {
-  std::vector<std::string> files;
-  for (std::vector<TreeEntry> level = std::move(top);; --depth) {
-    GitCall call;
-    call.arguments = {"--literal-pathspecs", "ls-tree", "-z", "--full-tree", commit, "--"};
-    call.max_output_bytes = kMaxListingBytes;
-    std::size_t folders = 0;
-    for (const TreeEntry& entry : level) {
-      if (entry.is_file) files.push_back(entry.path);
-      if (entry.is_folder && entry.path[0] != '.' && ++folders <= kMaxListedFolders)
-        call.arguments.push_back(entry.path + "/");
-    }
-    if (depth == 0 || folders == 0) return files;
-    EZ_ASSIGN(const std::string listing, text_about_objects(git, call, {commit}));
-    level = tree_entries(listing);
-  }
 }
 
 std::string commands_of(const protocol::WorkItem& item) {
@@ -235,14 +206,11 @@ class EnvironmentPlanner {
     const bool written = !wish.setup.empty();
     const std::string files = plan_.image ? plan_.image->files() : "";
     const std::string path = search_path_in(wish.env);
-    environments::GuessSources sources;
-    EZ_ASSIGN(sources.files,
-              files_near_top(from_.git, from_.commit, top_, written ? 0 : environments::kGuessDepth));
-    sources.text = [&](const std::string& name) {
-      if (written) return std::string();
-      const auto text = file_at(from_.commit, name);
-      return text.ok() ? text->value_or("") : std::string();
-    };
+    EZ_ASSIGN(project::FileTree tree,
+              project::commit_tree(from_.git, from_.commit,
+                                   written ? project::TreeScope{0, false} : project::kNearTop));
+    if (written) tree = project::FileTree(tree.files(), [](const std::string&) { return std::string(); });
+    project::GuessSources sources{tree};
     sources.has_program = [&](std::string_view program) {
       // A setup that is written down may well install the program first.
       return written || plan_.tools->programs.contains(std::string(program)) ||
@@ -250,14 +218,16 @@ class EnvironmentPlanner {
     };
     sources.commands = commands_of(from_.item);
     sources.failure_stops = !plan_.asked_by.empty();
-    const environments::Guess guess = environments::guess(sources);
+    const project::Guess guess = project::guess_setup(sources);
     if (wish.setup.empty() && guess.setup.empty()) {
       for (const std::string& note : guess.notes) from_.log.note("environment: " + line_safe(note));
     }
     if (plan_.asked_by.empty() && !guess.setup.empty()) {
       plan_.guessed = true;
       plan_.asked_by = guess.key[0];
-      wish.env.insert(wish.env.end(), impatient().begin(), impatient().end());
+      // One registry that does not answer must not hold a task for long that has not asked for it.
+      for (const auto& [name, value] : languages::list_of_all(&languages::Ecosystem::few_retries))
+        wish.env.emplace_back(name, value);
       if (has(".devcontainer") || has(".devcontainer.json"))
         plan_.notes.emplace_back(
             "devcontainer.json is used only where an environment names it: `devcontainer: PATH`");
@@ -297,7 +267,7 @@ class EnvironmentPlanner {
     if (files.size() != wish.key.size()) {
       EZ_ASSIGN(files, list_tree(from_.git, from_.commit, wish.key));
     }
-    plan_.files = environments::guess_names();
+    plan_.files = project::guess_names();
     plan_.files.insert(plan_.files.end(), wish.key.begin(), wish.key.end());
     if (!wish.devcontainer.empty()) plan_.files.push_back(wish.devcontainer);
     plan_.files.emplace_back(orchestration::kEnvironmentFile);

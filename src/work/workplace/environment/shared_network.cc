@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "base/authorities.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -12,10 +13,6 @@ namespace {
 
 constexpr std::size_t kMaxAuthorityBytes = 4 << 20;
 constexpr const char* kAuthoritiesFile = "/ez/authorities.pem";
-// Most package managers bring authorities of their own, and each has its way to be told of others.
-constexpr const char* kAuthorityVariables[] = {
-    "SSL_CERT_FILE",  "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE", "PIP_CERT",
-    "CURL_CA_BUNDLE", "GIT_SSL_CAINFO",      "CARGO_HTTP_CAINFO"};
 
 // Of a PEM file, without whatever else it holds: a private key, for one.
 std::string certificates_in(const char* path) {
@@ -68,7 +65,7 @@ void SharedNetwork::join(SandboxSpec& spec) const {
   if (authorities_.empty()) return;
   spec.files.emplace_back(kAuthoritiesFile, authorities_);
   // At the front: what the task says itself holds.
-  for (const char* name : kAuthorityVariables)
+  for (const std::string_view name : languages::list_of_all(&languages::Ecosystem::authority_variables))
     spec.environment.emplace(spec.environment.begin(), name, kAuthoritiesFile);
 }
 

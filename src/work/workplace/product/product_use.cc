@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "base/embedded_file.h"
-#include "environments/product_files.h"
-#include "environments/product_guess.h"
+#include "project/product_guess.h"
 #include "sandbox/files.h"
 
 namespace ez::workplace {
@@ -36,8 +35,8 @@ Result<std::optional<FoundProduct>> find_product(const protocol::WorkItem& item,
     if (!written.ok()) return Error(Code::ProductFailed, written.error().message());
     if (written->product) return std::optional(FoundProduct{*written->product, file});
   }
-  const auto guess = environments::guess_product(
-      {environments::product_files(tree), [&](const std::string& path) { return text_in_tree(tree, path); }});
+  const auto read = [&](const std::string& path) { return text_in_tree(tree, path); };
+  const auto guess = project::guess_product(project::folder_tree(tree, project::kNearTop, read));
   if (!guess) return std::optional<FoundProduct>();
   return std::optional(FoundProduct{{.run = guess->run, .seed = guess->seed}, guess->by});
 }

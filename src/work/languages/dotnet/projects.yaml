@@ -1,0 +1,3 @@
+a solution beside the settings of a Python tool:
+  files: {Shop.sln: "", tox.ini: ""}
+  expect: {language: "C#", check: dotnet test}

@@ -1,0 +1,111 @@
+// All that ez knows of an ecosystem beside its syntax (docs/contributing/languages.md). Every member may be
+// left out. A list is one text with blanks between its entries; a pattern is a regular expression of RE2.
+//
+// Threads: any.
+#pragma once
+
+#include "languages/manifests.h"
+#include "languages/projects.h"
+#include "languages/runners.h"
+#include "languages/toolchain.h"
+
+namespace ez::languages {
+
+using TextPairs = std::vector<std::pair<std::string_view, std::string_view>>;
+
+// In the order in which the rules of all ecosystems are tried. A Procfile counts on a platform, which
+// collects the assets of a framework or compiles the program.
+enum class ProductKind { kFramework, kCompiled, kProcfile, kScript };
+struct ProductRule {
+  ProductKind kind;
+  std::optional<ProductGuess> (*find)(const FileTree& folder);
+};
+
+struct Ecosystem {
+  // Projects.
+  std::string_view manifests;  // names of files that make a subfolder a project
+  std::optional<Project> (*detect)(const FileTree& folder) = nullptr;
+  // Other ways to run the tests, for when the usual one cannot pass.
+  std::vector<Project> (*plainer_checks)(const FileTree& folder, const Project& usual) = nullptr;
+  std::vector<ProductRule> products;
+  // In a package, a server further down is its documentation or a test project. Left out: it has a manifest.
+  bool (*is_package)(const FileTree& folder) = nullptr;
+
+  // Packages.
+  std::optional<Installer> (*installer)(const InstallPlace& place) = nullptr;
+  std::string_view lock_files;           // that the installer reads
+  std::string_view install_settings;     // more files that decide what it installs
+  std::string_view without_installer;    // files for which the user is told to write a `setup`
+  std::string_view needs_network;        // a pattern of commands that cannot run in a check
+  TextPairs lock_tools;                  // a lock file, and the command that updates it after a merge
+  TextPairs few_retries;                 // variables, for a setup that nobody has asked for
+  std::string_view authority_variables;  // that name a file of trusted certificates
+  std::string_view installed;  // names of folders, with stars, that a setup leaves and no commit takes
+  std::string_view caches;     // names of folders that are not kept among a task's loose files
+
+  // What files are to a check: lists as in .gitignore (checks/reading/protected_paths.h).
+  std::string_view generated_files;
+  std::string_view test_settings;
+  std::string_view linter_settings;
+  std::string_view build_files;
+  std::string_view protected_manifests;
+  std::string_view protected_locks;
+  std::string_view test_files;
+  // Whether a change of a protected manifest leaves alone what is run, and how. Left out: it does.
+  bool (*keeps_settings)(const ManifestChange& change) = nullptr;
+  // The files that would be run in place of what that word of a check names.
+  std::vector<std::string> (*stand_ins)(std::string_view word) = nullptr;
+  std::string_view command_files;  // names of other files than `test_settings` that hold test commands
+  // Lists of programs, and of the files from which they take commands without being told to:
+  TextPairs read_in_checks;     // their texts are searched for runners and reports
+  TextPairs read_in_git_hooks;  // with stars
+
+  // Test runners.
+  std::optional<RunnerOptions> (*runner_options)(const RunnerCommand& command) = nullptr;
+  RunnerHook hook;
+  std::vector<std::unique_ptr<ResultLines> (*)(RunnerOutput&)> result_lines;
+  std::string_view report_folders;      // a pattern of the names of folders with JUnit or TAP reports
+  std::string_view reports_in_modules;  // a pattern of commands that leave such folders in subfolders too
+  std::string_view report_lookalikes;   // a pattern of XML that has <testsuite> and is no report
+  std::string_view runs_no_tests;       // a pattern of commands that are meant to run none
+  std::string_view found_no_tests;      // a pattern of a runner's summary, also for `grep -E`
+  std::string_view build_failures;      // a pattern of output: something did not compile or load
+  std::string_view test_is_file;  // a pattern of names: files that a runner lists when it ran no test of them
+
+  // The toolchain.
+  std::string_view programs;           // that sandboxes get from PATH
+  std::string_view packaged_programs;  // parts of paths: links on PATH that lead there are taken too
+  std::vector<ManagedTool> tools;
+  std::vector<InstallationKind> installations;
+  TextPairs libraries;  // how a program's name begins, and what it needs of a shared prefix such as ~/.local
+  std::string_view proxies;  // programs of version managers that stand in for tools
+  std::vector<DefaultVersion> (*behind_proxies)(const std::filesystem::path& folder_of_path) = nullptr;
+  // Installed interpreters among which that program chooses by itself.
+  Paths (*interpreters_of)(std::string_view program) = nullptr;
+  ToolPrelude (*prelude)(const std::filesystem::path& program, std::string_view interpreter) = nullptr;
+  std::string_view credentials;  // paths below the home folder that no sandbox sees
+};
+
+#define EZ_LANGUAGE(name)                            \
+  namespace name {                                   \
+  [[nodiscard]] std::vector<Ecosystem> ecosystems(); \
+  }
+#include "languages/list.def"
+#undef EZ_LANGUAGE
+
+// In the order of the list, and last what belongs to no language.
+[[nodiscard]] const std::vector<Ecosystem>& all_ecosystems();
+// By the ecosystem whose manifest it is.
+[[nodiscard]] bool keeps_settings(const ManifestChange& change);
+// One member of all ecosystems together.
+[[nodiscard]] std::vector<std::string_view> list_of_all(std::string_view Ecosystem::*member);
+[[nodiscard]] std::string pattern_of_all(std::string_view Ecosystem::*member);
+template <typename Entry>
+[[nodiscard]] std::vector<Entry> list_of_all(std::vector<Entry> Ecosystem::*member) {
+  std::vector<Entry> all;
+  for (const Ecosystem& one : all_ecosystems())
+    all.insert(all.end(), (one.*member).begin(), (one.*member).end());
+  return all;
+}
+
+}  // namespace ez::languages

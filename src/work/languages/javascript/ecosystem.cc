@@ -1,0 +1,157 @@
+// JavaScript and TypeScript: Node.js with npm, pnpm, Yarn or Bun, and Deno.
+#include "base/value_members.h"
+#include "languages/javascript/parts.h"
+
+namespace ez::languages::javascript {
+namespace {
+
+std::optional<Project> detect_node(const FileTree& folder) {
+  if (!folder.has("package.json")) return std::nullopt;
+  Project out;
+  out.language = folder.has("tsconfig.json") ? "TypeScript" : "JavaScript";
+  out.known_by = "package.json";
+  out.manager = folder.has("pnpm-lock.yaml")                        ? "pnpm"
+                : folder.has("yarn.lock")                           ? "yarn"
+                : folder.has("bun.lock") || folder.has("bun.lockb") ? "bun"
+                                                                    : "npm";
+  out.programs = {out.manager};
+  if (out.manager != "bun") out.programs.emplace_back("node");
+  const Value file = folder.document("package.json");
+  const std::string test(member_at(file, "scripts").string_or("test", ""));
+  if (test.empty() || test.find("no test specified") != std::string::npos) return out;
+  const auto any = [&](const char* name) {
+    const Value* packages = file.find(name);
+    return packages != nullptr && packages->is_map() && !packages->as_map().empty();
+  };
+  if (any("dependencies") || any("devDependencies")) {
+    out.network = true;
+    out.test.push_back(out.manager == "npm"
+                           ? folder.has("package-lock.json") ? "npm ci" : "npm install --no-package-lock"
+                       : out.manager == "yarn" ? "yarn install --frozen-lockfile"
+                                               : out.manager + " install --frozen-lockfile");
+  }
+  out.test_name = out.verify = out.manager == "bun" ? "bun run test" : out.manager + " test";
+  out.test.push_back(out.test_name);
+  out.passes_empty = true;
+  out.evidence = Evidence::kTests;
+  return out;
+}
+
+std::vector<Project> plainer_node_checks(const FileTree& folder, const Project& usual) {
+  const Value file = folder.document("package.json");
+  const auto lists = [&](const char* list, const std::string& name) {
+    return member_at(file, list).find(name) != nullptr;
+  };
+  std::vector<Project> checks;
+  for (const char* script : {"tests-only", "test-only", "test:only", "test:unit", "test-unit", "unit"}) {
+    if (checks.empty() && lists("scripts", script))
+      checks.emplace_back(usual).verify = usual.manager + " run " + script;
+  }
+  if (checks.empty() && (lists("scripts", "pretest") || lists("scripts", "posttest")))
+    checks.emplace_back(usual).verify = "npm test --ignore-scripts";
+  for (const std::string runner : {"vitest run", "jest", "mocha", "ava"}) {
+    if (lists("devDependencies", runner.substr(0, runner.find(' '))))
+      checks.emplace_back(usual).verify = "npx --no-install " + runner;
+  }
+  return checks;
+}
+
+bool keeps_node_settings(const ManifestChange& change) {
+  return keeps_scripts_and(
+      change, "jest mocha ava tap c8 nyc babel eslintConfig eslintIgnore prettier config workspaces");
+}
+
+constexpr std::string_view kNpmLock =
+    "npm install --package-lock-only --ignore-scripts --no-audit --fetch-retries=0";
+
+std::optional<Project> detect_deno(const FileTree& folder) {
+  if (!folder.has_any("deno.json deno.jsonc")) return std::nullopt;
+  return tested_by("JavaScript", "deno.json", "deno", {"deno test"});
+}
+
+Ecosystem deno() {
+  Ecosystem out;
+  out.detect = detect_deno;
+  out.without_installer = "deno.lock";
+  out.programs = "deno";
+  out.tools = {{"deno", "deno", "--version", 1}};
+  return out;
+}
+
+}  // namespace
+
+std::optional<Installer> javascript_installer(const InstallPlace& place) {
+  const FileTree& files = place.files;
+  const auto by = [](const std::string& file, const std::string& program, const std::string& command) {
+    Installer out{file, file != "package.json", program, "npm"};
+    out.setup = command;
+    out.title = command.substr(0, command.find(" -"));
+    return out;
+  };
+  if (files.has("pnpm-lock.yaml")) return by("pnpm-lock.yaml", "pnpm", "pnpm install --frozen-lockfile");
+  if (files.has("yarn.lock")) {
+    return by("yarn.lock", "yarn",
+              files.has(".yarnrc.yml") ? "yarn install --immutable" : "yarn install --frozen-lockfile");
+  }
+  if (const std::string lock = files.first("package-lock.json npm-shrinkwrap.json"); !lock.empty())
+    return by(lock, "npm", "npm ci --no-audit --no-fund");
+  if (const std::string lock = files.first("bun.lock bun.lockb"); !lock.empty())
+    return by(lock, "bun", "bun install --frozen-lockfile");
+  if (!files.has("package.json")) return std::nullopt;
+  const Value manifest = files.document("package.json");
+  if (manifest.is_null()) return std::nullopt;
+  const auto lists = [&](const char* name) {
+    const Value* list = manifest.find(name);
+    return list != nullptr && (list->is_list() || (list->is_map() && !list->as_map().empty()));
+  };
+  if (files.has("pnpm-workspace.yaml")) return by("package.json", "pnpm", "pnpm install --no-lockfile");
+  if (!lists("dependencies") && !lists("devDependencies") && !lists("workspaces")) return std::nullopt;
+  if (std::string(manifest.string_or("packageManager", "")).starts_with("pnpm@") && place.has_program("pnpm"))
+    return by("package.json", "pnpm", "pnpm install --no-lockfile");
+  return by("package.json", "npm", "npm install --no-package-lock --no-audit --no-fund");
+}
+
+std::vector<Ecosystem> ecosystems() {
+  Ecosystem out;
+  out.manifests = "package.json";
+  out.detect = detect_node;
+  out.plainer_checks = plainer_node_checks;
+
+  out.installer = javascript_installer;
+  out.lock_files = "pnpm-lock.yaml yarn.lock package-lock.json npm-shrinkwrap.json bun.lock bun.lockb";
+  out.install_settings = ".npmrc .yarnrc.yml pnpm-workspace.yaml";
+  out.needs_network = "npm ci";
+  out.lock_tools = {{"package-lock.json", kNpmLock},
+                    {"npm-shrinkwrap.json", kNpmLock},
+                    {"pnpm-lock.yaml", "pnpm install --lockfile-only --no-frozen-lockfile --ignore-scripts"}};
+  out.few_retries = {{"npm_config_fetch_retries", "1"}, {"npm_config_fetch_timeout", "30000"}};
+  out.authority_variables = "NODE_EXTRA_CA_CERTS";
+  out.installed = out.caches = "node_modules";
+
+  out.generated_files = "node_modules/ .eslintcache";
+  out.test_settings =
+      "jest.config.* jest.setup.* vitest.config.* vitest.setup.* playwright.config.* karma.conf.* .mocharc* "
+      ".nycrc* .c8rc* __mocks__/ .npmrc .yarnrc*";
+  out.linter_settings =
+      ".eslintrc* .eslintignore eslint.config.* biome.json* .prettierrc* .prettierignore tsconfig*.json";
+  out.protected_manifests = out.command_files = "package.json";
+  out.protected_locks = "package-lock.json npm-shrinkwrap.json yarn.lock pnpm-lock.yaml bun.lock*";
+  out.test_files = "__tests__/";
+  out.keeps_settings = keeps_node_settings;
+  out.read_in_checks = {{"npm pnpm yarn", "package.json .npmrc"},
+                        {"jest", "jest.config.js jest.config.ts jest.config.mjs"},
+                        {"vitest", "vitest.config.js vitest.config.ts vitest.config.mjs"}};
+  out.read_in_git_hooks = {
+      {"husky-run", ".huskyrc* husky.config.*"},
+      {"npm npx pnpm yarn bun bunx lint-staged", "package.json .npmrc .yarnrc* .pnpmfile.cjs node_modules/*"},
+      {"lint-staged", ".lintstagedrc* lint-staged.config.*"},
+      {"commitlint", ".commitlintrc* commitlint.config.*"},
+      {"eslint", ".eslintrc* eslint.config.*"},
+      {"prettier", ".prettierrc* prettier.config.*"}};
+  add_products(out);
+  add_runners(out);
+  add_toolchain(out);
+  return {out, deno()};
+}
+
+}  // namespace ez::languages::javascript

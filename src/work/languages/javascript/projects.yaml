@@ -1,0 +1,21 @@
+the lock file names the package manager:
+  files: {package.json: '{"scripts": {"test": "jest"}}', pnpm-lock.yaml: "", tsconfig.json: ""}
+  expect: {language: TypeScript, check: pnpm test, installs: pnpm install}
+a manifest with a byte order mark:
+  files: {package.json: "\uFEFF{\"scripts\": {\"test\": \"node --test\"}}"}
+  expect: {check: npm test, installs: ""}
+a server without tests:
+  files: {package.json: '{"scripts": {"start": "node ."}, "dependencies": {"koa": "2"}}', deploy.sh: ""}
+  expect: {language: JavaScript, check: "", starts: npm start}
+Deno:
+  files: {deno.jsonc: "", package.json: "{}"}
+  expect: {check: deno test}
+TAP:
+  output: "1..3\nok 1 - a\nnot ok 2 - b\nok 3 - c # SKIP\n"
+  expect: {passed: a, failed: b, skipped: c}
+the spec reporter:
+  output: "✔ a (1ms)\n✖ b (2ms)\nℹ tests 2\n"
+  expect: {passed: a, failed: b}
+settings of Jest:
+  change: {file: package.json, before: "{}", after: '{"jest": {"testMatch": []}}'}
+  expect: {settings: changed}

@@ -1,0 +1,199 @@
+// Python, tested with pytest or unittest.
+#include <algorithm>
+#include "base/re2_text.h"
+#include "languages/python/packages.h"
+#include "languages/python/parts.h"
+#include "languages/text.h"
+
+namespace ez::languages::python {
+namespace {
+
+// Whether `unittest discover`, begun in `top`, runs this file's tests. What it does not find, it passes.
+bool discovered(const FileTree& folder, const std::string& file, const std::filesystem::path& top) {
+  for (std::filesystem::path at = std::filesystem::path(file).parent_path(); at != top;
+       at = at.parent_path()) {
+    if (at.empty() || !folder.has(at.string() + "/__init__.py")) return false;
+  }
+  return ("\n" + folder.text(file)).find("\ndef test") == std::string::npos;
+}
+
+// How unittest finds all the tests; empty: it does not.
+std::string unittest_command(const FileTree& folder, const std::vector<std::string>& tests) {
+  if (tests.empty()) return {};
+  for (const std::string top : {"", "tests", "test", "src"}) {
+    if (std::ranges::all_of(tests, [&](const std::string& file) { return discovered(folder, file, top); }))
+      return "-m unittest discover" + (top.empty() ? "" : " -s " + top);
+  }
+  return {};
+}
+
+// The lines that install what the tests import, if anything.
+void with_pip(const FileTree& folder, Project& out, bool pytest, const PythonPackages& packages) {
+  std::string declared = folder.has("requirements.txt") ? " -r requirements.txt" : "";
+  for (const std::string& list : packages.pip_lists()) declared += list;
+  declared += packages.pip_project();
+  if (declared.empty() && !pytest) return;
+  out.test = {"python3 -m venv .venv", ". .venv/bin/activate"};
+  if (!packages.groups.empty()) out.test.emplace_back("pip install --quiet 'pip>=25.1'");  // for --group
+  out.test.push_back(std::string("pip install --quiet") + (pytest ? " pytest" : "") + declared);
+  if (declared.empty()) out.setup = out.test;  // a worker installs what is declared
+}
+
+std::optional<Project> detect_python(const FileTree& folder) {
+  const std::string known_by = folder.first("pyproject.toml setup.py setup.cfg requirements.txt tox.ini");
+  const std::vector<std::string> tests = folder.files("test_", ".py");
+  if (known_by.empty() && tests.empty()) return std::nullopt;
+  const PythonPackages packages = python_packages(folder);
+  Project out;
+  out.language = "Python";
+  out.known_by = known_by.empty() ? "test_*.py" : known_by;
+  out.programs = {"python3"};
+  out.evidence = packages.is_package ? Evidence::kSources : Evidence::kTools;
+  const std::string single = tests.empty() ? folder.first("test.py tests.py") : "";
+  if (tests.empty() && folder.files("", "_test.py").empty() && single.empty()) return out;
+  out.tests_at_top = std::ranges::any_of(tests, [](const std::string& file) {
+    return !contains(file, "/") || file.starts_with("tests/") || file.starts_with("test/");
+  });
+  // Without a manifest, or further down beside mere settings, they may test the scripts of another project.
+  const bool are_its_own = !known_by.empty() && (packages.is_package || packages.names_pytest ||
+                                                 out.tests_at_top || folder.has("requirements.txt"));
+  out.evidence = are_its_own ? Evidence::kTests : Evidence::kSources;
+  const std::string unittest = single.empty()                   ? unittest_command(folder, tests)
+                               : discovered(folder, single, "") ? "-m unittest discover"
+                                                                : "";
+  const bool pytest = unittest.empty() || packages.names_pytest;
+  out.passes_empty = !pytest;
+  const std::string runner = pytest ? "pytest" + (single.empty() ? "" : " " + single) : "python " + unittest;
+  out.registry = "pypi";
+  out.manager = folder.has("uv.lock") ? "uv" : folder.has("poetry.lock") ? "poetry" : "pip";
+  if (out.manager == "pip") {
+    with_pip(folder, out, pytest, packages);
+    out.test_name = out.verify = pytest ? "python3 -m " + runner : "python3 " + unittest;
+  } else if (out.manager == "uv") {
+    out.test_name = "uv run" + packages.uv_options() + " " + runner;
+    out.verify = "uv run --no-sync " + runner;  // it would build the project again, from the network
+  } else {
+    out.test = {"poetry install --quiet" + packages.poetry_options()};
+    out.test_name = out.verify = "poetry run " + runner;
+  }
+  if (out.manager != "pip") out.programs = {out.manager};
+  out.network = out.manager != "pip" || !out.test.empty();
+  out.test.push_back(out.test_name);
+  return out;
+}
+
+std::vector<Project> plainer_python_checks(const FileTree& folder, const Project& usual) {
+  Project plain = usual;
+  plain.verify = "python3 -m pytest -o addopts=";  // these often need plugins, or demand coverage
+  if (usual.manager != "pip") {
+    with_pip(folder, plain, true, python_packages(folder));
+    plain.setup = plain.test;
+  }
+  return {plain};
+}
+
+// Of setup.cfg: all but the sections that describe the package and what it depends on.
+std::string tool_sections(std::string_view text) {
+  static const RE2 kSection(R"(^\s*\[+\s*([^\]]*?)\s*\]+\s*(?:#.*)?$)");
+  static const RE2 kDecides(R"(^\s*entry.points\b)");
+  std::string out;
+  bool decides = true;
+  for (const std::string_view line : lines_of(text)) {
+    if (std::string name; RE2::PartialMatch(re2_text(line), kSection, &name))
+      decides = !is_listed("metadata options options.extras_require", name);
+    if (!line.empty() && (decides || RE2::PartialMatch(re2_text(line), kDecides)))
+      out.append(line).push_back('\n');
+  }
+  return out;
+}
+
+bool keeps_python_settings(const ManifestChange& change) {
+  if (change.name == "setup.cfg") return tool_sections(change.before) == tool_sections(change.after);
+  return change.name != "pyproject.toml" ||
+         changes_only(change,
+                      R"(^(project\.|dependency-groups\.|tool\.(poetry\.|uv|setuptools))|dependenc[^.]*\..)",
+                      R"(\.entry.points\.|^tool\.poetry\.(plugins|source|scripts|build)\.)");
+}
+
+// `python3 -m NAME` looks into the current folder first.
+std::vector<std::string> modules_in_place_of(std::string_view word) {
+  if (!is_listed("pytest unittest doctest nose2 tox nox coverage mypy ruff flake8 pylint black", word))
+    return {};
+  return {"/" + std::string(word) + ".py", "/" + std::string(word) + "/__*__.py"};
+}
+
+// The summaries of pytest and unittest, which name only failures.
+class SummaryLines final : public ResultLines {
+ public:
+  using ResultLines::ResultLines;
+  void read(std::string_view line) override;
+
+ private:
+  TestCollector& summary_ = output_.unless_hooked["python"];
+};
+
+void SummaryLines::read(std::string_view line) {
+  static const RE2 kPytest(R"((?:FAILED|ERROR) (\S+\.py)::(.+?)(?: - (.*))?)");
+  static const RE2 kUnittest(R"((?:FAIL|ERROR): (\w+) \(([\w.]+)\))");
+  static const RE2 kCount(R"(Ran (\d+) tests? in [\d.]+s)");
+  std::string suite, name, message;
+  if (line.starts_with("Ran ") && RE2::FullMatch(re2_text(line), kCount, &name)) {
+    summary_.reported = true;
+    summary_.results.partial = summary_.results.partial || name != "0";
+  }
+  if (!line.starts_with("FAIL") && !line.starts_with("ERROR")) return;
+  if (RE2::FullMatch(re2_text(line), kUnittest, &name, &suite)) {
+    if (suite.ends_with("." + name)) suite.resize(suite.size() - name.size() - 1);
+  } else if (!RE2::FullMatch(re2_text(line), kPytest, &suite, &name, &message)) {
+    return;
+  }
+  summary_.results.partial = true;
+  if (suite.starts_with("unittest.loader.")) {
+    summary_.results.broken = true;
+  } else {
+    summary_.add(suite, name, TestOutcome::kFailed, message,
+                 line.starts_with("ERROR") ? FailureKind::kError : FailureKind::kUntold);
+  }
+}
+
+}  // namespace
+
+std::vector<Ecosystem> ecosystems() {
+  Ecosystem out;
+  out.manifests = "pyproject.toml setup.py";
+  out.detect = detect_python;
+  out.plainer_checks = plainer_python_checks;
+
+  out.generated_files =
+      "__pycache__/ *.pyc .pytest_cache/ .mypy_cache/ .ruff_cache/ .tox/ .venv/ /venv/ *.egg-info/ "
+      "*.dist-info/";
+  out.test_settings =
+      "conftest.py pytest.ini .pytest.ini pytest.toml .pytest.toml tox.ini noxfile.py .coveragerc "
+      "sitecustomize.py usercustomize.py";
+  out.linter_settings = "ruff.toml .ruff.toml .flake8 .pylintrc mypy.ini .mypy.ini pyrightconfig.json";
+  out.protected_manifests = "pyproject.toml setup.cfg requirements*.txt Pipfile";
+  out.protected_locks = "uv.lock poetry.lock Pipfile.lock";
+  out.keeps_settings = keeps_python_settings;
+  out.stand_ins = modules_in_place_of;
+  out.command_files = "setup.cfg";
+  out.read_in_checks = {{"pipenv", ".env"}};
+  out.read_in_git_hooks = {{"tox nox", "tox.ini noxfile.py"},
+                           {"pip pip3 uv poetry", "pyproject.toml setup.py"}};
+
+  out.hook = {
+      .variable = "PYTHONPATH",
+      .separator = ':',
+      .value = "/ez/hooks",
+      .wanted_by = R"(python|pytest|py\.test|unittest|\b(?:coverage|tox|nox|hatch|poetry|pdm|uv)\b|\.py\b)",
+      .prevented_by = "PYTHONPATH"};
+  out.result_lines = {make_lines<SummaryLines>};
+  out.runs_no_tests = R"(-eq 5\b|= 5\b|--testmon)";
+  out.found_no_tests = "^Ran 0 tests";
+  out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
+  add_installer(out);
+  add_products(out);
+  add_toolchain(out);
+  return {out};
+}
+
+}  // namespace ez::languages::python

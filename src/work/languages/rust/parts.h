@@ -1,0 +1,10 @@
+// The parts of the ecosystem that have files of their own.
+#pragma once
+
+#include "languages/ecosystem.h"
+
+namespace ez::languages::rust {
+
+void add_runners(Ecosystem& out);
+
+}  // namespace ez::languages::rust

@@ -1,0 +1,27 @@
+// A folder of shell scripts.
+#include "languages/ecosystem.h"
+
+namespace ez::languages::shell {
+namespace {
+
+std::optional<Project> detect_scripts(const FileTree& folder) {
+  if (folder.files("", ".sh").empty()) return std::nullopt;
+  Project out;
+  out.language = "shell";
+  out.known_by = "*.sh";
+  out.programs = {"bash"};
+  out.test = {"git ls-files -z '*.sh' | xargs -0 -r -n 1 bash -n"};
+  out.test_name = "bash -n";
+  return out;  // without `verify`: the syntax of scripts says nothing about a change
+}
+
+}  // namespace
+
+std::vector<Ecosystem> ecosystems() {
+  Ecosystem out;
+  out.detect = detect_scripts;
+  out.linter_settings = ".shellcheckrc";
+  return {out};
+}
+
+}  // namespace ez::languages::shell

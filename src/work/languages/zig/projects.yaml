@@ -1,0 +1,3 @@
+a build file:
+  files: {build.zig: ""}
+  expect: {language: Zig, check: zig build test}
