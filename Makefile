@@ -1,7 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
-.PHONY: client install package reference screenshots help setup dev build asan demo test lint bench live soak mutate clean sim
+.PHONY: client install package prompts reference screenshots help setup dev build asan demo test lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -38,6 +38,8 @@ screenshots: build ## Every page of the console as PNG, in build/screenshots; re
 	@cp build/screenshots/review-light.png docs/console.png
 reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
+prompts: build ## Write the snapshots of what agents are told anew
+	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 python3 -B -m unittest test_new test_prompts
 lint: setup    ## The rules of the house, and linters over what changed
 	@scripts/setup scripts/packages.lint
 	@scripts/lint

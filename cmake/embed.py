@@ -55,6 +55,8 @@ def main(out: str, space: str, function: str, *paths: str) -> None:
     text.append(f"}}  // namespace {space}\n")
     with open(out, "w", encoding="ascii") as file:
         file.write("\n".join(text))
+    if sources != list(paths):  # a new file changes its folder
+        sources += sorted({*paths, *map(os.path.dirname, sources)})
     with open(f"{out}.d", "w", encoding="utf-8") as file:
         file.write(f"{out}: " + " ".join(path.replace(" ", "\\ ") for path in sources) + "\n")
 

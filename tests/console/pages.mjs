@@ -130,7 +130,7 @@ test("a description becomes a plan, which is edited and started", async () => {
   await page.reload(); // loses nothing
   await page.getByRole("button", { name: "Register and go on" }).click();
   await page.getByRole("alert").getByText("dependancies").waitFor();
-  await file.fill(planned.replace("name: shop", "name: bakery"));
+  await file.fill(planned.replace("name: a-shop", "name: bakery"));
   await page.getByRole("button", { name: "Register and go on" }).click();
   await page.getByLabel(/^repo/).fill(world.repository);
   await page.getByRole("button", { name: "Start the run" }).click();

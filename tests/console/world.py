@@ -202,7 +202,7 @@ class World:
     def __init__(self, agents: int = 4) -> None:
         self.sandbox = Sandbox()
         root = self.sandbox.root
-        plans = planner_cassette.write(root / "plans.jsonl", [planner_cassette.GOOD] * 3)
+        plans = planner_cassette.write(root / "plans.jsonl", planner_cassette.GOOD * 3)
         (root / "rules.yaml").write_text(RULES)
         (root / "telemetry.yaml").write_text("interval: 1s\nalerts: {rules: [rules.yaml]}\n")
         self.server = Server(self.sandbox.data, agents=agents, extra=[

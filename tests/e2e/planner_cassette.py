@@ -6,52 +6,35 @@ from pathlib import Path
 
 MODEL = "claude-opus-5-5"
 HEADER = {"ez_cassette": 1, "match": {"ignore": ["system", "tools", "tool_choice", "messages", "max_tokens"]},
-          "note": "Written by hand for tests/e2e/test_new.py. The files of its answers are the test's own."}
+          "note": "Written by hand for tests/e2e/test_new.py. The plans of its answers are the test's own."}
 
-GOOD = """name: shop
-description: A shop made of one file.
-inputs:
-  repo: {type: git}
-repository: ${{ inputs.repo }}
-budget: {cost_usd: 5}
-defaults: {on_failure: fail, retry: {max_attempts: 1}}
-tasks:
-  - id: ground
-    workspace: write
-    run: echo shop > shop.txt
-    verify: grep -q shop shop.txt
-  - id: page
-    dependencies: [ground]
-    workspace: write
-    run: echo page > page.txt
-    verify: test -s page.txt
-  - id: look
-    dependencies: [ground]
-    when: "false"
-    agent: {type: claude}
-    workspace: read
-    prompt: Look whether the shop is pretty.
-"""
-NOT_YAML = "name: shop\ntasks: [\n  - {id: a\n"
-NOT_VALID = "name: shop\nrepository: /r\ntasks:\n  - {id: a, run: x, dependancies: [b]}\n"
+SUMMARY = "It sells things."
+CALLS = [("add_requirement", {"id": "R1", "text": "The shop has a page.", "check": "grep -q page page.txt"}),
+         ("add_task", {"id": "ground", "run": "echo shop > shop.txt", "verify": "grep -q shop shop.txt"}),
+         ("add_task", {"id": "page", "dependencies": ["ground"], "run": "echo page > page.txt", "requirements": ["R1"]})]
+# The turns of one answer each: a list of calls, or words.
+GOOD = [CALLS, SUMMARY]
+ONLY_WORDS = ["Here you are."]
+NOT_VALID = [[("add_task", {"id": "a", "run": "x", "dependancies": ["b"]})], SUMMARY]
 
 
-def answer(file: str, summary: str = "It sells things.", model: str = MODEL) -> dict:
-    return {"id": "msg_1", "type": "message", "role": "assistant", "model": model, "stop_reason": "tool_use",
+def answer(turn: list | str) -> dict:
+    says = isinstance(turn, str)
+    return {"id": "msg_1", "type": "message", "role": "assistant", "model": MODEL, "stop_reason": "end_turn" if says else "tool_use",
             "stop_sequence": None, "usage": {"input_tokens": 3000, "output_tokens": 1000},
-            "content": [{"type": "tool_use", "id": "toolu_1", "name": "propose_workflow",
-                         "input": {"file": file, "summary": summary, "sizes": [{"task": "look", "size": "small"}]}}]}
+            "content": [{"type": "text", "text": turn}] if says else [
+                {"type": "tool_use", "id": f"call_{n}", "name": name, "input": arguments} for n, (name, arguments) in enumerate(turn)]}
 
 
-def write(path: Path, files: list[str]) -> Path:
+def write(path: Path, turns: list) -> Path:
     body = {"model": MODEL}
     text = json.dumps(body, sort_keys=True, separators=(",", ":"))
     digest = hashlib.sha256(f"POST /v1/messages\n{text}".encode()).hexdigest()
     lines = [json.dumps(HEADER)]
-    for file in files:
+    for turn in turns:
         lines.append(json.dumps({
             "request": {"method": "POST", "path": "/v1/messages", "hash": digest, "body": body},
             "answer": {"status": 200, "headers": {"content-type": "application/json"}, "stream": False,
-                       "chunks": [json.dumps(answer(file))]}}))
+                       "chunks": [json.dumps(answer(turn))]}}))
     path.write_text("\n".join(lines) + "\n")
     return path

@@ -9,7 +9,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import planner_cassette
 from harness import EZ, Problem, Sandbox, Server, ez, git, make_repository, wait_until
-from planner_cassette import GOOD, NOT_VALID, NOT_YAML
+from planner_cassette import CALLS, GOOD, NOT_VALID, ONLY_WORDS, SUMMARY
+from prompt_snapshots import assert_snapshot, text_of
 from terminal import Terminal
 
 KEYS = ("CLAUDE_API_KEY", "ANTHROPIC_API_KEY", "OPENAI_API_KEY", "DEEPSEEK_API_KEY", "MISTRAL_API_KEY", "GEMINI_API_KEY",
@@ -25,9 +26,9 @@ PRICES = {"dated": "2026-11-22", "models": [
 
 
 class Provider:
-    """Answers with prepared files, or lists of calls of other tools, in the Messages dialect, and keeps what it was asked."""
+    """Answers with prepared turns in the Messages dialect, and keeps what it was asked."""
 
-    def __init__(self, files: list):
+    def __init__(self, turns: list):
         self.asked: list[dict] = []
         provider = self
 
@@ -36,11 +37,7 @@ class Provider:
 
             def do_POST(self):
                 provider.asked.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-                answer = planner_cassette.answer(given := files[len(provider.asked) - 1])
-                if isinstance(given, list):
-                    answer["content"] = [{"type": "tool_use", "id": f"call_{n}", "name": name, "input": arguments}
-                                         for n, (name, arguments) in enumerate(given)]
-                body = json.dumps(answer).encode()
+                body = json.dumps(planner_cassette.answer(turns[len(provider.asked) - 1])).encode()
                 self.send_response(200)
                 self.send_header("Content-Type", "application/json")
                 self.send_header("Content-Length", str(len(body)))
@@ -72,9 +69,9 @@ class NewTest(unittest.TestCase):
             self.addCleanup(lambda name=name, value=os.environ.get(name): value and os.environ.__setitem__(name, value))
             os.environ.pop(name, None)
 
-    def new(self, *arguments: str, files: list[str] | None = None, env: dict | None = None):
-        if files is not None:
-            cassette = planner_cassette.write(self.box.root / "plan.jsonl", files)
+    def new(self, *arguments: str, turns: list | None = None, env: dict | None = None):
+        if turns is not None:
+            cassette = planner_cassette.write(self.box.root / "plan.jsonl", turns)
             arguments = (*arguments, "--cassette", str(cassette), "--cassette-mode", "strict")
         return ez("new", *arguments, data=self.box.data, cwd=self.here, env=self.variables | (env or {}))
 
@@ -84,28 +81,28 @@ class NewTest(unittest.TestCase):
         (self.box.data / "prices.json").write_text(json.dumps(PRICES))
 
     def test_wrong_twice_then_good(self):
-        done = self.new("a shop", files=[NOT_YAML, NOT_VALID, GOOD])
+        done = self.new("a shop", turns=ONLY_WORDS + NOT_VALID + GOOD)
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("its file has", done.stderr)
-        self.assertIn("did you mean `dependencies`", done.stderr)
-        self.assertEqual((self.here / "shop.yaml").read_text(), GOOD)
-        for part in ("ground", "page", "About $", "may spend at most $5.00", "It sells things.", "Planning cost $0.00",
-                     "3 answers", "Written to shop.yaml"):
+        self.assertIn("its plan was not taken", done.stderr)
+        self.assertIn("dependancies", done.stderr)
+        self.assertIn("- edit: add_task\n      id: ground\n", (self.here / "a-shop.yaml").read_text())
+        for part in ("ground", "R1: The shop has a page.", "About $", "may spend at most $20.00", "It sells things.", "Planning cost $0.00",
+                     "3 answers", "Written to a-shop.yaml"):
             self.assertIn(part, done.stdout)
-        self.assertEqual(ez("workflow", "validate", "shop.yaml", cwd=self.here).returncode, 0)
+        self.assertEqual(ez("workflow", "validate", "a-shop.yaml", cwd=self.here).returncode, 0)
         # The same again: no file is ever written over.
-        again = self.new("a shop", "--json", files=[GOOD])
-        self.assertEqual(json.loads(again.stdout)["file"], "shop-2.yaml")
-        self.assertEqual(sorted(path.name for path in self.here.iterdir()), ["shop-2.yaml", "shop.yaml"])
+        again = self.new("a shop", "--json", turns=GOOD)
+        self.assertEqual(json.loads(again.stdout)["file"], "a-shop-2.yaml")
+        self.assertEqual(sorted(path.name for path in self.here.iterdir()), ["a-shop-2.yaml", "a-shop.yaml"])
 
     def test_a_model_that_keeps_failing(self):
-        done = self.new("a shop", "--tries", "2", files=[NOT_YAML, NOT_VALID, GOOD])
+        done = self.new("a shop", "--tries", "2", turns=ONLY_WORDS + NOT_VALID + GOOD)
         self.assertEqual(done.returncode, 1)
         self.assertIn("PLAN_INVALID", done.stderr)
         self.assertIn("in 2 answers", done.stderr)
         self.assertEqual(list(self.here.iterdir()), [])
         # A strict cassette whose answers are used up says so.
-        missed = self.new("a shop", "--json", files=[NOT_YAML])
+        missed = self.new("a shop", "--json", turns=ONLY_WORDS)
         self.assertEqual(json.loads(missed.stdout)["code"], "CASSETTE_MISS")
 
     def test_without_a_key(self):
@@ -120,7 +117,7 @@ class NewTest(unittest.TestCase):
 
     def test_what_cannot_be_done_costs_nothing(self):
         (self.here / "mine.yaml").write_text("mine")
-        provider = Provider([GOOD])
+        provider = Provider(GOOD)
         self.addCleanup(provider.close)
         self.configure(provider)
         key = {"EZ_TEST_KEY": "sk-test-0123456789"}
@@ -134,6 +131,7 @@ class NewTest(unittest.TestCase):
                                 (("a shop", "--run", "--yes"), "in no git repository"),
                                 (("a shop", "--input", "repo=nowhere"), "REPOSITORY_INVALID"),
                                 (("a shop", "--input", f"repo=file://{self.here}/nowhere"), "cannot be read"),
+                                (("a shop", "--run", "--yes", "-i", "no name=1", "-i", f"repo={make_repository(self.box.root / 'repo')}"), "no name"),
                                 (("@nowhere.md",), "nowhere.md")):
             with self.subTest(arguments=arguments):
                 done = self.new(*arguments, env=key)
@@ -146,7 +144,8 @@ class NewTest(unittest.TestCase):
         self.assertEqual(provider.asked, [])
 
     def test_a_provider_is_asked_through_the_gateway(self):
-        provider = Provider([NOT_VALID, GOOD])
+        look = ("add_task", {"id": "look", "prompt": "Make it pretty.", "verify": "test -s style.css"})
+        provider = Provider([*NOT_VALID, [*CALLS, look], SUMMARY])
         self.addCleanup(provider.close)
         self.configure(provider)
         (self.here / "idea.md").write_text("A shop for chairs.\n")
@@ -155,34 +154,34 @@ class NewTest(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         report = json.loads(done.stdout)
         self.assertEqual((report["file"], report["answers"], report["planner"]), ("plan.yaml", 2, "claude-opus-5-5"))
-        # Two answers of 3,000 tokens in at $4 and 1,000 out at $20 a million.
-        self.assertEqual(report["planning_cost_microusd"], 2 * (3000 * 4 + 1000 * 20))
+        # Four turns of 3,000 tokens in at $4 and 1,000 out at $20 a million.
+        self.assertEqual(report["planning_cost_microusd"], 4 * (3000 * 4 + 1000 * 20))
         self.assertEqual([task["task"] for task in report["estimate"]["tasks"]], ["ground", "page", "look"])
         self.assertGreater(report["estimate"]["cost_microusd"], 0)
-        first, second = provider.asked
-        text = first["messages"][0]["content"][0]["text"]
-        self.assertIn("A shop for chairs.", text)
-        self.assertIn("- claude: ", text)
-        self.assertNotIn("- gpt: ", text)
-        self.assertIn("tenant", text)
-        self.assertNotIn("tool_choice", first)  # this model refuses to be forced
-        self.assertEqual(first["tools"][0]["name"], "propose_workflow")
-        self.assertEqual(first["tools"][0]["input_schema"]["required"], ["file", "summary", "sizes"])
-        back = second["messages"][-1]["content"][0]
+        assert_snapshot(self, "new", [text_of(request["messages"][-1]["content"]) for request in provider.asked])
+        self.assertIn("add_requirement", [tool["name"] for tool in provider.asked[0]["tools"]])
+        back = provider.asked[1]["messages"][-1]["content"][0]
         self.assertEqual((back["type"], back["is_error"]), ("tool_result", True))
-        self.assertIn("4:", back["content"] if isinstance(back["content"], str) else back["content"][0]["text"])
 
     def test_it_runs_what_it_planned(self):
         repository = make_repository(self.box.root / "repo")
-        done = self.new("a shop", "--run", "--yes", "--input", f"repo={repository}", files=[GOOD])
+        done = self.new("a shop", "--run", "--yes", "--input", f"repo={repository}", "--input", "port=80", turns=GOOD)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("succeeded", done.stdout)
         self.assertEqual(git(repository, "show", "ez/r1:page.txt"), "page\n")
+        # The next plan keeps the requirements that hold, and the project's tests.
+        git(repository, "merge", "-q", "ez/r1")
+        (repository / "test_shop.py").write_text("import unittest\n")
+        git(repository, "add", "-A")
+        git(repository, "commit", "-qm", "tests")
+        done = self.new("a door", "--input", f"repo={repository}", turns=[CALLS[:1], json.loads(json.dumps(CALLS).replace("R1", "R2")), SUMMARY])
+        self.assertIn("the id R1 is taken", done.stderr)
+        self.assertRegex((self.here / "a-door.yaml").read_text(), '(?s)"R1".*has_held: true.*"R2".*suite: "python3 -m unittest')
 
     def test_in_an_empty_folder_it_makes_the_repository(self):
-        done = self.new("a shop", "--run", "--yes", files=[GOOD.replace("test -s page.txt", "test -s page.txt || true"), GOOD])
+        done = self.new("a shop", "--run", "--yes", turns=[[("add_task", {"id": "page", "run": "x", "verify": "test -s x || true"})], *GOOD])
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("task page: its `verify` cannot fail", done.stderr)
+        self.assertIn("page: its `verify` cannot fail", done.stderr)
         self.assertEqual(git(self.here, "show", "ez/r1:page.txt"), "page\n")
 
     def test_the_model_reads_the_last_commit(self):
@@ -192,14 +191,14 @@ class NewTest(unittest.TestCase):
         git(self.here, "commit", "-qm", "rules")
         (self.here / ".env").write_text("PASSWORD=uncommitted\n")
         calls = [("search", {"pattern": "^17$|PASSWORD"}), ("read_file", {"path": ".env"}), ("write_file", {"path": "a", "content": ""})]
-        provider = Provider([calls, GOOD, GOOD])
+        provider = Provider([calls, *GOOD, *GOOD])
         self.addCleanup(provider.close)
         self.configure(provider)
         for more in ((), ("--input", f"repo=file://{self.here}#main")):
             done = self.new("a shop", "--json", "--tries", "1", *more, env={"EZ_TEST_KEY": "sk-test-0123456789"})
             self.assertEqual(json.loads(done.stdout).get("answers"), 1, done.stdout)
-        first, second, by_address = provider.asked
-        self.assertEqual([tool["name"] for tool in first["tools"]], ["propose_workflow", "list_files", "read_file", "search"])
+        first, second, _, by_address, _ = provider.asked
+        self.assertEqual([tool["name"] for tool in first["tools"][-4:]], ["set_aside", "list_files", "read_file", "search"])
         for part in ("numbers.txt", "# A repository", "Prices are integers."):
             self.assertIn(part, json.dumps(first["messages"]))
         self.assertEqual(by_address["messages"], first["messages"])
@@ -218,19 +217,22 @@ class NewTest(unittest.TestCase):
 
     def test_a_command_line_agent_plans_without_a_key(self):
         self.here = make_repository(self.here / "repo")
-        good = GOOD.replace("claude", "own") + "# " + "long " * 4000 + "\n"
-        for name, file in (("bad", good.replace("test -s page.txt", "exit 0")), ("good", good)):
-            (self.here / f"{name}.json").write_text(json.dumps({"file": file, "summary": "It sells things.", "sizes": []}))
+        long = ("add_task", {"id": "long", "prompt": "long " * 4000, "verify": "test -s long"})
+        good = json.dumps({"summary": SUMMARY, "edits": [{"edit": name, **members} for name, members in (*CALLS, long)]})
+        (self.here / "good.json").write_text(good)
+        (self.here / "bad.json").write_text(good.replace("test -s long", "exit 0"))
         git(self.here, "add", "-A")
         git(self.here, "commit", "-qm", "answers")
-        self.sign_in_to_agent("""grep -q 'a shop of [$][{][{] chairs' $0; echo changed > README.md; answer=bad
-            if grep -q 'task page: .* cannot fail' $0 && grep -q 'exit 0' /ez/files/last-plan.yaml; then answer=good; fi
+        self.sign_in_to_agent("""grep -q 'a shop of [$][{][{] chairs' $0; echo changed > README.md; test -s /ez/plan-edits.json
+            if grep -q 'long: .* cannot fail' $0; then answer=good
+            elif grep -q 'An earlier plan .* no requirement' $0; then answer=bad
+            else echo Nothing.; exit; fi
             cp $answer.json $EZ_OUTPUT""")
         done = self.new("a shop of ${{ chairs", "--json")
         report = json.loads(done.stdout)
-        self.assertEqual((report.get("planner"), report.get("answers")), ("own", 2), done.stdout)
-        self.assertEqual((self.here / "shop.yaml").read_text(), good)
-        self.assertEqual(git(self.here, "status", "--porcelain"), "?? shop.yaml\n")
+        self.assertEqual((report.get("planner"), report.get("answers")), ("own", 3), done.stdout)
+        self.assertIn("long " * 4000, (self.here / report["file"]).read_text())
+        self.assertEqual(git(self.here, "status", "--porcelain"), "?? a-shop-of-chairs.yaml\n")
         self.assertEqual([*self.temporary.iterdir(), *self.box.data.iterdir()], [self.box.data / "agents.yaml"])
 
     def test_an_interrupted_agent_leaves_nothing(self):
@@ -245,7 +247,7 @@ class NewTest(unittest.TestCase):
 
     def test_it_asks_before_it_runs(self):
         repository = make_repository(self.box.root / "repo")
-        cassette = planner_cassette.write(self.box.root / "plan.jsonl", [GOOD, GOOD])
+        cassette = planner_cassette.write(self.box.root / "plan.jsonl", GOOD + GOOD)
         for answer, runs in (("n", False), ("y", True)):
             with self.subTest(answer=answer):
                 terminal = Terminal([EZ, "new", "a shop", "--input", f"repo={repository}", "--cassette", str(cassette),
@@ -261,7 +263,7 @@ class NewTest(unittest.TestCase):
         self.assertTrue((self.here / "n.yaml").exists())
 
     def test_a_server_plans_and_books_what_that_costs(self) -> None:
-        provider = Provider([NOT_VALID, GOOD])
+        provider = Provider(NOT_VALID + GOOD)
         self.addCleanup(provider.close)
         (self.here / "models.yaml").write_text(MODELS % provider.url)
         (self.here / "prices.json").write_text(json.dumps(PRICES))
@@ -273,9 +275,10 @@ class NewTest(unittest.TestCase):
                 server.call("POST", "/v1/plans", bad)
         self.assertEqual(provider.asked, [])
         plan = server.call("POST", "/v1/plans", {"description": "a shop"})
-        self.assertEqual((plan["source"], plan["answers"], plan["planning_cost_microusd"]), (GOOD, 2, 64_000))
+        self.assertEqual((plan["name"], plan["answers"], plan["planning_cost_microusd"]), ("a-shop", 2, 128_000))
+        self.assertTrue(server.call("POST", "/v1/workflows/validate", {"source": plan["source"]})["valid"])
         self.assertEqual(server.call("GET", "/v1/workflows")["items"], [])
-        wait_until(lambda: "64000" in json.dumps(server.call("GET", "/v1/costs")), "the cost in the namespace's books")
+        wait_until(lambda: "128000" in json.dumps(server.call("GET", "/v1/costs")), "the cost in the namespace's books")
 
 
 if __name__ == "__main__":

@@ -1,1 +1,1 @@
-ez_module(engine DEPS base config expression protocol orchestration core log storage)
+ez_module(engine DEPS base prompts config expression protocol orchestration core log storage)

@@ -10,6 +10,7 @@
 #include "engine/goal_items.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
+#include "prompts/prompts.h"
 
 namespace ez::engine {
 namespace {
@@ -169,11 +170,8 @@ Status add_broken_checks(protocol::WorkItem& item, const core::Run& run, const c
   }
   item.checks = rules_of_repair(ours);
   item.findings =
-      "The work of this task is merged, and is in the workspace. With it, " + core::broken_check_text(run) +
-      ":\n\n" + commands +
-      "Change the code so that this passes too, and keep what this task was asked for. If a check is "
-      "outdated on purpose, say so: a person decides.\n\n" +
-      item.findings;
+      prompts::text("feedback/repair", {{"failure", core::broken_check_text(run)}, {"commands", commands}}) +
+      "\n\n" + item.findings;
   return {};
 }
 

@@ -17,6 +17,7 @@
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/scenarios.h"
+#include "prompts/prompts.h"
 #include "protocol/session.h"
 
 namespace ez::engine {
@@ -107,7 +108,7 @@ void set_repositories(WorkItem& item, const orchestration::Workflow& workflow,
   if (workflow.repositories.empty() || task.workspace != WorkspaceMode::kWrite) return;
   item.workspace.repositories = task.repositories.empty() ? workflow.repositories : task.repositories;
   if (!item.prompt.given()) return;
-  item.prompt += "\n\nEach folder at the top of the workspace is a repository. Change files only in:";
+  item.prompt += "\n\n" + prompts::text("task/repositories");
   for (const std::string& name : item.workspace.repositories) item.prompt += " " + name + "/";
 }
 

@@ -1,3 +1,3 @@
-ez_module(orchestration DEPS base config expression)
+ez_module(orchestration DEPS base prompts config expression)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)

@@ -1,5 +1,3 @@
 ez_embed(orchestration builtin_agent_types_text ${CMAKE_CURRENT_LIST_DIR}/agent_types/agents.yaml)
 ez_embed(orchestration workflow_json_schema ${CMAKE_SOURCE_DIR}/docs/formats/workflow.schema.json)
 ez_embed(orchestration plan_edits_text ${CMAKE_SOURCE_DIR}/docs/formats/plan-edits.json)
-ez_embed(orchestration planning_advice_text ${CMAKE_CURRENT_LIST_DIR}/goal/planning_advice.md)
-ez_embed(orchestration goal_planner_text ${CMAKE_CURRENT_LIST_DIR}/goal/planner.md)

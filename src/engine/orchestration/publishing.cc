@@ -7,6 +7,7 @@
 #include "orchestration/dag.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
+#include "prompts/prompts.h"
 
 namespace ez::orchestration {
 namespace {
@@ -185,11 +186,8 @@ class PublishingTasks {
     task.name = "Answer review and CI";
     task.when =
         *Expression::parse(output_has(review_task(round), "work") + " && '" + task.id + "' in " + work);
-    task.prompt = *Template::parse(
-        "The work in this repository is proposed as a pull request, and what follows came back. Change what "
-        "it calls for and nothing else. If no change is right, make none and say why. Your last words are "
-        "shown at the request.\n\n${{ " +
-        work + "['" + task.id + "'] }}");
+    task.prompt =
+        *Template::parse(prompts::text("issues/revise") + "\n\n${{ " + work + "['" + task.id + "'] }}");
     task.agent = author.agent;
     task.automatic = author.agent.type == kAutoType;
     task.retry = author.retry;

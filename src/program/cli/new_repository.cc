@@ -11,6 +11,7 @@
 #include "cli/workflow_file.h"
 #include "config/repository_source.h"
 #include "git/workspace/git_start.h"
+#include "orchestration/goal/goal.h"
 #include "project/project.h"
 #include "runners/llm/file_tools.h"
 
@@ -128,11 +129,7 @@ std::string outline_of_files(std::vector<std::string> paths) {
 }
 
 std::string overview_of_tree(const std::string& tree, const std::vector<std::string>& paths) {
-  std::string out;
-  const project::Project project = project::look_at_project(tree);
-  if (!project.language.empty()) out += "Language: " + project.language + " (" + project.known_by + ").\n";
-  if (!project.test.empty()) out += "Its tests seem to run with: " + project.verify + "\n";
-  out += "\n## Files\n\n" + outline_of_files(paths);
+  std::string out = outline_of_files(paths);
   std::vector<std::string> quoted{"AGENTS.md", "CLAUDE.md"};
   const auto readme = std::ranges::find_if(paths, [](const std::string& path) {
     return lower(path.substr(0, path.find('.'))) == "readme" && path.find('/') == path.npos;
@@ -204,6 +201,10 @@ Result<PlannedRepository> open_planned_repository(Session& session, const Argume
     if (!elsewhere) repository.place.clear();
     return repository;
   }
+  repository.facts.project = project::look_at_project(folder.tree());
+  const auto recorded =
+      agents::TreeFiles(folder.tree()).read(std::string(orchestration::goals::kRequirementsPath));
+  if (recorded.ok()) repository.facts.requirements = *recorded;
   EZ_ASSIGN(repository.view, view_of_tree(folder.tree()));
   return repository;
 }

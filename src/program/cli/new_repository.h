@@ -3,6 +3,7 @@
 
 #include "cli/new_folder.h"
 #include "cli/session.h"
+#include "jobs/repository.h"
 #include "planning/planner.h"
 
 namespace ez::cli {
@@ -11,6 +12,7 @@ struct PlannedRepository {
   std::string place;             // that of --input repo=, or the one here: a path or an address; empty: none
   bool is_empty_folder = false;  // it becomes a repository when a run needs one
   planning::PlanRepository view;
+  jobs::Repository facts;
 };
 
 // Copies the files of the commit that a run would begin with into the folder's tree(); what is not committed

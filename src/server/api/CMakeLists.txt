@@ -1,4 +1,4 @@
-ez_module(api DEPS base languages config expression protocol orchestration core fleet telemetry security log
+ez_module(api DEPS base prompts languages config expression protocol orchestration core fleet telemetry security log
           storage http queue identity secrets models engine project planning cluster messaging observability knowledge
           healing forge teamwork previews sandbox git mcp jobs)
 

@@ -11,6 +11,7 @@
 #include "core/voters.h"
 #include "engine/untrusted_flow.h"
 #include "models/gateway/gateway.h"
+#include "prompts/prompts.h"
 
 namespace ez::api {
 namespace {
@@ -79,9 +80,7 @@ core::pb::Command overlap_warning(const core::Lease& lease, const core::Lease& o
   tell.set_task(lease.task_key);
   tell.set_kind(core::pb::Said::TELL);
   tell.set_principal("ez");
-  tell.set_text("Another agent (task " + other.task_key + ") is changing the same lines of " + files +
-                " right now, and both will be merged. Finish your task, but keep your changes there small: "
-                "do not move, rename or reformat what you need not.");
+  tell.set_text(prompts::text("feedback/overlap", {{"task", other.task_key}, {"files", files}}));
   return command;
 }
 

@@ -3,8 +3,7 @@
 #include "api/context.h"
 #include "api/gateway_planner.h"
 #include "base/fields.h"
-#include "planning/estimate.h"
-#include "planning/texts.h"
+#include "jobs/planned_job.h"
 
 namespace ez::api {
 namespace {
@@ -20,11 +19,12 @@ Result<Value> plan_for(const Services& services, planning::PlanRequest request, 
   EZ_ASSIGN(const planning::PlannerChoice choice, planning::choose_planner(model, types, planner, {}));
   request.model = choice.model;
   request.types = choice.types;
-  EZ_ASSIGN(const planning::Plan plan, planning::make_plan(model, request, [](const std::string&) {}));
-  Value view = planning::plan_view(
-      plan, planning::estimate_plan(plan, planning::with_auto_type(choice.types), model.prices()),
-      choice.model, model.spent_microusd());
-  view.set("source", plan.source);
+  const auto plan = [&](const planning::PlanRequest& wanted) {
+    return planning::make_plan(model, wanted, [](const std::string&) {});
+  };
+  EZ_ASSIGN(const jobs::PlannedJob job, jobs::plan_job(request, {}, {}, plan, model.prices()));
+  Value view = jobs::plan_view(job);
+  view.set("source", job.source);
   return view;
 }
 
@@ -32,17 +32,14 @@ Status create_plan(Context& context, Request& request, const DeferredPtr& answer
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
   planning::PlanRequest wanted;
-  wanted.description = fields.text("description", planning::kMaxDescriptionBytes);
+  wanted.description = fields.text("description", jobs::kMaxGoalDescription);
   if (wanted.description.find_first_not_of(" \t\r\n") == std::string::npos)
     fields.fail("description", "must say what is wanted");
   const std::string planner = fields.line("agent", kMaxPlanNameBytes);
-  const std::string kind = fields.line("template", kMaxPlanNameBytes);
-  if (const planning::Template* found = planning::find_template(kind)) {
-    wanted.guidance = found->text;
-  } else if (!kind.empty()) {
-    fields.fail("template", "is none of those that `ez new --help` names");
-  }
+  const auto guidance = planning::template_guidance(fields.line("template", kMaxPlanNameBytes));
+  if (!guidance.ok()) fields.fail("template", "is none of those that `ez new --help` names");
   EZ_TRY(fields.done());
+  wanted.description += *guidance;
   EZ_TRY(answer->permit(security::Permission::kModelCall, request.name_space()));
   if (!context.plans) return Error(Code::ModelNotFound, "this server has no gateway to models");
   models::LeaseInfo payer;
@@ -63,7 +60,7 @@ void add_plan_routes(Router& router, Context& context) {
   // Not model.call alone: the keys of tasks have that, and a plan would go round their budget.
   add_route(router, context,
             {Method::kPost, "/v1/plans", security::Permission::kWorkflowWrite,
-             "Plan a workflow from a description", create_plan, 2 * planning::kMaxDescriptionBytes});
+             "Plan a workflow from a description", create_plan, 2 * jobs::kMaxGoalDescription});
 }
 
 }  // namespace ez::api

@@ -1,1 +1,1 @@
-ez_module(jobs DEPS base config expression orchestration languages project sandbox git models planning)
+ez_module(jobs DEPS base prompts config expression orchestration languages project sandbox git models planning)

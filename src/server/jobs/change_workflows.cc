@@ -3,7 +3,7 @@
 #include "jobs/workflows.h"
 #include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
-#include "orchestration/prompt_endings.h"
+#include "prompts/prompts.h"
 
 namespace ez::jobs {
 namespace {
@@ -32,11 +32,10 @@ Value change_task(const Request& request, const Change& change, const std::strin
                   const std::string& check) {
   const std::string& verify = change.verify.empty() ? check : change.verify;
   const std::string_view note = check.empty() ? "" : kBaselineNote;
-  Value task = Value::Map{
-      {"id", change.id},
-      {"agent", agent_value(request.agent)},
-      {"prompt", prompt + "\n\n" + std::string(note) + std::string(orchestration::kAsksForSubject)},
-      {"verify", Template::escape(verify.empty() ? "true" : verify)}};
+  Value task = Value::Map{{"id", change.id},
+                          {"agent", agent_value(request.agent)},
+                          {"prompt", prompt + "\n\n" + std::string(note) + prompts::text("endings/subject")},
+                          {"verify", Template::escape(verify.empty() ? "true" : verify)}};
   Value::List after(change.after.begin(), change.after.end());
   if (!check.empty()) after.emplace(after.begin(), orchestration::kBaselineTask);
   if (!after.empty()) task.set("dependencies", std::move(after));
@@ -84,7 +83,7 @@ void add_issue(Value& workflow, const Request& request, const Issue& issue, cons
   Change change;
   change.id = "change";
   const std::string prompt =
-      "${{ inputs.title }}\n\n${{ inputs.body }}\n\n" + std::string(orchestration::kAsksToResolveIssue);
+      "${{ inputs.title }}\n\n${{ inputs.body }}\n\n" + prompts::text("issues/resolve");
   add_checked_tasks(workflow, {change_task(request, change, prompt, check)}, check, "");
 }
 

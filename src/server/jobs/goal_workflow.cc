@@ -44,16 +44,22 @@ Status add_goal(Job& job, const Request& request, const Goal& goal, const std::s
   Value rules = Value::Map{{"approve", !goal.yes}};
   if (!goal.agents.empty()) rules.set("agents", Value::List(goal.agents.begin(), goal.agents.end()));
   if (!check.empty()) rules.set("suite", check);
+  specs.edits.insert(specs.edits.end(), goal.plan.begin(), goal.plan.end());
   if (!specs.edits.empty()) {
     rules.set("plan", std::move(specs.edits));
-    rules.set("complete", specs.complete && asked.empty());
+    rules.set("complete", !goal.plan.empty() || (specs.complete && asked.empty()));
   }
   if (request.budget_microusd > 0) set_within(job.workflow, "budget", "when_exceeded", "fail");
   if (!goal.deadline.empty()) set_within(job.workflow, "budget", "deadline", goal.deadline);
+  std::string prompt = Template::escape(description);
+  for (const std::string& name : goal.inputs) {
+    add_text_input(job.workflow, name);
+    prompt += "\n\n" + name + ": ${{ inputs." + name + " }}";
+  }
   const Value task = Value::Map{{"id", "goal"},
                                 {"retry", Value::Map{{"max_attempts", kGoalAttempts}, {"max_backoff", "2s"}}},
                                 {"agent", agent_value(request.agent)},
-                                {"prompt", Template::escape(description)}};
+                                {"prompt", prompt}};
   job.workflow.set("description", utf8_prefix(headline_of(description), kMaxGoalTitle));
   job.workflow.set("goal", std::move(rules));
   job.workflow.set("tasks", Value::List{task});

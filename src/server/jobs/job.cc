@@ -53,7 +53,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
 
 std::string workflow_name(const Request& request) {
   if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
-  if (std::holds_alternative<Goal>(request.work)) return "goal";
+  if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
   return std::holds_alternative<Changes>(request.work) ? "do" : "do-check";
 }
 

@@ -38,6 +38,9 @@ struct Goal {
   std::vector<std::string> agents;  // that do the work; empty: the one that plans
   std::string deadline;             // "2h"; empty: none
   bool yes = false;                 // its plan needs no approval
+  std::string workflow = "goal";    // its name
+  std::vector<std::string> inputs;  // more inputs of the run, whose values its agents are told
+  Value::List plan;  // a planner's edits for the description; empty: the run begins with planning
 };
 
 struct Request {

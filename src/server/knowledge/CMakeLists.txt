@@ -1,2 +1,2 @@
-ez_module(knowledge DEPS base config expression orchestration core telemetry security log storage http
+ez_module(knowledge DEPS base prompts config expression orchestration core telemetry security log storage http
           secrets models engine LIBS re2)

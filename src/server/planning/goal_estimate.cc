@@ -4,20 +4,34 @@
 #include <set>
 
 #include "orchestration/dag.h"
-#include "planning/estimate.h"
 
 namespace ez::planning {
 namespace {
 
 namespace goals = orchestration::goals;
 
-StepEffort usual_step_effort(const goals::Step& step, const orchestration::AgentTypes& types,
-                             const models::PriceTable& prices) {
+TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::Price>& price) {
   TaskEstimate usual;
-  usual.agent = step.agent.substr(0, step.agent.find('/'));
-  usual.size = step.role != goals::Role::kWork ? "small" : step.size.empty() ? "medium" : step.size;
-  price_task(usual, price_of_agent(step.agent, types, prices));
-  return {usual.cost_microusd * std::max<std::int64_t>(step.candidates, 1), usual.minutes * 60'000};
+  usual.task = step.id;
+  usual.agent = step.agent.empty() ? "exec" : step.agent.substr(0, step.agent.find('/'));
+  if (!step.agent.empty())
+    usual.size = step.role != goals::Role::kWork ? "small" : step.size.empty() ? "medium" : step.size;
+  usual.instances = std::max<std::int64_t>(step.candidates, 1);
+  price_task(usual, step.agent.empty() ? models::Price() : price);
+  return usual;
+}
+
+std::int64_t count_unplanned(const goals::Goal& goal, const std::vector<bool>& live) {
+  std::set<goals::Index> owned;
+  for (goals::Index i = 0; i < goal.steps.size(); ++i) {
+    if (live[i]) owned.insert(goal.steps[i].requirements.begin(), goal.steps[i].requirements.end());
+  }
+  std::int64_t unplanned = 0;
+  for (goals::Index i = 0; i < goal.requirements.size(); ++i) {
+    if (goals::is_unmet(goal.requirements[i]) && !goal.requirements[i].set_aside && !owned.contains(i))
+      ++unplanned;
+  }
+  return unplanned;
 }
 
 // With enough agents.
@@ -48,23 +62,17 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHis
                     const orchestration::AgentTypes& types, const models::PriceTable& prices) {
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
-  std::set<goals::Index> owned;
   std::int64_t cost = 0, tasks = 0, known = 0;
   for (goals::Index i = 0; i < goal.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
-    if (live[i]) owned.insert(step.requirements.begin(), step.requirements.end());
     if (!live[i] || i < first || step.agent.empty()) continue;
     const std::optional<StepEffort> seen = history(step);
-    const StepEffort effort = seen ? *seen : usual_step_effort(step, types, prices);
+    const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices));
+    const StepEffort effort = seen.value_or(StepEffort{usual.cost_microusd, usual.minutes * 60'000});
     ++tasks;
     if (seen) ++known;
     cost += effort.microusd;
     durations[i] = effort.ms;
-  }
-  std::int64_t unplanned = 0;
-  for (goals::Index i = 0; i < goal.requirements.size(); ++i) {
-    if (goals::is_unmet(goal.requirements[i]) && !goal.requirements[i].set_aside && !owned.contains(i))
-      ++unplanned;
   }
   const auto [low, high] = cost_range(cost);
   return Value::Map{{"cost_microusd", cost},
@@ -72,8 +80,30 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHis
                     {"cost_high_microusd", high},
                     {"duration_ms", longest_chain_ms(goal, std::move(durations))},
                     {"tasks", tasks},
-                    {"unplanned", unplanned},
+                    {"unplanned", count_unplanned(goal, live)},
                     {"basis", 2 * known > tasks ? "history" : "usual"}};
+}
+
+Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration::AgentType>& types,
+                       const models::PriceTable& prices) {
+  const std::vector<bool> live = goals::live_steps(goal);
+  std::vector<std::int64_t> durations(goal.steps.size());
+  Estimate out;
+  for (goals::Index i = 0; i < goal.steps.size(); ++i) {
+    const goals::Step& step = goal.steps[i];
+    if (!live[i] || (step.agent.empty() && step.role != goals::Role::kWork)) continue;
+    const auto type = std::ranges::find(types, step.agent, &orchestration::AgentType::name);
+    const std::string model = type == types.end() || type->models.empty() ? "" : type->models.front();
+    const Result<models::Price> price = prices.find("", model);
+    const TaskEstimate& task =
+        out.tasks.emplace_back(estimate_step(step, price.ok() ? std::optional(*price) : std::nullopt));
+    out.cost_microusd += task.cost_microusd;
+    out.minutes_alone += task.minutes * task.instances;
+    durations[i] = task.minutes * 60'000;
+  }
+  out.minutes = longest_chain_ms(goal, std::move(durations)) / 60'000;
+  out.unplanned = count_unplanned(goal, live);
+  return out;
 }
 
 }  // namespace ez::planning

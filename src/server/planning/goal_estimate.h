@@ -8,6 +8,7 @@
 #include "models/prices.h"
 #include "orchestration/agent_types/agent_types.h"
 #include "orchestration/goal/goal.h"
+#include "planning/estimate.h"
 
 namespace ez::planning {
 
@@ -24,6 +25,18 @@ using EffortHistory = std::function<std::optional<StepEffort>(const orchestratio
 [[nodiscard]] Value estimate_goal(const orchestration::goals::Goal& goal, orchestration::goals::Index first,
                                   const EffortHistory& history, const orchestration::AgentTypes& types,
                                   const models::PriceTable& prices);
+
+struct Estimate {
+  std::vector<TaskEstimate> tasks;  // of the plan, and those that write its checks
+  std::int64_t cost_microusd = 0;
+  std::int64_t minutes = 0;        // with as many agents as can work at once
+  std::int64_t minutes_alone = 0;  // one task after the other
+  std::int64_t unplanned = 0;
+};
+// Task by task, for a goal that has not begun. A subscription is priced like the API.
+[[nodiscard]] Estimate estimate_plan(const orchestration::goals::Goal& goal,
+                                     const std::vector<orchestration::AgentType>& types,
+                                     const models::PriceTable& prices);
 
 // Of "type" or "type/model". Nullopt: it works on a subscription, or no price is known.
 [[nodiscard]] std::optional<models::Price> price_of_agent(const std::string& agent,

@@ -1,16 +1,12 @@
-// From a description to a workflow file, by a model or an agent: `ez new`.
-//
-// A proposer (proposer.h) gives a structured answer (answer.json). Its file is checked like any workflow file
-// and by the rules of plans (plan_rules.h). Mistakes go back to it, for at most PlanRequest::tries answers in
-// all; a plan that does not pass is never returned.
+// The first round of a goal's planner without a run, for `ez new`: a model of this process gets the prompt
+// and the tools that a worker would give it.
 //
 // Threads: one at a time for each model; blocks.
 #pragma once
 
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,14 +15,10 @@
 #include "base/value.h"
 #include "models/prices.h"
 #include "orchestration/agent_types/agent_types.h"
-#include "orchestration/file/parse.h"
 
 namespace ez::planning {
 
-inline constexpr std::size_t kMaxDescriptionBytes = 256 * 1024;
-inline constexpr std::size_t kMaxPlannedTasks = 200;
 inline constexpr std::uint32_t kMaxPlanTries = 10;
-inline constexpr std::int64_t kPlanOutputTokens = 16'000;  // of one answer
 
 // A model that plans: the gateway of this process (api/planner_model.h), or a script in tests.
 class PlannerModel {
@@ -40,9 +32,6 @@ class PlannerModel {
   [[nodiscard]] virtual const models::PriceTable& prices() const = 0;
 };
 
-enum class Size : std::uint8_t { kSmall, kMedium, kLarge };
-[[nodiscard]] std::string_view to_text(Size size);
-
 // What the planner knows of the repository.
 struct PlanRepository {
   std::string overview;  // for its prompt; empty: no repository is known
@@ -53,26 +42,22 @@ struct PlanRepository {
 
 struct PlanRequest {
   std::string description;
-  std::string guidance;                         // of a template; empty: none
   std::string model;                            // that plans
-  std::vector<orchestration::AgentType> types;  // that tasks may have, besides exec
-  bool only_these_types = false;                // the person has named them, so ez may not choose others
-  std::uint32_t tries = 4;                      // answers of the model, the first one included
+  std::vector<orchestration::AgentType> types;  // that tasks may have; not empty
+  std::uint32_t tries = 4;                      // how often it may hand in its plan
   std::int64_t limit_microusd = 0;              // reading ends when half of it is spent; 0: no limit
   PlanRepository repository;
-  // Names of the inputs, besides `repo`, of a run that is to follow; none: no run follows.
-  std::optional<std::vector<std::string>> inputs;
+  std::set<std::string> taken_ids;  // of requirements and milestones that the goal has besides
 };
 
 struct Plan {
-  std::string source;  // the workflow file, as the model wrote it
-  std::shared_ptr<const orchestration::Workflow> workflow;
+  Value::List edits;
   std::string summary;
-  std::map<std::string, Size, std::less<>> sizes;  // by task id
-  std::uint32_t answers = 0;                       // that it took
+  std::uint32_t answers = 0;  // how often it was handed in
+  std::int64_t spent_microusd = 0;
 };
 
-// What it is about to do or found out, for people: "asking claude-opus-5-5", "the file has 2 mistakes: …".
+// What it is about to do or found out, for people: "asking claude-opus-5-5".
 using Progress = std::function<void(const std::string&)>;
 
 // Errors: PLAN_INVALID (the message has the last mistakes), MODEL_DECLINED, MODEL_REPLY_INVALID, and those of
@@ -80,15 +65,22 @@ using Progress = std::function<void(const std::string&)>;
 [[nodiscard]] Result<Plan> make_plan(PlannerModel& model, const PlanRequest& request,
                                      const Progress& progress);
 
+// For any planner. Calls `ask` with the mistakes of the last answer while it gives PLAN_INVALID.
+[[nodiscard]] Result<Plan> plan_in_tries(const PlanRequest& request, const Progress& progress,
+                                         const std::function<Result<Plan>(const std::string&)>& ask);
+// What it is told besides the description.
+[[nodiscard]] std::string planning_terms(const PlanRequest& request);
+// PLAN_INVALID for what only the run would find: an id that is taken, or a check that cannot fail.
+[[nodiscard]] Status check_planned_edit(const Value& edit, const PlanRequest& request);
+
+// What that template adds to a description; empty for an empty name. INVALID_ARGUMENT.
+[[nodiscard]] Result<std::string> template_guidance(const std::string& name);
+
 // The agent types that tasks may have: those of `wanted`, or all built-in agents that have a key, and
 // `agent`, a command-line agent that is known to work (may be empty). AGENT_TYPE_UNKNOWN.
 [[nodiscard]] Result<std::vector<orchestration::AgentType>> offered_types(
     const PlannerModel& model, const orchestration::AgentTypes& types, const std::vector<std::string>& wanted,
     const std::string& agent);
-
-// For estimates: those types and `auto`, which is priced like the first of them.
-[[nodiscard]] std::vector<orchestration::AgentType> with_auto_type(
-    std::vector<orchestration::AgentType> types);
 
 // Whose model plans, and offered_types(). `planner` empty: the first of a usual order that has a key. Errors:
 // MODEL_NOT_FOUND (it names the variables that keys are looked for in), AGENT_TYPE_UNKNOWN.

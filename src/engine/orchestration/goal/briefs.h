@@ -14,11 +14,3 @@ inline constexpr std::string_view kFindingsFile = "findings.txt";              /
                                    const std::string& means);
 
 }  // namespace ez::orchestration::goals
-
-namespace ez::orchestration {
-
-// planning_advice.md of this folder, for every planner, and planner.md, which follows it for that of a goal.
-[[nodiscard]] std::string_view planning_advice_text();
-[[nodiscard]] std::string_view goal_planner_text();
-
-}  // namespace ez::orchestration

@@ -4,12 +4,12 @@
 #include <re2/re2.h>
 
 #include "base/json.h"
-#include "base/outcome_prompts.h"
 #include "base/sha256.h"
 #include "base/split.h"
 #include "base/utf8.h"
 #include "base/value_members.h"
 #include "models/cassette/codec.h"
+#include "prompts/prompts.h"
 
 namespace ez::models {
 
@@ -36,14 +36,15 @@ const Substitutions& reworded_sentences() {
        "/workspace is empty and thrown away afterwards."},
       {"Long files are given in parts. Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
        "Long files are given in parts."},
-      {std::string(kAsksForOutcome), ""}};
+      {"\n\n" + prompts::text("endings/outcome-line"), ""}};
   return sentences;
 }
 
 // The schema of the tool `finish` as older recordings have it; none for any other value.
 std::optional<Value> without_outcome(const Value& schema) {
+  static const std::string choices = prompts::text("endings/outcome-tool");
   const Value& properties = member_at(schema, "properties");
-  if (member_at(properties, "outcome").string_or("description", "") != kOutcomeChoices) return std::nullopt;
+  if (member_at(properties, "outcome").string_or("description", "") != choices) return std::nullopt;
   Value::Map members = properties.as_map();
   std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
   Value::List required = list_at(schema, "required");

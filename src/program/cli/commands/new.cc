@@ -23,10 +23,8 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
-#include "orchestration/file/check_rules.h"
+#include "jobs/planned_job.h"
 #include "orchestration/graph.h"
-#include "planning/estimate.h"
-#include "planning/texts.h"
 #include "runners/programs/cli_runner.h"
 
 namespace ez::cli {
@@ -37,25 +35,14 @@ namespace fs = std::filesystem;
 constexpr int kMaxSameNames = 1'000;
 
 Result<std::string> description_of(const Arguments& arguments) {
-  EZ_ASSIGN(const GivenText given, read_given(arguments.text("DESCRIPTION"), planning::kMaxDescriptionBytes));
+  EZ_ASSIGN(const GivenText given, read_given(arguments.text("DESCRIPTION"), jobs::kMaxGoalDescription));
   const std::string& text = given.text;
   if (text.find_first_not_of(" \t\r\n") == std::string::npos)
     return Error(Code::InvalidArgument, "the description is empty", "Say in a few sentences what is wanted.");
-  if (text.size() > planning::kMaxDescriptionBytes)
+  if (text.size() > jobs::kMaxGoalDescription)
     return Error(Code::PayloadTooLarge,
-                 "the description has more than " + size_text(planning::kMaxDescriptionBytes));
+                 "the description has more than " + size_text(jobs::kMaxGoalDescription));
   return text;
-}
-
-Result<std::string> guidance_of(const Arguments& arguments) {
-  if (!arguments.has("template")) return std::string();
-  const planning::Template* found = planning::find_template(arguments.text("template"));
-  if (found != nullptr) return std::string(found->text);
-  std::string names;
-  for (const planning::Template& one : planning::templates())
-    names += (names.empty() ? "" : ", ") + std::string(one.name);
-  return Error(Code::InvalidArgument, "there is no template '" + arguments.text("template") + "'",
-               "There are: " + names + ".");
 }
 
 // Before any money is spent.
@@ -102,30 +89,32 @@ Result<std::unique_ptr<planning::PlannerModel>> open_planner(Session& session, c
 // An existing file is never touched.
 Status write_new_file(const std::string& path, const std::string& text) {
   EZ_ASSIGN(const auto file, OutputFile::create(path, OutputFile::Existing::kKeep));
-  EZ_TRY(file->write(text + (text.empty() || text.back() != '\n' ? "\n" : "")));
+  EZ_TRY(file->write(text));
   return file->finish();
 }
 
 // --output, or the workflow's name; with a number behind it when there is such a file.
-Result<std::string> write_plan(const Arguments& arguments, const planning::Plan& plan) {
+Result<std::string> write_plan(const Arguments& arguments, const jobs::PlannedJob& job) {
   if (arguments.has("output")) {
-    EZ_TRY(write_new_file(arguments.text("output"), plan.source));
+    EZ_TRY(write_new_file(arguments.text("output"), job.source));
     return arguments.text("output");
   }
   for (int i = 1; i <= kMaxSameNames; ++i) {
-    std::string path = plan.workflow->name + (i == 1 ? "" : "-" + std::to_string(i)) + ".yaml";
+    std::string path = job.workflow.name + (i == 1 ? "" : "-" + std::to_string(i)) + ".yaml";
     if (!resolve_in_tree(".", path).ok()) continue;
-    const Status written = write_new_file(path, plan.source);
+    const Status written = write_new_file(path, job.source);
     if (written.ok()) return path;
     if (written.error().code() != Code::InvalidArgument) return written.error();
   }
-  return Error(Code::InvalidArgument, "there are too many files named like " + plan.workflow->name + ".yaml",
+  return Error(Code::InvalidArgument, "there are too many files named like " + job.workflow.name + ".yaml",
                "Give another name with --output.");
 }
 
 std::string minutes_text(std::int64_t minutes) { return duration_text(minutes * 60'000); }
 
-void print_estimate(std::ostream& out, const planning::Estimate& estimate, const planning::Plan& plan) {
+void print_estimate(std::ostream& out, const jobs::PlannedJob& job, const std::string& prices_dated) {
+  const planning::Estimate& estimate = job.estimate;
+  const auto [low, high] = planning::cost_range(estimate.cost_microusd);
   std::vector<std::vector<std::string>> rows{{"TASK", "AGENT", "SIZE", "TOKENS", "COST", "TIME"}};
   for (const planning::TaskEstimate& task : estimate.tasks) {
     rows.push_back({task.task + (task.instances > 1 ? " x" + std::to_string(task.instances) : ""), task.agent,
@@ -137,46 +126,38 @@ void print_estimate(std::ostream& out, const planning::Estimate& estimate, const
                     task.minutes == 0 ? "-" : minutes_text(task.minutes)});
   }
   out << "\n" << table_text(rows) << "\n";
-  out << "About " << money_text(estimate.cost_microusd) << " (" << money_text(estimate.cost_low_microusd)
-      << " to " << money_text(estimate.cost_high_microusd) << "), about " << minutes_text(estimate.minutes)
-      << " with enough agents, " << minutes_text(estimate.minutes_alone) << " with one.\n";
-  out << "A guess from the usual size of such tasks and prices of " << estimate.prices_dated;
-  if (plan.workflow->budget_microusd > 0)
-    out << "; the run may spend at most " << money_text(plan.workflow->budget_microusd);
-  out << ".\n";
-  if (estimate.people > 0)
-    out << "Time that people take to decide (" << estimate.people << " approvals) is not in it.\n";
-  if (estimate.guessed_lists > 0) out << "Lists of for_each tasks are counted as three items each.\n";
-  const bool has_colleagues = std::ranges::any_of(plan.workflow->tasks, [](const orchestration::Task& task) {
-    const orchestration::CheckRules rules = orchestration::check_rules_of(task.checks);
-    return rules.review || rules.write || !rules.candidates.empty() || task.race > 1 ||
-           !task.quorum.is_null();
-  });
-  if (has_colleagues) out << "Reviewers, test writers and further candidates cost extra.\n";
-  for (const std::string& model : estimate.unpriced)
-    out << "No price is known for " << printable(model) << ": what it costs is not in the sum.\n";
+  out << "About " << money_text(estimate.cost_microusd) << " (" << money_text(low) << " to "
+      << money_text(high) << "), about " << minutes_text(estimate.minutes) << " with enough agents, "
+      << minutes_text(estimate.minutes_alone) << " with one.\n";
+  out << "A guess from the usual size of such tasks and prices of " << prices_dated
+      << "; the run may spend at most " << money_text(job.workflow.budget_microusd)
+      << ".\nReviews, retries and later plans cost extra.\n";
+  if (estimate.unplanned > 0)
+    out << "Requirements that get their tasks later are not in it: " << estimate.unplanned << ".\n";
+  if (!std::ranges::all_of(estimate.tasks, &planning::TaskEstimate::priced))
+    out << "No price is known where the cost is ?: it is not in the sum.\n";
 }
 
-void print_plan(Session& session, const planning::Plan& plan, const planning::Estimate& estimate) {
+void print_plan(Session& session, const jobs::PlannedJob& job) {
   orchestration::DrawingLimits limits;
   limits.unicode = writes_utf8();
   if (is_live_terminal()) limits.width = std::max<std::size_t>(20, terminal_size().columns);
   session.out << "\n"
-              << plan.workflow->name << ": " << printable(plan.workflow->description) << "\n\n"
+              << job.workflow.name << ": " << printable(job.workflow.description) << "\n\n"
               << orchestration::draw_layers(
-                     *plan.workflow,
+                     job.workflow,
                      [](const orchestration::Task& task) {
                        return task.needs_agent() ? task.agent.type : std::string();
                      },
                      limits);
-  if (!plan.summary.empty()) {
+  session.out << "\n";
+  for (const auto& requirement : job.goal.requirements)
+    session.out << requirement.id << ": " << printable(requirement.text) << "\n";
+  if (!job.plan.summary.empty()) {
     session.out << "\n";
-    std::istringstream lines(plan.summary);
+    std::istringstream lines(job.plan.summary);
     for (std::string line; std::getline(lines, line);) session.out << printable(line) << "\n";
   }
-  if (!plan.workflow->publish.is_null())
-    session.out << "\nThe run pushes its branch and opens a pull request.\n";
-  print_estimate(session.out, estimate, plan);
 }
 
 bool ask_to_run(Session& session, const std::string& path) {
@@ -213,17 +194,21 @@ Result<int> finish_new(Session& session, const Arguments& arguments, const std::
 Result<planning::PlanRequest> plan_request_of(const Arguments& arguments) {
   planning::PlanRequest request;
   EZ_ASSIGN(request.description, description_of(arguments));
-  EZ_ASSIGN(request.guidance, guidance_of(arguments));
+  EZ_ASSIGN(const std::string guidance, planning::template_guidance(arguments.text("template")));
+  request.description += guidance;
   EZ_ASSIGN(const std::int64_t tries, arguments.number("tries", 4, 1, planning::kMaxPlanTries));
   request.tries = static_cast<std::uint32_t>(tries);
   EZ_ASSIGN(request.limit_microusd, limit_of(arguments));
-  request.only_these_types = arguments.has("types");
-  if (!arguments.has("run")) return request;
-  request.inputs.emplace();
-  for (const std::string& pair : arguments.all("input")) {
-    if (!pair.starts_with("repo=")) request.inputs->push_back(pair.substr(0, pair.find('=')));
-  }
   return request;
+}
+
+// The names of those besides `repo`, when a run follows.
+std::vector<std::string> further_inputs(const Arguments& arguments) {
+  std::vector<std::string> names;
+  for (const std::string& pair : arguments.all("input")) {
+    if (arguments.has("run") && !pair.starts_with("repo=")) names.push_back(pair.substr(0, pair.find('=')));
+  }
+  return names;
 }
 
 // The file of that option, or the data directory's where it has one; otherwise empty.
@@ -235,9 +220,9 @@ std::string settings_file(const Arguments& arguments, std::string_view option, c
 
 // Sets the request's model and types. Gives a command-line agent when no model has a key, or when one is
 // named that needs none; otherwise a model of this process plans.
-Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
-                                                     const planning::PlannerModel& model,
-                                                     planning::PlanRequest& request) {
+Result<std::optional<PlanningAgent>> choose_planning_agent(const Arguments& arguments,
+                                                           const planning::PlannerModel& model,
+                                                           planning::PlanRequest& request) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   PlanningAgent agent{arguments.text("agent"), arguments.text("model"),
                       settings_file(arguments, "agents-file", data + "/agents.yaml"),
@@ -259,6 +244,7 @@ Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
     if (found.ok()) {
       request.model = agent.type = found->type;
       EZ_ASSIGN(request.types, planning::offered_types(model, types, arguments.list("types"), agent.type));
+      if (request.types.empty()) request.types.push_back(*types.find(agent.type));
       return std::optional(std::move(agent));
     }
     if (!choice.ok()) {
@@ -275,10 +261,8 @@ Result<std::optional<PlanningAgent>> choose_proposer(const Arguments& arguments,
 }
 
 struct Planned {
-  planning::Plan plan;
-  planning::Estimate estimate;
-  std::string planner;
-  std::int64_t spent_microusd = 0;
+  jobs::PlannedJob job;
+  std::string prices_dated;
   PlannedRepository repository;
 };
 
@@ -286,7 +270,7 @@ Result<Planned> plan_from(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(planning::PlanRequest request, plan_request_of(arguments));
   PlanningFolder folder;
   EZ_ASSIGN(const auto model, open_planner(session, arguments, request.limit_microusd));
-  EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_proposer(arguments, *model, request));
+  EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_planning_agent(arguments, *model, request));
   Planned planned;
   EZ_ASSIGN(planned.repository, open_planned_repository(session, arguments, folder));
   if (arguments.has("run")) EZ_TRY(make_missing_repository(session, planned.repository));
@@ -296,33 +280,30 @@ Result<Planned> plan_from(Session& session, const Arguments& arguments) {
     std::istringstream lines("ez new: " + text + (text.back() == '\n' ? "" : " …"));
     for (std::string line; std::getline(lines, line);) session.err << printable(line) << std::endl;
   };
-  if (agent) {
-    AgentProposer proposer(session, folder, *agent, request);
-    EZ_ASSIGN(planned.plan, planning::make_plan(proposer, request, progress));
-    planned.spent_microusd = proposer.spent_microusd();
-  } else {
-    EZ_ASSIGN(planned.plan, planning::make_plan(*model, request, progress));
-    planned.spent_microusd = model->spent_microusd();
-  }
-  planned.planner = request.model;
-  planned.estimate =
-      planning::estimate_plan(planned.plan, planning::with_auto_type(request.types), model->prices());
+  const auto planner = [&](const planning::PlanRequest& wanted) {
+    return agent ? plan_with_agent(session, folder, *agent, wanted, progress)
+                 : planning::make_plan(*model, wanted, progress);
+  };
+  EZ_ASSIGN(planned.job, jobs::plan_job(request, further_inputs(arguments), planned.repository.facts, planner,
+                                        model->prices()));
+  planned.prices_dated = model->prices().dated();
   return planned;
 }
 
 Result<int> new_workflow(Session& session, const Arguments& arguments) {
   EZ_TRY(check_new(arguments));
   EZ_ASSIGN(Planned planned, plan_from(session, arguments));
-  const planning::Plan& plan = planned.plan;
-  EZ_ASSIGN(const std::string path, write_plan(arguments, plan));
+  const planning::Plan& plan = planned.job.plan;
+  EZ_ASSIGN(const std::string path, write_plan(arguments, planned.job));
   if (arguments.has("json")) {
-    Value view = planning::plan_view(plan, planned.estimate, planned.planner, planned.spent_microusd);
+    Value view = jobs::plan_view(planned.job);
     view.set("file", path);
     session.out << to_json(view) << "\n";
     return kExitOk;
   }
-  print_plan(session, plan, planned.estimate);
-  session.out << "Planning cost " << money_text(planned.spent_microusd) << " (" << printable(planned.planner)
+  print_plan(session, planned.job);
+  print_estimate(session.out, planned.job, planned.prices_dated);
+  session.out << "Planning cost " << money_text(plan.spent_microusd) << " (" << printable(planned.job.planner)
               << ", " << plan.answers << (plan.answers == 1 ? " answer).\n" : " answers).\n");
   return finish_new(session, arguments, path, planned.repository);
 }
@@ -346,7 +327,7 @@ Command new_command() {
            {"-y,--yes", "", "do not ask: with --run run it, otherwise only write it"},
            {"-i,--input", "NAME=VALUE",
             "an input of the run; repo is what the planner reads (the repository here)", true},
-           {"--tries", "N", "answers of the model until its file has no mistakes (4)"},
+           {"--tries", "N", "answers of the model until its plan has no mistakes (4)"},
            {"--max-cost", "USD", "what planning may cost (2)"},
            {"--models", "FILE", "providers and models (<data>/models.yaml when it is there)"},
            {"--cassette", "FILE", "record calls of models there, or answer them from it"},

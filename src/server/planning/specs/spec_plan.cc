@@ -8,6 +8,7 @@
 #include "planning/specs/spec_requirements.h"
 #include "planning/specs/task_graph.h"
 #include "planning/specs/task_order.h"
+#include "prompts/prompts.h"
 
 namespace ez::planning {
 namespace {
@@ -19,10 +20,6 @@ constexpr std::size_t kMaxSpecTitle = 200;
 constexpr std::size_t kMaxQuotedCriteria = 3'000;  // bytes for one box
 constexpr std::size_t kMaxQuotedLine = 400;
 constexpr std::size_t kCriteriaPerClosingTask = 10;
-constexpr std::string_view kClosingPrompt =
-    "The tasks before this one are merged. Find out whether the requirements below hold, and do what is "
-    "still "
-    "missing. Change nothing if they hold.";
 
 std::string first_line_of(std::string_view text, std::size_t max_bytes) {
   const std::string_view line = text.substr(0, text.find('\n'));
@@ -307,7 +304,7 @@ class SpecificationPlan {
       if (i % kCriteriaPerClosingTask == 0) {
         const std::size_t last = std::min(i + kCriteriaPerClosingTask, ids.size()) - 1;
         const std::string title = "Complete " + ids[i] + (last == i ? "" : " to " + ids[last]);
-        const std::string prompt(kClosingPrompt);
+        const std::string prompt(prompts::text("goal/closing-task"));
         node = after != nullptr ? graph.add_aside(name, title, prompt, *after)
                                 : graph.add(name, title, prompt, {"", true, 0, {}, {}, {}});
       }

@@ -7,6 +7,7 @@
 #include "core/variables.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/publishing.h"
+#include "prompts/prompts.h"
 #include "security/sealed_input.h"
 #include "teamwork/markdown.h"
 
@@ -70,7 +71,7 @@ std::string origins_text(const core::Run& run, const orchestration::AgentNeed& a
   if (ranked.empty()) return "";
   std::sort(ranked.rbegin(), ranked.rend());
   ranked.resize(std::min(ranked.size(), kMaxOrigins));
-  std::string out = "How the work came about. This is done already, and what it asked for still holds.";
+  std::string out = prompts::text("issues/origins");
   for (const auto& each : ranked)
     out += origin_text(run, run.tasks[std::get<3>(each)], bytes / ranked.size());
   return out;

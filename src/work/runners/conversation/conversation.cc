@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/untrusted.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 namespace {
@@ -223,9 +224,7 @@ Status Conversation::offer_tool(ToolBox& box) {
 }
 
 std::string Conversation::tool_prompt() const {
-  return has_tool_
-             ? "\nOne exception to working alone: the tool ask_person reaches a person, who may take hours."
-             : "";
+  return has_tool_ ? "\n" + prompts::text("agent/may-ask") : "";
 }
 
 bool Conversation::ask_in_words(const std::string& text) {

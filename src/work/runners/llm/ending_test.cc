@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/outcome_prompts.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 namespace {
@@ -19,9 +19,10 @@ TEST(AgentEnding, IsReadAsModelsWriteIt) {
 }
 
 TEST(AgentEnding, IsNotGuessedFromProseOrQuotations) {
+  const std::string asked = prompts::text("endings/outcome-line");
   for (const char* text :
        {"", "I am blocked.", "Outcome: blocked", "> EZ-OUTCOME: blocked",
-        "```\nEZ-OUTCOME: blocked\n```\nThat is the log.", "EZ-OUTCOME: WORD", kAsksForOutcome.data()}) {
+        "```\nEZ-OUTCOME: blocked\n```\nThat is the log.", "EZ-OUTCOME: WORD", asked.c_str()}) {
     const AgentEnding ending = read_agent_ending(text);
     EXPECT_EQ(ending.outcome, AgentOutcome::kDone) << text;
     EXPECT_EQ(ending.summary, text);

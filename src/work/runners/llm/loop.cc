@@ -4,8 +4,8 @@
 
 #include "base/check.h"
 #include "base/json.h"
-#include "base/outcome_prompts.h"
 #include "base/sha256.h"
+#include "prompts/prompts.h"
 #include "runners/llm/pictures.h"
 
 namespace ez::agents {
@@ -73,7 +73,7 @@ Value finish_schema(const std::optional<JsonSchema>& output) {
   if (output) properties.set("output", output->source());
   properties.set("outcome", Value::Map{{"type", "string"},
                                        {"enum", Value::List{"done", "answered", "blocked"}},
-                                       {"description", kOutcomeChoices}});
+                                       {"description", prompts::text("endings/outcome-tool")}});
   schema.set("properties", std::move(properties));
   schema.set("required",
              output ? Value::List{"summary", "output", "outcome"} : Value::List{"summary", "outcome"});
@@ -117,12 +117,7 @@ Value Loop::request() const {
     // Behind the results of the last turn, in the same message: roles alternate.
     if (messages.back().string_or("role", "") != "user") messages.push_back(user_message({}));
     Value::List content = messages.back().find("content")->as_list();
-    content.push_back(text_block(
-        "The conversation is becoming too long and will be replaced by a summary. Write that summary now, "
-        "without "
-        "calling a tool: what the task is about, what was found out, which files were changed and how, which "
-        "commands were run with which result, what is left to do, and everything that must not be "
-        "forgotten."));
+    content.push_back(text_block(prompts::text("agent/summarize")));
     messages.back().set("content", std::move(content));
     request.set("tool_choice", Value::Map{{"type", "none"}});
   }
@@ -259,8 +254,7 @@ void Loop::answered(const std::vector<ToolAnswer>& answers) {
                         "every call failed in " + std::to_string(failing_turns_) + " turns in a row"));
   }
   if (stale_turns_ >= kStaleWarning) {
-    tell("These calls and their results are all known already, for " + std::to_string(stale_turns_) +
-         " turns. Do something else, or call finish and say what is in the way.");
+    tell(prompts::text("agent/no-progress", {{"turns", std::to_string(stale_turns_)}}));
     notes_.push_back("no progress for " + std::to_string(stale_turns_) + " turns");
   }
   before_asking();
@@ -313,7 +307,7 @@ void Loop::before_asking() {
                                                    std::to_string(settings_.max_tokens)));
   }
   if (settings_.max_turns > 2 * kLastTurns && settings_.max_turns - turns_ == kLastTurns)
-    tell("Only " + std::to_string(kLastTurns) + " turns are left. Bring the work to an end and call finish.");
+    tell(prompts::text("agent/last-turns", {{"turns", std::to_string(kLastTurns)}}));
   bound_pictures();
   if (estimated_tokens() < room() * 8 / 10) return;
   const std::size_t unseen = pictures_in(messages_.back()).size();
@@ -417,9 +411,8 @@ void Loop::take_summary(const ModelReply& reply) {
         Error(Code::ModelContextFull, "the model gives no summary of a conversation that is too long"));
   const std::string before =
       text.empty() ? "What was done before is lost: look at the workspace (git status, git diff)." : text;
-  messages_ = {user_message(
-      {text_block(task_),
-       text_block("The work was begun already. A summary of it:\n\n" + shortened(before, 64 * 1024))})};
+  messages_ = {user_message({text_block(task_), text_block(prompts::text("agent/context-lost") + "\n\n" +
+                                                           shortened(before, 64 * 1024))})};
   notes_.push_back("the conversation was replaced by a summary of " + std::to_string(text.size()) + " bytes");
   before_asking();
 }

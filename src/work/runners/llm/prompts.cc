@@ -7,6 +7,7 @@
 #include "base/untrusted.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 namespace {
@@ -95,62 +96,51 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
   }
   if (!earlier.empty()) section(out, "Earlier tasks", earlier);
   if (!item.findings.empty()) {
-    section(out, "Before you",
-            "Somebody has tried this task already, from the same beginning, and did not succeed.\n" +
-                item.findings);
+    section(out, "Before you", prompts::text("task/tried-before", {{"findings", item.findings}}));
   }
   std::string place;
   if (item.workspace.mode == "write") {
-    place = "The repository is in /workspace, which is where commands run. What you change there is merged.";
+    place = prompts::text("task/place-write");
   } else if (item.workspace.mode == "read") {
-    place = "The repository is in /workspace, to be looked at: what you change there is thrown away.";
+    place = prompts::text("task/place-read");
   } else {
-    place =
-        "There is no repository. /workspace is empty; the files that you leave there are kept as artifacts.";
+    place = prompts::text("task/place-none");
   }
   if (!item.sandbox.hosts.empty()) {
     place += " Of the network, commands reach only this, through the proxy that is set:";
     for (const std::string& host : item.sandbox.hosts) place += " " + host;
     place += ".";
   }
-  if (prepared)
-    place +=
-        " What the project depends on is installed there. Where renaming one of its folders fails (EXDEV), "
-        "copy it.";
+  if (prepared) place += " " + prompts::text("task/place-prepared");
   place += reader == PromptReader::kLoop ? " Files for people go into /ez/artifacts (by run_command)."
                                          : " Files for people go into /ez/artifacts.";
   section(out, "Place", place);
   const std::vector<std::string> accept = orchestration::check_rules_of(item.checks).scenarios;
   if (!item.verify.empty() && (accept.empty() || std::string_view(item.verify) != orchestration::kNoOwnCheck))
-    section(out, "Check",
-            "This has to succeed when you are done:\n\n" + shortened(item.verify, kMaxShownOutput));
+    section(out, "Check", prompts::text("task/check", {{"check", shortened(item.verify, kMaxShownOutput)}}));
   std::string scenarios;
   for (const std::string& scenario : accept) scenarios += "\n- " + scenario;
   if (!scenarios.empty()) {
-    section(out, "Acceptance",
-            "Another agent then tries these on the running product, in a browser or a terminal:\n" +
-                scenarios +
-                "\n\nA server has to start as `product: {run: COMMAND}` of .ez/environment.yaml says, or in "
-                "the usual way of its kind of project, and listen on $PORT. Leave .ez/acceptance as it is.");
+    section(out, "Acceptance", prompts::text("task/acceptance", {{"scenarios", scenarios}}));
   }
   if (!item.output_schema.is_null()) {
     section(out, "Output",
             reader == PromptReader::kLoop
-                ? "Call finish with an output that fits the JSON Schema of that tool."
-                : "Write one JSON value that fits this JSON Schema into the file /ez/out/output.json:\n\n" +
-                      to_json(item.output_schema));
+                ? prompts::text("task/output-tool")
+                : prompts::text("task/output-file", {{"schema", to_json(item.output_schema)}}));
   }
   return out;
 }
 
 std::string refusal_prompt(const Error& failure, const std::string& advice) {
-  return "What you handed in was not taken: " + shortened(failure.message(), 16 * 1024) + ".\n\n" + advice;
+  return prompts::text("feedback/refused",
+                       {{"reason", shortened(failure.message(), 16 * 1024)}, {"advice", advice}});
 }
 
 std::string check_prompt(const protocol::WorkItem& item, const Error& failure, const std::string& text) {
-  return "The task's check has failed: " + failure.message() + ".\n\nThe check:\n\n" +
-         shortened(item.verify, kMaxShownOutput) + "\n\nThe end of what it printed:\n\n" +
-         shortened(text, 16 * 1024) + "\n\nMend the work, not the check, and call finish again.";
+  return prompts::text("feedback/check-failed", {{"failure", failure.message()},
+                                                 {"check", shortened(item.verify, kMaxShownOutput)},
+                                                 {"printed", shortened(text, 16 * 1024)}});
 }
 
 }  // namespace ez::agents

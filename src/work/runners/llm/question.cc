@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/shortened.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 namespace {
@@ -97,10 +98,7 @@ std::optional<OpenQuestion> find_question(std::string_view last_words) {
 }
 
 std::string answer_to_question(std::string_view question) {
-  return "The work ended with this question:\n\n" + std::string(question) +
-         "\n\nNobody answers questions here. Decide what is reasonable, do the whole task, and say at the "
-         "end what "
-         "you decided.";
+  return prompts::text("endings/question", {{"question", question}});
 }
 
 }  // namespace ez::agents

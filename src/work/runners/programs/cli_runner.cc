@@ -10,9 +10,9 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_schema.h"
-#include "base/outcome_prompts.h"
 #include "checks/run_check.h"
 #include "orchestration/agent_types/agent_types_cli.h"
+#include "prompts/prompts.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/ending.h"
 #include "runners/llm/prompts.h"
@@ -112,17 +112,14 @@ class CliRunner final : public Runner {
 
  private:
   [[nodiscard]] std::string check_words(const Error& failure, const std::string& text) const {
-    return (session_->resumes()
-                ? "The check has failed on what you left: "
-                : "An agent has worked on this task before you, in this working tree. The check "
-                  "has failed on what it left: ") +
-           failure.message() + ". The end of what the check printed:\n\n" +
-           shortened(text, checks::kMaxCheckText) + "\n\nMend the work, not the check." +
-           (left_.empty()
-                ? ""
-                : "\n\nProcesses that still ran in the background when it ended were ended with it: " +
-                      names_of_leftovers(left_) +
-                      ". Wait for what you start, or start it where it is needed.");
+    const std::string printed = shortened(text, checks::kMaxCheckText);
+    return (session_->resumes() ? prompts::text("feedback/check-failed-resumed",
+                                                {{"failure", failure.message()}, {"printed", printed}})
+                                : prompts::text("feedback/check-failed-restarted",
+                                                {{"failure", failure.message()}, {"printed", printed}})) +
+           (left_.empty() ? ""
+                          : "\n\n" + prompts::text("feedback/processes-ended",
+                                                   {{"processes", names_of_leftovers(left_)}}));
   }
 
   [[nodiscard]] std::string refusal_words(const Error& failure, const std::string& advice) const {
@@ -234,7 +231,7 @@ class CliRunner final : public Runner {
   [[nodiscard]] std::string prompt(const Workplace& place, const std::string& more) const {
     std::string text =
         task_prompt(place.item(), PromptReader::kProgram, place.workspace().ground() != nullptr);
-    text += briefing_section(place.job()) + standing_.prompt + std::string(kAsksForOutcome);
+    text += briefing_section(place.job()) + standing_.prompt + "\n\n" + prompts::text("endings/outcome-line");
     for (const std::string& part :
          {type_.system_prompt, ports_.types.cli_prompt + talk_->tool_prompt(), more}) {
       if (!part.empty()) text += "\n\n" + part;

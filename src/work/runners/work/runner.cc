@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 
@@ -22,9 +23,7 @@ void RunnerResponse::remark_on_question(const std::string& question) {
 }
 
 std::string gaps_prompt(const Error& gaps, const std::string& text) {
-  return "The work in this working tree passes, but " + gaps.message() + ".\n\n" + text +
-         "\nAdd tests that fail without these changes, and keep the changes. Where a change does not alter "
-         "behavior, or the task wants no tests, leave it as it is. You are asked only once.";
+  return prompts::text("feedback/untested", {{"gaps", gaps.message()}, {"hunks", text}});
 }
 
 std::string briefing_section(const Job& job) {

@@ -8,6 +8,7 @@
 #include "base/name_list.h"
 #include "base/sha256.h"
 #include "orchestration/file/check_rules.h"
+#include "prompts/prompts.h"
 #include "protocol/session.h"
 #include "runners/conversation/conversation.h"
 #include "runners/conversation/earlier_work.h"
@@ -225,20 +226,14 @@ class SessionRunner final : public Runner {
       return words + "The workspace was set back; make the changes again. " +
              diff_of_work(workspace, kept.state);
     if (!conflicts->empty()) {
-      return words +
-             "Your changes are in the workspace again (git status), except for the conflicting parts of " +
-             name_list(*conflicts) +
-             ", which are as the other tasks left them; make those again. Ignored files and processes are "
-             "gone. " +
+      return words + prompts::text("agent/restored-in-part", {{"files", name_list(*conflicts)}}) + " " +
              diff_of_work(workspace, kept.state, *conflicts);
     }
     if (kept.state.string_or("base", "") != workspace.start())
       words += "Work of other tasks was merged meanwhile. ";
     // The transcript is synced and the workspace is not, so it may tell of changes that are gone.
     if (const std::string boot = boot_of_machine(); kept.state.string_or("boot", boot) != boot) {
-      words +=
-          "The machine was restarted: files that were written shortly before may be missing, empty or old. "
-          "Check them (git status, git diff). ";
+      words += prompts::text("agent/machine-restarted") + " ";
     }
     const bool writes = workspace.request().mode == WorkspaceMode::kWrite;
     // Another word would make it another request, whose answer the gateway does not have.

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 
+#include "prompts/prompts.h"
+
 namespace ez::agents {
 namespace {
 
 constexpr std::chrono::seconds kA2aBidTime{60};
-constexpr const char* kCallForBids =
-    "This is a call for bids, not an order. To bid for the task in the data part, answer with a JSON object "
-    "of three whole numbers: price_microusd, time_ms, and chance_percent that your work is accepted. Any "
-    "other answer declines.";
 
 }  // namespace
 
@@ -40,7 +38,8 @@ Status A2aBidder::answer_offers(const std::string& agent_path) {
 }
 
 Status A2aBidder::answer_offer(const std::string& agent_path, const Value& offer) {
-  const auto reply = remote_.ask(kCallForBids, Value::Map{{"offer", offer}}, kA2aBidTime, stop_);
+  const auto reply =
+      remote_.ask(prompts::text("team/bids"), Value::Map{{"offer", offer}}, kA2aBidTime, stop_);
   // One that cannot be reached is asked again.
   if (!reply.ok() && reply.error().code() != Code::AgentFailed) return reply.error();
   const Status ended = reply.ok() ? reply->ending.status() : Status(reply.error());

@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "checks/examination.h"
+#include "prompts/prompts.h"
 #include "worker/merge/conflict_brief.h"
 #include "worker/merge/damaged_merge.h"
 #include "worker/merge/lock_tools.h"
@@ -218,10 +219,7 @@ class Merge {
   }
 
   [[nodiscard]] std::string conflict_findings(const MergeResult& merged) const {
-    return "Its work passed the check, but conflicts with work that was merged meanwhile. The workspace has "
-           "that "
-           "work now: make your change on top of it, and keep what both tasks were asked for.\n" +
-           other_intents(merged.base) + "\n" +
+    return prompts::text("feedback/conflict") + "\n" + other_intents(merged.base) + "\n" +
            shortened(unsettled_ + merged.conflict, protocol::kMaxFindings / 2);
   }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "prompts/prompts.h"
 #include "runners/llm/prompts.h"
 #include "sandbox/files.h"
 #include "worker/merge/resolver.h"
@@ -51,32 +52,10 @@ std::string sides_text(const Workspace& place, const MergeProblem& problem) {
 }
 
 std::string what_to_do(const protocol::WorkItem& item, const MergeProblem& problem) {
-  std::string out =
-      "Two pieces of work on this repository do not fit together. You settle that, and nothing else: no task "
-      "is done again, nothing is made nicer.\n\n"
-      "- ours: what is merged already.\n"
-      "- theirs: the work of the task " +
-      item.task +
-      ", which is to be merged into it.\n"
-      "- base: what both began with.\n";
-  if (problem.check_failed) {
-    out +=
-        "\nThe texts of the two are merged in the working tree, without conflict markers, but the check "
-        "fails "
-        "on it. Mend the work, not the check, so that what both sides meant holds. Of all files you may "
-        "change "
-        "only those that one of the sides has changed:\n\n";
-  } else {
-    out +=
-        "\nThe files below conflict. In the working tree each holds conflict markers (`<<<<<<< ours`, "
-        "`=======`, "
-        "`>>>>>>> theirs`). Edit each so that it does what both sides meant, and leave no marker. Delete one "
-        "only where a side has deleted it. Change no other file:\n\n";
-  }
-  return out + listed(problem.allowed) +
-         "\nThe sides of each file that conflicts are whole in /ez/merge/base, /ez/merge/ours and "
-         "/ez/merge/theirs (by run_command; read-only). The git directory is read-only too: edit files, add "
-         "and commit nothing. ez looks at what you leave, then runs the task's check on it.";
+  const std::string what =
+      problem.check_failed ? prompts::text("merge/check-fails") : prompts::text("merge/markers");
+  return prompts::text("merge/resolver",
+                       {{"task", item.task}, {"problem", what}, {"files", listed(problem.allowed)}});
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "worker/team/checked_attempt.h"
 
+#include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/attempt/session.h"
 #include "worker/team/candidates.h"
@@ -40,10 +41,7 @@ protocol::TaskResult execute_checked(const AttemptRequest& attempt, Runner& runn
 
   rules.test = test.commit;
   item.checks = orchestration::check_rules_value(rules);
-  item.prompt +=
-      "\n\nSomebody else has written a test for this task; `git diff --cached` shows it. It fails now. Make "
-      "it "
-      "pass without changing it.";
+  item.prompt += "\n\n" + prompts::text("team/test-written");
   protocol::TaskResult result = !rules.race.empty()        ? run_race(attempt, item, rules.race)
                                 : rules.candidates.empty() ? run_colleague(attempt, item)
                                                            : run_candidates(attempt, item, rules.candidates);

@@ -6,6 +6,7 @@
 #include "base/shortened.h"
 #include "checks/examination.h"
 #include "checks/reading/check_text.h"
+#include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
 
 namespace ez::agents::checks {
@@ -21,18 +22,7 @@ protocol::WorkItem writer_item(const protocol::WorkItem& task) {
   item.workspace.mode = "write";
   item.workspace.branch += "-test";
   item.findings = task.findings;
-  item.prompt =
-      "Write the test for the task below. Somebody else does the task afterwards: do not do it, and change "
-      "nothing but tests and what runs them. The test has to fail now because the task is not done, and to "
-      "pass "
-      "with any correct solution. Try several inputs. It is run by this command; if that names a script "
-      "which "
-      "is not there, write the script too:\n\n" +
-      task.verify +
-      "\n\nAs `fails_with` give a few words of one line, exactly as the command prints them, that show why "
-      "the "
-      "test fails.\n\n## The task\n\n" +
-      task.prompt;
+  item.prompt = prompts::text("team/test-writer", {{"check", task.verify}, {"task", task.prompt}});
   // So a test that passes goes back to its writer like any failed check.
   item.verify = "set +e\n(\nset -e\n" + task.verify + "\n)\ntest $? -ne 0  # the test has to fail";
   item.output_schema = *parse_json(kWriterSchema);

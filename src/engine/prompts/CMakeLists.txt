@@ -1,0 +1,3 @@
+ez_module(prompts DEPS base)
+
+include(${CMAKE_CURRENT_SOURCE_DIR}/embedded.cmake)

@@ -1,0 +1,25 @@
+"""What agents are told, against the snapshots in tests/prompts. `make prompts` writes them anew."""
+import os
+import re
+import unittest
+from typing import Any
+
+from harness import ROOT
+
+SNAPSHOTS = ROOT / "tests/prompts"
+
+
+def text_of(content: Any) -> str:
+    return content if isinstance(content, str) else "\n".join(text_of(block.get("text", block.get("content", ""))) for block in content)
+
+
+def assert_snapshot(case: unittest.TestCase, name: str, messages: list[str]) -> None:
+    text = "".join(f"======== {number}\n{message}\n" for number, message in enumerate(messages, 1))
+    for varying, fixed in ((r"/[\w/.-]*ez-e2e-\w+", "FOLDER"), (r"\b[0-9a-f]{7,}\b", "HASH"), (r"\br\d+\b", "RUN"), (r"\b[\d.]+ ?m?s\b", "TIME"),
+                           (r"number \d of", "number N of")):
+        text = re.sub(varying, fixed, text)
+    path = SNAPSHOTS / f"{name}.txt"
+    if os.environ.get("EZ_UPDATE_PROMPTS"):
+        path.write_text(text)
+    case.maxDiff = None
+    case.assertEqual(path.read_text(), text, "if the change is meant, run `make prompts`")
