@@ -10,8 +10,8 @@
 #include "knowledge/graph.h"
 #include "knowledge/store/sqlite_store.h"
 #include "knowledge/text.h"
+#include "patch_symbols.h"
 #include "storage/test_support.h"
-#include "worker/steps/outline.h"
 
 namespace ez::knowledge {
 namespace {
@@ -29,7 +29,7 @@ TaskFacts task_of_issue(const Value& issue) {
   for (std::size_t at = patch.find(kHead); at != std::string_view::npos; at = patch.find(kHead, at)) {
     at += kHead.size();
     const std::string_view part = patch.substr(at, patch.find("\ndiff --git", at) - at);
-    FileFacts file{std::string(part.substr(0, part.find('\n'))), 0, 0, agents::symbols_in_patch(part)};
+    FileFacts file{std::string(part.substr(0, part.find('\n'))), 0, 0, bench::symbols_in_patch(part)};
     for (std::size_t i = 1; i < part.size(); ++i) {
       if (part[i - 1] == '\n' && (part[i] == '+' || part[i] == '-'))
         ++(part[i] == '+' ? file.added : file.removed);

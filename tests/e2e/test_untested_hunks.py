@@ -153,12 +153,12 @@ class MoreGapsTest(ScriptedAgents):
         task = self.strong(PROJECT, work, writes(dict(zip(names, (elements(FIXED), pit, cargo), strict=True))) + VERIFY)
         self.assert_stopped(task, "REVIEW_NEEDED", "survived")
         self.assertEqual(task["evidence"]["mutants"], {"killed": 1, "survived": 3, "gaps": [
-            "cart.py:2 (Arithmetic)", "cart.py:2 (negated)", "cart.py:2 (replaced with *)"]})
+            "cart.py:2 (Arithmetic)", "cart.py:2 (replaced with *)", "cart.py:2 (negated)"]})
         task = self.strong(PROJECT, {**work, names[2]: cargo},
                            writes({names[0]: elements(CART), names[1]: pit[:-9]}) + "truncate -s 20M mutation-report.json\n" + VERIFY)
         self.assert_merged(task)
         self.assertNotIn("mutants", task["evidence"])
-        self.assertRegex(task["remarks"][-1]["text"], "another version.*mutation-report.json.*not complete.*before the check")
+        self.assertRegex(task["remarks"][-1]["text"], "another version.*mutation-report.json.*before the check.*not complete")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #include "planning/planner.h"
 
-#include "project/empty_check.h"
+#include "languages/shell/empty_check.h"
 #include "prompts/prompts.h"
 
 namespace ez::planning {
@@ -32,7 +32,8 @@ Status check_planned_edit(const Value& edit, const PlanRequest& request) {
   const std::string id(edit.string_or("id", ""));
   if (request.taken_ids.contains(id)) return Error(Code::PlanInvalid, "the id " + id + " is taken");
   for (const std::string key : {"check", "verify"}) {
-    if (const std::string_view script = edit.string_or(key, ""); script.empty() || !cannot_fail(script))
+    if (const std::string_view script = edit.string_or(key, "");
+        script.empty() || !languages::shell::cannot_fail(script))
       continue;
     return Error(
         Code::PlanInvalid,

@@ -5,10 +5,11 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "checks/changed_programs.h"
 #include "checks/hunk_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
-#include "git/workspace/changes.h"
+#include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -18,9 +19,9 @@ constexpr int kStrongBudgetFactor = 50;
 constexpr std::chrono::minutes kLeastStrongBudget{5};
 // Of making and removing the check's workspace; the setup of an environment is not the check's own time.
 constexpr std::chrono::milliseconds kMaxPlaceTime{250};
+constexpr std::chrono::milliseconds kLeastReadingTime{1'000};  // a language's first file compiles its queries
 constexpr std::size_t kMaxHunkFiles = 200;
 constexpr std::size_t kMaxTestsWithoutAssertion = 100;
-constexpr std::size_t kMaxProgramBytes = 1 << 20;
 constexpr std::size_t kMaxGapDiffBytes = 1'000;
 constexpr std::size_t kMaxGapDetailBytes = 6 * 1024;
 constexpr std::size_t kMaxGapLocations = 10;
@@ -74,15 +75,6 @@ class GapFinder {
     return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began_);
   }
 
-  [[nodiscard]] std::optional<std::string> text_at(const std::string& commit, const std::string& path) const {
-    GitCall call;
-    call.arguments = {"cat-file", "blob", commit + ":" + path};
-    call.max_output_bytes = kMaxProgramBytes;
-    auto said = place_.workspace().git()->run(call);
-    if (!said.ok() || said->exit_code != 0 || said->cut) return std::nullopt;
-    return std::move(said->out);
-  }
-
   Result<std::vector<ChangedProgram>> read_programs() {
     const auto paths = [&](const WorkChanges::Filter& which) {
       const std::vector<std::string> listed = changes_.paths(which);
@@ -100,19 +92,16 @@ class GapFinder {
       if (tests.contains(file.path)) changed_tests_ += file.patch.value_or("");
       sources.erase(file.old_path);
       if (sources.erase(file.path) == 0) continue;
-      if (file.binary ? !is_program(language_of(file.path)) : file.added + file.removed == 0) continue;
-      std::optional<std::string> before, after;
-      if (file.patch && !file.binary && programs.size() < kMaxHunkFiles &&
-          spent() < std::max(budget_, kMaxPlaceTime)) {
-        before = file.status == 'A'
-                     ? ""
-                     : text_at(changes_.base(), file.old_path.empty() ? file.path : file.old_path);
-        after = file.status == 'D' ? "" : text_at(changes_.work(), file.path);
-      }
-      if (!before || !after) {
+      if (file.binary ? !languages::is_program(file.path) : file.added + file.removed == 0) continue;
+      std::optional<ChangedProgram> program;
+      if (programs.size() < kMaxHunkFiles && spent() < std::max(budget_, kLeastReadingTime))
+        program = read_changed_program(*place_.workspace().git(), changes_.base(), changes_.work(), file);
+      if (!program) {
         unread_ += file.status == 'D' ? 0 : 1;
-      } else if (contains(file_name(file.path), ".") || after->starts_with("#!")) {
-        programs.push_back({file.path, {file.path, *before}, {file.path, *after}, file.patch.value_or("")});
+      } else if (contains(file_name(file.path), ".") || program->after.text({0, 1}).starts_with("#!")) {
+        if (const std::string problem(program->after.problem()); !problem.empty() && file.status != 'D')
+          place_.log().note(file.path + " " + problem + ", so its hunks may not follow its functions");
+        programs.push_back(std::move(*program));
       }
     }
     unread_ += sources.size();
@@ -134,7 +123,7 @@ class GapFinder {
     if (without && !without->process.stopped && !changes_.tests().added_in_source) {
       const HunkVerdict verdict = hunk_verdict(place_.job(), *without, examined_.work);
       const auto may_matter = [](const WorkFile& file) {
-        return file.role != FileRole::kTest && language_of(file.path) != Language::kProse;
+        return file.role != FileRole::kTest && !languages::is_prose(file.path);
       };
       const bool is_alone = !strong_ && gaps_.hunks == 1 && hunks.hunks()[0].stubs.empty() &&
                             changes_.paths(may_matter).size() == 1;
@@ -222,10 +211,7 @@ class GapFinder {
 
   // Such a test is worth having when the earlier code crashed in it, but not when it only lacked a name.
   void name_tests_without_assertion() {
-    static const RE2 kLacksName(
-        R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|is not a (?:function|constructor))"
-        R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute)"
-        R"(|positional arguments? but)");
+    static const RE2 kLacksName(languages::pattern_of_all(&languages::Ecosystem::lacks_name));
     std::vector<std::string> names = changes_.tests().without_assertion;
     const std::optional<CheckRun>& without = examined_.without_work;
     if (!without || (!without->tests && !without->passed() && !without->did_not_build())) return;

@@ -2,16 +2,10 @@
 
 #include <algorithm>
 
-#include "base/re2_text.h"
+#include "languages/shell/ignored_failure.h"
 
 namespace ez::agents::checks {
 namespace {
-
-// `! pytest`, and the other ways in which a shell demands a failure.
-bool expects_failure(std::string_view script) {
-  static const RE2 kInverts(R"((?m)(?:^|[;&(])\s*!\s|(?:&&|\bthen)\s+(?:exit [1-9]|false)|\$\?)");
-  return RE2::PartialMatch(re2_text(script), kInverts);
-}
 
 // Without those that passed when the script ran them again, as in `pytest || pytest --last-failed`.
 TestList lasting_failures(const TestResults& results, std::string_view script) {
@@ -47,7 +41,9 @@ void tolerate_hidden_failures(const Job& job, std::string_view script, const std
                               CheckRun& run) {
   if (!run.hides_failure) return;
   const bool has_tree = !job.item.workspace.repository.empty() && job.item.workspace.mode != "none";
-  if (has_tree && !expects_failure(script) && is_worse_than(job, script, before, *run.tests)) return;
+  if (has_tree && !languages::shell::expects_failure(script) &&
+      is_worse_than(job, script, before, *run.tests))
+    return;
   job.log.note("the check ended with status 0, and tolerates its failed tests");
   run.hides_failure = false;
   run.failed_with.reset();

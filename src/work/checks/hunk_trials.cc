@@ -99,12 +99,12 @@ class HunkTrials {
     return {};
   }
 
-  // Python takes cached bytecode for current when the source has the same size and second.
   void outdate_bytecode(const Workspace& workspace, const Texts& texts) {
     const timespec earlier{--file_time_, 0};
     for (const auto& text : texts) {
       const auto file = open_beneath(workspace.tree(), text.first);
-      if (file.ok() && language_of(text.first) == Language::kPython)
+      const languages::Syntax* syntax = languages::syntax_of(text.first);
+      if (file.ok() && syntax != nullptr && syntax->caches_by_second)
         ::futimens(file->get(), std::array{earlier, earlier}.data());
     }
   }

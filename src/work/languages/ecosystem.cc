@@ -26,6 +26,8 @@ Ecosystem tools_of_any_language() {
                            {"make", "GNUmakefile Makefile makefile"},
                            {"just", "justfile Justfile .justfile"}};
   out.report_folders = "build|(?:test-)?reports|test-results(?:/[^/]+)?";
+  out.test_commands = "make test";
+  out.lacks_tests = "no tests found|No rule to make target .test";
   out.runs_no_tests = R"(\s--?(?:list|bench|fuzz)\b|test[^;&\n]*\|\| *(?:true|:))";
   out.build_failures = R"(\bSyntaxError\b|[Ss]yntax error|\w:\d+(?::\d+)?: (?:fatal )?error: )";
   out.programs = "just";

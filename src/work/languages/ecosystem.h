@@ -5,6 +5,7 @@
 #pragma once
 
 #include "languages/manifests.h"
+#include "languages/mutants.h"
 #include "languages/projects.h"
 #include "languages/runners.h"
 #include "languages/toolchain.h"
@@ -71,6 +72,10 @@ struct Ecosystem {
   std::string_view found_no_tests;      // a pattern of a runner's summary, also for `grep -E`
   std::string_view build_failures;      // a pattern of output: something did not compile or load
   std::string_view test_is_file;  // a pattern of names: files that a runner lists when it ran no test of them
+  std::string_view test_commands;  // a pattern of commands that start a runner
+  std::string_view lacks_tests;    // a pattern of what they print when the tests do not exist
+  std::string_view lacks_name;  // a pattern of a test's failure: the code has no such function or parameter
+  std::vector<MutationTool> mutation_tools;
 
   // The toolchain.
   std::string_view programs;           // that sandboxes get from PATH

@@ -72,21 +72,17 @@ std::vector<LineEdit> split_edit(const ChangedProgram& file, const LineEdit& edi
 }
 
 // Whether `imports` has a name that `others` lacks and `code` uses.
-bool imports_for(std::string_view imports, std::string_view others, const WordSet& code) {
-  const WordSet known = words_in("import from as use const let var require " + std::string(others));
-  return std::ranges::any_of(words_in(imports),
-                             [&](const auto& word) { return !known.contains(word) && code.contains(word); });
+bool imports_for(const WordSet& imports, const WordSet& others, const WordSet& code) {
+  return std::ranges::any_of(imports,
+                             [&](const auto& word) { return !others.contains(word) && code.contains(word); });
 }
 
-// The condition keeps linters and type checkers from objecting to unreachable code.
 std::string early_return(const ChangedProgram& file, std::size_t line) {
-  static const RE2 kTyped(R"(\.[cm]?tsx?$)");
   const std::string_view text = file.after.text({line, line + 1});
-  const std::string indent(text.substr(0, text.find_first_not_of(" \t")));
-  if (language_of(file.path) == Language::kPython)
-    return indent + "if __name__:\n" + indent + "    return None  # type: ignore\n";
-  return indent + "if (Math.PI) return undefined" +
-         (RE2::PartialMatch(file.path, kTyped) ? " as never;\n" : ";\n");
+  std::string out;
+  for (const std::string_view part : lines_of(languages::syntax_of(file.path)->stub))
+    out.append(text.substr(0, text.find_first_not_of(" \t"))).append(part) += '\n';
+  return out;
 }
 
 std::string with_edits_undone(const ChangedProgram& file, std::vector<LineEdit> edits) {
@@ -145,7 +141,7 @@ bool may_have_hunks(std::string_view path) {
       R"(|\.(?:min\.js|d\.[cm]?ts|pyi|pb\.\w+|json\w?|ya?ml|toml|ini|cfg|conf|env|properties|xml|[ct]sv|lock)"
       R"(|log|out|in|dat|map)"
       R"(|svg|html?|s?css|less|mdx|adoc|rdoc|org|tex|pot?|patch|diff|example|typed|\d+)$)");
-  return language_of(path) != Language::kProse && !RE2::PartialMatch(re2_text(path), kNoProgram);
+  return !languages::is_prose(path) && !RE2::PartialMatch(re2_text(path), kNoProgram);
 }
 
 HunkSet::HunkSet(std::vector<ChangedProgram> files) : files_(std::move(files)), imports_(files_.size()) {
@@ -291,23 +287,20 @@ std::map<std::string, std::string> HunkSet::undone(const std::vector<std::size_t
   for (auto& [index, edits] : by_file) {
     const ChangedProgram& file = files_[index];
     WordSet restored, removed, remaining;
-    if (!imports_[index].empty()) {
+    for (const LineEdit& edit : edits) restored.merge(words_in(file.before.text(edit.before)));
+    // Elsewhere an unused import stays, since another file may get a name through this one.
+    if (!imports_[index].empty() && languages::syntax_of(file.path)->refuses_unused_imports) {
       std::vector<LineEdit> without_imports = edits;
       for (const LineEdit& edit : imports_[index]) without_imports.push_back({{}, edit.after});
-      remaining = words_in(CodeText(language_of(file.path), with_edits_undone(file, without_imports)).code());
-      for (const LineEdit& edit : edits) {
-        restored.merge(words_in(file.before.text(edit.before)));
-        removed.merge(words_in(file.after.text(edit.after)));
-      }
+      const ProgramText rest(file.path, with_edits_undone(file, without_imports));
+      remaining = rest.names({0, rest.size()});
+      for (const LineEdit& edit : edits) removed.merge(file.after.names(edit.after));
     }
     for (const LineEdit& edit : imports_[index]) {
-      const std::string_view before = file.before.text(edit.before), after = file.after.text(edit.after);
-      const bool needs_earlier = imports_for(before, after, restored);
-      // Only Go refuses an unused import. Elsewhere another file may get a name through this one.
-      if (language_of(file.path) == Language::kGo && imports_for(after, before, removed) &&
-          !contains(after, "package ") && !imports_for(after, before, remaining)) {
+      const WordSet before = file.before.names(edit.before), after = file.after.names(edit.after);
+      if (imports_for(after, before, removed) && !imports_for(after, before, remaining)) {
         edits.push_back(edit);
-      } else if (needs_earlier) {
+      } else if (imports_for(before, after, restored)) {
         edits.push_back({edit.before, {edit.after.begin, edit.after.begin}});
       }
     }

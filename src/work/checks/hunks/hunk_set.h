@@ -37,8 +37,8 @@ class HunkSet {
  public:
   explicit HunkSet(std::vector<ChangedProgram> files);
 
-  // New functions of Python and JavaScript then return at once, and are not removed. Any import or call would
-  // notice their removal, whether or not a test looks at what they do.
+  // New functions of a language with a stub then return at once, and are not removed. Any import or call
+  // would notice their removal, whether or not a test looks at what they do.
   void stub_new_functions();
 
   [[nodiscard]] const std::vector<ChangedProgram>& files() const { return files_; }

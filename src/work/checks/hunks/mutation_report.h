@@ -26,8 +26,7 @@ struct MutantCount {
   std::int64_t killed = 0;
   std::vector<std::string> survived;  // "path:line (what was changed)"
 };
-// Reads the mutation-testing-elements schema, PIT's XML and the outcomes of cargo-mutants. An error says why
-// the report is ignored.
+// An error says why the report is ignored.
 [[nodiscard]] Result<MutantCount> count_mutants(const MutationReport& report,
                                                 const std::vector<ChangedProgram>& files);
 

@@ -1,39 +1,39 @@
 // One version of a source file, reduced to what a test could notice: without comments, docstrings, layout,
-// imports, type annotations and the tests inside it. Like CodeText, it is no parser. Pure.
+// imports, type annotations and the tests inside it. Without a grammar, each line but a comment is code.
+// Pure.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "checks/reading/code_text.h"
-#include "checks/reading/source_lines.h"
+#include "checks/reading/word_set.h"
+#include "languages/syntax/structure.h"
 
 namespace ez::agents::checks {
 
-// Counted from 0; `end` is not included.
-struct LineRange {
-  std::size_t begin = 0;
-  std::size_t end = 0;
-  [[nodiscard]] bool empty() const { return begin == end; }
-};
+using languages::LineRange;
 
 class ProgramText {
  public:
-  enum class Kind { kInert, kCode, kImport, kTest };
+  enum class Kind { kInert, kImport, kCode, kTest };  // a line with several is the last of them
   // A function or a class, with the comments and decorators above it.
   struct Block {
     std::string name;
     LineRange lines;
-    std::size_t body = 0;  // of a function of Python or JavaScript that does anything: its first statement
+    std::size_t body = 0;  // of a function that can get a stub and does anything: its first statement
   };
 
   ProgramText(std::string_view path, std::string text);
 
+  // As Tree::problem().
+  [[nodiscard]] std::string_view problem() const { return problem_; }
   [[nodiscard]] std::size_t size() const { return lines_.size(); }
   [[nodiscard]] Kind kind(std::size_t line) const { return lines_[line].kind; }
   [[nodiscard]] std::string_view text(LineRange range) const;
   // Equal for ranges that differ only in what no test notices; empty when there is no code.
   [[nodiscard]] std::string meaning(LineRange range) const;
+  // Of its code and imports, without keywords.
+  [[nodiscard]] WordSet names(LineRange range) const;
   // Without the lines at its ends that have no code.
   [[nodiscard]] LineRange trimmed(LineRange range) const;
   // In the order in which they begin.
@@ -44,19 +44,19 @@ class ProgramText {
  private:
   struct Line {
     std::size_t offset = 0;
-    Kind kind = Kind::kCode;
-    std::size_t level = 0;  // of the statement that begins here, where indentation has a meaning; else 0
+    Kind kind = Kind::kInert;
+    std::string code = "";  // its tokens, after a tab for each level where indentation has a meaning
+    std::string names = "";
   };
-  [[nodiscard]] TextSpan span_of(LineRange range) const;
-  void leave_out(LineRange range, Kind as);
-  void leave_out_tests(std::string_view path);
-  void leave_out_annotations(TextSpan signature);
-  void read_statements(Language language, LineSpan source);
-  [[nodiscard]] std::size_t body_after(std::size_t head, Language language, LineSpan source) const;
-  void find_blocks(std::string_view path, Language language, LineSpan source);
+  [[nodiscard]] std::size_t line_at(std::size_t offset) const;
+  void read_plain_lines();
+  void read_tokens(const languages::Structure& structure);
+  [[nodiscard]] std::size_t first_statement(const languages::Structure& structure,
+                                            const languages::Definition& function) const;
+  void find_blocks(const languages::Structure& structure);
 
   std::string text_;
-  CodeText code_;
+  std::string_view problem_;
   std::vector<Line> lines_;
   std::vector<Block> blocks_;
 };

@@ -17,7 +17,8 @@ TEST(RunnerCommands, OutputThatTheScriptReadsStaysAsItIs) {
   for (const char* script :
        {"go test | grep ok", "go test > out", "(go test; true) | cat", "x=$(cd a; go test)",
         "{ true; go test; } > out", "echo 'a; go test '", "t() {\ngo test\n}\nt | cat", "cat <<E\ngo test\nE",
-        "for a in b; do\ngo test\ndone | cat", "exec > out; go test", "! go test", "# go test"})
+        "for a in b; do\ngo test\ndone | cat", "exec > out; go test", "! go test",
+        "if\ngo test\nthen exit 1; fi", "# go test"})
     EXPECT_EQ(ask_runners(script, {}, true).text, script);
   EXPECT_EQ(ask_runners("cd a && X=1 go test $(go list) 2>&1", {{"a", "TestB/c"}}, false).text,
             "cd a && X=1 go test -json -run '^(TestB)$' $(go list) 2>&1");

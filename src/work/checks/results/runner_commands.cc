@@ -6,39 +6,10 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "languages/ecosystem.h"
+#include "languages/shell/script.h"
 
 namespace ez::agents::checks {
 namespace {
-
-struct ScriptCommand {
-  std::vector<std::string_view> words;  // parts of the script
-  bool direct = true;                   // it is neither piped nor redirected
-};
-
-// Empty: the script has something that may lead a command's output elsewhere, or is beyond this reader.
-std::vector<ScriptCommand> commands_in_script(std::string_view script) {
-  static const RE2 kBeyond(R"(<<|`|[<>=]\(|\(\s*\)|\b(?:exec|function|alias|coproc|case)\s)");
-  static const RE2 kToken(R"((?s)([ \t]+|\\\n|#[^\n]*|2>&1)|(&&|\|\||[;\n()])|([|&<>]))"
-                          R"(|((?:\$\([^()]*\)|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s;&|()<>'"\\])+))");
-  if (RE2::PartialMatch(re2_text(script), kBeyond)) return {};
-  std::vector<ScriptCommand> commands(1);
-  re2::StringPiece rest = re2_text(script), blank, separator, redirection, word;
-  while (RE2::Consume(&rest, kToken, &blank, &separator, &redirection, &word)) {
-    ScriptCommand& command = commands.back();
-    if (!word.empty()) {
-      if (command.words.emplace_back(word.data(), word.size()).ends_with('$') && !rest.empty() &&
-          rest[0] == '(')
-        return {};
-    } else if (!redirection.empty()) {
-      const std::string_view first = command.words.empty() ? "}" : command.words.front();
-      if (first == "}" || first == "done" || first == "fi" || first == "1" || first == "2") return {};
-      command.direct = false;
-    } else if (!separator.empty()) {
-      commands.emplace_back();
-    }
-  }
-  return rest.empty() ? commands : std::vector<ScriptCommand>();
-}
 
 // For an assignment to the search path by which a hook is loaded: what keeps the hook in it.
 std::string hook_in_search_path(std::string_view assignment) {
@@ -66,13 +37,16 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
     put_at(word.data() + word.size(), text);
   };
   const std::string go_on = "/bin/sh " + std::string(kTestHooks) + "/go-on.sh ";
-  for (const ScriptCommand& command : commands_in_script(script)) {
-    auto word = command.words.begin();
-    for (; word != command.words.end() && RE2::PartialMatch(re2_text(*word), kAssignment); ++word)
+  for (const languages::shell::Command& command : languages::shell::commands_in(script)) {
+    for (const auto& one : command.assignments) put_after(one.source, hook_in_search_path(one.source));
+    std::vector<std::string_view> words(command.words.size());
+    std::ranges::transform(command.words, words.begin(), &languages::shell::Word::source);
+    auto word = words.begin();
+    for (; word != words.end() && RE2::PartialMatch(re2_text(*word), kAssignment); ++word)
       put_after(*word, hook_in_search_path(*word));
-    if (!command.direct || word == command.words.end()) continue;
-    const std::string_view line(word->data(), command.words.back().data() + command.words.back().size());
-    const languages::RunnerCommand runner{script, line, {word, command.words.end()}, only, goes_on};
+    if (!command.direct || word == words.end()) continue;
+    const std::string_view line(word->data(), words.back().data() + words.back().size());
+    const languages::RunnerCommand runner{script, line, {word, words.end()}, only, goes_on};
     for (const languages::Ecosystem& one : languages::all_ecosystems()) {
       const auto added = one.runner_options == nullptr ? std::nullopt : one.runner_options(runner);
       if (!added) continue;

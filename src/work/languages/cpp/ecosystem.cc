@@ -26,6 +26,7 @@ std::vector<Ecosystem> ecosystems() {
   out.test_settings = "CMakePresets.json CTestConfig.cmake CTestCustom.cmake";
   out.linter_settings = ".clang-tidy .clang-format";
   out.build_files = "CMakeLists.txt *.cmake meson.build";
+  out.test_commands = "ctest";
   out.found_no_tests = "^No tests were found";
   out.build_failures = "undefined reference to";
   out.programs = "cmake ctest ninja meson";

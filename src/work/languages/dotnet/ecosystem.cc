@@ -24,6 +24,7 @@ std::vector<Ecosystem> ecosystems() {
   out.build_failures = R"(\berror CS\d+)";
   out.programs = "dotnet";
   out.installations = {{"host/fxr", "dotnet host sdk sdk-manifests shared packs templates"}};
+  out.test_commands = "dotnet test";
   return {out};
 }
 

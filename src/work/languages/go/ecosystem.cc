@@ -99,6 +99,7 @@ std::vector<Ecosystem> ecosystems() {
   out.tools = {{"go", "go golang", "version", 2, ".go-version",
                 [] { return Paths{own_variable("HOME") + "/.goenv/versions"}; }}};
   out.installations = {{"pkg/tool", "bin pkg src lib api misc go.env VERSION"}};
+  out.test_commands = "go test";
   add_runners(out);
   return {out};
 }

@@ -8,7 +8,8 @@ std::span<const Syntax> syntaxes() {
        .extensions = "go",
        .grammar = "go",
        .queries = "go/",
-       .strings = "interpreted_string_literal raw_string_literal rune_literal"},
+       .strings = "interpreted_string_literal raw_string_literal rune_literal",
+       .refuses_unused_imports = true},
   };
   return kAll;
 }

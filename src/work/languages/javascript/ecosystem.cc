@@ -149,6 +149,9 @@ std::vector<Ecosystem> ecosystems() {
       {"eslint", ".eslintrc* eslint.config.*"},
       {"prettier", ".prettierrc* prettier.config.*"}};
   add_products(out);
+  out.test_commands = "(?:npm|pnpm|yarn|bun|deno)(?: run)? test|jest|vitest|node --test";
+  out.lacks_tests = "no test files found|Missing script: .?test";
+  out.lacks_name = "is not a (?:function|constructor)";
   add_runners(out);
   add_toolchain(out);
   return {out, deno()};

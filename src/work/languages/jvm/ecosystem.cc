@@ -1,6 +1,7 @@
 // Java and the other languages of the JVM, with Maven or Gradle.
 #include "languages/ecosystem.h"
 #include <algorithm>
+#include <charconv>
 #include "base/re2_text.h"
 #include "languages/text.h"
 
@@ -127,6 +128,18 @@ void MavenLines::read(std::string_view line) {
   if (RE2::PartialMatch(re2_text(line), kCrash)) out_.results.unfinished = true;
 }
 
+std::optional<Mutant> pit_mutant(const Value& mutation) {
+  const std::string_view status = mutation.string_or("status", ""),
+                         line = mutation.string_or("lineNumber", "");
+  Mutant out{std::string(mutation.string_or("mutatedClass", "")), 0, is_listed("KILLED TIMED_OUT", status),
+             std::string(mutation.string_or("description", "")), true};
+  if (!out.killed && !is_listed("SURVIVED NO_COVERAGE", status)) return std::nullopt;
+  std::ranges::replace(out.path, '.', '/');
+  out.path.erase(out.path.rfind('/') + 1).append(mutation.string_or("sourceFile", ""));
+  std::from_chars(line.data(), line.data() + line.size(), out.line);
+  return out;
+}
+
 }  // namespace
 
 std::vector<Ecosystem> ecosystems() {
@@ -148,6 +161,9 @@ std::vector<Ecosystem> ecosystems() {
   out.result_lines = {make_lines<MavenLines>};
   out.report_folders = "target|(?:surefire|failsafe)-reports";
   out.reports_in_modules = "mvn|gradle";
+  out.test_commands = "(?:mvn|gradlew?) test";
+  out.mutation_tools = {
+      {"target/pit-reports/mutations.xml build/reports/pitest/mutations.xml", "mutations", pit_mutant}};
   out.runs_no_tests = R"(skipTests|test\.skip|mvn[^;&\n]*\|\| *(?:true|:))";
   out.build_failures = "COMPILATION ERROR|Compilation fail";
 

@@ -188,6 +188,11 @@ std::vector<Ecosystem> ecosystems() {
       .prevented_by = "PYTHONPATH"};
   out.result_lines = {make_lines<SummaryLines>};
   out.runs_no_tests = R"(-eq 5\b|= 5\b|--testmon)";
+  out.test_commands = "pytest|-m unittest";
+  out.lacks_tests = "no tests ran|Start directory is not importable";
+  out.lacks_name =
+      R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|positional arguments? but)"
+      R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute)";
   out.found_no_tests = "^Ran 0 tests";
   out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
   add_installer(out);

@@ -9,7 +9,9 @@ std::span<const Syntax> syntaxes() {
        .grammar = "python",
        .queries = "python/",
        .strings = "string",
-       .indentation_matters = true},
+       .indentation_matters = true,
+       .stub = "if __name__:\n    return None  # type: ignore\n",
+       .caches_by_second = true},
   };
   return kAll;
 }

@@ -40,6 +40,7 @@ std::vector<Ecosystem> ecosystems() {
   out.test_files = "*_spec.rb";
   out.read_in_git_hooks = {{"bundle rake", "Gemfile Rakefile"},
                            {"overcommit", ".overcommit.yml .git-hooks/*"}};
+  out.test_commands = "rspec";
   out.found_no_tests = "^0 (examples|runs),";
 
   out.programs = "ruby bundle rake";

@@ -76,6 +76,16 @@ std::vector<DefaultVersion> behind_rustup(const std::filesystem::path& folder) {
   return {{rustup_folder() / "toolchains", chosen}};
 }
 
+std::optional<Mutant> cargo_mutant(const Value& outcome) {
+  const std::string_view summary = outcome.string_or("summary", "");
+  if (!is_listed("CaughtMutant Timeout MissedMutant", summary)) return std::nullopt;
+  const Value& mutant = member_at(member_at(outcome, "scenario"), "Mutant");
+  const std::string replacement(mutant.string_or("replacement", ""));
+  return Mutant{std::string(mutant.string_or("file", "")),
+                member_at(member_at(mutant, "span"), "start").int_or("line", 0), summary != "MissedMutant",
+                replacement.empty() ? "deleted" : "replaced with " + replacement};
+}
+
 }  // namespace
 
 std::vector<Ecosystem> ecosystems() {
@@ -105,6 +115,8 @@ std::vector<Ecosystem> ecosystems() {
   out.proxies = "rustup";
   out.behind_proxies = behind_rustup;
   out.credentials = ".cargo/credentials.toml";
+  out.test_commands = "cargo test";
+  out.mutation_tools = {{"mutants.out/outcomes.json", "outcomes", cargo_mutant}};
   add_runners(out);
   return {out};
 }

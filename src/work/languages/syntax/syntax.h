@@ -19,6 +19,12 @@ struct Syntax {
   std::string_view queries{};
   std::string_view strings{};  // the kinds of nodes that are one token, whatever is inside
   bool indentation_matters = false;
+  // For undoing hunks: lines that make a function return at once. A condition in them keeps linters and type
+  // checkers from objecting to unreachable code.
+  std::string_view stub{};
+  bool refuses_unused_imports = false;
+  bool caches_by_second =
+      false;  // compiled code counts as current if its source has the same size and second
 };
 
 #define EZ_LANGUAGE(folder)                         \

@@ -6,6 +6,8 @@
 
 #include "checks/reading/check_text.h"
 #include "checks/reading/protected_paths.h"
+#include "languages/ecosystem.h"
+#include "languages/shell/script.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
@@ -65,20 +67,26 @@ std::string foreign_interpreter(const std::string& script) {
 }
 
 bool looks_at_nothing(const std::string& script) {
-  static const RE2 kIdle(
-      R"((?:[\s;&|!]*(?:exit|false|true|echo|printf|set|sleep)\b(?:[^\n;&|`$<]|>&)*(?:[\n;&|]|$))*\s*)");
-  return RE2::FullMatch(without_comments(script), kIdle);
+  namespace shell = languages::shell;
+  const auto is_idle = [](const shell::Command& command) {
+    return languages::is_listed("exit false true echo printf set sleep", command.program()) &&
+           !command.reads_file && command.assignments.empty() &&
+           std::ranges::none_of(command.words, &shell::Word::expands);
+  };
+  const std::optional<shell::Block> block = shell::parse_script(script);
+  return block && std::ranges::all_of(*block, [&](const shell::List& list) {
+           return std::ranges::all_of(
+               list.pipelines, [&](const auto& one) { return std::ranges::all_of(one.commands, is_idle); });
+         });
 }
 
 std::string missing_tests(const std::string& script, const std::string& printed,
                           const std::vector<std::string>& files) {
   static const RE2 kTestFile(R"((?:\./)?(?:[\w.-]+/)*(?:test_[\w-]+\.py|[\w-]+[._](?:test|spec)\.\w+|)"
                              R"((?:tests?|__tests__)/(?:[\w.-]+/)*[\w-]+\.(?:py|sh|[cm]?js|ts|rb|rs)))");
-  static const RE2 kFoundNone(R"((?i)no tests ran|no tests found|no test files found|Missing script: "?test|)"
-                              R"(Start directory is not importable|No rule to make target .test)");
-  static const RE2 kRunner(
-      R"(\b(?:npm|pnpm|yarn|bun|deno|go|cargo|make|mvn|gradlew?|dotnet)(?: run)? test\b|)"
-      R"(\b(?:pytest|jest|vitest|rspec|ctest)\b|-m unittest\b|node --test\b)");
+  static const RE2 kFoundNone("(?i)" + languages::pattern_of_all(&languages::Ecosystem::lacks_tests));
+  static const RE2 kRunner(R"((?:^|\W)(?:)" +
+                           languages::pattern_of_all(&languages::Ecosystem::test_commands) + R"()\b)");
   const std::string code = without_comments(script);
   if (const auto paths = missing_paths(code, kTestFile, files); !paths.empty()) return paths.front();
   if (!RE2::PartialMatch(code, kRunner)) return "";

@@ -7,9 +7,9 @@
 #include "base/name_list.h"
 #include "base/split.h"
 #include "expression/expression.h"
+#include "languages/shell/ignored_failure.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
-#include "project/ignored_failure.h"
 #include "sandbox/sandbox_image.h"
 #include "worker/goal/check_reading.h"
 #include "worker/goal/roles.h"
@@ -158,7 +158,7 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& given) 
   if (passes && !asked.bool_or("may_hold", false))
     return refused_check("passes before any work, so it cannot fail or the requirement holds already");
   if (!optional && !proven) {
-    if (const std::string line = planning::ignored_failure(script); !line.empty())
+    if (const std::string line = languages::shell::ignored_failure(script); !line.empty())
       return refused_check(
           "goes on when `" + shortened(line, 200) +
           "` fails, as `set -e` ignores `!` and `&&`; add `|| exit 1`, or write a condition with `if`");

@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
+#include "checks/clean_check.h"
 #include "checks/excuses.h"
 #include "checks/merged_check.h"
 #include "checks/reading/work_changes.h"

@@ -88,7 +88,7 @@ class Candidate {
   }
 
   Status check(const Git& git, const MergeChain& chain) {
-    EZ_ASSIGN(const auto damaged, find_damaged_merge(git, std::span(chain.links).subspan(first_)));
+    EZ_ASSIGN(const auto damaged, find_damaged_merge(git, std::span(chain.links).subspan(first_), job_));
     if (damaged) {
       conflict_ = first_ + damaged->index;
       return Error(Code::MergeConflict, damaged->damage);

@@ -41,14 +41,15 @@ Result<JointFiles> files_of_both_sides(const Git& git, std::span<const MergedTre
 }
 
 Result<std::string> damage_in_file(const Git& git, const std::string& commit,
-                                   const checks::FileVersions& file, const checks::BlobTexts& texts) {
+                                   const checks::FileVersions& file, const checks::BlobTexts& texts,
+                                   std::string& unread) {
   for (const std::string& blob : file.blobs) {
     if (texts.at(blob) == blob) return std::string();
   }
   const rules::MergedFile kind(file.path);
   const std::string& ours = texts.at(file.blobs[0]);
   const auto damage_with = [&](std::string_view base) {
-    return rules::merge_damage(kind, {base, ours, texts.at(file.blobs[1])}, texts.at(file.blobs[2]));
+    return rules::merge_damage(kind, {base, ours, texts.at(file.blobs[1])}, texts.at(file.blobs[2]), &unread);
   };
   // No base excuses less than a side in its place, so the real one is seldom needed.
   if (damage_with(ours).empty()) return std::string();
@@ -62,7 +63,8 @@ Result<std::string> damage_in_file(const Git& git, const std::string& commit,
 
 }  // namespace
 
-Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git, std::span<const MergedTree> merges) {
+Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git, std::span<const MergedTree> merges,
+                                                       const Job& job) {
   EZ_ASSIGN(JointFiles files, files_of_both_sides(git, merges));
   for (std::size_t i = 0; i < merges.size(); ++i) {
     for (std::span<const checks::FileVersions> left = files[merges[i].commit]; !left.empty();) {
@@ -72,8 +74,11 @@ Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git, std::span
       if (!texts)
         return Error(Code::GitFailed, "the merged files of " + merges[i].commit + " cannot be read");
       for (const checks::FileVersions& file : some) {
-        EZ_ASSIGN(std::string damage, damage_in_file(git, merges[i].commit, file, *texts));
+        std::string unread;
+        EZ_ASSIGN(std::string damage, damage_in_file(git, merges[i].commit, file, *texts, unread));
         if (!damage.empty()) return std::optional(DamagedMerge{i, file.path, std::move(damage)});
+        if (!unread.empty())
+          job.log.note("the merge of " + file.path + " is only partly verified: " + unread);
       }
     }
   }

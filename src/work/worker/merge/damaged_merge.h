@@ -7,6 +7,7 @@
 #include <span>
 
 #include "git/workspace/workspace.h"
+#include "workplace/job/job.h"
 
 namespace ez::agents {
 
@@ -16,8 +17,9 @@ struct DamagedMerge {
   std::string damage;
 };
 // The first of them. It takes one git process unless both sides of a merge changed the same file. Files of
-// more than 4 MiB are not read. GIT_FAILED.
+// more than 4 MiB are not read. The job's log names those that do not parse. GIT_FAILED.
 [[nodiscard]] Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git,
-                                                                     std::span<const MergedTree> merges);
+                                                                     std::span<const MergedTree> merges,
+                                                                     const Job& job);
 
 }  // namespace ez::agents

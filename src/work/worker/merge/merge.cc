@@ -84,7 +84,7 @@ class Merge {
   // VERIFY_FAILED, so that a resolver goes on from this tree. It is reported as a conflict.
   Status refuse_damage(const Git& git, const MergedTree& merged) {
     damage_.clear();
-    EZ_ASSIGN(const std::optional<DamagedMerge> found, find_damaged_merge(git, {&merged, 1}));
+    EZ_ASSIGN(const std::optional<DamagedMerge> found, find_damaged_merge(git, {&merged, 1}, job_));
     if (!found) return {};
     conflicting_.push_back(found->path);
     const Error why(Code::VerifyFailed, "with both changes to " + found->path + ", " + found->damage);

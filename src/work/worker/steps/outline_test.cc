@@ -6,10 +6,13 @@ namespace ez::agents {
 namespace {
 
 TEST(Outline, NamesWhatAChangeLiesInOrDefines) {
-  EXPECT_THAT(symbols_in_patch("@@ -1,2 +1,2 @@ int Clock::now(int zone) {\n-  a();\n"
-                               "@@ -9 +9 @@ class Untouched:\n   def inner(self):\n+    # a class comment\n"
-                               "+func (s *Server) Stop() {\n+export async function load() {\n def after():"),
-              ::testing::ElementsAre("now", "inner", "Stop", "load"));
+  const std::string head = "class Untouched:\n  def inner(self):\n", tail = "def after(): pass\n";
+  const checks::ChangedProgram file{
+      "a.py",
+      {"a.py", head + "    a()\ndef gone(): pass\n" + tail},
+      {"a.py", head + "    b('def no(')\nasync def load(): pass\n" + tail},
+      "@@ -3,2 +3,2 @@\n-    a()\n-def gone(): pass\n+    b('def no(')\n+async def load(): pass\n"};
+  EXPECT_THAT(changed_symbols(file), ::testing::ElementsAre("inner", "gone", "load"));
 }
 
 }  // namespace

@@ -7,22 +7,16 @@
 #include <tuple>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/re2_text.h"
-#include "checks/reading/check_text.h"
-#include "checks/reading/definitions.h"
 
 namespace ez::agents::rules {
 namespace {
 
-using checks::DefinitionKind;
-using checks::Language;
-using checks::LineSpan;
-using checks::SourceLine;
-
 constexpr std::size_t kMaxAddedLines = 5'000;
 
 struct Addition {
-  std::vector<std::string_view> imports;  // the lines that it begins with; also patterns and requirements
+  LineSpan imports;  // the lines that it begins with; also patterns and requirements
   std::string_view rest;
   std::set<std::string> names;  // of the entries in `rest`
   int indent = -1;              // of all entries, like the next
@@ -38,7 +32,7 @@ class AdditionReader {
         end_(insertion.edit.side_end) {}
 
   std::optional<Addition> read() {
-    if (end_ - begin_ > kMaxAddedLines || follows_decorator()) return std::nullopt;
+    if (end_ - begin_ > kMaxAddedLines || (begin_ > 0 && side_[begin_ - 1].decorates)) return std::nullopt;
     for (std::size_t at = begin_; at < end_;) {
       if (side_[at].indent < 0) {
         ++at;
@@ -47,46 +41,32 @@ class AdditionReader {
       }
     }
     if (out_.indent < 0) return std::nullopt;
-    out_.rest = checks::text_of(side_.first(end_).subspan(begin_ + out_.imports.size()));
+    out_.rest = text_of(side_.first(end_).subspan(begin_ + out_.imports.size()));
     return std::move(out_);
   }
 
  private:
-  [[nodiscard]] bool follows_decorator() const {
-    return begin_ > 0 && is_preamble(file_, side_[begin_ - 1]) && !side_[begin_ - 1].statement().empty();
-  }
-
-  // Outside of tests, a decorator may register its function in an order that matters, as for routes.
-  [[nodiscard]] bool may_register(const SourceLine& line) const {
-    const std::string_view code = line.statement();
-    return !file_.is_test && !code.starts_with("#[derive(") && code.find_first_of(".(") != code.npos;
-  }
-
   // Moves `at` past the entry.
   bool read_entry(std::size_t& at) {
     const int depth = side_[at].depth;
-    for (; at < end_ && (side_[at].indent < 0 || is_preamble(file_, side_[at]) || side_[at].depth > depth);
-         ++at) {
-      if (may_register(side_[at])) return false;
-    }
+    while (at < end_ && side_[at].statement().empty()) ++at;
     if (at == end_) return false;
     const std::size_t first = at;
     const SourceLine& head = side_[first];
     if (out_.indent < 0) {
       out_.indent = head.indent;
       out_.section = head.section;
-      parent_ = parent_of(first);
     }
-    at = entry_end(first);
-    if (at > end_ || side_[at - 1].depth_after != depth || head.in_string || head.continued ||
+    at = file_.syntax == FileSyntax::kProgram ? head.entry_end : entry_end(first);
+    if (at <= first || at > end_ || side_[at - 1].depth_after != depth || head.continues ||
         head.indent != out_.indent || head.section != out_.section)
       return false;
-    const bool is_member = is_set_member(head.statement());
+    const bool is_member = is_set_member(head);
     if (is_member && at == first + 1 && first == begin_ + out_.imports.size()) {
-      out_.imports.push_back(head.text);
+      out_.imports = side_.subspan(begin_, at - begin_);
       return true;
     }
-    const std::string name = is_member ? std::string(head.statement()) : name_of(head);
+    const std::string name = is_member ? std::string(head.statement()) : name_of(first);
     out_.names.insert(name);
     return !name.empty();
   }
@@ -94,7 +74,7 @@ class AdditionReader {
   [[nodiscard]] std::string_view parent_of(std::size_t head) const {
     for (std::size_t at = head; at-- > 0 && side_[head].indent > 0;) {
       const SourceLine& line = side_[at];
-      if (line.indent < side_[head].indent && !line.in_string && line.statement().size() > 1)
+      if (line.indent < side_[head].indent && !line.continues && line.statement().size() > 1)
         return line.statement();
     }
     return {};
@@ -112,61 +92,43 @@ class AdditionReader {
                               ? line.section == 0 || line.section > head.section
                               : line.indent > head.indent ||
                                     (line.indent == head.indent && (is_item || is_block_end(file_, line)));
-      if (!nested && !line.in_string && !line.continued && line.depth <= head.depth) break;
+      if (!nested && !line.continues && line.depth <= head.depth) break;
       end = at + 1;
     }
     return end;
   }
 
-  [[nodiscard]] DefinitionKind kind_of(std::string_view statement) const {
-    return checks::definition_in(file_.path, file_.format, statement).kind;
-  }
-
   // Whether it means the same in any order, and twice no more than once.
-  [[nodiscard]] bool is_set_member(std::string_view head) const {
-    if (file_.syntax == FileSyntax::kIgnoreList) return !head.starts_with('!');
-    if (file_.syntax == FileSyntax::kRequirements) return !head.starts_with('-');
-    if (file_.syntax != FileSyntax::kProgram) return false;
-    if (kind_of(parent_) == DefinitionKind::kImport)
-      return file_.format == Language::kGo || head.ends_with(',');
-    const bool only_for_effect = file_.format == Language::kJavaScript &&
-                                 (head.starts_with("import '") || head.starts_with("import \""));
-    return kind_of(head) == DefinitionKind::kImport && !only_for_effect && !head.ends_with("import *");
-  }
-
-  [[nodiscard]] std::string name_in_program(const SourceLine& head) const {
-    static const RE2 kConstant(R"((?:export )?(?:const )?[A-Z][A-Z\d_]* = (?:[\d.]+|"[^"]*"|'[^']*');?)"
-                               R"(|(?:const|var) \w+ = require\([^()]+\);?)");
-    const std::string_view code = head.statement();
-    const checks::Definition found = checks::definition_in(file_.path, file_.format, code);
-    if (found.kind == DefinitionKind::kValue)
-      return head.indent == 0 && RE2::FullMatch(re2_text(code), kConstant) ? found.name : "";
-    const bool among_statements =
-        checks::contains(parent_, "(") && kind_of(parent_) != DefinitionKind::kGroup;
-    return among_statements || code.starts_with("case ") ? "" : found.name;
+  [[nodiscard]] bool is_set_member(const SourceLine& head) const {
+    if (file_.syntax == FileSyntax::kIgnoreList) return !head.statement().starts_with('!');
+    if (file_.syntax == FileSyntax::kRequirements) return !head.statement().starts_with('-');
+    return file_.syntax == FileSyntax::kProgram && head.entry_name.empty();
   }
 
   // Empty: it is not known to be independent of its neighbours.
-  [[nodiscard]] std::string name_of(const SourceLine& head) const {
+  [[nodiscard]] std::string name_of(std::size_t line) const {
     // Keys that are patterns or paths are usually tried in their order.
     static const RE2 kPlainKey(R"(\[?[\w@$][^*^|<{]*)");
     static const RE2 kResource(R"re(^<([\w-]+ name="[^"]+"))re");
+    const SourceLine& head = side_[line];
     const std::string_view code = head.statement();
     std::string name;
     switch (file_.syntax) {
       case FileSyntax::kProgram:
-        return name_in_program(head);
+        return head.entry_name;
       case FileSyntax::kProse:
         return head.section > 0 || code.starts_with("- ") || code.starts_with("* ") ? std::string(code) : "";
       case FileSyntax::kXml:
-        return parent_.starts_with("<resources") && RE2::PartialMatch(re2_text(code), kResource, &name) ? name
-                                                                                                        : "";
+        return parent_of(line).starts_with("<resources") &&
+                       RE2::PartialMatch(re2_text(code), kResource, &name)
+                   ? name
+                   : "";
       case FileSyntax::kSettings:
         if (head.indent > 0) return "";  // part of a value
         [[fallthrough]];
       case FileSyntax::kJson:
       case FileSyntax::kYaml:
-        name = checks::definition_in(file_.path, file_.format, code).name;
+        name = key_of(file_, code);
         return RE2::FullMatch(name, kPlainKey) && !in_block_scalar() ? name : "";
       default:
         return "";
@@ -190,50 +152,36 @@ class AdditionReader {
   const LineSpan side_;
   const std::size_t begin_;
   const std::size_t end_;
-  std::string_view parent_;  // the line that the entries are nested in; empty: none
   Addition out_;
 };
 
 bool shares_a_name(const Addition& one, const Addition& other) {
-  const auto is_taken = [&](std::string_view name) {
-    return other.names.contains(std::string(checks::without_blanks(name)));
-  };
-  return std::ranges::any_of(one.names, is_taken) || std::ranges::any_of(one.imports, is_taken);
+  const auto is_taken = [&](std::string_view name) { return other.names.contains(std::string(strip(name))); };
+  return std::ranges::any_of(one.names, is_taken) ||
+         std::ranges::any_of(one.imports, is_taken, &SourceLine::text);
 }
 
 // Each side's order is kept. The result is sorted if both are, as linters ask.
-std::string joined_imports(Sequence ours, Sequence theirs) {
-  const auto order = [](std::string_view line) {
-    return std::tuple(!line.starts_with("package ") && !line.starts_with("from __future__"),
-                      line.starts_with("from "), line);
-  };
-  const std::set<std::string_view> known(ours.begin(), ours.end());
+std::string joined_imports(LineSpan ours, LineSpan theirs) {
+  std::set<std::string_view> known;
+  for (const SourceLine& line : ours) known.insert(line.text);
   std::string out;
   auto next = ours.begin();
-  for (const std::string_view line : theirs) {
-    if (known.contains(line)) continue;
-    while (next != ours.end() && order(*next) < order(line)) out += *next++;
-    out += line;
+  for (const SourceLine& line : theirs) {
+    if (known.contains(line.text)) continue;
+    for (; next != ours.end() && std::tie(next->rank, next->text) < std::tie(line.rank, line.text); ++next)
+      out += next->text;
+    out += line.text;
   }
-  while (next != ours.end()) out += *next++;
+  out += text_of({next, ours.end()});
   return out;
 }
 
 }  // namespace
 
-bool is_preamble(const MergedFile& file, const SourceLine& line) {
-  if (line.indent < 0 || line.in_string || file.format == Language::kProse) return false;
-  const std::string_view code = line.statement();
-  if (code.empty()) return true;
-  if (file.format == Language::kRust) return code.starts_with("#[");
-  if (file.format == Language::kJava && code[0] == '[' && code.back() == ']') return true;
-  return code[0] == '@' && (file.format == Language::kPython || file.format == Language::kJava ||
-                            file.format == Language::kJavaScript);
-}
-
 bool is_block_end(const MergedFile& file, const SourceLine& line) {
   const std::string_view code = line.statement();
-  return !line.in_string && file.format != Language::kProse &&
+  return !line.continues && file.syntax != FileSyntax::kProse &&
          (code.find_first_of(")]}") == 0 || code == "end" || code.starts_with("</"));
 }
 

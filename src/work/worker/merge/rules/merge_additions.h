@@ -4,14 +4,14 @@
 #include <optional>
 #include <string>
 
-#include "checks/reading/source_lines.h"
 #include "worker/merge/rules/merged_file.h"
 #include "worker/merge/rules/sequence_diff.h"
+#include "worker/merge/rules/source_lines.h"
 
 namespace ez::agents::rules {
 
 struct Insertion {
-  checks::LineSpan side;  // the whole file
+  LineSpan side;  // the whole file
   Edit edit;
 };
 
@@ -20,9 +20,7 @@ struct Insertion {
 [[nodiscard]] std::optional<std::string> merge_additions(const MergedFile& file, const Insertion& ours,
                                                          const Insertion& theirs);
 
-// Whether the line belongs to the definition below it: a comment, a decorator or an attribute.
-[[nodiscard]] bool is_preamble(const MergedFile& file, const checks::SourceLine& line);
-// Whether it ends the block above it.
-[[nodiscard]] bool is_block_end(const MergedFile& file, const checks::SourceLine& line);
+// Whether the line ends the block above it.
+[[nodiscard]] bool is_block_end(const MergedFile& file, const SourceLine& line);
 
 }  // namespace ez::agents::rules

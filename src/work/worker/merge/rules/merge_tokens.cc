@@ -6,6 +6,7 @@
 #include <array>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/re2_text.h"
 #include "worker/merge/rules/sequence_diff.h"
 
@@ -28,9 +29,8 @@ struct MergeToken {
 using MergeTokens = std::vector<MergeToken>;
 using TokenSpan = std::span<const MergeToken>;
 
-TokenKind kind_of_sign(checks::Language format, std::string_view sign) {
-  if (sign == "|" && checks::is_program(format) && format != checks::Language::kShell)
-    return TokenKind::kSeparator;
+TokenKind kind_of_sign(FileSyntax syntax, std::string_view sign) {
+  if (sign == "|" && syntax == FileSyntax::kProgram) return TokenKind::kSeparator;
   if (sign == "," || sign == "and" || sign == "or" || sign == "&&" || sign == "||")
     return TokenKind::kSeparator;
   if (sign == "(" || sign == "[" || sign == "{") return TokenKind::kOpening;
@@ -51,19 +51,19 @@ std::size_t piece_size(std::string_view code) {
   return size;
 }
 
-MergeTokens tokens_of(const MergedFile& file, checks::LineSpan lines) {
+MergeTokens tokens_of(const MergedFile& file, LineSpan lines) {
   MergeTokens tokens;
-  const std::string_view all = checks::text_of(lines);
+  const std::string_view all = text_of(lines);
   const char* end = all.data();  // of the last token
-  for (const checks::SourceLine& line : lines) {
-    const bool by_words = file.is_build || file.format == checks::Language::kProse;
+  for (const SourceLine& line : lines) {
+    const bool by_words = file.is_build || file.syntax == FileSyntax::kProse;
     bool joins = false;
     for (std::size_t at = 0; (at = line.text.find_first_not_of(" \t\r\n", at)) != std::string_view::npos;) {
       const bool is_comment = line.code[at] == ' ';
-      const std::string_view rest = checks::without_blanks(line.text.substr(at));
+      const std::string_view rest = strip(line.text.substr(at));
       const std::string_view piece = is_comment ? rest : rest.substr(0, piece_size(line.code.substr(at)));
       const TokenKind kind =
-          is_comment ? TokenKind::kComment : kind_of_sign(file.format, line.code.substr(at, piece.size()));
+          is_comment ? TokenKind::kComment : kind_of_sign(file.syntax, line.code.substr(at, piece.size()));
       const std::string_view lead(end, piece.data());
       end = piece.data() + piece.size();
       if (joins && kind == TokenKind::kValue && (lead.empty() || !by_words)) {
@@ -156,7 +156,7 @@ bool is_literal(const MergeToken& token) {
 
 class TokenMerge {
  public:
-  TokenMerge(const MergedFile& file, checks::LineSpan base, checks::LineSpan ours, checks::LineSpan theirs)
+  TokenMerge(const MergedFile& file, LineSpan base, LineSpan ours, LineSpan theirs)
       : file_(file),
         base_(tokens_of(file, base)),
         ours_(tokens_of(file, ours)),
@@ -334,10 +334,10 @@ class TokenMerge {
 
 }  // namespace
 
-std::optional<std::string> merge_tokens(const MergedFile& file, checks::LineSpan base, checks::LineSpan ours,
-                                        checks::LineSpan theirs) {
-  for (const checks::LineSpan side : {base, ours, theirs}) {
-    if (side.empty() || checks::text_of(side).size() > kMaxTokenMergeBytes) return std::nullopt;
+std::optional<std::string> merge_tokens(const MergedFile& file, LineSpan base, LineSpan ours,
+                                        LineSpan theirs) {
+  for (const LineSpan side : {base, ours, theirs}) {
+    if (side.empty() || text_of(side).size() > kMaxTokenMergeBytes) return std::nullopt;
   }
   return TokenMerge(file, base, ours, theirs).merge();
 }

@@ -8,7 +8,7 @@ namespace ez::agents::rules {
 // In code, a token is a bracket, a separator or the whole expression between two of them, so that no value is
 // put together from two. In prose it is a word. Elements that both sides add to a list are all kept, ours
 // first. Nullopt: the sides change the same token, or neighbouring ones.
-[[nodiscard]] std::optional<std::string> merge_tokens(const MergedFile& file, checks::LineSpan base,
-                                                      checks::LineSpan ours, checks::LineSpan theirs);
+[[nodiscard]] std::optional<std::string> merge_tokens(const MergedFile& file, LineSpan base, LineSpan ours,
+                                                      LineSpan theirs);
 
 }  // namespace ez::agents::rules

@@ -3,8 +3,6 @@
 
 #include <string_view>
 
-#include "languages/language.h"
-
 namespace ez::agents::rules {
 
 enum class FileSyntax {
@@ -24,7 +22,6 @@ struct MergedFile {
   explicit MergedFile(std::string_view file_path);
 
   std::string_view path;
-  checks::Language format;
   FileSyntax syntax;
   bool is_lock = false;
   bool is_test = false;

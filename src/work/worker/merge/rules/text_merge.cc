@@ -4,16 +4,12 @@
 #include <set>
 
 #include "checks/reading/check_text.h"
-#include "checks/reading/definitions.h"
-#include "worker/merge/rules/data_keys.h"
+#include "worker/merge/rules/defined_names.h"
 #include "worker/merge/rules/merge_tokens.h"
 #include "worker/merge/rules/verify_merge.h"
 
 namespace ez::agents::rules {
 namespace {
-
-using checks::LineSpan;
-using checks::SourceLine;
 
 constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
 constexpr std::size_t kMaxSharedEdits = 500;        // places that both sides change
@@ -82,8 +78,8 @@ int insertion_cost(const MergedFile& file, LineSpan side, const Edit& edit) {
   const SourceLine* first = first_filled(added);
   if (first == nullptr) return 0;
   const bool apart = edit.side_begin == 0 || side[edit.side_begin - 1].indent < 0 || added[0].indent < 0;
-  const bool splits = first->in_string || first->depth_after < first->depth || is_block_end(file, *first) ||
-                      is_preamble(file, *last_filled(added));
+  const bool splits = first->continues || first->depth_after < first->depth || is_block_end(file, *first) ||
+                      last_filled(added)->is_preamble();
   return (splits ? 1000 : 0) + 4 * first->indent + (first->section > 0 ? 0 : 2) + (apart ? 0 : 1);
 }
 
@@ -122,11 +118,8 @@ Edits line_edits(const MergedFile& file, LineSpan base, LineSpan side) {
                         [&](const Edit& edit) { return insertion_cost(file, side, edit); });
 }
 
-bool only_imports_more(const MergedFile& file, LineSpan was, LineSpan now) {
-  if (was.size() != 1 || now.size() != 1 || was[0].in_string ||
-      checks::definition_in(file.path, file.format, was[0].statement()).kind !=
-          checks::DefinitionKind::kImport)
-    return false;
+bool only_imports_more(LineSpan was, LineSpan now) {
+  if (was.size() != 1 || now.size() != 1 || !was[0].imports || !now[0].imports) return false;
   const auto words = [](const SourceLine& line) {
     const std::vector<std::string_view> all = checks::words_of(line.text, " ,{}()\n");
     return std::set(all.begin(), all.end());
@@ -148,11 +141,11 @@ class LineMerge {
       const LineSpan between = base_.subspan(kept, group.ours.begin - kept);
       if (k > 0 && !are_apart(groups[k - 1], between, group) && !are_independent(groups[k - 1], group))
         note_problem(group);
-      out_.text += checks::text_of(between);
+      out_.text += text_of(between);
       apply(group);
       kept = group.ours.end;
     }
-    out_.text += checks::text_of(base_.subspan(kept));
+    out_.text += text_of(base_.subspan(kept));
     if (shared_ == 0 && out_.problem.empty()) out_.problem = "no rule applies";
     return std::move(out_);
   }
@@ -185,22 +178,22 @@ class LineMerge {
 
   void apply(const EditGroup& group) {
     const LineSpan ours = added_lines(ours_, group.ours), theirs = added_lines(theirs_, group.theirs);
-    if (!group.by_ours || !group.by_theirs || checks::text_of(ours) == checks::text_of(theirs)) {
-      out_.text += checks::text_of(group.by_ours ? ours : theirs);
+    if (!group.by_ours || !group.by_theirs || text_of(ours) == text_of(theirs)) {
+      out_.text += text_of(group.by_ours ? ours : theirs);
       return;
     }
     const bool inserts = group.ours.inserts();
     std::optional<std::string> merged;
-    if (!inserts) token_bytes_ += checks::text_of(ours).size() + checks::text_of(theirs).size();
+    if (!inserts) token_bytes_ += text_of(ours).size() + text_of(theirs).size();
     if (++shared_ <= kMaxSharedEdits && token_bytes_ <= kMaxTokenBytes) {
       merged = inserts ? merge_additions(file_, {ours_, group.ours}, {theirs_, group.theirs})
                        : merge_tokens(file_, removed(group), ours, theirs);
     }
-    const bool only_adds = inserts || (only_imports_more(file_, removed(group), ours) &&
-                                       only_imports_more(file_, removed(group), theirs));
+    const bool only_adds =
+        inserts || (only_imports_more(removed(group), ours) && only_imports_more(removed(group), theirs));
     if (!merged || !only_adds) note_problem(group);
     if (inserts || !merged) out_.joined_additions = true;
-    out_.text += merged ? *merged : std::string(checks::text_of(ours)).append(checks::text_of(theirs));
+    out_.text += merged ? *merged : std::string(text_of(ours)).append(text_of(theirs));
   }
 
   void note_problem(const EditGroup& group) {
@@ -225,18 +218,16 @@ TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3
   const PlainText before = plain_text(texts[0]);
   std::array<PlainText, 3> plain{before, plain_text(texts[1], before.crlf),
                                  plain_text(texts[2], before.crlf)};
-  const auto parses = [&](std::string_view text) { return read_data_keys(file.syntax, text).error.empty(); };
-  const bool has_parser =
-      file.syntax == FileSyntax::kJson || file.syntax == FileSyntax::kYaml || file.syntax == FileSyntax::kXml;
-  const bool is_readable = !has_parser || (parses(texts[1]) && parses(texts[2]));
-  const bool is_json = file.syntax == FileSyntax::kJson && is_readable;
+  std::string unread = read_defined_names(file, texts[1]).error;
+  if (unread.empty()) unread = read_defined_names(file, texts[2]).error;
+  const bool is_json = file.syntax == FileSyntax::kJson && unread.empty();
   if (is_json) {
     for (PlainText& side : plain) side.text = without_json_commas(side.text);
   }
-  const checks::SourceLines base(path, plain[0].text), ours(path, plain[1].text), theirs(path, plain[2].text);
+  const SourceLines base(file, plain[0].text), ours(file, plain[1].text), theirs(file, plain[2].text);
   TextMerge merged = LineMerge(file, {base.lines(), ours.lines(), theirs.lines()}).merge();
   merged.text = written_like(plain, is_json ? with_json_commas(merged.text) : merged.text);
-  if (!is_readable) merged.problem = "a side does not parse";
+  if (!unread.empty()) merged.problem = "a side does not parse: " + unread;
   if (file.is_lock) merged.problem = "a lock file has to be regenerated by its tool";
   // For a refused text too, since it tells a person more.
   std::string damage = merged.problem.empty() ? settlement_damage(file, texts, merged.text)

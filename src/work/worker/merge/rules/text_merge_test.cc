@@ -37,7 +37,7 @@ TEST(TextMerge, AddedBlocksStayWholeWhateverLinesTheyShare) {
 TEST(TextMerge, IndependentEntriesAreJoined) {
   for (const auto& [path, above, ours, theirs, below] : std::vector<std::array<const char*, 5>>{
            {"a.py", "A = 1\n", "B = 20\n", "C = 30\n", ""},
-           {"a.py", "from m import (\n", "    a,\n", "    b,\n", ")\n"},
+           {"a.py", "from m import (\n", "    a,\n", "    b,\n", "    z,\n)\n"},
            {"a.go", "import (\n", "\t\"fmt\"\n", "\t\"os\"\n", ")\n"},
            {"a.test.js", "describe('x', () => {\n", "  it('a', () => {\n    is(3);\n  });\n",
             "  it('b', () => {\n    is(3);\n  });\n", "});\n"},
@@ -48,6 +48,37 @@ TEST(TextMerge, IndependentEntriesAreJoined) {
            {"requirements.txt", "a==1\n", "b==2\n", "c==2\n", ""},
            {"NEWS.md", "", "One\n===\n\n- a\n\n", "Two\n===\n\n- b\n\n", "1.0\n===\n\n- old\n"}})
     EXPECT_EQ(between(path, above, ours, theirs, below), std::string(ours) + theirs) << path;
+}
+
+TEST(TextMerge, FunctionsOfEachGrammarAreJoinedUnlessTheyShareAName) {
+  for (const auto& [path, above, head, tail, below] : std::vector<std::array<std::string, 5>>{
+           {"a.jsx", "x = <p>image/*</p>;\n", "export const ", " = () => /`/;\n", ""},
+           {"a.ts", "class A {\n", "  @bound\n  ", "(x: X): void {}\n", "}\n"},
+           {"a.go", "package a\n", "func (s *S) ", "() {}\n", ""},
+           {"a.rs", "mod t {\n", "  /// Why.\n  #[test]\n  fn ", "() {}\n", "}\n"},
+           {"a.kt", "class A {\n", "  @Test\n  fun ", "() {}\n", "}\n"},
+           {"a.scala", "object A {\n", "  def ", "(x: X) = x\n", "}\n"},
+           {"a.cs", "namespace N;\nclass A\n{\n", "  [Fact]\n  void ", "()\n  {\n  }\n", "}\n"},
+           {"a.cc", "namespace {\n", "TEST(T, ", ") {\n}\n", "}\n"},
+           {"a.h", "#ifndef H\n", "struct ", " {};\n", "#endif\n"},
+           {"a.rb", "describe A do\n", "  it '", "' do\n  end\n", "end\n"},
+           {"a.sh", "set -e\n", "", "() {\n  x\n}\n", ""},
+           {"a.ex", "defmodule A do\n", "  def ", "(x), do: x\n", "end\n"},
+           {"a.swift", "class A {\n", "  func ", "() {}\n", "}\n"},
+           {"a.zig", "const x = y;\n", "fn ", "() void {}\n", ""}}) {
+    const std::string a = head + "a" + tail, b = head + "b" + tail, c = head + "c" + tail;
+    EXPECT_EQ(between(path, above, a, b, below), a + b) << path;
+    const std::string problem =
+        merge_text(path, {above + below, above + a + b + below, above + c + a + below}).problem;
+    EXPECT_TRUE(problem.ends_with("is defined twice")) << path << ": " << problem;
+  }
+}
+
+TEST(TextMerge, WhatDoesNotParseIsNotSettled) {
+  EXPECT_EQ(merge_text("a.lua", {"", "function a()\nend\n", "function b()\nend\n"}).problem,
+            "a side does not parse: it is in a language that ez has no grammar for");
+  EXPECT_EQ(between("a.py", "x = = 1\n", "def a(): pass\n", "def b(): pass\n"), kRefused);
+  EXPECT_EQ(between("a.toml", "x = = 1\n", "a = true\n", "b = true\n"), kRefused);
 }
 
 TEST(TextMerge, ABlankLineSeparatesJoinedSections) {
@@ -80,6 +111,10 @@ TEST(TextMerge, AdditionsThatMayDependOnEachOtherAreRefused) {
            {"a.py", "import x\n\n", "@slow\n", "def b():\n    pass\n\n", "def a():\n    one()\n"},
            {"a.py", "def a():\n    one()\n", "\ndef b():\n    pass\n", "    two()\n", ""},
            {"a.py", "def f(x", ", a=1", ", b=2", "):\n    pass\n"},
+           {"a.js", "a();\n", "function b() {} b();\n", "function c() {} c();\n", ""},
+           {"a.js", "a();\n", "const B = 5, b = next();\n", "const C = 6, c = next();\n", ""},
+           {"a.py", "import a\n", "import b; b.go()\n", "import c; c.go()\n", ""},
+           {"a.ex", "defmodule A do\n", "  def f(_), do: x\n", "  def f(:b), do: y\n", "end\n"},
            {"a.c", "if (a", " || b", " || c", ") stop();\n"},
            {"a.toml", "[a]\nx = 1\n", "\n[b]\ny = 1\n", "y = 2\n", ""},
            {"a.yaml", "steps:\n", "- run: a\n", "- run: b\n", ""},

@@ -7,12 +7,12 @@
 #include <set>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/re2_text.h"
 #include "base/shortened.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/definitions.h"
-#include "checks/reading/source_lines.h"
-#include "worker/merge/rules/data_keys.h"
+#include "worker/merge/rules/defined_names.h"
+#include "worker/merge/rules/source_lines.h"
 
 namespace ez::agents::rules {
 namespace {
@@ -21,7 +21,7 @@ constexpr std::size_t kMaxQuotedLine = 200;
 constexpr std::size_t kMergedVersion = 3;  // after the three sides
 
 std::string quoted_line(std::string_view line) {
-  return "`" + shortened(std::string(checks::without_blanks(line)), kMaxQuotedLine) + "`";
+  return "`" + shortened(std::string(strip(line)), kMaxQuotedLine) + "`";
 }
 
 std::string_view without_last_comma(std::string_view line) {
@@ -77,14 +77,11 @@ class LineLedger {
     return id;
   }
 
-  std::size_t count_line(std::size_t version, std::size_t parent, const checks::SourceLine& line) {
-    const bool imports = file_.syntax == FileSyntax::kProgram && !line.in_string &&
-                         checks::definition_in(file_.path, file_.format, line.statement()).kind ==
-                             checks::DefinitionKind::kImport;
-    if (imports && line.indent == 0) {  // word by word, since both sides may add names to it
+  std::size_t count_line(std::size_t version, std::size_t parent, const SourceLine& line) {
+    if (line.imports && line.indent == 0) {  // word by word, since both sides may add names to it
       for (const std::string_view word : checks::words_of(line.text, " ,{}()\r\n"))
         count(version, id_of(kImportedWords, word, true));
-      return id_of(parent, line.trimmed(), true);
+      return id_of(parent, strip(line.text), true);
     }
     const bool in_set = entries_[parent].in_set || file_.syntax == FileSyntax::kIgnoreList ||
                         file_.syntax == FileSyntax::kRequirements;
@@ -96,10 +93,10 @@ class LineLedger {
 
   void read(std::size_t version, std::string_view text) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-    const checks::SourceLines source(file_.path, text);
+    const SourceLines source(file_, text);
     std::vector<std::pair<int, std::size_t>> open;  // by their level; those of sections are negative
     std::size_t decorator = kTop;
-    for (const checks::SourceLine& line : source.lines()) {
+    for (const SourceLine& line : source.lines()) {
       if (line.indent < 0) continue;
       const std::string_view code = line.statement();
       const bool is_item = file_.syntax == FileSyntax::kYaml && code.starts_with('-');
@@ -108,7 +105,7 @@ class LineLedger {
       const std::size_t id =
           count_line(version, decorator != kTop || open.empty() ? decorator : open.back().second, line);
       open.emplace_back(level, id);
-      decorator = code.starts_with('@') || code.starts_with("#[") ? id : kTop;
+      decorator = line.decorates ? id : kTop;
     }
   }
 
@@ -157,35 +154,30 @@ std::string number_taken_twice(const MergedFile& file, const MergeTexts& sides) 
   return "";
 }
 
-// What a side repeats by itself, such as an overload, is meant.
-template <typename Count>
-std::string name_defined_twice(const std::map<std::string, int>& in_merge, const Count& count_in_side) {
-  if (in_merge.empty()) return "";
-  std::map<std::string, int> base = count_in_side(0), ours = count_in_side(1), theirs = count_in_side(2);
-  for (const auto& [name, count] : in_merge) {
-    if (count > std::max({ours[name], theirs[name], ours[name] + theirs[name] - base[name]}))
+}  // namespace
+
+std::string merge_damage(const MergedFile& file, const MergeTexts& sides, std::string_view merged,
+                         std::string* unread) {
+  const DefinedNames now = read_defined_names(file, merged);
+  if (unread != nullptr) *unread = now.error;
+  if (now.error.empty() && now.repeated.empty()) return "";
+  DefinedNames base = read_defined_names(file, sides[0]), ours = read_defined_names(file, sides[1]),
+               theirs = read_defined_names(file, sides[2]);
+  if (!now.error.empty() && !now.is_unread && ours.error.empty() && theirs.error.empty())
+    return "it no longer parses: " + shortened(now.error, kMaxQuotedLine);
+  // What a side repeats by itself, such as an overload, is meant.
+  for (const auto& [name, count] : now.repeated) {
+    const int own = ours.repeated[name], other = theirs.repeated[name];
+    if (count > std::max({own, other, own + other - base.repeated[name]}))
       return shortened(name, kMaxQuotedLine) + " is defined twice";
   }
   return "";
 }
 
-}  // namespace
-
-std::string merge_damage(const MergedFile& file, const MergeTexts& sides, std::string_view merged) {
-  if (file.syntax == FileSyntax::kUnknown || file.syntax == FileSyntax::kProse) return "";
-  const auto parse = [&](std::size_t side) { return read_data_keys(file.syntax, sides[side]); };
-  const DataKeys data = read_data_keys(file.syntax, merged);
-  if (data.error.empty())
-    return name_defined_twice(data.repeated, [&](std::size_t side) { return parse(side).repeated; });
-  if (!merged.empty() && parse(1).error.empty() && parse(2).error.empty())
-    return "it no longer parses: " + shortened(data.error, kMaxQuotedLine);
-  return name_defined_twice(checks::redefinitions_in(file.path, merged), [&](std::size_t side) {
-    return checks::redefinitions_in(file.path, sides[side]);
-  });
-}
-
 std::string settlement_damage(const MergedFile& file, const MergeTexts& sides, std::string_view merged) {
-  std::string damage = merge_damage(file, sides, merged);
+  std::string unread;
+  std::string damage = merge_damage(file, sides, merged, &unread);
+  if (damage.empty()) damage = unread;
   if (damage.empty()) damage = LineLedger(file, sides, merged).damage();
   return damage.empty() ? number_taken_twice(file, sides) : damage;
 }

@@ -11,9 +11,10 @@ namespace ez::agents::rules {
 
 using MergeTexts = std::array<std::string_view, 3>;  // base, ours, theirs
 
-// For any merge, also git's: data that parsed on both sides parses, and no name or key is defined twice.
+// For any merge, also git's: a file that parsed on both sides parses, and no name or key is defined twice.
+// `unread` gets why the merged text does not parse; a double name may then be missed.
 [[nodiscard]] std::string merge_damage(const MergedFile& file, const MergeTexts& sides,
-                                       std::string_view merged);
+                                       std::string_view merged, std::string* unread = nullptr);
 
 // For what rules made, also: each line is there as often as the two changes together ask, under the same
 // enclosing lines and in its side's order, and the sides do not take the same number.

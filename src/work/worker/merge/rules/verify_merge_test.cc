@@ -157,6 +157,10 @@ TEST(VerifyMerge, ANameThatBothSidesAddAtDifferentPlacesIsFound) {
            {"a.py", "class T:\n", "  def f(s): a()\n", "  def g(s): pass\n", "  def f(s): b()\n", ""},
            {"a.py", "D = {\n", "  'k': 1,\n", "  'm': 1,\n", "  'k': 2,\n", "}\n"},
            {"a.js", "", "function f() {}\n", "g();\n", "function f(a) {}\n", ""},
+           {"a.lua", "", "function f()\nend\n", "g()\n", "function f(a)\nend\n", ""},
+           {"a.py", "x = = 1\n", "def f(): a()\n", "g()\n", "def f(): b()\n", ""},
+           {"a.py", "", "from a import f\n", "g()\n", "from b import f\n", ""},
+           {"a.bats", "", "@test \"f\" {\n a\n}\n", "g\n", "@test \"f\" {\n b\n}\n", ""},
            {"a.rb", "", "def f\n  1\nend\n", "g\n", "def f\n  2\nend\n", ""},
            {"a.json", "{\n", "\"k\": 1,\n", "\"m\": 1,\n", "\"k\": 2,\n", "\"z\": 1}\n"},
            {"a.yml", "en:\n", "  log in: a\n", "  m: [b]\n", "  'log in': c\n", ""},
@@ -165,12 +169,23 @@ TEST(VerifyMerge, ANameThatBothSidesAddAtDifferentPlacesIsFound) {
     EXPECT_NE(damage_of_distant(parts), "") << parts[0];
 }
 
+TEST(VerifyMerge, ASyntaxErrorThatNeitherSideHadIsFound) {
+  DistantAdditions parts{"a.py", "if a:\n  b()\n", "else:\n", "  c()\n", "elif d:\n  e()\n", ""};
+  EXPECT_EQ(damage_of_distant(parts), "it no longer parses: it has a syntax error");
+  parts[5] = "x = = 1\n";
+  EXPECT_EQ(damage_of_distant(parts), "");
+}
+
 TEST(VerifyMerge, WhatMayRepeatIsNoDamage) {
   for (const DistantAdditions& parts : std::vector<DistantAdditions>{
            {"a.py", "class A:\n", "  def f(s): a()\n", "class B:\n", "  def f(s): b()\n", ""},
            {"a.py", "", "def f():\n  s.x = 1\n  s.x = 2\n", "g()\n", "def h():\n  s.x = 1\n  s.x = 2\n", ""},
            {"a.go", "", "func init() {\n}\n", "var a int\n", "func init() {\n}\n", ""},
            {"a.yml", "", "k: 1\n", "m: 1\n---\n", "k: 2\n", ""},
+           {"a.js", "class A {\n", "  get f() {}\n", "  g() {}\n", "  set f(a) {}\n", "}\n"},
+           {"A.java", "class A {\n", "  void f(\nA a) {}\n", "  int g;\n", "  void f(\nB b) {}\n", "}\n"},
+           {"a.c", "#if A\n", "void f() {}\n", "#else\n", "void f() {}\n", "#endif\n"},
+           {"a.py", "", "from a import f\n", "g()\n", "from a import f, h\n", ""},
            {"notes.txt", "", "Note: a\n", "b\n", "Note: c\n", ""}})
     EXPECT_EQ(damage_of_distant(parts), "") << parts[0];
 }

@@ -1,8 +1,8 @@
-#include "project/ignored_failure.h"
+#include "languages/shell/ignored_failure.h"
 
 #include <gtest/gtest.h>
 
-namespace ez::planning {
+namespace ez::languages::shell {
 namespace {
 
 TEST(IgnoredFailure, AssertionsWithoutEffectAreFound) {
@@ -46,5 +46,14 @@ TEST(IgnoredFailure, ConditionsAndLastCommandsAreLeftAlone) {
     EXPECT_EQ(ignored_failure(script), "") << script;
 }
 
+TEST(IgnoredFailure, OnlyCodeDemandsAFailure) {
+  for (const char* script :
+       {"! t", "a && ! t", "t && exit 1", "if t; then exit 1; fi", "t || s=$?", "sh -c 'a; ! t'"})
+    EXPECT_TRUE(expects_failure(script)) << script;
+  for (const char* script :
+       {"t || true", "t || exit 1", "t # $?", "echo '; ! a'; t", "a <<'E'\n! b\nE\nt", "t '"})
+    EXPECT_FALSE(expects_failure(script)) << script;
+}
+
 }  // namespace
-}  // namespace ez::planning
+}  // namespace ez::languages::shell

@@ -1,4 +1,4 @@
-#include "worker/merge/rules/data_keys.h"
+#include "worker/merge/rules/defined_names.h"
 
 #include <expat.h>
 #include <yaml.h>
@@ -8,13 +8,16 @@
 #include <vector>
 
 #include "base/json.h"
+#include "config/toml.h"
+#include "languages/syntax/structure.h"
+#include "worker/merge/rules/source_lines.h"
 
 namespace ez::agents::rules {
 namespace {
 
 constexpr std::size_t kMaxDataDepth = 200;
 
-DataKeys read_yaml_keys(std::string_view text) {
+DefinedNames read_yaml_keys(std::string_view text) {
   struct Collection {
     bool is_map = false;
     std::size_t nodes = 0;
@@ -24,7 +27,7 @@ DataKeys read_yaml_keys(std::string_view text) {
   if (yaml_parser_initialize(&parser) == 0) return {"out of memory"};
   const std::unique_ptr<yaml_parser_t, void (*)(yaml_parser_t*)> owner(&parser, yaml_parser_delete);
   yaml_parser_set_input_string(&parser, reinterpret_cast<const unsigned char*>(text.data()), text.size());
-  DataKeys out;
+  DefinedNames out;
   for (std::vector<Collection> open(1); open.size() < kMaxDataDepth;) {
     yaml_event_t event;
     if (yaml_parser_parse(&parser, &event) == 0)
@@ -49,7 +52,7 @@ DataKeys read_yaml_keys(std::string_view text) {
 struct XmlKeys {
   XML_Parser parser;
   std::vector<std::set<std::string>> open = std::vector<std::set<std::string>>(1);
-  DataKeys out = {};
+  DefinedNames out = {};
 
   void begin(const std::string& tag, const char** attributes) {
     for (; *attributes != nullptr; attributes += 2) {
@@ -64,7 +67,7 @@ struct XmlKeys {
   }
 };
 
-DataKeys read_xml_keys(std::string_view text) {
+DefinedNames read_xml_keys(std::string_view text) {
   const std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> owner(XML_ParserCreate(nullptr),
                                                                       XML_ParserFree);
   if (!owner) return {"out of memory"};
@@ -82,16 +85,33 @@ DataKeys read_xml_keys(std::string_view text) {
   return std::move(keys.out);
 }
 
+DefinedNames read_data(const MergedFile& file, std::string_view text) {
+  if (text.empty()) return {"it is empty", {}, true};
+  if (file.syntax == FileSyntax::kYaml) return read_yaml_keys(text);
+  if (file.syntax == FileSyntax::kXml) return read_xml_keys(text);
+  const Result<Value> parsed = file.syntax == FileSyntax::kJson ? parse_json(text) : config::parse_toml(text);
+  return {parsed.ok() ? "" : parsed.error().message()};
+}
+
 }  // namespace
 
-DataKeys read_data_keys(FileSyntax syntax, std::string_view text) {
+DefinedNames read_defined_names(const MergedFile& file, std::string_view text) {
+  using enum FileSyntax;
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  if (text.empty()) return {"it is empty"};
-  if (syntax == FileSyntax::kYaml) return read_yaml_keys(text);
-  if (syntax == FileSyntax::kXml) return read_xml_keys(text);
-  if (syntax != FileSyntax::kJson) return {"there is no parser for it"};
-  const Result<Value> parsed = parse_json(text);
-  return {parsed.ok() ? "" : parsed.error().message()};
+  DefinedNames out;
+  if (file.syntax == kUnknown || file.syntax == kProse) return out;
+  if (file.syntax == kProgram) {
+    const languages::Structure structure(file.path, text);
+    out = {structure.problem().empty() ? "" : "it " + std::string(structure.problem()),
+           structure.redefinitions(), structure.tree().parsed() == nullptr};
+    if (!out.is_unread) return out;
+  } else if (file.syntax == kJson || file.syntax == kYaml || file.syntax == kXml ||
+             file.path.ends_with(".toml")) {
+    out = read_data(file, text);
+    if (out.error.empty()) return out;
+  }
+  out.repeated = repeated_keys(file, text);
+  return out;
 }
 
 }  // namespace ez::agents::rules
