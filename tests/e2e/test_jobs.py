@@ -37,7 +37,9 @@ class JobsTest(GoalCase):
         self.server.call("POST", "/v1/goals", {**self.body, "description": ASKED})
         self.server.call("POST", "/v1/jobs", {**self.body, "goal": ASKED})
         self.mcp.call("start", goal=ASKED, agent="author", budget_usd=3)
-        self.assert_one_workflow("goal", 4)
+        git(self.repository, "clone", "-q", "--bare", ".", bare := str(self.box.root / "bare.git"))
+        self.server.call("POST", "/v1/goals", {**self.body, "description": ASKED, "repository": bare})
+        self.assert_one_workflow("goal", 5)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include "base/split.h"
 #include "git/workspace/git.h"
 #include "orchestration/goal/goal.h"
+#include "project/commit_tree.h"
 
 namespace ez::jobs {
 
@@ -11,7 +12,11 @@ Repository look_at_repository(const std::string& folder) {
   const auto git = agents::Git::open(folder);
   if (!git.ok()) return {project::look_at_project(folder), ""};
   Repository repository;
-  if (!git->top().empty()) repository.project = project::look_at_project(git->top());
+  if (!git->top().empty()) {
+    repository.project = project::look_at_project(git->top());
+  } else if (const auto tree = project::commit_tree(*git, "HEAD"); tree.ok()) {
+    repository.project = project::look_at_project(*tree);
+  }
   const std::string path(orchestration::goals::kRequirementsPath);
   if (const auto recorded = git->text({"cat-file", "blob", "HEAD:" + path}); recorded.ok())
     repository.requirements = *recorded + "\n";
