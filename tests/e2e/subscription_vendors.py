@@ -131,6 +131,8 @@ class Vendors:
         if call.headers.get("upgrade"):
             return send({}, 426)
         if self.ends.get(call.headers.get("authorization", "").removeprefix("Bearer "), 0) < time.time():
+            if "google" in call.headers["host"]:
+                return send({"error": {"code": 401, "status": "UNAUTHENTICATED", "message": "Request had invalid authentication credentials."}}, 401)
             return send({"type": "error", "error": {"type": "authentication_error", "code": "token_expired", "message": "It has expired."}}, 401)
         if path == "/v1/messages":
             return self.answer_claude(call, body)

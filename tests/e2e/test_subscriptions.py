@@ -17,16 +17,6 @@ class AnyVendor:
     def own_file(self):
         return f"~/{self.file.relative_to(self.home)}"
 
-    def test_a_token_that_ends_during_the_work_costs_no_attempt_and_no_turn(self):
-        self.sign_in()
-        self.model.before["a", 0] = self.vendors.end_tokens
-        self.begin({"a": WORK})
-        self.assert_succeeds()
-        self.assertEqual((self.merged("a"), self.model.turns("a"), self.tasks()["a"]["attempt"]), ("one\ntwo\n", [0, 1, 2], 1))
-        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
-        self.assertNotIn("did not connect", self.ez("logs", self.run_id, "a"))
-        self.assert_signed_in()
-
     def test_a_renewed_token_reaches_no_commit_artifact_or_log(self):
         self.sign_in(-100)
         file = self.own_file()
@@ -46,6 +36,7 @@ class AnyVendor:
         self.begin({"a": WORK})
         error = wait_until(lambda: self.tasks()["a"]["error"], "its error", 300, 0.1)
         self.assertRegex(f"{error['code']} {error['message']}", f"SIGN_IN_MISSING .*Sign in with `{self.program}")
+        self.assertEqual(self.tasks()["a"]["state"], "backoff")  # though it has one attempt
         self.sign_in()
         self.ez("retry", self.run_id, "a")
         self.assert_succeeds()
@@ -53,6 +44,16 @@ class AnyVendor:
 
 
 class SingleUse(AnyVendor):
+    def test_a_token_that_ends_during_the_work_costs_no_attempt_and_no_turn(self):
+        self.sign_in()
+        self.model.before["a", 0] = self.vendors.end_tokens
+        self.begin({"a": WORK})
+        self.assert_succeeds()
+        self.assertEqual((self.merged("a"), self.model.turns("a"), self.tasks()["a"]["attempt"]), ("one\ntwo\n", [0, 1, 2], 1))
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+        self.assertNotIn("did not connect", self.ez("logs", self.run_id, "a"))
+        self.assert_signed_in()
+
     def test_eight_tasks_renew_once(self):
         self.sign_in(-100)
         self.begin({f"t{n}": WORK[:1] for n in range(8)})
@@ -171,7 +172,19 @@ class Codex(SingleUse, SubscriptionCase):
 
 
 class GeminiCli(AnyVendor, SubscriptionCase):
+    """It renews only by the clock, so a token that ends early is a revoked one."""
     program = "gemini"
+
+    def test_an_expired_sign_in_waits_if_it_cannot_be_renewed(self):
+        self.sign_in(-100)
+        self.vendors.revoke()
+        self.begin({"a": WORK})
+        self.assertIn("Sign in with `gemini`", wait_until(lambda: self.tasks()["a"]["error"], "its error", 300, 0.1)["message"])
+        self.sign_in(-100)
+        self.ez("retry", self.run_id, "a")
+        self.assert_succeeds()
+        self.assertNotIn("did not connect", self.ez("logs", self.run_id, "a"))
+        self.assert_signed_in()
 
 
 if __name__ == "__main__":

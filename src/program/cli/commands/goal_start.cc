@@ -58,6 +58,7 @@ Result<std::string> find_goal_agents(const Arguments& given, const std::string& 
   const bool first_plans = !agents.empty() && agents[0] != orchestration::kAutoType;
   EZ_ASSIGN(const FoundAgent planner,
             find_agent(given.text("agent", first_plans ? agents[0] : ""), data, server));
+  if (server == nullptr) EZ_TRY(prepare_sign_in(planner, data));
   request.agent = job_agent_name(planner);
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
   const auto local = load_local_models(data);

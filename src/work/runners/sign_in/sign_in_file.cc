@@ -124,7 +124,8 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
        .read = read_gemini_sign_in,
        .renewal = {},
        .task_variables = {},
-       .refusals = {"invalid_grant", "Manual authorization is required"}}};
+       .refusals = {"invalid_grant", "UNAUTHENTICATED", "invalid authentication credentials",
+                    "Manual authorization is required"}}};
   const auto found = std::ranges::find(vendors, entry, &SignInVendor::entry);
   return found == vendors.end() ? nullptr : &*found;
 }
