@@ -54,6 +54,13 @@ class SingleUse(AnyVendor):
         self.assertNotIn("did not connect", self.ez("logs", self.run_id, "a"))
         self.assert_signed_in()
 
+    def test_a_token_that_has_ended_early_is_renewed_at_the_start(self):
+        self.sign_in()
+        self.vendors.end_tokens()
+        self.begin({"a": WORK[:1]})
+        self.assert_succeeds()
+        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
+
     def test_eight_tasks_renew_once(self):
         self.sign_in(-100)
         self.begin({f"t{n}": WORK[:1] for n in range(8)})

@@ -114,7 +114,7 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
                    "-cfeatures.plugins=false", "-cfeatures.shell_tool=false", "-cweb_search=disabled",
                    "-canalytics.enabled=false", "Say OK."},
        .task_variables = {{"CODEX_REFRESH_TOKEN_URL_OVERRIDE", kNoRenewalUrl}},
-       .refusals = {kNoRenewalUrl, "401 Unauthorized", "sign in again"}},
+       .refusals = {kNoRenewalUrl, "401", "sign in again"}},
       {.entry = ".gemini/oauth_creds.json",
        .program = "gemini",
        .folder_variable = "GEMINI_CLI_HOME",
