@@ -126,7 +126,8 @@ class ModelGoalCase(GoalCase):
         with open(self.box.root / "worker.log", "ab") as log:
             self.worker = subprocess.Popen(
                 ["env", *self.worker_variables, EZ, "agent", "--data", self.box.data, "--server", self.server.url, "--token-file", self.box.data / "token",
-                 "--name", "one", "--capacity", str(self.slots), "--type", "exec," + self.agent, "--agents-file", self.box.data / "agents.yaml",
+                 "--name", "one", "--capacity", str(self.slots), "--subscription-agents", str(max(4, self.slots)),
+                 "--type", "exec," + self.agent, "--agents-file", self.box.data / "agents.yaml",
                  "--workspaces", self.box.root / "one", "--show", ",".join(map(str, [self.scripts, *self.shown_folders()]))],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.addCleanup(self.worker.wait)

@@ -11,7 +11,7 @@ from forge_stand_in import Answer, Item, Json, StandIn, route, stamp
 from gitea import Gitea
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
-from harness import EZ, PATIENCE, Server, ez, git
+from harness import EZ, PATIENCE, Server, ez, git, wait_until
 
 
 class Administered(StandIn):
@@ -110,6 +110,22 @@ class ForgeSetupTest(ForgeCase):
         self.assertEqual({one.state for one in forge.issues + forge.requests}, {"closed"})
         self.assertEqual((forge.known_labels, git(forge.bare, "branch", "--list", "ez*")), ([], ""))
         self.assertEqual([self.server.call("GET", f"/v1/triggers?namespace={name}")["items"] for name in ("default", "web")], [[], []])
+
+    def test_issues_get_a_subscription_only_while_it_is_shared_for_them(self) -> None:
+        forge = self.forge = self.stand_in(AdministeredGitHub)
+        self.bare_server(agents=1)
+        self.add(forge.token, forge.address)
+        worker = {"name": "laptop", "type": "codex-subscription", "own_account": True}
+        watch = ("forge", "watch", forge.address, "--verify", "test -f one.txt", "--agent", worker["type"])
+        self.server.call("POST", "/v1/agents", {**worker, "shared_with": ["everyone"]})
+        self.assertIn("--share issues", self.ez(*watch, status=3))
+        self.server.call("POST", "/v1/agents", {**worker, "shared_with": ["issues"]})
+        self.ez(*watch)
+        self.server.call("POST", "/v1/agents", worker)
+        self.assertIn("takes no work from issues", self.ez("forge", "check", status=1))
+        forge.file_issue("ada", "Add one", "ada", label="ez")
+        self.look_now()
+        wait_until(lambda: "takes no work from issues" in ez("why", "r1", "change", "--json", data=self.box.data).stdout, "the reason", pause_s=0.2)
 
     def test_three_commands_lead_from_an_issue_to_a_pull_request(self) -> None:
         forge = self.forge = self.stand_in(AdministeredGitHub)

@@ -43,7 +43,7 @@ MUTATIONS = [
      "if (place.bit != kBudgetBit && (task.held & place.bit) != 0)",
      "if (place.bit != kBudgetBit && (task.held & place.bit) == 0xff)"),
     ("an agent gets more than its capacity", "src/engine/core/commands/assign.cc",
-     "if (agent.running >= agent.capacity) break;", "if (agent.running > agent.capacity) break;"),
+     "if (free_places(state, agent) == 0) break;", "if (agent.running > agent.capacity) break;"),
     ("an assignment is not checked against the namespace's limit", "src/engine/core/commands/assign.cc",
      "if (owner.is_full() || owner.paused ||", "if (owner.paused ||"),
     ("a paused run's tasks are assigned", "src/engine/core/commands/assign.cc",

@@ -66,6 +66,10 @@ Status carry_out(Context& context, const pb::Command& command) {
     case pb::Command::kMeterUsage:
       apply_meter_usage(context, command.meter_usage());
       break;
+    case pb::Command::kMeterSubscription:
+      return apply_meter_subscription(context, command.meter_subscription());
+    case pb::Command::kSetSpendingLimit:
+      return apply_set_spending_limit(context, command.set_spending_limit());
     case pb::Command::kImportRun:
       return apply_import_run(context, command.import_run());
     case pb::Command::kPlaceBid:

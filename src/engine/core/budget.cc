@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "config/text.h"
 #include "core/budget_shares.h"
 #include "core/compensation.h"
 #include "core/goal_run.h"
 #include "core/selection.h"
+#include "core/spending.h"
 
 namespace ez::core {
 namespace {
@@ -20,8 +22,7 @@ bool takes_all(const Run& run, const Task& task) {
 }
 
 // A line of what it was for: who worked on which task.
-CostKey cost_key(const State& state, const Lease& lease, CostSource source) {
-  CostKey key;
+CostKey cost_key(const State& state, const Lease& lease, CostSource source, CostKey key = {}) {
   key.task = lease.task;
   if (const auto agent = state.agents.find(lease.agent); agent != state.agents.end())
     key.agent = agent->second.name;
@@ -40,9 +41,10 @@ void add_cost(Context& context, Run& run, CostKey key, CostSum sum) {
     total.agent.clear();
     total.name_space = run.workflow->namespace_name;
     add_cost_line(context.state.cost_totals, kMaxCostTotals, std::move(total), sum);
+    note_spending(context, run, sum.microusd + sum.subscription_microusd);
   }
   add_cost_line(run.costs.write(), kMaxRunCosts, std::move(key), sum);
-  if (sum.microusd > 0) warn_of_cost(context, run);
+  if (sum.microusd > 0 || sum.subscription_microusd > 0) warn_of_cost(context, run);
 }
 
 void set_open(State& state, Lease& lease, std::int64_t microusd) {
@@ -196,11 +198,42 @@ void meter_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum 
   set_open(context.state, lease, lease.open_microusd - sum.microusd);
   spend_reserve(context, run, lease, sum.microusd);
   lease.metered = true;
-  const CostKey place = cost_key(context.state, lease, CostSource::kGateway);
-  key.task = place.task;
-  key.agent = place.agent;
-  key.source = CostSource::kGateway;
-  add_cost(context, run, std::move(key), sum);
+  add_cost(context, run, cost_key(context.state, lease, CostSource::kGateway, std::move(key)), sum);
+}
+
+void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey key, CostSum sum) {
+  sum.subscription_microusd =
+      std::min(std::exchange(sum.microusd, 0), config::kMaxMoneyMicrousd - run.subscription_microusd);
+  for (Run* at = &run; at != nullptr;
+       at = at->lineage ? context.state.write_run(at->lineage->parent) : nullptr)
+    at->subscription_microusd =
+        std::min(at->subscription_microusd + sum.subscription_microusd, config::kMaxMoneyMicrousd);
+  add_cost(context, run, cost_key(context.state, lease, CostSource::kSubscription, std::move(key)), sum);
+}
+
+void charge_extra_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum sum) {
+  if (run.cost_microusd >= config::kMaxMoneyMicrousd) return;
+  const std::int64_t missing = sum.microusd + lease.open_microusd - lease.reserve_microusd;
+  if (run.budget_shares > 1 && !lease.merge && missing > 0)
+    lend_from_others(context, run, lease, std::min(missing, credit_of(run, lease)));
+  spend_reserve(context, run, lease, std::min(sum.microusd, lease.reserve_microusd - lease.open_microusd));
+  run.extra_usage_microusd += sum.microusd;
+  add_cost(context, run, cost_key(context.state, lease, CostSource::kExtraUsage, std::move(key)), sum);
+  for (Run* at = &run; at != nullptr && at->budget_microusd != 0 && unreserved(*at) < 0;) {
+    const std::int64_t overrun = -unreserved(*at);
+    at->budget_microusd += overrun;
+    at->overrun_microusd += overrun;
+    at = reserve_with_parent(context, *at, overrun);
+  }
+  if (run.budget_microusd != 0) context.freed_keys.push_back(budget_key(run.id));
+}
+
+Run* reserve_with_parent(Context& context, const Run& run, std::int64_t microusd) {
+  Run* parent = run.lineage ? context.state.write_run(run.lineage->parent) : nullptr;
+  if (parent == nullptr || parent->budget_microusd == 0) return nullptr;
+  parent->tasks.write(parent->find(run.lineage->task)).reserve_microusd += microusd;
+  parent->reserved_microusd += microusd;
+  return parent;
 }
 
 void return_allowance(State& state, Lease& lease, std::int64_t microusd) {
@@ -252,7 +285,8 @@ void forfeit_reserve(Context& context, Run& run, Lease lease) {
 void warn_of_cost(Context& context, Run& run) {
   if (run.budget_microusd == 0 || (run.warned & kCostWarned) != 0) return;
   // Both are at most kMaxMoneyMicrousd here, so the products fit.
-  if (run.cost_microusd * 1000 < run.budget_microusd * std::int64_t{run.definition().warn_permille}) return;
+  const std::int64_t used = run.cost_microusd + run.subscription_microusd;
+  if (used * 1000 < run.budget_microusd * std::int64_t{run.definition().warn_permille}) return;
   run.warned |= kCostWarned;
   announce(context, run, RunNotice::kCostWarning);
 }
@@ -269,7 +303,7 @@ void check_budget(Context& context, Run& run) {
   const auto& wanted = run.definition_of(first).budget_microusd;
   TaskError error{"BUDGET_EXCEEDED", "task " + run.key_of(first) + " may cost " +
                                          (wanted ? dollars(*wanted) : std::string("something")) +
-                                         ", but of " + dollars(run.budget_microusd) + " only " +
+                                         ", but of " + dollars(run.granted_microusd()) + " only " +
                                          dollars(left) + " are left"};
   // A planner's wrong guess does not end the goal.
   if (const goals::Step* step = step_of(run, index); step != nullptr && step->budget_microusd > left)

@@ -62,6 +62,14 @@ std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_
 // It ended without saying: what may have been spent counts as spent.
 void forfeit_reserve(Context& context, Run& run, Lease lease);
 
+// What an agent on a subscription has reported; `sum.microusd` is its list price.
+void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey key, CostSum sum);
+// The same where it is billed. The money is gone, so all of it counts: what does not fit is added to the
+// budget, as Run::overrun_microusd.
+void charge_extra_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum sum);
+// The child's budget has grown by so much. Gives the parent; null: it has none with a budget.
+Run* reserve_with_parent(Context& context, const Run& run, std::int64_t microusd);
+
 // A run that this task had started has cost so much.
 void add_child_cost(Context& context, Run& run, std::uint32_t task, RunId child, std::int64_t microusd);
 

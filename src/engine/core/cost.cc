@@ -10,6 +10,7 @@ void CostSum::add(const CostSum& other) {
   cache_write_tokens += other.cache_write_tokens;
   output_tokens += other.output_tokens;
   microusd += other.microusd;
+  subscription_microusd += other.subscription_microusd;
 }
 
 void add_cost_line(CostTable& table, std::size_t limit, CostKey key, const CostSum& sum) {
@@ -35,6 +36,10 @@ std::string_view to_text(CostSource source) {
       return "agent";
     case CostSource::kChild:
       return "child";
+    case CostSource::kSubscription:
+      return "subscription";
+    case CostSource::kExtraUsage:
+      return "extra_usage";
     default:
       return "unsettled";
   }

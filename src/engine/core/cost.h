@@ -11,10 +11,12 @@ namespace ez::core {
 
 // Who says so.
 enum class CostSource : std::uint8_t {
-  kGateway,    // the model gateway metered it
-  kAgent,      // the agent claimed it; its calls did not go through the gateway
-  kUnsettled,  // set aside and lost sight of (a crash, a lost agent): counted as spent
-  kChild,      // a run that the task had started; its id stands as the model
+  kGateway,       // the model gateway metered it
+  kAgent,         // the agent claimed it; its calls did not go through the gateway
+  kUnsettled,     // set aside and lost sight of (a crash, a lost agent): counted as spent
+  kChild,         // a run that the task had started; its id stands as the model
+  kSubscription,  // the agent reported it, and a plan includes it: no money
+  kExtraUsage,    // the agent reported it, and it is billed on top of the plan
 };
 
 inline constexpr std::uint32_t kNoTask = UINT32_MAX;
@@ -39,6 +41,7 @@ struct CostSum {
   std::uint64_t cache_write_tokens = 0;
   std::uint64_t output_tokens = 0;
   std::int64_t microusd = 0;
+  std::int64_t subscription_microusd = 0;  // the list price of what a plan includes
   void add(const CostSum& other);
 };
 
@@ -50,7 +53,7 @@ inline constexpr std::size_t kMaxCostTotals = 2'000;
 
 void add_cost_line(CostTable& table, std::size_t limit, CostKey key, const CostSum& sum);
 
-// "gateway", "agent", "unsettled", "child".
+// "gateway", "agent", "unsettled", "child", "subscription", "extra_usage".
 [[nodiscard]] std::string_view to_text(CostSource source);
 
 }  // namespace ez::core

@@ -13,6 +13,7 @@ void put_sum(Value& line, const CostSum& sum) {
   line.set("cache_write_tokens", number(sum.cache_write_tokens));
   line.set("output_tokens", number(sum.output_tokens));
   line.set("cost_microusd", Value(sum.microusd));
+  line.set("subscription_microusd", Value(sum.subscription_microusd));
 }
 
 Value line_of(const CostKey& key, const CostSum& sum) {
@@ -44,11 +45,13 @@ Value costs_view(const Run& run) {
   Value view(Value::Map{
       {"run", Value(to_text(run.id))},
       {"state", Value(to_text(run.state))},
-      {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.budget_microusd)},
+      {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.granted_microusd())},
       {"reserved_microusd", Value(is_terminal(run.state) ? std::int64_t{0} : run.reserved_microusd)},
       {"unsettled_microusd", Value(unsettled)},
       {"items", Value(std::move(lines))}});
+  all.subscription_microusd = run.subscription_microusd;
   put_sum(view, all);
+  view.set("extra_usage_microusd", run.extra_usage_microusd);
   return view;
 }
 

@@ -5,16 +5,18 @@
 #include "core/command.pb.h"
 #include "core/ready.h"
 #include "core/selection.h"
+#include "core/subscription.h"
 #include "orchestration/retry.h"
 
 namespace ez::core {
 namespace {
 
 // When the first agent that may do the task can; in the past: one can now.
-std::int64_t first_free_ms(const State& state, ClassId ability, std::int64_t known_ms) {
+std::int64_t first_free_ms(const State& state, const Run& run, ClassId ability, std::int64_t known_ms) {
   std::int64_t first = known_ms;
   for (const auto& [id, agent] : state.agents) {
-    if (agent.rests_until_ms < first && std::binary_search(agent.serves.begin(), agent.serves.end(), ability))
+    if (agent.rests_until_ms < first && may_serve(agent, run) &&
+        std::binary_search(agent.serves.begin(), agent.serves.end(), ability))
       first = agent.rests_until_ms;
   }
   return first;
@@ -39,7 +41,7 @@ bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease
   ++task.delays;
   if (rests) {
     const orchestration::AgentNeed need = task.get().selection ? definition.agent : agent_need(run, task);
-    due = first_free_ms(state, state.class_of(need.type, need.capabilities), due);
+    due = first_free_ms(state, run, state.class_of(need.type, need.capabilities), due);
   }
   const bool at_once = rests && due <= now;
   due = std::max(due, now + orchestration::backoff_ms(definition.retry, task.delays + 1,

@@ -28,6 +28,7 @@ struct Reply {
   std::string task;            // SendSignal: who took it; empty: it is kept
   std::uint32_t said = 0;      // TellTask, ChangeGoal: the number of the message or wish
   std::int64_t microusd = 0;   // DrawAllowance: what was drawn
+  std::string stop;            // MeterSubscription: why the agent must not go on; empty: it may
 };
 
 // What a follower is told besides changes of state.

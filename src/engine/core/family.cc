@@ -7,6 +7,7 @@
 #include "core/ready.h"
 #include "core/run_plan.h"
 #include "core/start.h"
+#include "core/subscription.h"
 #include "core/trace_ids.h"
 #include "core/variables.h"
 
@@ -80,6 +81,8 @@ Status prepare_child(Context& context, const Run& parent, std::uint32_t index, R
   plan_child(context.state, parent, child);
   child.priority = definition.priority.value_or(parent.priority);
   child.principal = parent.principal;
+  child.client = parent.client;
+  child.from_issue = context.semantics >= kSpendingSemantics && requester_of(parent).from_issue;
   child.traceparent = child_traceparent(parent, child.lineage->task);
   const std::int64_t limit =
       parent.budget_microusd != 0 ? task.reserve_microusd : definition.budget_microusd.value_or(0);
@@ -164,6 +167,7 @@ void take_back(Context& context, const Run& child) {
   if (parent->tasks[index].get().child != child.id) return;
   // Leases that are still out may have spent all that was set aside for them.
   add_child_cost(context, *parent, index, child.id, child.cost_microusd + child.reserved_microusd);
+  parent->extra_usage_microusd += child.extra_usage_microusd;
   const std::string name = to_text(child.id) + " (" + child.definition().name + ")";
   if (child.state == RunState::kSucceeded) {
     TaskDetail& detail = parent->tasks.write(index).edit();

@@ -280,6 +280,11 @@ struct Run {
   std::string start_commit;            // the commit that this was; empty: nobody has looked yet
   std::string head;                    // after the last merge
   TaskError error;
+  std::int64_t subscription_microusd = 0;  // at list price, with that of its children; no part of the cost
+  std::int64_t extra_usage_microusd = 0;   // part of the cost
+  std::int64_t overrun_microusd = 0;       // part of the budget that nobody granted (charge_extra_usage)
+  bool from_issue = false;
+  std::string client;  // the MCP client that started it for the principal; empty: none
   std::string principal;
   std::shared_ptr<const orchestration::Labels> labels;  // null: none
   RunId resumed_from;
@@ -308,6 +313,7 @@ struct Run {
   [[nodiscard]] const orchestration::Task& definition_of(const Task& task) const {
     return definition().tasks[task.definition];
   }
+  [[nodiscard]] std::int64_t granted_microusd() const { return budget_microusd - overrun_microusd; }
   [[nodiscard]] const orchestration::Labels& get_labels() const;
   // "build", or "convert.3" for an instance.
   [[nodiscard]] std::string key_of(const Task& task) const;

@@ -294,6 +294,7 @@ void encode_cost(const CostKey& key, const CostSum& sum, pb::CostRow& out) {
   out.set_cache_write_tokens(sum.cache_write_tokens);
   out.set_output_tokens(sum.output_tokens);
   out.set_microusd(sum.microusd);
+  out.set_subscription_microusd(sum.subscription_microusd);
 }
 
 std::pair<CostKey, CostSum> decode_cost(const pb::CostRow& in) {
@@ -304,11 +305,12 @@ std::pair<CostKey, CostSum> decode_cost(const pb::CostRow& in) {
   key.provider = in.provider();
   key.model = in.model();
   key.key = in.key();
-  key.source = static_cast<CostSource>(std::min<std::uint32_t>(in.source(), 3));
+  key.source =
+      static_cast<CostSource>(std::min(in.source(), static_cast<std::uint32_t>(CostSource::kExtraUsage)));
   key.replayed = in.replayed();
   return {std::move(key),
           {in.calls(), in.failed(), in.input_tokens(), in.cache_read_tokens(), in.cache_write_tokens(),
-           in.output_tokens(), in.microusd()}};
+           in.output_tokens(), in.microusd(), in.subscription_microusd()}};
 }
 
 void encode_run(const Run& run, pb::Run& out) {
@@ -335,6 +337,11 @@ void encode_run(const Run& run, pb::Run& out) {
   out.set_error_message(run.error.message);
   out.set_error_final(run.error.final);
   out.set_principal(run.principal);
+  out.set_client(run.client);
+  out.set_from_issue(run.from_issue);
+  out.set_subscription_microusd(run.subscription_microusd);
+  out.set_extra_usage_microusd(run.extra_usage_microusd);
+  out.set_overrun_microusd(run.overrun_microusd);
   out.set_resumed_from(run.resumed_from.value);
   out.set_budget_microusd(run.budget_microusd);
   out.set_budget_shares(run.budget_shares);
@@ -427,6 +434,11 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   if (in.has_plan()) run.plan = std::make_shared<pb::RunPlan>(in.plan());
   run.error = {in.error_code(), in.error_message(), in.error_final()};
   run.principal = in.principal();
+  run.client = in.client();
+  run.from_issue = in.from_issue();
+  run.subscription_microusd = in.subscription_microusd();
+  run.extra_usage_microusd = in.extra_usage_microusd();
+  run.overrun_microusd = in.overrun_microusd();
   run.resumed_from = RunId{in.resumed_from()};
   run.budget_microusd = in.budget_microusd();
   run.budget_shares = in.budget_shares();

@@ -124,6 +124,8 @@ Value run_digest(const Run& run) {
   if (Value::List requests = pull_requests_of(run); !requests.empty())
     digest.emplace_back("pull_requests", std::move(requests));
   if (waits_for_review(run)) digest.emplace_back("waiting_for_review", true);
+  if (run.subscription_microusd != 0) digest.emplace_back("subscription_microusd", run.subscription_microusd);
+  if (run.extra_usage_microusd != 0) digest.emplace_back("extra_usage_microusd", run.extra_usage_microusd);
   if (run.cost_microusd == 0) return digest;
   if (!run.repository.empty()) digest.emplace_back("repository", repository_names(run));
   if (const std::int64_t children = cost_of_children(run); children != 0)
@@ -133,6 +135,9 @@ Value run_digest(const Run& run) {
 
 void show_digest(const Value& digest, Value& view) {
   for (const std::string_view key : {"title", "issue", "progress"}) view.set(key, member_at(digest, key));
+  for (const std::string_view key : {"subscription_microusd", "extra_usage_microusd"}) {
+    if (const Value* amount = digest.find(key)) view.set(key, *amount);
+  }
   view.set("pull_requests", list_at(digest, "pull_requests"));
   view.set("waiting_for_review", digest.bool_or("waiting_for_review", false));
 }

@@ -80,6 +80,7 @@ class SelectedEnd {
                                              : std::clamp<std::int64_t>(result_.cost_microusd(), 0, reserve));
     selection_.set_spent_microusd(selection_.spent_microusd() + choice.spent_microusd());
     if (result_.outcome() == pb::ReportResult::CANCELLED) return false;
+    if (lease_.refused_microusd > 0 && result_.not_before_ms() > 0) return false;  // limit_stop.h
     const int refused_before = selection_.refused_size();
     judge_starters(choice);
     const Blame blame = blame_for(error_.code);

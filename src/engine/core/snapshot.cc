@@ -55,6 +55,9 @@ void encode(const Agent& agent, pb::Agent& out) {
   out.set_rests_until_ms(agent.rests_until_ms);
   out.set_slower_permille(agent.slower_permille);
   out.set_merges(agent.merges);
+  out.set_principal(agent.principal);
+  out.set_subscription_agents(agent.subscription_agents);
+  for (const std::string& other : agent.shared_with) out.add_shared_with(other);
   for (const auto& offer : agent.offers) *out.add_offers() = *offer;
 }
 
@@ -73,6 +76,44 @@ void encode(const Lease& lease, pb::Lease& out) {
   out.set_open_microusd(lease.open_microusd);
   out.set_metered(lease.metered);
   out.set_lent_microusd(lease.lent_microusd);
+  out.set_reported_microusd(lease.reported_microusd);
+  out.set_last_report(lease.last_report);
+  out.set_refused_microusd(lease.refused_microusd);
+}
+
+Status encode(const Spending& spending, Encoder& encoder) {
+  for (const auto& [who, limit] : spending.limits) {
+    pb::Item item;
+    pb::SetSpendingLimit& out = *item.mutable_spending_limit();
+    out.set_person(who.person);
+    out.set_client(who.client);
+    out.set_microusd(limit.microusd);
+    out.set_period_ms(limit.period_ms);
+    EZ_TRY(encoder.add(item));
+  }
+  for (const auto& [who, hours] : spending.spent) {
+    pb::Item item;
+    pb::SpendingRecord& out = *item.mutable_spending();
+    out.set_person(who.person);
+    out.set_client(who.client);
+    for (const auto& [end_ms, microusd] : *hours) {
+      pb::SpendingRecord::Hour& hour = *out.add_hours();
+      hour.set_end_ms(end_ms);
+      hour.set_microusd(microusd);
+    }
+    EZ_TRY(encoder.add(item));
+  }
+  return {};
+}
+
+void decode(const pb::SetSpendingLimit& in, State& state) {
+  state.spending.limits[{in.person(), in.client()}] = {in.microusd(), in.period_ms()};
+}
+
+void decode(const pb::SpendingRecord& in, State& state) {
+  SpentByHour hours;
+  for (const pb::SpendingRecord::Hour& hour : in.hours()) hours[hour.end_ms()] = hour.microusd();
+  state.spending.spent[{in.person(), in.client()}] = Cow<SpentByHour>(std::move(hours));
 }
 
 Status decode(const pb::WorkflowVersion& in, State& state) {
@@ -98,6 +139,9 @@ void decode(const pb::Agent& in, State& state) {
   agent.rests_until_ms = in.rests_until_ms();
   agent.slower_permille = in.slower_permille();
   agent.merges = in.merges();
+  agent.principal = in.principal();
+  agent.subscription_agents = in.subscription_agents();
+  agent.shared_with.assign(in.shared_with().begin(), in.shared_with().end());
   for (const pb::ModelOffer& offer : in.offers())
     agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   state.add_agent(std::move(agent));
@@ -107,7 +151,7 @@ void decode(const pb::Lease& in, State& state) {
   state.add_lease({Fence{in.fence()}, RunId{in.run()}, in.task(), in.attempt(), AgentId{in.agent()},
                    in.merge(), in.cancelled(), in.granted_ms(), in.heartbeat_ms(), in.task_key(),
                    static_cast<std::int64_t>(in.reserve()) - 1, in.open_microusd(), in.metered(),
-                   in.lent_microusd()});
+                   in.lent_microusd(), in.reported_microusd(), in.last_report(), in.refused_microusd()});
 }
 
 class Decoder {
@@ -142,6 +186,12 @@ class Decoder {
       }
       case pb::Item::kExperience:
         decode_experience(item.experience(), state_);
+        break;
+      case pb::Item::kSpendingLimit:
+        decode(item.spending_limit(), state_);
+        break;
+      case pb::Item::kSpending:
+        decode(item.spending(), state_);
         break;
       case pb::Item::kRate:
         put_rate(state_, item.rate().key(), item.rate().full_us());
@@ -227,6 +277,7 @@ Frozen freeze(const State& state) {
   frozen.pages = state.pages;
   frozen.cost_totals = state.cost_totals;
   frozen.experience = state.experience;
+  frozen.spending = state.spending;
   for (const auto& [name, id] : state.namespace_ids) {
     const Namespace& owner = state.namespaces[id];
     // One that a workflow names comes back with it.
@@ -299,6 +350,7 @@ Status encode_snapshot(const Frozen& frozen, const std::function<Status(std::str
     encode_cost(key, sum, *item.mutable_cost_total());
     EZ_TRY(encoder.add(item));
   }
+  EZ_TRY(encode(frozen.spending, encoder));
   if (!frozen.experience.empty()) {
     pb::Item item;
     encode_experience(frozen.experience, *item.mutable_experience());

@@ -36,6 +36,7 @@ struct Frozen {
   std::map<std::string, Cow<Schedule>> schedules;
   CostTable cost_totals;
   Experience experience;
+  Spending spending;
   std::map<std::uint64_t, Cow<RunPage>> pages;
 };
 

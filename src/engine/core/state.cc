@@ -31,6 +31,14 @@ void add_class(State& state, const std::string& type, const std::vector<std::str
   state.classes.push_back(std::move(ability));
 }
 
+void set_running(State& state, Agent& agent, std::uint32_t running) {
+  const std::uint32_t before = std::exchange(agent.running, running);
+  if (agent.subscription_agents == 0) return;
+  const auto all = state.subscription_leases.try_emplace({agent.principal, agent.type}).first;
+  all->second = all->second + running - before;
+  if (all->second == 0) state.subscription_leases.erase(all);
+}
+
 }  // namespace
 
 const Run* State::find_run(RunId id) const {
@@ -166,11 +174,13 @@ void State::remove_agent(AgentId id) {
   if (found == agents.end()) return;
   const auto name = agent_names.find(found->second.name);
   if (name != agent_names.end() && name->second == id) agent_names.erase(name);
+  set_running(*this, found->second, 0);
   agents.erase(found);
 }
 
 void State::add_lease(Lease lease) {
-  if (const auto agent = agents.find(lease.agent); agent != agents.end()) ++agent->second.running;
+  if (const auto agent = agents.find(lease.agent); agent != agents.end())
+    set_running(*this, agent->second, agent->second.running + 1);
   if (lease.cancelled) cancelled_leases.insert({lease.agent, lease.fence});
   if (lease.open_microusd > 0) open_allowances.insert({lease.run, lease.fence});
   leases.emplace(lease.fence, std::move(lease));
@@ -184,7 +194,8 @@ void State::cancel_lease(Lease& lease) {
 void State::remove_lease(Fence fence) {
   const auto found = leases.find(fence);
   if (found == leases.end()) return;
-  if (const auto agent = agents.find(found->second.agent); agent != agents.end()) --agent->second.running;
+  if (const auto agent = agents.find(found->second.agent); agent != agents.end())
+    set_running(*this, agent->second, agent->second.running - 1);
   if (found->second.cancelled) cancelled_leases.erase({found->second.agent, fence});
   if (found->second.open_microusd > 0) open_allowances.erase({found->second.run, fence});
   leases.erase(found);

@@ -24,8 +24,9 @@
 namespace ez::core {
 
 // Semantics of the commands that this binary knows. A log that asks for more is refused (VERSION_BARRIER).
-inline constexpr std::uint32_t kSemantics = 9;
+inline constexpr std::uint32_t kSemantics = 10;
 inline constexpr std::uint32_t kStrictChecksSemantics = 9;
+inline constexpr std::uint32_t kSpendingSemantics = 10;
 inline constexpr std::uint32_t kRunTimer = UINT32_MAX;          // in TimerKey::task: the run's deadline
 inline constexpr std::uint32_t kRunWarnTimer = UINT32_MAX - 8;  // likewise: the warning before it
 inline constexpr std::int64_t kIdempotencyMs = 24LL * 3600 * 1000;
@@ -50,6 +51,10 @@ struct Agent {
   std::vector<std::shared_ptr<const pb::ModelOffer>> offers;
   std::int32_t slower_permille = 0;  // than is usual for its tasks (core/run_plan.h)
   bool merges = false;               // it takes candidates of the merge queue, whatever its type
+
+  std::string principal;  // who registered it, and owns its subscriptions (core/subscription.h)
+  std::uint32_t subscription_agents = 0;  // at once, over all workers of this owner and type; 0: it has none
+  std::vector<std::string> shared_with;
 };
 
 // The right to work on one attempt. Kept until the agent answers or is lost, also when its task was
@@ -69,6 +74,9 @@ struct Lease {
   std::int64_t open_microusd = 0;      // of that with the model gateway, neither metered nor given back
   bool metered = false;                // the gateway says what it costs, not the agent
   std::int64_t lent_microusd = 0;      // of a merge: taken out of the run's budget for its resolver so far
+  std::int64_t reported_microusd = 0;  // by agents on a subscription
+  std::uint64_t last_report = 0;       // of those
+  std::int64_t refused_microusd = 0;   // what it last asked for in vain at a limit (core/limit_stop.h)
 };
 
 // The clock went on by `slept_ms` until `at_ms`, and no agent could work.
@@ -111,6 +119,22 @@ struct IdempotencyEntry {
   std::string request_hash;
 };
 
+// core/spending.h
+struct Spender {
+  std::string person;
+  std::string client;
+  auto operator<=>(const Spender&) const = default;
+};
+struct SpendingLimit {
+  std::int64_t microusd = 0;
+  std::int64_t period_ms = 0;
+};
+using SpentByHour = std::map<std::int64_t, std::int64_t>;  // by the end of the hour
+struct Spending {
+  std::map<Spender, SpendingLimit> limits;
+  std::map<Spender, Cow<SpentByHour>> spent;
+};
+
 struct RunPage {
   static constexpr std::uint64_t kRuns = 128;
   std::array<Cow<Run>, kRuns> runs;
@@ -146,6 +170,7 @@ class State {
   std::vector<Namespace> namespaces;
   CostTable cost_totals;  // by namespace, model and key
   Experience experience;
+  Spending spending;
 
   // ---- derived: rebuilt from the above ----
   std::map<std::string, NamespaceId> namespace_ids;
@@ -167,6 +192,7 @@ class State {
   // By merge_queue_key: the runs that have changes in the queue.
   std::map<std::string, std::set<RunId>> merge_queues;
   std::map<std::string, AgentId> agent_names;
+  std::map<std::pair<std::string, std::string>, std::uint32_t> subscription_leases;  // by owner and type
   std::set<std::pair<AgentId, Fence>> cancelled_leases;
   std::set<std::pair<RunId, Fence>> open_allowances;  // leases with open_microusd
   std::set<std::pair<std::int64_t, std::string>> idempotency_ages;

@@ -187,7 +187,7 @@ Value run_summary(const Run& run) {
                  {"duration_ms", run.finished_ms == 0 ? Value() : Value(run.finished_ms - run.created_ms)},
                  {"deadline_at", time_view(run.deadline_ms)},
                  {"cost_microusd", Value(run.cost_microusd)},
-                 {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.budget_microusd)},
+                 {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.granted_microusd())},
                  {"reserved_microusd", Value(run.reserved_microusd)},
                  {"chooses_agents", Value(selects_any(run))},
                  {"warnings", warnings_view(run)},
@@ -364,6 +364,13 @@ Value namespace_view(const Namespace& name_space) {
 }
 
 Value agent_view(const Agent& agent) {
+  Value subscription;
+  if (agent.subscription_agents != 0) {
+    subscription =
+        Value::Map{{"owner", agent.principal},
+                   {"agents", number(agent.subscription_agents)},
+                   {"shared_with", Value::List(agent.shared_with.begin(), agent.shared_with.end())}};
+  }
   Value::List capabilities(agent.capabilities.begin(), agent.capabilities.end());
   return Value(Value::Map{{"id", Value(to_text(agent.id))},
                           {"name", Value(agent.name)},
@@ -371,6 +378,7 @@ Value agent_view(const Agent& agent) {
                           {"capabilities", Value(std::move(capabilities))},
                           {"capacity", number(agent.capacity)},
                           {"merges", Value(agent.merges || agent.type == serving_type("merge"))},
+                          {"subscription", std::move(subscription)},
                           {"running", number(agent.running)},
                           {"completed", number(agent.completed)},
                           {"failed", number(agent.failed)},

@@ -309,7 +309,7 @@ class Why {
       if (!merge) return;
       ability = *merge;
     }
-    const AgentsSaid said = explain_agents(state_, ability);
+    const AgentsSaid said = explain_agents(state_, run_, ability);
     add(said.any ? "agents" : "no_agent", said.text, said.data);
     if (said.any) line(state_.classes[ability], owner);
   }
@@ -396,7 +396,8 @@ class Why {
     } else if (said.waiting_task != nullptr && said.waiting_task != &task_) {
       held(*said.waiting_run, *said.waiting_task);
       const auto ability = find_merge_class(state_, *said.waiting_run, *said.waiting_task);
-      const AgentsSaid agents = ability ? explain_agents(state_, *ability) : AgentsSaid{true, "", {}};
+      const AgentsSaid agents =
+          ability ? explain_agents(state_, *said.waiting_run, *ability) : AgentsSaid{true, "", {}};
       if (!agents.any) add("no_agent", agents.text, agents.data);
     } else if (task_.state == TaskState::kMergeReady && !place_of(task_).trial()) {
       ready();
@@ -416,7 +417,7 @@ class Why {
          {"since", text(format_time(task_.started_ms))},
          {"attempt", number(task_.attempt)}});
     const ClassId ability = own_class();
-    const AgentsSaid said = explain_agents(state_, ability);
+    const AgentsSaid said = explain_agents(state_, run_, ability);
     if (!said.any) return;
     add("choice",
         "Of the agents that could do it, the one that asked for work first and had been given the least of "

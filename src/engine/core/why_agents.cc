@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/clock.h"
+#include "core/subscription.h"
 #include "core/why.h"
 
 namespace ez::core {
@@ -22,7 +23,7 @@ Value count(std::size_t value) { return Value(static_cast<std::int64_t>(value));
 
 }  // namespace
 
-AgentsSaid explain_agents(const State& state, ClassId id) {
+AgentsSaid explain_agents(const State& state, const Run& run, ClassId id) {
   const AbilityClass& ability = state.classes[id];
   const std::string& type = serving_type(ability.type);
   struct Near {
@@ -35,17 +36,23 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
   std::size_t resting = 0;
   std::int64_t rested_ms = INT64_MAX;  // when the first of them may work again
   std::size_t others = 0;
+  const Agent* closed = nullptr;  // to this run
+  const Agent* capped = nullptr;
   for (const auto& [number, agent] : state.agents) {
     const bool serves = std::binary_search(agent.serves.begin(), agent.serves.end(), id);
     if (!serves && agent.type != type) {
       ++others;
+    } else if (serves && !may_serve(agent, run)) {
+      closed = &agent;
     } else if (serves) {
       ++able;
       if (agent.rests_until_ms > state.now_ms) {
         ++resting;
         rested_ms = std::min(rested_ms, agent.rests_until_ms);
-      } else if (agent.running < agent.capacity) {
+      } else if (free_places(state, agent) > 0) {
         ++free;
+      } else if (agent.running < agent.capacity) {
+        capped = &agent;
       }
     } else {
       Near one{{}, &agent};
@@ -60,6 +67,10 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
                            ? "All agents that could do it (" + std::to_string(able) + ") are full."
                            : std::to_string(free) + " of the " + std::to_string(able) +
                                  " agents that could do it have room; they get it when they ask for work.";
+    if (capped != nullptr) {
+      text += " At most " + std::to_string(capped->subscription_agents) +
+              " agents share the subscription (`ez agent --subscription-agents`).";
+    }
     if (resting > 0) {
       text += " " + std::to_string(resting) +
               " of them rest, because a limit was reached; the first may work again at " +
@@ -83,6 +94,7 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
     if (!need.capabilities.empty()) text += " with " + join(need.capabilities);
     text += ".";
   }
+  if (closed != nullptr) text = "No worker may take it: " + not_shared_text(*closed, requester_of(run)) + ".";
   Value::List close;
   for (const Near& one : near) {
     if (close.size() == kMaxNamed) break;
@@ -91,7 +103,7 @@ AgentsSaid explain_agents(const State& state, ClassId id) {
                                      {"name", Value(one.agent->name)},
                                      {"lacks", names(one.lacks)}}));
   }
-  if (near.empty() && others > 0 && !merge)
+  if (near.empty() && others > 0 && !merge && closed == nullptr)
     text += " The agents that are (" + std::to_string(others) + ") have another type.";
   return {false,
           std::move(text),

@@ -17,6 +17,6 @@ struct AgentsSaid {
 
 // Which agents could do tasks of that class, and whether they have room; when there is none, which come close
 // and what they lack.
-[[nodiscard]] AgentsSaid explain_agents(const State& state, ClassId ability);
+[[nodiscard]] AgentsSaid explain_agents(const State& state, const Run& run, ClassId ability);
 
 }  // namespace ez::core

@@ -8,6 +8,7 @@
 #include <string>
 #include <tuple>
 
+#include "core/subscription.h"
 #include "orchestration/agent_choice.h"
 
 namespace ez::engine {
@@ -63,15 +64,16 @@ bool Dispatcher::withdraw(const core::State& state, DemandId id) {
   return true;
 }
 
-bool Dispatcher::takes_nothing(const core::Agent& agent, std::uint32_t taken) const {
-  return agent.running + taken >= agent.capacity || agent.rests_until_ms > now_ms_ ||
+bool Dispatcher::takes_nothing(const core::State& state, const core::Agent& agent,
+                               std::uint32_t taken) const {
+  return taken >= core::free_places(state, agent) || agent.rests_until_ms > now_ms_ ||
          aside_.contains(agent.id);
 }
 
 void Dispatcher::line_up(const core::State& state, DemandId id, Demand& demand) {
   const auto agent = state.agents.find(demand.agent);
   if (agent == state.agents.end()) return;
-  if (takes_nothing(agent->second, 0)) {
+  if (takes_nothing(state, agent->second, 0)) {
     parked_.insert(id);
     return;
   }
@@ -133,11 +135,20 @@ std::vector<Assignment> Dispatcher::choose(const core::State& state, std::int64_
       continue;
     }
     const DemandId id = pick(state, *best->line, best->head.key, given);
+    if (id == 0) {
+      best->cursor.take();
+      if (const auto head = best->cursor.peek()) {
+        best->head = *head;
+      } else {
+        sources.erase(best);
+      }
+      continue;
+    }
     Demand& demand = demands_.at(id);
     const core::Agent& agent = state.agents.at(demand.agent);
     step_out(state, id, demand);
     std::uint32_t& taken_by_agent = given[demand.agent];
-    if (takes_nothing(agent, taken_by_agent)) {
+    if (takes_nothing(state, agent, taken_by_agent)) {
       // Another request of the same agent took its last place, or told of a limit.
       if (!demand.proposed) parked_.insert(id);
       continue;
@@ -193,16 +204,20 @@ std::vector<core::Lease> Dispatcher::ended(const core::State& state, const Assig
 
 DemandId Dispatcher::pick(const core::State& state, const Line& line, const core::ReadyKey& key,
                           const std::map<AgentId, std::uint32_t>& given) const {
-  if (line.size() == 1) return line.begin()->second;
+  const core::Run& run = *state.find_run(key.run);
   const std::optional<std::size_t> repository = repository_of(state, key.run, key.task);
   const std::size_t most = repository ? orchestration::kMaxCandidates : kCandidatesWithoutRepository;
   std::array<orchestration::AgentCandidate, orchestration::kMaxCandidates> candidates;
   std::array<DemandId, orchestration::kMaxCandidates> ids{};
   std::size_t count = 0;
+  std::uint32_t fewest = 0;
   for (const auto& [rounds, id] : line) {
     // They stand in the order of rounds, and fewer rounds always win.
-    if (count == most || rounds != line.begin()->first) break;
+    if (count == most || (count != 0 && rounds != fewest)) break;
     const core::Agent& agent = state.agents.at(demands_.at(id).agent);
+    if (!core::may_serve(agent, run)) continue;
+    if (line.size() == 1) return id;
+    fewest = rounds;
     const auto taken = given.find(agent.id);
     const auto warm = warm_.find(agent.id);
     ids[count] = id;
@@ -213,7 +228,7 @@ DemandId Dispatcher::pick(const core::State& state, const Line& line, const core
         agent.running + (taken == given.end() ? 0 : taken->second),
         std::max<std::uint32_t>(1, agent.capacity), agent.slower_permille};
   }
-  return ids[orchestration::choose_agent(std::span(candidates.data(), count))];
+  return count == 0 ? 0 : ids[orchestration::choose_agent(std::span(candidates.data(), count))];
 }
 
 void Dispatcher::note_warm(const core::State& state, const std::vector<core::Lease>& leases) {

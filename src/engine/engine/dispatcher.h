@@ -6,7 +6,8 @@
 // orchestration/agent_choice.h decides: who has a warm worktree of the task's repository, who has the lighter
 // load, who has waited longest. A grain is a sixteenth of the agent's capacity: an agent for many small
 // tasks gets some with each answer, which saves most of the round trips, and the load is never further from
-// even than that. Cost: O(log n) a task, plus the number of ability classes with work.
+// even than that. Cost: O(log n) a task, plus the number of ability classes with work, plus the
+// tasks that are passed over because only subscriptions of others wait for their class.
 //
 // Not thread-safe: belongs to the kernel's loop.
 #pragma once
@@ -87,10 +88,11 @@ class Dispatcher {
   using Line = std::set<std::pair<std::uint32_t, DemandId>>;  // those that took the fewest grains come first
   [[nodiscard]] static Line::value_type place_of(const Demand& demand, DemandId id);
   // Full, or resting until its account may be used again.
-  [[nodiscard]] bool takes_nothing(const core::Agent& agent, std::uint32_t taken) const;
+  [[nodiscard]] bool takes_nothing(const core::State& state, const core::Agent& agent,
+                                   std::uint32_t taken) const;
   void line_up(const core::State& state, DemandId id, Demand& demand);
   void step_out(const core::State& state, DemandId id, Demand& demand);
-  // Who of the line gets the task.
+  // Who of the line gets the task; 0: none of them may serve its run.
   [[nodiscard]] DemandId pick(const core::State& state, const Line& line, const core::ReadyKey& key,
                               const std::map<AgentId, std::uint32_t>& given) const;
   void note_warm(const core::State& state, const std::vector<core::Lease>& leases);

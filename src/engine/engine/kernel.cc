@@ -135,6 +135,12 @@ void Kernel::propose(core::pb::Command command, Done done) {
         "`resolver: none` and goals from task lists need all members of the cluster to have this version",
         "`ez cluster status` shows their versions."));
   }
+  if (options_.semantics < core::kSpendingSemantics &&
+      (command.has_meter_subscription() || command.has_set_spending_limit())) {
+    return done(Error(Code::WrongState,
+                      "spending limits need all members of the cluster to have this version",
+                      "`ez cluster status` shows their versions."));
+  }
   if (command.has_report_result() && !command.report_result().output_whole().empty())
     fit_whole_output(state_, *command.mutable_report_result());
   stamp(command, read_clock());

@@ -42,7 +42,7 @@ class ReadyCursor {
   };
   // The task that is served next; nullopt when there is none that may be.
   [[nodiscard]] std::optional<Head> peek();
-  // Goes past it; it is in the outlook by now.
+  // Goes past it; it is in the outlook by now, or is passed over.
   void take();
   [[nodiscard]] core::AgentTypeId agents() const { return ability_->agents; }
 

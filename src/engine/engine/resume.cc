@@ -39,6 +39,7 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
   command.set_inputs(to_json(run.inputs));
   command.set_priority(static_cast<std::uint32_t>(run.priority) + 1);
   command.set_resumed_from(run.id.value);
+  command.set_from_issue(run.from_issue);
   if (run.plan) *command.mutable_terms() = run.plan->terms();
   for (const auto& [name, value] : run.get_labels()) {
     core::pb::Label* label = command.add_labels();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "config/endpoint.h"
+#include "config/subscriptions.h"
 
 namespace ez::config {
 
@@ -73,6 +74,7 @@ struct AgentOptions {
   std::vector<std::string> shown;          // more folders that sandboxes see, read-only; absolute
   std::int64_t capacity = 1;               // of each type
   std::vector<std::string> capabilities;
+  SubscriptionTerms subscription;
   std::vector<std::string> a2a;              // NAME=URL of each agent that it bids for
   std::string workspaces;                    // absolute folder
   std::string environments;                  // likewise, on the same file system

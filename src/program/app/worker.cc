@@ -21,6 +21,7 @@
 #include "runners/conversation/session_store.h"
 #include "runners/mcp/mcp_sign_in.h"
 #include "runners/programs/cli_runner.h"
+#include "runners/programs/usage_meter.h"
 #include "runners/runners.h"
 #include "sandbox/orphans.h"
 #include "sandbox/process_cgroup.h"
@@ -119,6 +120,7 @@ agents::Worker::Options settings_of(const config::AgentOptions& options, const s
     std::sort(all.begin(), all.end());
     all.erase(std::unique(all.begin(), all.end()), all.end());
   }
+  settings.registration.subscription = options.subscription;
   settings.registration.capacity = options.capacity;
   settings.report = [](std::string_view line) { EZ_LOG(kWarning, "agent", "worker", {"what", line}); };
   settings.report_task = [](std::string_view run, std::string_view task, std::string_view line) {
@@ -265,7 +267,8 @@ Status work(const config::AgentOptions& given) {
   EZ_ASSIGN(auto calls_client, http::Client::create(for_calls));
   agents::ServerCalls server_calls(std::move(calls_client));
   const agents::McpSignIns sign_ins(options.sign_ins);
-  const agents::RunnerPorts for_runners{*web, types, &sign_ins};
+  agents::Subscriptions subscriptions(options.subscription);
+  const agents::RunnerPorts for_runners{*web, types, &sign_ins, &subscriptions};
   const agents::Agents runners{types, options.types,
                                std::bind_front(agents::make_runner, for_runners, std::cref(remotes))};
   const agents::ServerPorts server{server_calls,      *secret_source, sealed_inputs,

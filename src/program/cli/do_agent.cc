@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <set>
 #include <thread>
 
@@ -43,7 +44,7 @@ class AgentSearch {
     has_key_ = std::move(has_key);
   }
 
-  Status read(const std::string& data, Api* server) {
+  Status read(const std::string& data, Api* server, bool for_issues) {
     EZ_ASSIGN(types_, load_usual_agent_types(data));
     if (server == nullptr) {
       EZ_ASSIGN(models_, load_local_models(data));
@@ -51,7 +52,20 @@ class AgentSearch {
     }
     EZ_ASSIGN(const Value::List workers, list_all(*server, "/v1/agents", kMaxWorkers));
     served_.emplace();
-    for (const Value& worker : workers) served_->emplace(worker.string_or("type", ""));
+    for (const Value& worker : workers) {
+      const std::string type(worker.string_or("type", ""));
+      const Value* subscription = worker.find("subscription");
+      const std::string owner =
+          printable(subscription == nullptr ? "" : subscription->string_or("owner", ""));
+      if (worker.bool_or(for_issues ? "serves_issues" : "serves_caller", true)) {
+        served_->insert(type);
+        if (!owner.empty() && !worker.bool_or("of_caller", true)) lenders_[type] = owner;
+      } else {
+        closed_[type] =
+            type + " is the subscription of " + owner + ", who has not shared it " +
+            (for_issues ? "for issues (`ez agent --type " + type + " --share issues`)" : "with you");
+      }
+    }
     return {};
   }
 
@@ -103,6 +117,9 @@ class AgentSearch {
   }
 
   [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const std::string& model) const {
+    if (closed_.contains(type.name) && !served_->contains(type.name))
+      return Error(Code::AgentProgramMissing, closed_.at(type.name),
+                   "Use an agent with an API key, or start `ez agent` with a sign-in of your own.");
     if (served_ && !served_->contains(type.name))
       return missing("the running server has no worker for an agent that can be used");
     FoundAgent found{type.name, model, "", type.name + (model.empty() ? "" : "/" + model)};
@@ -122,7 +139,8 @@ class AgentSearch {
     if (needs_key && !(model.empty() ? std::ranges::any_of(type.models, has_key) : has_key(model)))
       return missing("there is no API key" + (model.empty() ? "" : " for " + model));
     if (needs_key) how += ", with your API key";
-    if (!type.cli.sign_in.empty()) how += ", with your sign-in";
+    if (!type.cli.sign_in.empty())
+      how += lenders_.contains(type.name) ? ", shared by " + lenders_.at(type.name) : ", with your sign-in";
     found.text += " (" + how + ")";
     return found;
   }
@@ -131,14 +149,17 @@ class AgentSearch {
   std::function<bool(const std::string&)> has_key_;  // in place of the next two
   std::optional<models::ModelsConfig> models_;       // without a server
   std::optional<std::set<std::string>> served_;      // with one
+  std::map<std::string, std::string> closed_;        // by type: why a subscription of it cannot be used
+  std::map<std::string, std::string> lenders_;       // by type: who else shares one
 };
 
 }  // namespace
 
-Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server) {
+Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server,
+                              bool for_issues) {
   for (int tries = 1;; ++tries) {
     AgentSearch search;
-    EZ_TRY(search.read(data, server));
+    EZ_TRY(search.read(data, server, for_issues));
     auto found = asked.empty() ? search.first() : search.named(asked);
     if (found.ok() || found.error().code() != Code::AgentProgramMissing || server == nullptr ||
         tries == kMaxLooksForWorkers || !has_just_started(*server))

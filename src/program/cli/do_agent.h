@@ -20,7 +20,9 @@ struct FoundAgent {
 // `asked`: "type" or "type/model"; empty: the first that works, the person's own types before the built-in
 // ones. `server`: one that runs already, whose workers then decide; may be null. AGENT_TYPE_UNKNOWN,
 // AGENT_PROGRAM_MISSING with all that was looked for, and the errors of agents.yaml and models.yaml.
-[[nodiscard]] Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server);
+// Subscriptions count only if they serve the caller, or issues.
+[[nodiscard]] Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server,
+                                            bool for_issues = false);
 // The same on this machine, among those types. `has_key` is asked with the name of a model.
 [[nodiscard]] Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
                                                   std::function<bool(const std::string&)> has_key);

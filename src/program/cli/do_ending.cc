@@ -82,7 +82,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   }
   out += "\n" + stopped;
   const std::string check = "`" + clipped(printable(verify), 80) + "`";
-  std::string facts = "cost " + money_text(run.cost_microusd);
+  std::string facts = "cost " + money_text(run.cost_microusd) + run.cost_note;
   if (!run.head.empty()) {
     EZ_ASSIGN(const std::string size, diff_size_text(api, run.id));
     facts = size + "; " + facts;

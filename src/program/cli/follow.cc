@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/clock.h"
+#include "base/cost_text.h"
 #include "base/json.h"
 #include "base/stop_signals.h"
 #include "cli/agent_advice.h"
@@ -449,6 +450,7 @@ class RunFollower {
   // The view and the events race: a task is taken over only when both agree on its state.
   void take_details(const Value& view) {
     picture_.cost_microusd = view.int_or("cost_microusd", picture_.cost_microusd);
+    picture_.cost_note = subscription_note(view);
     picture_.budget_microusd = view.int_or("budget_microusd", 0);
     picture_.error = error_text(view);
     const Value* tasks = view.find("tasks");

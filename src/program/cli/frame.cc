@@ -156,7 +156,8 @@ class Drawing {
   std::string head() const {
     std::string text = run_.id + "  " + printable(run_.workflow) + "  " + run_.state + "  " +
                        duration_text((run_.finished_ms != 0 ? run_.finished_ms : now_ms_) - run_.created_ms);
-    if (run_.cost_microusd != 0 || run_.budget_microusd != 0) text += "  " + money_text(run_.cost_microusd);
+    if (run_.cost_microusd != 0 || !run_.cost_note.empty() || run_.budget_microusd != 0)
+      text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
     if (run_.budget_microusd != 0) text += " of " + money_text(run_.budget_microusd);
     return colored(clipped(text, limits_.width), "1", limits_);
   }
@@ -326,7 +327,8 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
                     " tasks succeeded";
   if (counts.failed > 0) out += ", " + std::to_string(counts.failed) + " failed";
   if (counts.skipped > 0) out += ", " + std::to_string(counts.skipped) + " skipped";
-  if (run.cost_microusd != 0) out += ", cost " + money_text(run.cost_microusd);
+  if (run.cost_microusd != 0 || !run.cost_note.empty())
+    out += ", cost " + money_text(run.cost_microusd) + run.cost_note;
   out += "\n" + replayed_line(run);
   if (!run.error.empty()) out += "  " + printable(run.error) + "\n";
   constexpr std::size_t kShown = 10;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/cost_text.h"
 #include "base/headline.h"
 #include "base/split.h"
 #include "cli/run_picture.h"
@@ -102,7 +103,7 @@ std::string red_suite_text(const Value& view) {
 
 std::string spent_text(const Value& run) {
   const std::int64_t budget = run.int_or("budget_microusd", 0);
-  return money_text(run.int_or("cost_microusd", 0)) + (budget == 0 ? "" : " of " + money_text(budget));
+  return cost_in_words(run) + (budget == 0 ? "" : " of " + money_text(budget));
 }
 
 std::string estimate_text(const Value& estimate) {

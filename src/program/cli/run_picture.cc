@@ -1,5 +1,6 @@
 #include "cli/run_picture.h"
 
+#include "base/cost_text.h"
 #include "base/json.h"
 #include "base/value_members.h"
 #include "cli/text.h"
@@ -16,7 +17,7 @@ std::string error_text(const Value& view) {
 
 std::string notice_line(std::string_view kind, const Value& run) {
   const std::string id(run.string_or("id", ""));
-  const std::string spent = money_text(run.int_or("cost_microusd", 0));
+  const std::string spent = cost_in_words(run);
   const std::string budget = money_text(run.int_or("budget_microusd", 0));
   if (kind == "cost_warning") return "warning: run " + id + " has spent " + spent + " of " + budget;
   if (kind == "deadline_warning")
@@ -59,6 +60,7 @@ void RunPicture::take_run(const Value& view) {
   created_ms = parse_time(view.string_or("created_at", ""));
   finished_ms = parse_time(view.string_or("finished_at", ""));
   cost_microusd = view.int_or("cost_microusd", cost_microusd);
+  cost_note = subscription_note(view);
   budget_microusd = view.int_or("budget_microusd", 0);
   repository = view.string_or("repository", "");
   branch = view.string_or("branch", "");

@@ -58,6 +58,7 @@ struct RunPicture {
   std::int64_t created_ms = 0;
   std::int64_t finished_ms = 0;
   std::int64_t cost_microusd = 0;
+  std::string cost_note;             // about subscriptions
   std::int64_t budget_microusd = 0;  // 0: none
   std::string repository;
   std::string branch;

@@ -30,7 +30,8 @@ bool any_stands(Api& api, const Value& run, int depth) {
   };
   if (!none(kAtWork)) return false;
   const Value* error = run.find("error");
-  if (state == "paused" && error != nullptr && error->string_or("code", "") == "BUDGET_EXCEEDED") return true;
+  const std::string_view code = error == nullptr ? "" : error->string_or("code", "");
+  if (state == "paused" && (code == "BUDGET_EXCEEDED" || code == "SPENDING_LIMIT_REACHED")) return true;
   if (state != "running" || !none(kMoves)) return false;
   if (count("child") == 0) return count("paused") + count("conflict") > 0;
   const auto tasks = api.get(run_target(run.string_or("id", ""), "/tasks?state=child&limit=500"));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cost_text.h"
 #include "base/utf8.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
@@ -26,7 +27,7 @@ std::int64_t count_at(const Value& view, std::string_view group, std::string_vie
 }
 
 std::string run_cost_text(const Value& run) {
-  std::string text = money_text(run.int_or("cost_microusd", 0));
+  std::string text = cost_cell(run);
   if (run.int_or("budget_microusd", 0) > 0) text += "/" + money_text(run.int_or("budget_microusd", 0));
   return text;
 }
@@ -136,11 +137,10 @@ TopTable cost_table(const TopData& data) {
                                line->int_or("cache_write_tokens", 0);
     model = printable(model);
     const std::string key = printable(line->string_or("key", ""));
-    table.rows.push_back(
-        {model + " " + key + " " + std::string(line->string_or("namespace", "")),
-         "",
-         {model, key, digits(*line, "calls"), digits(*line, "failed_calls"), std::to_string(input),
-          digits(*line, "output_tokens"), money_text(line->int_or("cost_microusd", 0))}});
+    table.rows.push_back({model + " " + key + " " + std::string(line->string_or("namespace", "")),
+                          "",
+                          {model, key, digits(*line, "calls"), digits(*line, "failed_calls"),
+                           std::to_string(input), digits(*line, "output_tokens"), cost_cell(*line)}});
   }
   return table;
 }
@@ -214,7 +214,7 @@ std::vector<std::string> top_figures(const TopData& data, std::int64_t now_ms) {
   first += "  " + clock_text(now_ms) + " UTC";
   std::string second = "runs " + std::to_string(count_at(status, "runs", "live")) + " live";
   if (paused > 0) second += ", " + std::to_string(paused) + " paused";
-  second += "  cost " + money_text(data.costs.int_or("cost_microusd", 0)) + "  tasks " +
+  second += "  cost " + cost_cell(data.costs) + "  tasks " +
             std::to_string(count_at(status, "tasks", "leased")) + " running, " +
             std::to_string(count_at(status, "tasks", "ready")) + " ready";
   if (asks > 0) second += ", " + std::to_string(asks) + " ask";

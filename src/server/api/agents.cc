@@ -7,6 +7,8 @@
 #include "api/selection.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "config/subscriptions.h"
+#include "core/subscription.h"
 #include "core/view.h"
 #include "healing/healer.h"
 #include "http/json_body.h"
@@ -18,6 +20,16 @@ using security::Permission;
 
 constexpr std::size_t kMaxCapabilities = 64;
 constexpr std::int64_t kMaxCapacity = 1'024;
+
+void read_subscription(Fields& fields, core::pb::RegisterAgent& agent) {
+  const std::int64_t agents =
+      fields.number("subscription_agents", config::kUsualSubscriptionAgents, 1, kMaxCapacity);
+  const auto shared_with = fields.lines("shared_with", config::kMaxSharedWith, config::kMaxSharedWithBytes);
+  if (const Status valid = config::check_shared_with(shared_with); !valid.ok()) fields.fail(valid.error());
+  if (!fields.flag("own_account", false)) return;
+  agent.set_subscription_agents(static_cast<std::uint32_t>(agents));
+  for (const std::string& other : shared_with) agent.add_shared_with(other);
+}
 
 Status register_agent(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
@@ -36,6 +48,7 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
   agent.set_merges(fields.flag("merges", false));
+  read_subscription(fields, agent);
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());
   EZ_TRY(fields.done());
@@ -52,8 +65,11 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   return {};
 }
 
-Value view_of(const core::Agent& agent, const core::PauseBoard& board) {
+Value view_of(const core::Agent& agent, const core::PauseBoard& board, const Deferred& answer) {
   Value view = core::agent_view(agent);
+  view.set("serves_caller", core::may_serve(agent, core::Requester{answer.principal(), answer.name_space()}));
+  view.set("serves_issues", core::may_serve(agent, core::Requester{"", answer.name_space(), true}));
+  view.set("of_caller", agent.principal == answer.principal());
   view.set("state", Value(agent.running == 0 ? "idle" : agent.running < agent.capacity ? "working" : "full"));
   view.set("held_by", pause_view(board, core::PauseKind::kAgentType, "", agent.type));
   return view;
@@ -73,7 +89,8 @@ Status list_agents(Context& context, Request& request, const DeferredPtr& answer
     }
     render(context, answer, [answer, limit, page, board = state.pause_board] {
       Value::List items;
-      for (std::size_t i = 0; i < std::min(limit, page.size()); ++i) items.push_back(view_of(page[i], board));
+      for (std::size_t i = 0; i < std::min(limit, page.size()); ++i)
+        items.push_back(view_of(page[i], board, *answer));
       answer->list(items, page.size() > limit ? make_cursor('a', {page[limit - 1].id.value}) : "");
     });
   });
@@ -86,7 +103,7 @@ Status show_agent(Context& context, Request& request, const DeferredPtr& answer)
     const auto found = state.agents.find(id);
     if (found == state.agents.end())
       return answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id)));
-    answer->json(200, view_of(found->second, state.pause_board));
+    answer->json(200, view_of(found->second, state.pause_board, *answer));
   });
   return {};
 }

@@ -66,6 +66,8 @@ void Api::add_routes(Router& router) {
   add_batch_routes(router, context);
   add_export_routes(router, context);
   add_budget_routes(router, context);
+  add_spending_limit_routes(router, context);
+  add_usage_report_routes(router, context);
   add_cost_routes(router, context);
   add_selection_routes(router, context);
   add_model_routes(router, context);

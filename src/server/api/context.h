@@ -106,6 +106,7 @@ class Deferred {
 
   [[nodiscard]] const std::string& principal() const { return principal_->id; }
   [[nodiscard]] const security::Principal& caller() const { return *principal_; }
+  [[nodiscard]] const std::string& name_space() const { return name_space_; }
   // Asks the Authorizer about a namespace, or a run or workflow in it, that the handler learned of.
   [[nodiscard]] Status permit(security::Permission permission, std::string_view name_space,
                               std::optional<security::Object> object = {}, std::string_view role = {}) const;
@@ -207,6 +208,8 @@ void add_preview_routes(Router& router, Context& context);
 void add_batch_routes(Router& router, Context& context);
 void add_export_routes(Router& router, Context& context);
 void add_budget_routes(Router& router, Context& context);
+void add_spending_limit_routes(Router& router, Context& context);
+void add_usage_report_routes(Router& router, Context& context);
 void add_signal_routes(Router& router, Context& context);
 void add_conversation_routes(Router& router, Context& context);
 void add_query_routes(Router& router, Context& context);

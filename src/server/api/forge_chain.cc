@@ -3,6 +3,7 @@
 #include <future>
 #include <set>
 
+#include "core/subscription.h"
 #include "http/gate.h"
 #include "messaging/triggers.h"
 #include "models/gateway/gateway.h"
@@ -176,7 +177,7 @@ class ChainCheck {
       if (!task.needs_agent() || task.automatic ||
           !seen.emplace(need.type, need.model, need.capabilities).second)
         continue;
-      look_at_worker(need, fleet->workers);
+      look_at_worker(need, fleet->workers, {"", spec.name_space, true});
       look_at_model_key(need);
     }
   }
@@ -193,13 +194,18 @@ class ChainCheck {
       findings_.bad("workflow", spec.workflow + " has no input " + name, advice);
   }
 
-  void look_at_worker(const orchestration::AgentNeed& need, const std::vector<core::Agent>& workers) {
-    const bool served = std::ranges::any_of(workers, [&](const core::Agent& worker) {
-      return worker.type == need.type && std::ranges::includes(worker.capabilities, need.capabilities);
-    });
+  void look_at_worker(const orchestration::AgentNeed& need, const std::vector<core::Agent>& workers,
+                      const core::Requester& issues) {
     std::string what = need.type;
     for (const std::string& capability : need.capabilities) what += " +" + capability;
-    if (served) return findings_.ok("worker", "there is one for " + what);
+    std::string closed;
+    for (const core::Agent& worker : workers) {
+      if (worker.type != need.type || !std::ranges::includes(worker.capabilities, need.capabilities))
+        continue;
+      if (core::may_serve(worker, issues)) return findings_.ok("worker", "there is one for " + what);
+      closed = core::not_shared_text(worker, issues);
+    }
+    if (!closed.empty()) return findings_.bad("worker", closed, "Use an agent with an API key for issues.");
     findings_.bad("worker", "there is none for " + what,
                   "Start one with `ez agent --type " + need.type + "`, unless a pool starts it on demand.");
   }

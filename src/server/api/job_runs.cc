@@ -7,6 +7,7 @@
 #include "config/repository_source.h"
 #include "config/text.h"
 #include "core/stored_workflow.h"
+#include "core/subscription.h"
 #include "git/workspace/git_start.h"
 #include "jobs/agents.h"
 #include "jobs/workflow_text.h"
@@ -28,14 +29,15 @@ struct JobStart {
   Value view;        // the answer, without the run
   // From read_job_state():
   core::WorkflowVersions versions;
-  std::set<std::string> served;  // the types of the registered workers
+  std::set<std::string> served;  // the types of the workers that serve the caller
   std::int64_t last_worker_ms = 0;
 };
 using JobStartPtr = std::shared_ptr<JobStart>;
 
-void read_job_state(const core::State& state, JobStart& job) {
+void read_job_state(const core::State& state, const std::string& principal, JobStart& job) {
   for (const auto& [id, agent] : state.agents) {
-    job.served.insert(agent.type);
+    if (core::may_serve(agent, core::Requester{principal, job.request.name_space()}))
+      job.served.insert(agent.type);
     job.last_worker_ms = std::max(job.last_worker_ms, agent.registered_ms);
   }
   const auto known = state.workflows.find({std::string(job.request.name_space()), job.name});
@@ -172,7 +174,7 @@ Status start_job(Context& context, const Request& request, const DeferredPtr& an
                           {"with_changes", order.with_changes}};
   job->order = std::move(order);
   context.services.engine.read([&context, answer, job](const core::State& state) {
-    read_job_state(state, *job);
+    read_job_state(state, answer->principal(), *job);
     const bool is_keyed = !job->order.key.empty() && !job->order.dry_run;
     const RunId repeated = is_keyed && !job->request.headers.find("idempotency-key")
                                ? find_repeated_job(state, context.services.clock.now_ms(), *job)

@@ -128,6 +128,7 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
   EZ_TRY(answer->permit(Permission::kRunStart, start.namespace_(),
                         security::Object{start.workflow(), answer->principal()}));
   start.set_principal(answer->principal());
+  start.set_client(answer->caller().client);
 
   // Shared by the steps, which copy what they hold; the last one takes it.
   const auto shared = std::make_shared<core::pb::StartRun>(std::move(start));

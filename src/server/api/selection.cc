@@ -166,7 +166,7 @@ bool raises_budget(const core::pb::StartRun& start, const orchestration::Workflo
 
 void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent& agent) {
   const std::vector<std::string> names = fields.lines("models", core::kMaxOffers, 200);
-  const bool own_account = fields.flag("own_account", false);
+  const bool own_account = agent.subscription_agents() != 0;
   read_bidding(fields, !names.empty(), agent);
   const models::Gateway* gateway = context.services.gateway;
   if (names.empty() || (!own_account && gateway == nullptr)) return;

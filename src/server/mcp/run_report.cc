@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/cost_text.h"
 #include "base/display_text.h"
 #include "base/money_text.h"
 #include "base/name_list.h"
@@ -250,7 +251,7 @@ std::string run_headline(const Value& run) {
                                : std::to_string(goal.int_or("holding", 0)) + " of " +
                                      std::to_string(goal.int_or("requirements", 0)) + " requirements hold";
   return "Run " + std::string(run.string_or("id", "")) + " " + how + ": " + done + ", cost " +
-         money_text(run.int_or("cost_microusd", 0)) + (budget == 0 ? "" : " of " + money_text(budget)) + ".";
+         cost_in_words(run) + (budget == 0 ? "" : " of " + money_text(budget)) + ".";
 }
 
 bool needs_attention(const Value& run) { return has_ended(run) || has_question(run) || needs_person(run); }

@@ -386,6 +386,7 @@ void Triggers::handle(Job job) {
   start.set_version(trigger.spec.version);
   start.set_idempotency_key("trigger/" + trigger.spec.name + "/" + job.delivery.message.id);
   start.set_principal(trigger.spec.principal);
+  start.set_from_issue(!trigger.spec.forge.is_null());
   if (const Value* issue = message.find("payload")->find("issue");
       issue != nullptr && !trigger.spec.forge.is_null()) {
     if (const Status added = add_issue(engine_, trigger.spec, *issue, inputs, start); !added.ok())
@@ -425,6 +426,7 @@ void Triggers::started(const Job& job, const Result<core::Reply>& reply) {
       return acknowledge(job);
     case Code::WorkflowNotFound:
     case Code::ConcurrencyFull:
+    case Code::SpendingLimitReached:
       return give_back(job, kNotPossible, error->to_string());
     default:
       if (error->retry()) return give_back(job, kBusy, error->to_string());

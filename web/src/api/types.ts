@@ -58,6 +58,7 @@ export interface Run {
   duration_ms?: number | null;
   deadline_at?: string | null;
   cost_microusd?: number;
+  subscription_microusd?: number;
   budget_microusd?: number | null;
   reserved_microusd?: number;
   counts?: Record<string, number>;
@@ -186,7 +187,8 @@ export interface CostLine {
   provider: string;
   model: string;
   key: string;
-  source: "gateway" | "agent" | "unsettled" | "child";
+  source: "gateway" | "agent" | "unsettled" | "child" | "subscription" | "extra_usage";
+  subscription_microusd?: number;
   replayed?: boolean;
   calls: number;
   failed_calls: number;
@@ -200,6 +202,7 @@ export interface Costs {
   budget_microusd?: number | null;
   reserved_microusd?: number;
   unsettled_microusd?: number;
+  subscription_microusd?: number;
   calls: number;
   failed_calls: number;
   input_tokens: number;

@@ -32,7 +32,7 @@ function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; tas
   const [whole, setWhole] = useState(false);
   useOffer(`${run.id} ${task}`, actions);
   const kind = change.text === null ? "Proposed plan" : "Proposed change";
-  const left = run.budget_microusd ? ` ${money(Math.max(0, run.budget_microusd - (run.cost_microusd ?? 0)))} of the budget is left.` : "";
+  const left = run.budget_microusd ? ` ${money(Math.max(0, run.budget_microusd - (run.cost_microusd ?? 0) - (run.subscription_microusd ?? 0)))} of the budget is left.` : "";
   return (
     <article class="decision" aria-label={kind}>
       <Mark tone="ask" />

@@ -39,7 +39,7 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
   const { requirements = 0, holding = 0, unmet = 0, rounds = 0 } = goal.run.goal ?? {};
   const over = isOver(run.state);
   const open = over || goal.estimate.tasks === 0 ? undefined : goal.estimate;
-  const left = run.budget_microusd ? run.budget_microusd - (run.cost_microusd ?? 0) : Infinity;
+  const left = run.budget_microusd ? run.budget_microusd - (run.cost_microusd ?? 0) - (run.subscription_microusd ?? 0) : Infinity;
   const tight = open !== undefined && open.cost_microusd > left;
   const waived = requirements - holding - unmet;
   return (
@@ -48,7 +48,8 @@ export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
       <div class="figures">
         <Figure name="Requirements that hold" value={requirements === 0 ? "–" : `${holding} of ${requirements}`} href="#requirements" tone={over && unmet > 0 ? "bad" : undefined}
                 note={`${waived > 0 ? `${waived} waived, ` : ""}${count(rounds, "planning round")}`} />
-        <Figure name="Spent" value={money(run.cost_microusd ?? 0)} href={path`/runs/${run.id}/costs`} note={run.budget_microusd ? `of ${money(run.budget_microusd)}` : "no budget"} />
+        <Figure name="Spent" value={money(run.cost_microusd ?? 0)} href={path`/runs/${run.id}/costs`}
+                note={(run.subscription_microusd ? `+ ${money(run.subscription_microusd)} list price, ` : "") + (run.budget_microusd ? `of ${money(run.budget_microusd)}` : "no budget")} />
         <Figure name="Time" value={<Lasted from={run.created_at} to={run.finished_at} />} href={path`/runs/${run.id}/tasks`}
                 note={over ? <>ended <Time at={run.finished_at} /></> : run.deadline_at ? <>deadline <Time at={run.deadline_at} /></> : "no deadline"} />
         <Figure name="Estimated to come" value={open?.cost_microusd ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight ? "ask" : undefined}

@@ -56,7 +56,7 @@ export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
               </div><ForgeLinks run={run} /></td>
               <td class="soft number wide">{line(person(run.started_by ?? ""), 24)}</td>
               <td class="wide"><Progress run={run} /></td>
-              <td class="right"><Spent cost={run.cost_microusd} budget={run.budget_microusd} /></td>
+              <td class="right"><Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} /></td>
               <td class="right wide"><Lasted from={run.created_at} to={run.finished_at} /></td>
               <td class="right soft"><Time at={run.created_at} /></td>
             </tr>

@@ -29,7 +29,7 @@ import { Labels, Progress } from "./rows";
 import type { Waits } from "./waiting";
 
 function RunCosts({ run }: { run: FullRun }) {
-  const costs = useLive(`costs ${run.id} ${run.cost_microusd ?? 0}`, (signal) => get<Costs>(path`/v1/runs/${run.id}/costs`, {}, signal));
+  const costs = useLive(`costs ${run.id} ${run.cost_microusd ?? 0} ${run.subscription_microusd ?? 0}`, (signal) => get<Costs>(path`/v1/runs/${run.id}/costs`, {}, signal));
   return <><Trouble problem={costs.problem} />{costs.data && <CostTable costs={costs.data} by="task" />}</>;
 }
 
@@ -92,7 +92,7 @@ function Head({ run, brief }: { run: FullRun; brief: boolean }) {
         {run.title !== null && <span>{line(run.workflow, 60)}</span>}
         <span>started <Time at={run.created_at} />{run.started_by && ` by ${person(run.started_by)}`}</span>
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
-        <Spent cost={run.cost_microusd} budget={run.budget_microusd} />
+        <Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} />
         {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>

@@ -111,13 +111,18 @@ export function Figure({ name, value, href, note, tone }: { name: string; value:
   );
 }
 
-export function Spent({ cost, budget }: { cost: number | undefined; budget?: number | null | undefined }) {
+// What a subscription included. It follows an amount of money, and is none itself.
+export function ListPrice({ amount }: { amount: number | undefined }) {
+  return amount ? <span class="soft number" title="Included in a subscription, not billed"> + {money(amount)} list price</span> : null;
+}
+
+export function Spent({ cost, budget, included }: { cost: number | undefined; budget?: number | null | undefined; included?: number | undefined }) {
   if (cost === undefined) return <span class="faint">–</span>;
-  if (!budget) return <span class={cost === 0 ? "number faint" : "number"}>{money(cost)}</span>;
-  const part = Math.min(100, (cost / budget) * 100);
+  if (!budget) return <span class={cost === 0 ? "number faint" : "number"}>{money(cost)}<ListPrice amount={included} /></span>;
+  const part = Math.min(100, ((cost + (included ?? 0)) / budget) * 100);
   return (
     <span class="spent" title={`${money(cost)} of ${money(budget)}`}>
-      <span class="number">{money(cost)}</span>
+      <span class="number">{money(cost)}<ListPrice amount={included} /></span>
       <span class="soft number"> / {money(budget)}</span>
       <span class={part > 80 ? "meter high" : "meter"} aria-hidden="true"><i style={{ width: `${part}%` }} /></span>
     </span>

@@ -1,9 +1,10 @@
 // What model calls cost, line by line.
 import type { Costs } from "../api/types";
 import { line, money, tokens } from "../lib/text";
-import { Empty } from "./basics";
+import { Empty, ListPrice } from "./basics";
 
-const SOURCES = { gateway: "", agent: "as the agent says", unsettled: "set aside and lost sight of", child: "a run of another workflow" };
+const SOURCES = { gateway: "", agent: "as the agent says", unsettled: "set aside and lost sight of", child: "a run of another workflow",
+                  subscription: "on a subscription", extra_usage: "extra usage, billed on top of the plan" };
 
 export function CostTable({ costs, by }: { costs: Costs; by: "task" | "namespace" }) {
   const lines = [...costs.items].sort((a, b) => b.cost_microusd - a.cost_microusd);
@@ -24,11 +25,11 @@ export function CostTable({ costs, by }: { costs: Costs; by: "task" | "namespace
               <td class="right number wide">{tokens(item.input_tokens)}</td>
               <td class="right number wide soft">{tokens(item.cache_read_tokens)}</td>
               <td class="right number wide">{tokens(item.output_tokens)}</td>
-              <td class="right number">{money(item.cost_microusd)}</td>
+              <td class="right number">{money(item.cost_microusd)}<ListPrice amount={item.subscription_microusd} /></td>
             </tr>
           ))}
         </tbody>
-        <tfoot><tr><td colSpan={2}>Together</td><td class="wide" colSpan={5} /><td class="right number">{money(costs.cost_microusd)}</td></tr></tfoot>
+        <tfoot><tr><td colSpan={2}>Together</td><td class="wide" colSpan={5} /><td class="right number">{money(costs.cost_microusd)}<ListPrice amount={costs.subscription_microusd} /></td></tr></tfoot>
       </table>
     </div>
   );

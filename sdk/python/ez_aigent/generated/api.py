@@ -831,6 +831,14 @@ class Api:
         """End a silence."""
         return cast("T.RemoveSilenceAnswer", self._transport.call("DELETE", f"/v1/silences/{segment(silence)}", query={"namespace": namespace}, repeatable=repeatable))
 
+    def list_spending_limits(self, *, namespace: str | None = None, repeatable: bool = False) -> T.ListSpendingLimitsAnswer:
+        """List spending limits."""
+        return cast("T.ListSpendingLimitsAnswer", self._transport.call("GET", "/v1/spending-limits", query={"namespace": namespace}, repeatable=repeatable))
+
+    def set_spending_limit(self, body: T.SetSpendingLimitBody, *, namespace: str | None = None, repeatable: bool = False) -> T.SetSpendingLimitAnswer:
+        """Set or remove a spending limit."""
+        return cast("T.SetSpendingLimitAnswer", self._transport.call("POST", "/v1/spending-limits", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def get_status(self, *, repeatable: bool = False) -> T.Status:
         """The server's state in figures."""
         return cast("T.Status", self._transport.call("GET", "/v1/status", query={}, repeatable=repeatable))

@@ -175,6 +175,7 @@ ErrorCode = Literal[
     "SIGN_IN_MISSING",
     "SIGN_IN_THROTTLED",
     "SNAPSHOT_DAMAGED",
+    "SPENDING_LIMIT_REACHED",
     "SUBMODULE_CHANGED",
     "SUB_WORKFLOW_TOO_DEEP",
     "TASK_CANCELLED",
@@ -318,6 +319,11 @@ AddWorkerLogBody = TypedDict("AddWorkerLogBody", {
     "lines": NotRequired["list[dict[str, Any]]"],
     "worker": "str",
 })
+Agent_Subscription_1 = TypedDict("Agent_Subscription_1", {
+    "agents": NotRequired["int"],
+    "owner": NotRequired["str"],
+    "shared_with": NotRequired["list[str]"],
+})
 Agent = TypedDict("Agent", {
     "capabilities": NotRequired["list[str]"],
     "capacity": "int",
@@ -327,10 +333,14 @@ Agent = TypedDict("Agent", {
     "id": "str",
     "merges": NotRequired["bool"],
     "name": "str",
+    "of_caller": NotRequired["bool"],
     "registered_at": NotRequired["str | None"],
     "rests_until": NotRequired["str | None"],
     "running": "int",
+    "serves_caller": NotRequired["bool"],
+    "serves_issues": NotRequired["bool"],
     "state": "Literal['idle', 'working', 'full']",
+    "subscription": NotRequired["Agent_Subscription_1 | None"],
     "type": "str",
 })
 AgentQuestion = TypedDict("AgentQuestion", {
@@ -920,7 +930,8 @@ GetCostsAnswer_Items_Item = TypedDict("GetCostsAnswer_Items_Item", {
     "output_tokens": NotRequired["int"],
     "provider": NotRequired["str"],
     "replayed": NotRequired["bool"],
-    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
+    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child', 'subscription', 'extra_usage']"],
+    "subscription_microusd": NotRequired["int"],
 })
 GetCostsAnswer = TypedDict("GetCostsAnswer", {
     "cache_read_tokens": NotRequired["int"],
@@ -931,6 +942,7 @@ GetCostsAnswer = TypedDict("GetCostsAnswer", {
     "input_tokens": NotRequired["int"],
     "items": NotRequired["list[GetCostsAnswer_Items_Item]"],
     "output_tokens": NotRequired["int"],
+    "subscription_microusd": NotRequired["int"],
 })
 GetEncryptionAnswer_Keys_Item = TypedDict("GetEncryptionAnswer_Keys_Item", {
     "created_at": "str",
@@ -985,7 +997,8 @@ GetRunCostsAnswer_Items_Item = TypedDict("GetRunCostsAnswer_Items_Item", {
     "output_tokens": NotRequired["int"],
     "provider": NotRequired["str"],
     "replayed": NotRequired["bool"],
-    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child']"],
+    "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child', 'subscription', 'extra_usage']"],
+    "subscription_microusd": NotRequired["int"],
     "task": NotRequired["str | None"],
 })
 GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
@@ -994,6 +1007,7 @@ GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
     "cache_write_tokens": NotRequired["int"],
     "calls": NotRequired["int"],
     "cost_microusd": NotRequired["int"],
+    "extra_usage_microusd": NotRequired["int"],
     "failed_calls": NotRequired["int"],
     "input_tokens": NotRequired["int"],
     "items": NotRequired["list[GetRunCostsAnswer_Items_Item]"],
@@ -1001,6 +1015,7 @@ GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
     "reserved_microusd": NotRequired["int"],
     "run": NotRequired["str"],
     "state": NotRequired["str"],
+    "subscription_microusd": NotRequired["int"],
     "unsettled_microusd": NotRequired["int"],
 })
 GetRunForecastAnswer_RestsOn_Item = TypedDict("GetRunForecastAnswer_RestsOn_Item", {
@@ -1477,6 +1492,10 @@ ListSecretsAnswer = TypedDict("ListSecretsAnswer", {
     "items": "list[Secret]",
     "next_cursor": "str | None",
 })
+ListSpendingLimitsAnswer = TypedDict("ListSpendingLimitsAnswer", {
+    "items": "list[SpendingLimit]",
+    "next_cursor": "str | None",
+})
 ListTasksAnswer = TypedDict("ListTasksAnswer", {
     "items": "list[Task]",
     "next_cursor": "str | None",
@@ -1915,6 +1934,8 @@ RegisterAgentBody = TypedDict("RegisterAgentBody", {
     "models": NotRequired["list[str]"],
     "name": "str",
     "own_account": NotRequired["bool"],
+    "shared_with": NotRequired["list[str]"],
+    "subscription_agents": NotRequired["int"],
     "type": "str",
 })
 RegisterWorkflowBody = TypedDict("RegisterWorkflowBody", {
@@ -2275,6 +2296,7 @@ Run = TypedDict("Run", {
     "deadline_at": NotRequired["str | None"],
     "duration_ms": NotRequired["int | None"],
     "error": NotRequired["Run_Error_1 | None"],
+    "extra_usage_microusd": NotRequired["int"],
     "final_check": NotRequired["Run_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
     "goal": NotRequired["GoalSummary"],
@@ -2299,6 +2321,7 @@ Run = TypedDict("Run", {
     "silent": NotRequired["list[Run_Silent_Item]"],
     "started_by": NotRequired["str"],
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "subscription_microusd": NotRequired["int"],
     "title": NotRequired["str | None"],
     "version": "int",
     "waiting_for_person": NotRequired["int"],
@@ -2384,6 +2407,7 @@ RunFull = TypedDict("RunFull", {
     "deadline_at": NotRequired["str | None"],
     "duration_ms": NotRequired["int | None"],
     "error": NotRequired["RunFull_Error_1 | None"],
+    "extra_usage_microusd": NotRequired["int"],
     "final_check": NotRequired["RunFull_FinalCheck_1 | None"],
     "finished_at": NotRequired["str | None"],
     "goal": NotRequired["GoalSummary"],
@@ -2408,6 +2432,7 @@ RunFull = TypedDict("RunFull", {
     "silent": NotRequired["list[RunFull_Silent_Item]"],
     "started_by": NotRequired["str"],
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
+    "subscription_microusd": NotRequired["int"],
     "title": NotRequired["str | None"],
     "version": "int",
     "waiting_for_person": NotRequired["int"],
@@ -2536,6 +2561,17 @@ SetScheduleBody = TypedDict("SetScheduleBody", {
 SetSecretBody = TypedDict("SetSecretBody", {
     "random": NotRequired["bool"],
     "value": NotRequired["str"],
+})
+SetSpendingLimitAnswer = TypedDict("SetSpendingLimitAnswer", {
+    "items": "list[SpendingLimit]",
+    "next_cursor": "str | None",
+})
+SetSpendingLimitBody = TypedDict("SetSpendingLimitBody", {
+    "client": NotRequired["str"],
+    "limit_microusd": NotRequired["int"],
+    "period_ms": NotRequired["int"],
+    "person": NotRequired["str"],
+    "remove": NotRequired["bool"],
 })
 SetStartingScoresAnswer = TypedDict("SetStartingScoresAnswer", {
     "items": NotRequired["list[dict[str, Any]]"],
@@ -2668,6 +2704,14 @@ SignalSent = TypedDict("SignalSent", {
     "run": "str",
     "signal": "str",
     "task": "str | None",
+})
+SpendingLimit = TypedDict("SpendingLimit", {
+    "client": NotRequired["str"],
+    "limit_microusd": NotRequired["int"],
+    "period_ms": NotRequired["int"],
+    "person": NotRequired["str"],
+    "reserved_microusd": NotRequired["int"],
+    "spent_microusd": NotRequired["int"],
 })
 StartBackupBody = TypedDict("StartBackupBody", {
     "full": NotRequired["bool"],

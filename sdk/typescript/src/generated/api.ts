@@ -1030,6 +1030,16 @@ export class Api {
     return this.transport.call("DELETE", `/v1/silences/${segment(silence)}`, { query, ...options });
   }
 
+  /** List spending limits. */
+  listSpendingLimits(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ListSpendingLimitsAnswer> {
+    return this.transport.call("GET", `/v1/spending-limits`, { query, ...options });
+  }
+
+  /** Set or remove a spending limit. */
+  setSpendingLimit(body: T.SetSpendingLimitBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.SetSpendingLimitAnswer> {
+    return this.transport.call("POST", `/v1/spending-limits`, { body, query, ...options });
+  }
+
   /** The server's state in figures. */
   getStatus(options?: CallOptions): Promise<T.Status> {
     return this.transport.call("GET", `/v1/status`, { ...options });

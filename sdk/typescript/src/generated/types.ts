@@ -174,6 +174,7 @@ export type ErrorCode =
   | "SIGN_IN_MISSING"
   | "SIGN_IN_THROTTLED"
   | "SNAPSHOT_DAMAGED"
+  | "SPENDING_LIMIT_REACHED"
   | "SUBMODULE_CHANGED"
   | "SUB_WORKFLOW_TOO_DEEP"
   | "TASK_CANCELLED"
@@ -381,12 +382,23 @@ export type Agent = {
   /** It takes merges: all of them if its type is exec, otherwise those of tasks of its type. */
   merges?: boolean;
   name: string;
+  /** The caller registered it. */
+  of_caller?: boolean;
   /** When. */
   registered_at?: string | null;
   /** It gets nothing before this time, because its account reached a limit. */
   rests_until?: string | null;
   running: number;
+  /** It may take the caller's runs in this namespace. */
+  serves_caller?: boolean;
+  /** It may take work from issues in this namespace. */
+  serves_issues?: boolean;
   state: "idle" | "working" | "full";
+  subscription?: {
+    agents?: number;
+    owner?: string;
+    shared_with?: Array<string>;
+  } | null;
   type: string;
 };
 
@@ -1157,9 +1169,13 @@ export type GetCostsAnswer = {
     /** Answered from a cassette. */
     replayed?: boolean;
     /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
-    source?: "gateway" | "agent" | "unsettled" | "child";
+    source?: "gateway" | "agent" | "unsettled" | "child" | "subscription" | "extra_usage";
+    /** The list price of what subscriptions included; no part of the cost. */
+    subscription_microusd?: number;
   }>;
   output_tokens?: number;
+  /** The list price of what subscriptions included; no part of the cost. */
+  subscription_microusd?: number;
 };
 
 export type GetEncryptionAnswer = {
@@ -1211,6 +1227,8 @@ export type GetRunCostsAnswer = {
   cache_write_tokens?: number;
   calls?: number;
   cost_microusd?: number;
+  /** The part of the cost that was billed on top of subscriptions. */
+  extra_usage_microusd?: number;
   failed_calls?: number;
   input_tokens?: number;
   items?: Array<{
@@ -1230,13 +1248,17 @@ export type GetRunCostsAnswer = {
     /** Answered from a cassette. */
     replayed?: boolean;
     /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
-    source?: "gateway" | "agent" | "unsettled" | "child";
+    source?: "gateway" | "agent" | "unsettled" | "child" | "subscription" | "extra_usage";
+    /** The list price of what subscriptions included; no part of the cost. */
+    subscription_microusd?: number;
     task?: string | null;
   }>;
   output_tokens?: number;
   reserved_microusd?: number;
   run?: string;
   state?: string;
+  /** The list price of what subscriptions included; no part of the cost. */
+  subscription_microusd?: number;
   unsettled_microusd?: number;
 };
 
@@ -1801,6 +1823,11 @@ export type ListSchedulesAnswer = {
 
 export type ListSecretsAnswer = {
   items: Array<Secret>;
+  next_cursor: string | null;
+};
+
+export type ListSpendingLimitsAnswer = {
+  items: Array<SpendingLimit>;
   next_cursor: string | null;
 };
 
@@ -2410,8 +2437,12 @@ export type RegisterAgentBody = {
   /** That the server may choose from. */
   models?: Array<string>;
   name: string;
-  /** It calls them without the gateway. */
+  /** It works on the caller's subscription, without the gateway, and takes only the caller's runs. */
   own_account?: boolean;
+  /** Who else may use the subscription: principals, `everyone` or `issues`; the last two may end in @NAMESPACE. */
+  shared_with?: Array<string>;
+  /** With own_account: leases at once, over all workers of this owner and type. */
+  subscription_agents?: number;
   /** What kind of tasks it takes, such as exec. */
   type: string;
 };
@@ -2844,6 +2875,8 @@ export type Run = {
     code?: string;
     message?: string;
   } | null;
+  /** The part of the cost that was billed on top of subscriptions. */
+  extra_usage_microusd?: number;
   /** The checks of the merged tasks on the final tree; null before they begin. */
   final_check?: {
     checks_left?: number;
@@ -2923,6 +2956,8 @@ export type Run = {
   started_by?: string;
   /** queued: it waits for a place under the concurrency key of its workflow. */
   state: "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
+  /** The list price of what subscriptions included; no part of the cost. */
+  subscription_microusd?: number;
   /** One line of plain text. */
   title?: string | null;
   version: number;
@@ -3134,6 +3169,22 @@ export type SetSecretBody = {
   value?: string;
 };
 
+export type SetSpendingLimitAnswer = {
+  items: Array<SpendingLimit>;
+  next_cursor: string | null;
+};
+
+export type SetSpendingLimitBody = {
+  /** An MCP client, or * for all of the person's together. Empty: all runs of the person. */
+  client?: string;
+  limit_microusd?: number;
+  /** Whole hours, at most 31 days. */
+  period_ms?: number;
+  /** A principal, or * for each person. Left out: the caller. */
+  person?: string;
+  remove?: boolean;
+};
+
 export type SetStartingScoresAnswer = {
   items?: Array<Record<string, unknown>>;
   next_cursor?: null;
@@ -3288,6 +3339,19 @@ export type SignalSent = {
   signal: string;
   /** Who took it; null: it is kept. */
   task: string | null;
+};
+
+export type SpendingLimit = {
+  /** An MCP client, or * for all of the person's together. Empty: all runs of the person. */
+  client?: string;
+  limit_microusd?: number;
+  /** Whole hours, at most 31 days. */
+  period_ms?: number;
+  /** A principal, or * for each person. Left out: the caller. */
+  person?: string;
+  reserved_microusd?: number;
+  /** Money and list price. Of a limit for each person: the caller's. */
+  spent_microusd?: number;
 };
 
 export type StartBackupBody = {

@@ -50,13 +50,6 @@ void extend(Context& context, Run& first, std::int64_t extend_ms) {
   }
 }
 
-void reserve_with_parent(Context& context, const Run& run, std::int64_t add_microusd) {
-  Run* parent = run.lineage ? context.state.write_run(run.lineage->parent) : nullptr;
-  if (parent == nullptr || parent->budget_microusd == 0) return;
-  parent->tasks.write(parent->find(run.lineage->task)).reserve_microusd += add_microusd;
-  parent->reserved_microusd += add_microusd;
-}
-
 Status check_adjust_budget(const Run& run, const pb::AdjustBudget& command) {
   if (command.add_microusd() < 0 || command.extend_ms() < 0 ||
       (command.add_microusd() == 0 && command.extend_ms() == 0)) {
@@ -86,8 +79,10 @@ Status apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
   EZ_TRY(check_adjust_budget(*run, command));
   EZ_TRY(check_parent(context.state, *run, command));
   if (command.add_microusd() > 0) {
-    reserve_with_parent(context, *run, command.add_microusd());
-    run->budget_microusd += command.add_microusd();
+    const std::int64_t spent = std::min(command.add_microusd(), run->overrun_microusd);
+    run->overrun_microusd -= spent;
+    reserve_with_parent(context, *run, command.add_microusd() - spent);
+    run->budget_microusd += command.add_microusd() - spent;
     run->warned &= static_cast<std::uint8_t>(~kCostWarned);
     warn_of_cost(context, *run);
     context.freed_keys.push_back(budget_key(run->id));

@@ -7,6 +7,7 @@
 #include "core/merge_leases.h"
 #include "core/ready.h"
 #include "core/selection.h"
+#include "core/subscription.h"
 
 namespace ez::core {
 namespace {
@@ -45,10 +46,10 @@ Status apply_assign(Context& context, const pb::Assign& command) {
   const Agent& agent = found->second;
   reply.agent = agent.id;
   for (const pb::Assign::Item& item : command.items()) {
-    if (agent.running >= agent.capacity) break;
+    if (free_places(state, agent) == 0) break;
     const RunId id{item.run()};
     const Run* seen = state.find_run(id);
-    if (seen == nullptr) continue;
+    if (seen == nullptr || !may_serve(agent, *seen)) continue;
     const std::optional<ClassId> ability = takeable(state, agent, *seen, item.task());
     if (!ability) continue;
     Run& run = *state.write_run(id);

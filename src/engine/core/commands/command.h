@@ -8,6 +8,8 @@
 namespace ez::core {
 
 Status apply_register_workflow(Context& context, const pb::RegisterWorkflow& command);
+Status apply_meter_subscription(Context& context, const pb::MeterSubscription& command);
+Status apply_set_spending_limit(Context& context, const pb::SetSpendingLimit& command);
 Status apply_start_run(Context& context, const pb::StartRun& command);
 Status apply_control_run(Context& context, const pb::ControlRun& command);
 Status apply_control_task(Context& context, const pb::ControlTask& command);

@@ -1,5 +1,6 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/spending.h"
 
 namespace ez::core {
 
@@ -14,8 +15,22 @@ Status apply_draw_allowance(Context& context, const pb::DrawAllowance& command) 
   reply.run = lease.run;
   Run& run = *state.write_run(lease.run);
   if (command.fresh()) forfeit_allowance(context, run, lease);
+  const auto room = spending_room(state, run);
+  lease.refused_microusd = room && *room < command.need_microusd()
+                               ? std::min(command.need_microusd(), INT64_MAX / 2) + lease.open_microusd
+                               : 0;
+  if (lease.refused_microusd != 0) {
+    const Status within = check_spending(state, run, lease.refused_microusd);
+    settle(context, run);
+    // The gateway and the agents know this code as the end of their money.
+    return Error(Code::BudgetExceeded,
+                 within.ok() ? "other calls hold the rest of the spending limit" : within.error().message());
+  }
+  constexpr std::int64_t kSharesOfRoom = 16;  // all runs of the person draw from it
+  const std::int64_t want =
+      room ? std::min(command.want_microusd(), *room / kSharesOfRoom) : command.want_microusd();
   restore_reserve(context, run, lease, command.need_microusd());
-  reply.microusd = draw_allowance(state, run, lease, command.need_microusd(), command.want_microusd());
+  reply.microusd = draw_allowance(state, run, lease, command.need_microusd(), want);
   Status drawn;
   if (reply.microusd == 0) {
     const std::int64_t left = may_cost(run, lease) - lease.open_microusd;

@@ -1,5 +1,7 @@
+#include "config/text.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/limit_stop.h"
 
 namespace ez::core {
 namespace {
@@ -15,23 +17,23 @@ Lease* live(State& state, std::uint64_t fence) {
   return &found->second;
 }
 
+std::pair<CostKey, CostSum> metered_line(const pb::MeterUsage::Row& row) {
+  CostKey key;
+  key.provider = bounded(row.provider());
+  key.model = bounded(row.model());
+  key.key = bounded(row.key());
+  key.replayed = row.replayed();
+  return {std::move(key),
+          {row.calls(), row.failed(), row.input_tokens(), row.cache_read_tokens(), row.cache_write_tokens(),
+           row.output_tokens(), row.cost_microusd()}};
+}
+
 }  // namespace
 
 void apply_meter_usage(Context& context, const pb::MeterUsage& command) {
   State& state = context.state;
   for (const pb::MeterUsage::Row& row : command.rows()) {
-    CostKey key;
-    key.provider = bounded(row.provider());
-    key.model = bounded(row.model());
-    key.key = bounded(row.key());
-    key.replayed = row.replayed();
-    const CostSum sum{row.calls(),
-                      row.failed(),
-                      row.input_tokens(),
-                      row.cache_read_tokens(),
-                      row.cache_write_tokens(),
-                      row.output_tokens(),
-                      row.cost_microusd()};
+    auto [key, sum] = metered_line(row);
     if (row.fence() == 0) {
       key.name_space = bounded(row.namespace_());
       add_cost_line(state.cost_totals, kMaxCostTotals, std::move(key), sum);
@@ -46,6 +48,28 @@ void apply_meter_usage(Context& context, const pb::MeterUsage& command) {
   for (const pb::MeterUsage::Return& given : command.returns()) {
     if (Lease* lease = live(state, given.fence())) return_allowance(state, *lease, given.microusd());
   }
+}
+
+Status apply_meter_subscription(Context& context, const pb::MeterSubscription& command) {
+  Lease* lease = live(context.state, command.fence());
+  if (lease == nullptr)
+    return Error(Code::LeaseStale, "the lease " + std::to_string(command.fence()) + " has ended");
+  Run& run = *context.state.write_run(lease->run);
+  lease->metered = true;
+  const auto count = [&](const pb::MeterUsage::Row& row, const auto& add) {
+    auto [key, sum] = metered_line(row);
+    sum.microusd =
+        std::clamp<std::int64_t>(sum.microusd, 0, config::kMaxMoneyMicrousd - lease->reported_microusd);
+    lease->reported_microusd += sum.microusd;
+    add(context, run, *lease, std::move(key), sum);
+  };
+  if (std::exchange(lease->last_report, command.report()) != command.report()) {
+    for (const pb::MeterUsage::Row& row : command.included()) count(row, note_included_usage);
+    for (const pb::MeterUsage::Row& row : command.extra()) count(row, charge_extra_usage);
+  }
+  if (!lease->cancelled) context.effects.reply.stop = refuse_next_turn(context.state, run, *lease);
+  settle(context, run);
+  return {};
 }
 
 }  // namespace ez::core

@@ -87,6 +87,11 @@ Status apply_register_agent(Context& context, const pb::RegisterAgent& command) 
   for (const pb::ModelOffer& offer : command.offers()) {
     if (agent.offers.size() < kMaxOffers) agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   }
+  if (context.semantics >= kSpendingSemantics) {
+    agent.principal = command.principal();
+    agent.subscription_agents = command.subscription_agents();
+    agent.shared_with.assign(command.shared_with().begin(), command.shared_with().end());
+  }
   agent.registered_ms = context.now_ms;
   reply.agent = agent.id;
   reply.created = true;

@@ -2,6 +2,7 @@
 #include "core/auction.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/limit_stop.h"
 
 namespace ez::core {
 
@@ -55,10 +56,14 @@ void apply_report_result(Context& context, const pb::ReportResult& command) {
     refused.set_error_message("the attempt cost " + dollars(command.cost_microusd()) + ", it might cost " +
                               dollars(lease.reserve_microusd));
     end_attempt(context, run, lease, refused);
+  } else if (has_stopped_at_limit(lease, command)) {
+    return end_attempt_at_limit(context, run, lease, command);
   } else {
     end_attempt(context, run, lease, command);
   }
   settle(context, run);
+  if (lease.metered || command.cost_microusd() <= 0 || state.spending.limits.empty()) return;
+  if (Run* going_on = state.write_run(lease.run)) pause_if_limit_is_spent(context, *going_on);
 }
 
 }  // namespace ez::core

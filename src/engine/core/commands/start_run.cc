@@ -7,6 +7,7 @@
 #include "core/goal_run.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
+#include "core/spending.h"
 #include "core/start.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
@@ -112,12 +113,20 @@ Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
   return {};
 }
 
+Status take_requester(const State& state, const pb::StartRun& command, Run& run) {
+  run.client = command.client();
+  run.from_issue = command.from_issue();
+  const Status within = check_spending(state, run, 1);
+  return within.ok() || std::ranges::any_of(run.definition().tasks, asks_agents) ? within : Status();
+}
+
 Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   EZ_ASSIGN(const Value given, parse_json(command.inputs().empty() ? "{}" : command.inputs()));
   EZ_TRY(prepare_run(context, {command.namespace_(), command.workflow(), command.version()}, given, run));
   if (command.priority() != 0 && command.priority() <= 5)
     run.priority = static_cast<orchestration::Priority>(command.priority() - 1);
   run.principal = command.principal();
+  if (context.semantics >= kSpendingSemantics) EZ_TRY(take_requester(context.state, command, run));
   run.traceparent = command.traceparent();
   run.resumed_from = RunId{command.resumed_from()};
   run.schedule = command.schedule();

@@ -6,6 +6,7 @@
 #include "core/run_plan.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
+#include "core/subscription.h"
 #include "engine/selection/scorebook.h"
 
 namespace ez::engine {
@@ -34,8 +35,10 @@ bool task_allows(const orchestration::AgentNeed& need, const std::string& model)
 }  // namespace
 
 Fleet::Fleet(const core::State& state, std::int64_t now_ms) : state_(state), now_ms_(now_ms) {
-  for (auto at = state.agents.rbegin(); at != state.agents.rend(); ++at)
+  for (auto at = state.agents.rbegin(); at != state.agents.rend(); ++at) {
     workers_[at->second.type].push_back(&at->second);
+    if (at->second.subscription_agents != 0) restricted_[at->second.type].push_back(&at->second);
+  }
 }
 
 bool Fleet::is_gathering(std::int64_t ready_ms) const {
@@ -44,8 +47,16 @@ bool Fleet::is_gathering(std::int64_t ready_ms) const {
          now_ms_ < std::max(ready_ms, state_.agents.begin()->second.registered_ms) + kGatherLongestMs;
 }
 
-Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capabilities) {
-  const auto [slot, added] = crews_.try_emplace(core::class_key(type, capabilities));
+Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capabilities,
+                  const core::Run* run) {
+  const auto is_closed = [run](const core::Agent& worker) {
+    return run != nullptr && !core::may_serve(worker, *run);
+  };
+  std::string key = core::class_key(type, capabilities);
+  for (const core::Agent* worker : restricted_[type]) {
+    if (is_closed(*worker)) key += "\n\n" + to_text(worker->id);
+  }
+  const auto [slot, added] = crews_.try_emplace(std::move(key));
   Crew& found = slot->second;
   const auto workers = workers_.find(type);
   if (!added || workers == workers_.end()) return found;
@@ -55,14 +66,16 @@ Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capab
     return one.starts_with(core::kBidderPrefix);
   });
   for (const core::Agent* worker : workers->second) {
-    if (core::is_bidder(*worker) != of_bidder) continue;
+    if (core::is_bidder(*worker) != of_bidder || is_closed(*worker)) continue;
     if (!std::includes(worker->capabilities.begin(), worker->capabilities.end(), capabilities.begin(),
                        capabilities.end()))
       continue;
     if (found.places == 0 || worker->rests_until_ms < found.rests_until_ms)
       found.rests_until_ms = worker->rests_until_ms;
-    found.places += worker->capacity;
-    if (worker->rests_until_ms <= now_ms_) found.free += worker->capacity - worker->running;
+    found.places += worker->subscription_agents == 0
+                        ? worker->capacity
+                        : std::min(worker->capacity, worker->subscription_agents);
+    if (worker->rests_until_ms <= now_ms_) found.free += core::free_places(state_, *worker);
     if (!found.offers.empty()) continue;
     for (const auto& offer : worker->offers) found.offers.push_back(offer.get());
   }
@@ -70,10 +83,10 @@ Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capab
 }
 
 void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
-                const std::vector<std::string>& capabilities) {
+                const std::vector<std::string>& capabilities, const core::Run* run) {
   const std::string type = core::type_part(name);
   const std::string model = core::model_part(name);
-  Crew& workers = crew(type, capabilities);
+  Crew& workers = crew(type, capabilities, run);
   if (workers.places == 0) return;
   const std::size_t before = out.size();
   for (const core::pb::ModelOffer* offer : workers.offers) {
@@ -85,7 +98,7 @@ void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
 
 AgentOption Fleet::option(const std::string& name) {
   std::vector<AgentOption> found;
-  add(found, name, {});
+  add(found, name, {}, nullptr);
   return found.empty() ? AgentOption{name, unknown_offer(), &crew(core::type_part(name), {})} : found.front();
 }
 
@@ -94,7 +107,7 @@ std::vector<const core::Agent*> Fleet::bidders(const core::Run& run,
   std::vector<const core::Agent*> out;
   if (!core::is_auctioned(run, definition)) return out;
   for (const auto& [id, agent] : state_.agents) {
-    if (core::may_bid(agent, definition)) out.push_back(&agent);
+    if (core::may_bid(agent, definition) && core::may_serve(agent, run)) out.push_back(&agent);
   }
   return out;
 }
@@ -109,10 +122,11 @@ void Fleet::add_bids(std::vector<AgentOption>& out, const core::Run& run, const 
   }
 }
 
-std::vector<AgentOption> Fleet::all_options(const std::vector<std::string>& capabilities) {
+std::vector<AgentOption> Fleet::all_options(const std::vector<std::string>& capabilities,
+                                            const core::Run* run) {
   std::vector<AgentOption> out;
   for (const auto& [type, workers] : workers_) {
-    if (type != "exec" && !crew(type, capabilities).offers.empty()) add(out, type, capabilities);
+    if (type != "exec" && !crew(type, capabilities, run).offers.empty()) add(out, type, capabilities, run);
   }
   return out;
 }
@@ -121,18 +135,18 @@ std::vector<AgentOption> Fleet::options(const core::Run& run, const orchestratio
   const orchestration::AgentNeed& need = definition.agent;
   std::string only = core::terms_of(run).agent();
   // A type that is served without models is something else than a coding agent: no optimizer replaces it.
-  const Crew& named = crew(need.type, need.capabilities);
+  const Crew& named = crew(need.type, need.capabilities, &run);
   const bool special = !definition.automatic && named.places > 0 && named.offers.empty();
   if (only.empty() && (special || !core::selects_agent(run, definition)))
     only = need.model.empty() ? need.type : need.type + "/" + need.model;
   std::vector<AgentOption> out;
   if (!only.empty()) {
-    add(out, only, need.capabilities);
+    add(out, only, need.capabilities, &run);
     if (out.size() > 1) out.erase(out.begin() + 1, out.end());
     return out;
   }
-  if (need.choices.empty()) out = all_options(need.capabilities);
-  for (const std::string& name : need.choices) add(out, name, need.capabilities);
+  if (need.choices.empty()) out = all_options(need.capabilities, &run);
+  for (const std::string& name : need.choices) add(out, name, need.capabilities, &run);
   std::set<std::string> seen;
   std::erase_if(out, [&](const AgentOption& option) {
     return !seen.insert(option.agent).second || !task_allows(need, core::model_part(option.agent));

@@ -36,9 +36,12 @@ class Fleet {
  public:
   Fleet(const core::State& state, std::int64_t now_ms);
 
-  [[nodiscard]] Crew& crew(const std::string& type, const std::vector<std::string>& capabilities);
+  // With a run: those that may serve it.
+  [[nodiscard]] Crew& crew(const std::string& type, const std::vector<std::string>& capabilities,
+                           const core::Run* run = nullptr);
   // All that `auto` chooses from.
-  [[nodiscard]] std::vector<AgentOption> all_options(const std::vector<std::string>& capabilities);
+  [[nodiscard]] std::vector<AgentOption> all_options(const std::vector<std::string>& capabilities,
+                                                     const core::Run* run = nullptr);
   // Of a task whose agent is not chosen: the one that it names.
   [[nodiscard]] std::vector<AgentOption> options(const core::Run& run, const orchestration::Task& definition);
   // "type/model", or the first model of "type". Its crew has no places if no worker serves it.
@@ -53,12 +56,13 @@ class Fleet {
 
  private:
   void add(std::vector<AgentOption>& out, const std::string& name,
-           const std::vector<std::string>& capabilities);
+           const std::vector<std::string>& capabilities, const core::Run* run);
 
   const core::State& state_;
   const std::int64_t now_ms_;
-  std::map<std::string, std::vector<const core::Agent*>> workers_;  // by type, the newest first
-  std::map<std::string, Crew> crews_;                               // by class_key
+  std::map<std::string, std::vector<const core::Agent*>> workers_;     // by type, the newest first
+  std::map<std::string, Crew> crews_;                                  // by class_key and those left out
+  std::map<std::string, std::vector<const core::Agent*>> restricted_;  // by type: those that serve only some
 };
 
 }  // namespace ez::engine

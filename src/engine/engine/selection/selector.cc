@@ -120,7 +120,7 @@ class SelectorLook {
   void review(const core::Run& run, std::uint32_t index) {
     const core::Task& task = run.tasks[index];
     const orchestration::AgentNeed need = core::agent_need(run, task);
-    Crew& crew = survey_.fleet.crew(need.type, need.capabilities);
+    Crew& crew = survey_.fleet.crew(need.type, need.capabilities, &run);
     if (crew.places == 0 || core::holding_pause(state_, run, task) != nullptr ||
         survey_.away_until_ms(task.get().selection->agent(), crew) > survey_.now_ms) {
       Decision& decision = *command_.add_decisions() = decision_about(run, task);

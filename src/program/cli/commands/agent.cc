@@ -77,6 +77,10 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
       return Error(Code::InvalidArgument, "--type names " + options.types[i] + " twice");
   }
   if (options.types.empty()) return Error(Code::InvalidArgument, "--type names no type");
+  EZ_ASSIGN(options.subscription.agents,
+            arguments.number("subscription-agents", options.subscription.agents, 1, kMaxCapacity));
+  options.subscription.shared_with = arguments.list("share");
+  EZ_TRY(config::check_shared_with(options.subscription.shared_with));
   options.capabilities = arguments.list("capabilities");
   std::error_code failed;
   options.workspaces =
@@ -123,6 +127,8 @@ Command agent_command() {
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
            {"--capacity", "N", "tasks at once of each type (one a core)"},
            {"--capabilities", "A,B", "what it can do; tasks ask for it", true},
+           {"--share", "A,B", "who else may use your subscriptions: user:NAME, everyone, issues", true},
+           {"--subscription-agents", "N", "agents at once on one subscription, over all your workers (4)"},
            {"--payload-key", "FILE", "a private key that opens sealed inputs", true},
            {"--trust", "FILE", "the public key of somebody who may seal them", true},
            {"--show", "A,B", "more folders or programs that tasks see, read-only, besides the tools on PATH",

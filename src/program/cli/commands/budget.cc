@@ -1,4 +1,5 @@
 #include "base/clock.h"
+#include "base/cost_text.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "config/text.h"
@@ -33,8 +34,7 @@ Result<int> run_budget(Session& session, const Arguments& arguments) {
             changes ? api->post(run_target(id, "/budget"), body) : api->get(run_target(id, "?tasks=false")));
   if (arguments.has("json")) return session.print_json(view);
   const Value* budget = view.find("budget_microusd");
-  session.out << id << " is " << view.string_or("state", "unknown") << "; spent "
-              << money_text(view.int_or("cost_microusd", 0));
+  session.out << id << " is " << view.string_or("state", "unknown") << "; spent " << cost_in_words(view);
   if (budget != nullptr && budget->is_int()) {
     session.out << " of " << money_text(budget->as_int()) << ", set aside for what runs "
                 << money_text(view.int_or("reserved_microusd", 0));

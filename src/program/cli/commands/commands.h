@@ -37,6 +37,7 @@ namespace ez::cli {
 [[nodiscard]] Command resume_command();
 [[nodiscard]] Command retry_command();
 [[nodiscard]] Command budget_command();
+[[nodiscard]] Command limit_command();
 [[nodiscard]] Command cost_command();
 [[nodiscard]] Command compare_command();
 [[nodiscard]] Command models_command();

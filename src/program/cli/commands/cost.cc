@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "base/cost_text.h"
 #include "cli/commands/commands.h"
 #include "cli/run_filter.h"
 #include "cli/selection_text.h"
@@ -22,6 +23,8 @@ std::string name_of(const Value& line) {
   const std::string provider(line.string_or("provider", ""));
   std::string name = provider.empty() ? "" : provider + "/";
   name += line.string_or("model", "");
+  if (source == "subscription") return name + " (subscription)";
+  if (source == "extra_usage") return name + " (extra usage)";
   return line.bool_or("replayed", false) ? name + " (replayed)" : name;
 }
 
@@ -40,7 +43,7 @@ std::vector<std::string> row_of(const Value& line, bool of_run) {
   row.push_back(count(line, "calls"));
   row.push_back(std::to_string(input));
   row.push_back(count(line, "output_tokens"));
-  row.push_back(money_text(line.int_or("cost_microusd", 0)));
+  row.push_back(cost_cell(line));
   return row;
 }
 
@@ -113,7 +116,7 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
   }
   for (const Value& line : view_items(view, "items")) rows.push_back(row_of(line, !id.empty()));
   if (rows.size() > 1) session.out << table_text(rows);
-  session.out << (id.empty() ? "All runs" : id) << " cost " << money_text(view.int_or("cost_microusd", 0));
+  session.out << (id.empty() ? "All runs" : id) << " cost " << cost_in_words(view);
   if (const Value* budget = view.find("budget_microusd"); budget != nullptr && budget->is_int()) {
     session.out << " of " << money_text(budget->as_int());
   }

@@ -142,7 +142,8 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   const std::string address(report.string_or("repository", ""));
   EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  EZ_ASSIGN(const FoundAgent agent, find_agent(arguments.text("agent"), data, api.get()));
+  EZ_ASSIGN(const FoundAgent agent,
+            find_agent(arguments.text("agent"), data, api.get(), /*for_issues=*/true));
   request.agent = job_agent_name(agent);
   const std::string watched(source.string_or("tracker", address));
   const std::string name = watch_name(watched, cause);

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "base/cost_text.h"
 #include "base/value_members.h"
 #include "cli/agent_advice.h"
 #include "cli/commands/commands.h"
@@ -125,7 +126,7 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
                     state_of_listed(view), progress_of_listed(view),
                     std::to_string(member_at(view, "counts").int_or("failed", 0)),
                     std::to_string(view.int_or("waiting_for_person", 0)), duration_text(duration),
-                    money_text(view.int_or("cost_microusd", 0))});
+                    cost_cell(view)});
     if (arguments.has("labels")) rows.back().push_back(labels_text(view));
     if (mixed) rows.back().insert(rows.back().begin() + 1, printable(view.string_or("namespace", "")));
   }

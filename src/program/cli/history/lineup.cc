@@ -85,7 +85,7 @@ Quote quote_for(const std::vector<Entrant>& entrants, std::int64_t tasks, std::i
     std::string price = money_text(cost) + " (" + money_text(low) + " to " + money_text(high) + ")";
     if (!entrant.usual_microusd) {
       unpriced.emplace_back(entrant.agent);
-      price = entrant.subscription ? "your subscription, which no budget limits" : "not known";
+      price = entrant.subscription ? "your subscription" : "not known";
     }
     rows.push_back({entrant.agent, std::to_string(tasks), price});
   }

@@ -5,6 +5,7 @@
 #include "base/future.h"
 #include "base/json.h"
 #include "core/stored_workflow.h"
+#include "core/subscription.h"
 #include "engine/engine.h"
 #include "engine/resume.h"
 #include "orchestration/file/parse.h"
@@ -63,6 +64,7 @@ void label_origin(core::pb::StartRun& start, const core::Run& run) {
 
 Result<RunId> start_derived(const Ports& ports, const core::Run& run, core::pb::StartRun start,
                             const std::string& key) {
+  start.set_from_issue(core::requester_of(run).from_issue);
   start.set_idempotency_key("ez/" + to_text(run.id) + "/" + key);
   core::pb::Command command;
   *command.mutable_start_run() = std::move(start);
@@ -76,7 +78,7 @@ core::pb::StartRun continuation_of(const core::Run& run, const std::string& prin
   // Zero would mean the workflow's whole budget.
   if (run.budget_microusd != 0)
     start.mutable_terms()->set_budget_microusd(
-        std::max<std::int64_t>(1, run.budget_microusd - run.cost_microusd));
+        std::max<std::int64_t>(1, run.budget_microusd - run.cost_microusd - run.subscription_microusd));
   return start;
 }
 

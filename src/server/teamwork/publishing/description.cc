@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/closing_keywords.h"
+#include "base/cost_text.h"
 #include "base/headline.h"
 #include "base/split.h"
 #include "base/untrusted.h"
@@ -392,8 +393,9 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });
   out += preview_link(ports, run, layer.commit);
   out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
-         " cost " + core::dollars(run.cost_microusd);
-  if (run.budget_microusd != 0) out += " of " + core::dollars(run.budget_microusd);
+         " cost " + core::dollars(run.cost_microusd) +
+         subscription_note(run.subscription_microusd, run.extra_usage_microusd);
+  if (run.budget_microusd != 0) out += " of " + core::dollars(run.granted_microusd());
   if (run.resumed_from.valid()) out += " since it took over from " + to_text(run.resumed_from);
   if (!core::is_terminal(run.state) && run.find(orchestration::review_task(1)) != UINT32_MAX)
     out += ". To ask for a change, comment at a line or write `/ez fix …`";

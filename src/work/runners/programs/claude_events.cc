@@ -34,7 +34,8 @@ class ClaudeEvents final : public JsonCliEvents {
       result(event);
     } else if (type == "rate_limit_event") {
       const Value* info = map_of(&event, "rate_limit_info");
-      const bool refused = info != nullptr && info->string_or("status", "") == "rejected";
+      const bool refused = info != nullptr && info->string_or("status", "") == "rejected" &&
+                           !info->bool_or("isUsingOverage", false);
       report_.limited_until_ms = refused ? std::max<std::int64_t>(1, count_of(info, "resetsAt") * 1'000) : 0;
     } else if (type == "system") {
       const std::string_view subtype = event.string_or("subtype", "");

@@ -28,6 +28,7 @@
 #include "runners/programs/cli_verdict.h"
 #include "runners/programs/gateway_door.h"
 #include "runners/programs/usage_check.h"
+#include "runners/programs/usage_meter.h"
 #include "sandbox/files.h"
 #include "sandbox/leftovers.h"
 #include "sandbox/sandbox_image.h"
@@ -101,10 +102,12 @@ class CliRunner final : public Runner {
     if (log_ == nullptr || !transcript_->written()) return;
     Value line(Value::Map{{"starts", starts_}});
     if (usage_) line.set("usage", usage_value(*usage_));
-    if (!place.item().model_gateway.url.empty() && !place.cancel().cancelled()) reconcile(place, line);
+    if (!place.item().model_gateway.url.empty() && (type_.cli.sign_in.empty() || asks_gateway(type_.cli)) &&
+        !place.cancel().cancelled())
+      reconcile(place, line);
     transcript_->add("end", std::move(line));
     // Where the gateway metered anything, this is not counted (core/budget.h).
-    // On a subscription it is no money that anybody pays.
+    // UsageMeter has reported what a subscription was used for.
     if (usage_ && usage_->cost_microusd && type_.cli.sign_in.empty())
       response_->cost_microusd = *usage_->cost_microusd;
     talk_->keep_transcript();
@@ -335,6 +338,8 @@ class CliRunner final : public Runner {
   Status start(Workplace& place, const std::string& prompt) {
     const protocol::WorkItem& item = place.item();
     EZ_ASSIGN(SandboxSpec spec, command_spec(place, prompt));
+    UsageMeter meter(ports_, place, *response_);
+    EZ_TRY(meter.open(type_, filled("{model}", item, ""), spec));
     EZ_TRY(sign_in_->show_in(spec));
     EZ_ASSIGN(auto ways_out, doors(item));
     std::unique_ptr<environments::Egress> proxy;
@@ -363,6 +368,7 @@ class CliRunner final : public Runner {
     const AttemptSecrets& secrets = place.job().secrets;  // a renewal adds to them while it prints
     LineCutter out({item.model_gateway.key}, [&](std::string_view line, bool cut) {
       events->line(secrets.masked(line), cut);
+      meter.line(line);
       session_->note_progress(events->report());
     });
     LineCutter err({item.model_gateway.key}, [&](std::string_view raw, bool cut) {
@@ -384,6 +390,7 @@ class CliRunner final : public Runner {
     bool lingered = false;
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
+      EZ_TRY(meter.watch(events->report()));
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
       if (events->report().ended && quiet > milliseconds(type_.cli.linger_ms)) {
         lingered = true;
@@ -416,10 +423,9 @@ class CliRunner final : public Runner {
       response_->remark_on_ended(left_.size());
     }
     const CliReport& report = events->report();
-    if (report.usage) {
-      if (!usage_) usage_.emplace();
-      usage_->add(session_->usage_of_life(*report.usage));
-    }
+    const auto used = report.usage ? session_->usage_of_life(*report.usage) : report.usage;
+    if (used) (usage_ ? *usage_ : usage_.emplace()).add(*used);
+    meter.close(used);
     said_ = report.text;
     if (bridge_ && session_->has_progressed()) bridge_->report_unconnected(place);
     transcript_->add("exit",

@@ -62,11 +62,14 @@ class Runner {
 // For the item's agent type; from any thread. AGENT_TYPE_UNKNOWN.
 using MakeRunner = std::function<Result<std::unique_ptr<Runner>>(const protocol::WorkItem& item)>;
 
+class Subscriptions;
+
 // What runners that ask models need; all outlive them.
 struct RunnerPorts {
   http::Web& web;
   const orchestration::AgentTypes& types;
-  const McpSignIns* sign_ins = nullptr;  // null: nobody is signed in at MCP servers
+  const McpSignIns* sign_ins = nullptr;    // null: nobody is signed in at MCP servers
+  Subscriptions* subscriptions = nullptr;  // null: no server is asked about their use
 };
 
 // Whether fix() is given untested parts of work that has passed, in place of a failure.

@@ -85,7 +85,13 @@ class HttpControlPlane final : public agents::ControlPlane {
     if (!leases.is_null()) body.set("leases", std::move(leases));
     if (!registration.models.empty()) {
       body.set("models", Value::List(registration.models.begin(), registration.models.end()));
-      body.set("own_account", registration.own_account);
+    }
+    if (registration.own_account) {
+      const auto& [at_once, shared] = registration.subscription;
+      body.set("own_account", true);
+      // Older servers refuse these two.
+      if (at_once != config::kUsualSubscriptionAgents) body.set("subscription_agents", at_once);
+      if (!shared.empty()) body.set("shared_with", Value::List(shared.begin(), shared.end()));
     }
     EZ_ASSIGN(const std::string text, post("/v1/agents", to_json(body), milliseconds(0)));
     EZ_ASSIGN(const Value answer, understood(parse_json(text)));

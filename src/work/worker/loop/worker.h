@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "config/subscriptions.h"
 #include "protocol/worker_calls.h"
 #include "sandbox/process.h"
 #include "workplace/job/artifacts.h"
@@ -46,6 +47,7 @@ struct Registration {
   bool bids = false;                     // in auctions
   std::vector<Fence> leases = {};        // of an earlier worker of this name, which this one goes on with
   bool merges = false;  // it takes merges whatever its type, and candidates of the merge queue
+  config::SubscriptionTerms subscription = {};  // with own_account
 };
 struct Registered {
   std::string agent;                   // "a7"

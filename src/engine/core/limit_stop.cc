@@ -1,0 +1,90 @@
+#include "core/limit_stop.h"
+
+#include "core/attempt_end.h"
+#include "core/budget.h"
+#include "core/budget_shares.h"
+#include "core/command.pb.h"
+#include "core/spending.h"
+
+namespace ez::core {
+namespace {
+
+// The run, or the highest one above it, whose money and list price have reached its budget; null: none.
+const Run* run_out_of_budget(const State& state, const Run& run) {
+  const Run* found = nullptr;
+  std::int64_t money = 0;  // a parent learns what its child cost only at the end
+  for (const Run* at = &run; at != nullptr;
+       at = at->lineage ? state.find_run(at->lineage->parent) : nullptr) {
+    money += at->cost_microusd;
+    if (at->budget_microusd != 0 && money + at->subscription_microusd >= at->granted_microusd()) found = at;
+  }
+  return found;
+}
+
+std::string out_of_budget_text(const Run& run) {
+  return "the budget of " + to_text(run.id) + ", " + dollars(run.granted_microusd()) + ", is used up" +
+         (run.subscription_microusd == 0 ? "" : "; a subscription counts at list price");
+}
+
+void pause_at_limit(Context& context, Run& run, const Error& reached) {
+  pause_run(context, run);
+  run.budget_paused = true;
+  run.error = {
+      std::string(reached.name()),
+      reached.message() + ". `ez limit` changes the limit, and `ez resume " + to_text(run.id) + "` goes on"};
+  announce(context, run);
+  settle(context, run);
+}
+
+}  // namespace
+
+std::string refuse_next_turn(const State& state, const Run& run, Lease& lease) {
+  lease.refused_microusd = 1;
+  if (const Status within = check_spending(state, run, 1); !within.ok()) return within.error().message();
+  if (const Run* spent = run_out_of_budget(state, run)) return out_of_budget_text(*spent);
+  lease.refused_microusd = 0;  // nobody can raise the budget of a task, so that attempt fails
+  const orchestration::Task& definition = run.definition_of(run.tasks[lease.task]);
+  const auto& own =
+      lease.merge && definition.resolver ? definition.resolver->budget_microusd : definition.budget_microusd;
+  // A budget of nothing asks for work that costs no money.
+  if (!own || (*own == 0 ? run.extra_usage_microusd == 0 : lease.reported_microusd < *own)) return "";
+  return "task " + lease.task_key + " may cost " + dollars(*own) + ", and has used " +
+         dollars(lease.reported_microusd) + " at list price";
+}
+
+bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result) {
+  return lease.refused_microusd > 0 && !lease.merge && result.outcome() == pb::ReportResult::FAILED &&
+         result.error_code() == "BUDGET_EXCEEDED";
+}
+
+void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result) {
+  const Status within = check_spending(context.state, run, lease.refused_microusd);
+  if (!within.ok()) {
+    result.set_error_code(std::string(within.error().name()));
+    result.set_error_message(within.error().message());
+  }
+  result.set_final(false);
+  result.set_not_before_ms(context.now_ms);
+  end_attempt(context, run, lease, result);
+  if (!within.ok() && run.state == RunState::kRunning) return pause_at_limit(context, run, within.error());
+  const Run* found = run_out_of_budget(context.state, run);
+  const RunId id = found == nullptr ? RunId() : found->id;
+  settle(context, run);
+  // Otherwise the limit was raised meanwhile, or other calls held the money: the task tries again.
+  if (Run* spent = context.state.write_run(id); spent != nullptr && spent->state == RunState::kRunning) {
+    exceed_budget(context, *spent, {"BUDGET_EXCEEDED", out_of_budget_text(*spent)});
+    settle(context, *spent);
+  }
+}
+
+void pause_if_limit_is_spent(Context& context, Run& run) {
+  const Status within = check_spending(context.state, run, 1);
+  if (within.ok() || run.state != RunState::kRunning) return;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Task& task = run.tasks[i];
+    if (!is_terminal(task.state) && !task.get().queued && asks_agents(run.definition_of(task)))
+      return pause_at_limit(context, run, within.error());
+  }
+}
+
+}  // namespace ez::core

@@ -1,0 +1,25 @@
+// Work that meets a limit which no reserve stands for: a spending limit, or the budget of a run on a
+// subscription. Its attempt counts as none, and the run waits for a person.
+#pragma once
+
+#include <string>
+
+#include "core/progress.h"
+
+namespace ez::core {
+
+namespace pb {
+class ReportResult;
+}  // namespace pb
+
+// Why an agent on a subscription must not begin another turn; empty: it may. The lease remembers a refusal.
+[[nodiscard]] std::string refuse_next_turn(const State& state, const Run& run, Lease& lease);
+
+[[nodiscard]] bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result);
+// In place of end_attempt() and settle().
+void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result);
+
+// For costs that are known only afterwards: pauses the run if paid work is left that its limit forbids.
+void pause_if_limit_is_spent(Context& context, Run& run);
+
+}  // namespace ez::core

@@ -1,0 +1,36 @@
+// Limits over time, for a person and for the MCP clients that act for one (docs/workflows/budget.md). Money
+// and the list price of subscriptions both count, by the hour in which they were recorded.
+//
+// The Spender of a limit may have kAnySpender as its person (each one) or as its client (all of a person's
+// together). Without a client it covers all runs of the person.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/progress.h"
+
+namespace ez::core {
+
+inline constexpr const char* kAnySpender = "*";
+inline constexpr std::int64_t kSpendingHourMs = 3'600'000;
+inline constexpr std::int64_t kMaxSpendingPeriodMs = kSpendingHourMs * 24 * 31;
+inline constexpr std::size_t kMaxSpendingLimits = 10'000;
+
+void note_spending(Context& context, const Run& run, std::int64_t microusd);
+
+// A limit as it applies to one person.
+struct LimitUse {
+  Spender who;
+  SpendingLimit limit;
+  std::int64_t spent_microusd = 0;
+  std::int64_t open_microusd = 0;  // drawn for calls that are under way
+};
+[[nodiscard]] LimitUse limit_use(const State& state, Spender who, SpendingLimit limit, std::int64_t now_ms);
+
+// What the run may still draw under all its limits; nullopt: it has none.
+[[nodiscard]] std::optional<std::int64_t> spending_room(const State& state, const Run& run);
+// Whether `need` fits beside what is spent. Errors: SPENDING_LIMIT_REACHED.
+[[nodiscard]] Status check_spending(const State& state, const Run& run, std::int64_t need);
+
+}  // namespace ez::core

@@ -1,0 +1,68 @@
+// One life of an agent on a subscription: the server says whether it may begin, learns what each turn used,
+// and says when a limit is reached (docs/adr/0229-subscriptions-have-owners-and-budgets.md).
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <semaphore>
+
+#include "config/subscriptions.h"
+#include "runners/programs/usage_turns.h"
+#include "runners/work/runner.h"
+
+namespace ez::agents {
+
+// Those of a worker's user. The server counts leases; one lease may start several agents. Thread-safe.
+class Subscriptions {
+ public:
+  explicit Subscriptions(config::SubscriptionTerms given) : terms(std::move(given)) {}
+  [[nodiscard]] std::counting_semaphore<>& seats(const std::string& type);
+
+  const config::SubscriptionTerms terms;
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, std::counting_semaphore<>> seats_;
+};
+
+// Does nothing for a type without a sign-in.
+class UsageMeter {
+ public:
+  UsageMeter(const RunnerPorts& ports, Workplace& place, RunnerResponse& response)
+      : ports_(ports), place_(place), response_(response) {}
+  ~UsageMeter();
+  UsageMeter(const UsageMeter&) = delete;
+  UsageMeter& operator=(const UsageMeter&) = delete;
+
+  // Waits for a seat. Errors: SIGN_IN_MISSING (not for this run), BUDGET_EXCEEDED, those of the server.
+  [[nodiscard]] Status open(const orchestration::AgentType& type, const std::string& model,
+                            const SandboxSpec& spec);
+  void line(std::string_view text);
+  // Errors: BUDGET_EXCEEDED.
+  [[nodiscard]] Status watch(const CliReport& report);
+  // `sum`: what it said at its end.
+  void close(const std::optional<CliUsage>& sum);
+
+ private:
+  using Moment = std::chrono::steady_clock::time_point;
+
+  void queue(Value::List turns);
+  Status send_next();
+  Status send_all(std::chrono::seconds patience);
+  Error stopped();
+
+  const RunnerPorts& ports_;
+  Workplace& place_;
+  RunnerResponse& response_;
+  std::counting_semaphore<>* seat_ = nullptr;
+  std::optional<UsageTurns> turns_;
+  std::deque<std::string> unsent_;  // bodies; one that is sent twice counts once
+  Moment retry_at_;
+  std::string stop_;               // why it has to
+  Moment within_at_;               // when it was last within its limits
+  std::int64_t calls_within_ = 0;  // of tools, that were over then
+};
+
+}  // namespace ez::agents
