@@ -19,7 +19,7 @@ class AnyVendor:
 
     def test_a_budget_stops_it_in_its_first_turn(self):
         self.sign_in()
-        self.begin({"a": [[shell("tail -f /dev/null")]]}, budget={"cost_usd": 0.000001})
+        self.begin({"a": [[shell("tail -f /dev/null")]]}, budget={"cost_usd": 0.0001})
         view = self.server.wait_for_run(self.run_id, 300)
         self.assertEqual((view["tasks"][0]["error"]["code"], view["cost_microusd"], self.model.turns("a")), ("BUDGET_EXCEEDED", 0, [0]))
         self.assertGreater(view["subscription_microusd"], 0)
