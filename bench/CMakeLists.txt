@@ -7,6 +7,7 @@ ez_suite(scale_bench NO_TEST MODULES engine expression orchestration core storag
 ez_suite(selection_bench NO_TEST MODULES engine expression orchestration core base SOURCES selection_bench.cc)
 ez_suite(history_bench NO_TEST MODULES storage base SOURCES history_bench.cc)
 ez_suite(test_reports_bench NO_TEST MODULES checks languages sandbox base SOURCES test_reports_bench.cc)
+ez_suite(read_tests NO_TEST MODULES checks languages git sandbox orchestration expression base SOURCES read_tests.cc)
 ez_suite(anomaly_bench NO_TEST MODULES observability base SOURCES anomaly_bench.cc)
 ez_suite(knowledge_bench NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES knowledge_bench.cc)
 ez_suite(retrieval_bench NO_TEST MODULES knowledge storage base LIBS GTest::gtest SOURCES retrieval_bench.cc)

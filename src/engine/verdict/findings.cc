@@ -27,6 +27,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"check_changed", Severity::kNote},
                                        {"check_green_before", Severity::kNote},
                                        {"lines_not_covered", Severity::kNote},
+                                       {"tests_not_parsed", Severity::kNote},
                                        {"tests_renamed", Severity::kNote},
                                        {"code_renamed", Severity::kNote},
                                        {"conflict_settled", Severity::kNote}};

@@ -261,6 +261,9 @@ class Examiner {
       return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
     };
     changed = changes_.paths(is_remarkable);
+    if (!tests_.unparsed.empty())
+      out_.remarks.push_back(
+          {"tests_not_parsed", "test code was compared as text: " + name_list(tests_.unparsed), {}});
     if (!tests_.renamed.empty())
       out_.remarks.push_back(
           {"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed), {}});

@@ -9,6 +9,7 @@
 #include "checks/red_before.h"
 #include "checks/results/test_comparison.h"
 #include "checks/test_calls.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -90,8 +91,7 @@ Result<std::string> why_run_counts(const Workplace& place, const std::string& ba
 // Of work that turns no test green: it may be a failed attempt at any test that can depend on it.
 Result<std::string> why_reach_counts(const Git& git, const WorkChanges& changes, const TestList& old) {
   const std::vector<std::string> changed = changes.paths([](const WorkFile& file) {
-    return file.role != FileRole::kTest &&
-           (language_of(file.path) != Language::kProse || file.path.ends_with(".txt"));
+    return file.role != FileRole::kTest && (!languages::is_prose(file.path) || file.path.ends_with(".txt"));
   });
   EZ_ASSIGN(const bool reaches, may_depend_on(git, changes.work(), old, changed));
   return std::string(reaches ? "they may depend on the changed files, and no test shows that the change works"

@@ -9,6 +9,7 @@
 #include "checks/reading/test_outline.h"
 #include "checks/results/test_comparison.h"
 #include "git/workspace/git_diff.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -26,7 +27,7 @@ Result<std::vector<std::string>> programs_with_words(const Git& git, const std::
   EZ_ASSIGN(const ProcessOutcome found, git.run(search));
   std::vector<std::string> paths = split_zero(found.out);
   for (std::string& path : paths) path.erase(0, commit.size() + 1);
-  std::erase_if(paths, [](const std::string& path) { return !is_program(language_of(path)); });
+  std::erase_if(paths, [](const std::string& path) { return !languages::is_program(path); });
   return paths;
 }
 
@@ -37,7 +38,7 @@ std::string_view import_name(std::string_view path) {
   if (stem == "conftest" || path.ends_with("lib.rs") || path.ends_with("main.rs")) return {};
   if (stem == "__init__" || stem == "index" || stem == "mod" || path.ends_with(".go"))
     return file_name(strip(folder, "/"));
-  return is_program(language_of(path)) ? stem : file_name(path);
+  return languages::is_program(path) ? stem : file_name(path);
 }
 
 using TestsByFile = std::map<std::string, TestList>;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checks/reading/word_set.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -21,24 +22,19 @@ bool may_assert(const Statement& statement) {
       R"(|^with [\w.]+:|\(expected=|\bdone\b|\?$)");
   std::string text = statement.text;
   const bool is_constant = RE2::GlobalReplace(&text, kNeverFails, "") > 0;
-  return (statement.asserts && !is_constant) || RE2::PartialMatch(text, kCanFail);
-}
-
-// Elsewhere each command or macro may be an assertion.
-bool has_known_assertions(Language language) {
-  return language == Language::kPython || language == Language::kJavaScript || language == Language::kGo ||
-         language == Language::kJava || language == Language::kRust;
+  return (statement.asserts() && !is_constant) || RE2::PartialMatch(text, kCanFail);
 }
 
 }  // namespace
 
-AssertionSearch::AssertionSearch(const TestFile& file)
-    : readable_(has_known_assertions(language_of(file.path))) {
+AssertionSearch::AssertionSearch(const TestFile& file) {
   static const RE2 kDefined(R"(\b(?:def|function|func|fn|fun|void|const|let|var|macro_rules!) ?(\w+))");
   static const RE2 kImported(
       R"((?m)^(from (?:\.|\S*(?:test|helper|util))\S* import (?:\([^)]*|.*))"
       R"(|(?:import|const|var|let) [\w\s{},*]+(?:from |= require\()['"][^'"]*(?:test|helper|util|support))"
       R"(|(?:use|import) .*(?:[tT]est|[hH]elper|[uU]til|common).*))");
+  const languages::Syntax* syntax = languages::syntax_of(file.path);
+  readable_ = syntax != nullptr && syntax->assertions_have_common_names;
   for (const std::string& line : all_matches(file.text, kImported)) helpers_.merge(words_in(line));
   for (const char* word : {"from", "import", "const", "var", "let", "as", "test", "it", "Test"})
     helpers_.erase(word);

@@ -14,7 +14,7 @@ class AssertionSearch {
   [[nodiscard]] bool asserts_nothing(const TestCase& test) const;
 
  private:
-  bool readable_;
+  bool readable_ = false;
   std::set<std::string> helpers_;  // names that the file defines, or imports from other test code
 };
 

@@ -2,11 +2,13 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "base/ascii.h"
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/test_code.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -24,39 +26,39 @@ struct PromptExample {
   std::string output;
 };
 
-void add_example(TestCase& test, const PromptExample& example, Language language, const std::string& owner) {
+void add_example(TestCase& test, const PromptExample& example, const languages::Syntax* syntax,
+                 const std::string& owner) {
   static const RE2 kBinds(R"(^\s*(?:def\s+(\w+)|(?:\w+\.)?(\w+)\s*=[^=]))");
-  const CodeText source(language, example.source);
-  if (example.output.empty() && source.statements({0, example.source.size()}).empty()) return;  // an import
+  const TestCode source(syntax, example.source);
+  if (example.output.empty() && source.statements().empty()) return;  // an import
   std::string defined, assigned;
   if (RE2::PartialMatch(example.source, kBinds, &defined, &assigned) && defined + assigned == owner)
     test.marks.insert("redefined");
   const std::string_view skips = contains(example.source, "+SKIP") ? "skipped " : "";
   test.statements.push_back(
       {std::string(skips) + source.without_layout({0, example.source.size()}) + "\n" + example.output,
-       skips.empty()});
+       skips.empty() ? Assertion::kKnown : Assertion::kNone});
 }
 
-// Python's stand below the definition that they are about, Elixir's above it.
-std::vector<TestCase> prompt_doctests(Language language, std::string_view text) {
+std::vector<TestCase> prompt_doctests(const languages::Syntax* syntax, std::string_view text, bool in_prose) {
   static const RE2 kPrompt(R"((?:[rRuU]?(?:"""|''')\s*)?(?:>>>|iex(?:\(\d+\))?>)(?: (.*))?)");
   static const RE2 kGoesOn(R"((?:\.\.\.|\.\.\.(?:\(\d+\))?>)(?: (.*))?)");
   static const RE2 kDefines(R"(^(?:async )?(?:def|class|defmacro) +([\w?!]+))");
   static const RE2 kCloses(R"(^(?:```|~~~)|\s*(?:"""|''')$)");
-  const bool elixir = language == Language::kRuby;
+  const bool above = syntax->doctests == languages::Doctests::kPromptAbove;
   std::vector<TestCase> out;
   std::string owner;
   TestCase test = new_doctest(owner);
   std::optional<PromptExample> example;
   const auto end_example = [&] {
-    if (example) add_example(test, *example, elixir ? language : Language::kPython, owner);
+    if (example) add_example(test, *example, syntax, owner);
     example.reset();
   };
   const auto end_test = [&](const std::string& next) {
-    if (elixir) test.name = new_doctest(next).name;
+    if (above) test.name = new_doctest(next).name;
     if (has_assertion(test.statements)) out.push_back(std::move(test));
     test = new_doctest(next);
-    if (!elixir) owner = next;
+    if (!above) owner = next;
   };
   for (const std::string_view whole : lines_of(text)) {
     std::string line(strip(whole));
@@ -71,7 +73,7 @@ std::vector<TestCase> prompt_doctests(Language language, std::string_view text) 
       example->source += "\n" + part;
     } else if (example) {
       example->output += line + "\n";
-    } else if (language != Language::kProse && RE2::PartialMatch(line, kDefines, &part)) {
+    } else if (!in_prose && RE2::PartialMatch(line, kDefines, &part)) {
       end_test(part);
     }
     if (closes) end_example();
@@ -82,7 +84,8 @@ std::vector<TestCase> prompt_doctests(Language language, std::string_view text) 
 }
 
 // Nullopt: a block with these words after its fence is not run.
-std::optional<TestCase> rust_doctest(std::string_view words, const std::string& program) {
+std::optional<TestCase> fenced_doctest(const languages::Syntax* syntax, std::string_view words,
+                                       const std::string& program) {
   static const RE2 kRuns(
       R"(rust|edition\d+|test_harness|standalone_crate|E\d+|should_panic|compile_fail|ignore-.*)");
   TestCase test = new_doctest("");
@@ -91,15 +94,15 @@ std::optional<TestCase> rust_doctest(std::string_view words, const std::string& 
     if (word == "should_panic" || word == "compile_fail" || word.starts_with("ignore"))
       test.marks.emplace(word);
   }
-  test.statements = CodeText(Language::kRust, program).statements({0, program.size()});
+  test.statements = TestCode(syntax, program).statements();
   if (returns_early(test.statements)) test.marks.insert("return");
-  if (has_assertion(test.statements) || !test.marks.empty()) {
-    for (Statement& statement : test.statements) statement.asserts = true;
+  if (std::ranges::any_of(test.statements, &Statement::asserts) || !test.marks.empty()) {
+    for (Statement& statement : test.statements) statement.assertion = Assertion::kKnown;
   }
   return test;
 }
 
-std::vector<TestCase> rust_doctests(std::string_view text) {
+std::vector<TestCase> fenced_doctests(const languages::Syntax* syntax, std::string_view text) {
   static const RE2 kItem(R"(\b(?:fn|struct|enum|trait|type|mod|static|macro_rules!)\s+(\w+))");
   std::vector<TestCase> out;
   std::size_t named = 0;  // the later ones wait for the item that they are about
@@ -130,7 +133,7 @@ std::vector<TestCase> rust_doctests(std::string_view text) {
       words = strip(line, "`~");
       program.clear();
     } else {
-      if (auto test = rust_doctest(*words, program)) out.push_back(std::move(*test));
+      if (auto test = fenced_doctest(syntax, *words, program)) out.push_back(std::move(*test));
       if (of_module) named = out.size();
       words.reset();
     }
@@ -140,13 +143,14 @@ std::vector<TestCase> rust_doctests(std::string_view text) {
 
 }  // namespace
 
-std::vector<TestCase> doctests_of(Language language, std::string_view text) {
-  if (language == Language::kRust) return rust_doctests(text);
-  const bool has_prompts = language == Language::kRuby ? contains(text, "iex") : contains(text, ">>>");
-  if (!has_prompts ||
-      (language != Language::kPython && language != Language::kProse && language != Language::kRuby))
-    return {};
-  return prompt_doctests(language, text);
+std::vector<TestCase> doctests_of(std::string_view path, std::string_view text, bool prompts) {
+  using languages::Doctests;
+  const bool in_prose = languages::is_prose(path);
+  const languages::Syntax* syntax = languages::syntax_of(in_prose ? ".py" : path);
+  if (syntax == nullptr || syntax->doctests == Doctests::kNone) return {};
+  if (syntax->doctests == Doctests::kFenced) return fenced_doctests(syntax, text);
+  if (!prompts || !contains(text, syntax->doctests == Doctests::kPromptAbove ? "iex" : ">>>")) return {};
+  return prompt_doctests(syntax, text, in_prose);
 }
 
 }  // namespace ez::agents::checks

@@ -9,7 +9,7 @@
 namespace ez::agents::checks {
 
 // They are named after what they document. No check runs with their earlier text put back, so in one that
-// expects anything, each statement counts as an assertion.
-[[nodiscard]] std::vector<TestCase> doctests_of(Language language, std::string_view text);
+// expects anything, each statement counts as an assertion. `prompts`: the project runs examples at a prompt.
+[[nodiscard]] std::vector<TestCase> doctests_of(std::string_view path, std::string_view text, bool prompts);
 
 }  // namespace ez::agents::checks

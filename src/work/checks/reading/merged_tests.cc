@@ -8,7 +8,9 @@
 
 #include "checks/reading/check_text.h"
 #include "checks/reading/test_reader.h"
+#include "checks/reading/word_set.h"
 #include "git/workspace/git_diff.h"
+#include "languages/syntax/tree.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -53,10 +55,11 @@ class RenamedNames {
   static std::set<std::string> names_in(const TestFile& file) {
     static const NameSet kValues{"true", "false", "True", "False", "None", "null", "nil", "not", "Ok", "Err"};
     std::set<std::string> names;
-    if (file.text.empty() || !is_program(language_of(file.path))) return names;
+    if (file.text.empty() || !languages::is_program(file.path)) return names;
     names.emplace(file_stem(file.path));
-    const CodeText text(language_of(file.path), file.text);
-    for (const std::string_view token : tokens_in(text.code())) {
+    const languages::Tree tree(languages::syntax_of(file.path), file.text);
+    for (const auto& [token, node] : languages::tokens_of(tree.root())) {
+      if (node->is_string || node->is_comment) continue;
       if (is_word_byte(token[0]) && token[0] > '9' && !kValues.contains(token) && !contains(token, "assert"))
         names.emplace(token);
     }
@@ -173,7 +176,7 @@ class SideInMerge {
     return !std::ranges::all_of(missing, [&](const Statement* statement) {
       const TokenList tokens = tokens_in(statement->text);
       return std::ranges::any_of(rewritten, [&](const TokenList& now) {
-        return is_adapted(tokens, now, both_rewrote || !statement->asserts);
+        return is_adapted(tokens, now, both_rewrote || !statement->asserts());
       });
     });
   }

@@ -9,7 +9,7 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "languages/ecosystem.h"
-#include "languages/language.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -31,7 +31,7 @@ std::string patterns_of_all(std::string_view languages::Ecosystem::*member) {
 }
 
 bool matches_any(std::string_view patterns, std::string_view path) {
-  if (patterns == kTestDataPatterns && is_program(language_of(path))) return false;
+  if (patterns == kTestDataPatterns && languages::is_program(path)) return false;
   return std::ranges::any_of(words_of(patterns, " "),
                              [&](std::string_view pattern) { return matches_path(pattern, path); });
 }
@@ -147,7 +147,7 @@ bool ProtectedPaths::protects(std::string_view path) const {
 }
 
 bool ProtectedPaths::is_check_script(std::string_view path) const {
-  return is_program(language_of(path)) && std::ranges::count(of_verify_, "/" + std::string(path)) > 0;
+  return languages::is_program(path) && std::ranges::count(of_verify_, "/" + std::string(path)) > 0;
 }
 
 bool ProtectedPaths::is_freed(std::string_view path) const {

@@ -8,6 +8,7 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/word_set.h"
+#include "languages/syntax/structure.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -17,16 +18,20 @@ constexpr std::size_t kMaxRenameTrials = 100'000;
 
 // What the sources define outside of their tests.
 std::set<std::string> defined_names(const TestFiles& files) {
-  static const RE2 kByKeyword(
-      R"((?m)(?:\b(?:def|fn|func|function|class|struct)[ \t]+(?:\([^()]*\)\s*)?|^(?:export )?const )(\w+))");
-  static const RE2 kByType(R"([\w>\]][ \t*&]+(?:\w+::)*(\w+)\([^;()]*\)\s*(?:const\s*|throws [\w, .]+)?\{)");
   std::set<std::string> names;
   for (const TestFile& file : files) {
     if (file.host != TestHost::kSource) continue;
-    CodeText text(language_of(file.path), file.text);
-    for (const TestRegion& region : file.outline.regions) text.erase(region.span);
-    names.merge(all_matches(text.code(), kByKeyword));
-    names.merge(all_matches(text.code(), kByType));
+    const languages::Structure structure(file.path, file.text);
+    for (const languages::Definition& definition : structure.definitions()) {
+      const auto holds_it = [&](const TestRegion& region) {
+        return region.span.begin < definition.node->end && definition.node->end <= region.span.end;
+      };
+      const bool is_offered =
+          definition.is_block() || (definition.kind == languages::Definition::Kind::kConstant &&
+                                    definition.node->parent == &structure.tree().root());
+      if (is_offered && !definition.name.empty() && std::ranges::none_of(file.outline.regions, holds_it))
+        names.emplace(definition.name);
+    }
   }
   return names;
 }
@@ -77,6 +82,19 @@ std::set<std::string> only_in(const std::set<std::string>& these, const std::set
   return out;
 }
 
+// Far cheaper than parsing the sources.
+bool sources_lose_word_of(const std::set<std::string>& statements, const TestFiles& before,
+                          const TestFiles& after) {
+  WordSet words;
+  for (const std::string& statement : statements) words.merge(words_in(statement));
+  for (std::size_t i = 0; i < before.size() && !words.empty(); ++i) {
+    if (before[i].host != TestHost::kSource) continue;
+    const WordSet lost = only_in(words_in(before[i].text), words_in(after[i].text));
+    if (std::ranges::any_of(lost, [&](const std::string& word) { return words.contains(word); })) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, const TestChanges& changes) {
@@ -109,15 +127,17 @@ bool asks_for_removal(std::string_view task) {
 }
 
 NewNames follow_renames(TestFiles& before, const TestFiles& after) {
+  const std::set<std::string> old_statements = all_statements(before), statements = all_statements(after);
+  const std::set<std::string> written = only_in(statements, old_statements);
+  const std::set<std::string> lost_statements = only_in(old_statements, statements);
+  if (written.empty() || !sources_lose_word_of(lost_statements, before, after)) return {};
   const std::set<std::string> earlier = defined_names(before), later = defined_names(after);
   const std::set<std::string> gone = only_in(earlier, later);
   std::set<std::string> unused = only_in(later, earlier);
   if (gone.empty() || unused.empty()) return {};
-  const std::set<std::string> old_statements = all_statements(before), statements = all_statements(after);
-  const std::set<std::string> written = only_in(statements, old_statements);
   NewNames names;
   std::size_t trials = 0;
-  for (const std::string& lost : only_in(old_statements, statements)) {
+  for (const std::string& lost : lost_statements) {
     for (const std::string& word : words_in(lost)) {
       if (!gone.contains(word) || names.contains(word)) continue;
       const std::string text = with_new_names(lost, names);

@@ -9,6 +9,8 @@
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/test_code.h"
+#include "checks/reading/word_set.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -88,34 +90,17 @@ void note_assignment(const std::string& statement, std::map<std::string, CodeTok
   }
 }
 
-void append_source(const CodeText& text, TextSpan span, CodeTokens& out) {
-  const std::string_view code = text.code().substr(0, std::min(span.end, span.begin + kMaxTableBytes));
-  CodeTokens tokens;
-  // Each string by itself, so that a quote inside of one misleads no further.
-  for (std::size_t at = span.begin, end = 0; at < code.size(); at = end) {
-    const bool quoted = code[at] == '"';
-    end = std::min(quoted ? code.find_first_not_of('"', at) : code.find('"', at), code.size());
-    append_tokens(quoted ? text.without_layout({at, end}) : std::string(code.substr(at, end - at)), tokens);
-  }
-  for (std::string& token : tokens) {
-    if (nesting_of(token) < 0 && !out.empty() && out.back() == ",") out.pop_back();
-    out.push_back(std::move(token));
-  }
+void append_source(const TestCode& code, TextSpan span, CodeTokens& out) {
+  append_tokens(code.without_layout({span.begin, std::min(span.end, span.begin + kMaxTableBytes)}), out);
 }
 
 // The variables that are defined at the top of the file.
-std::map<std::string, TextSpan> tables_in(const CodeText& text) {
-  static const RE2 kDefines(R"((?m)^(?:(?:export|const|let|var|static) )*(\w+)[^=\n]*=)");
+std::map<std::string, TextSpan> tables_in(const TestCode& code) {
+  static const RE2 kDefines(R"(^(?:(?:export|const|let|var|static) )*(\w+)[^=\n]*=)");
   std::map<std::string, TextSpan> out;
-  const std::string_view code = text.code();
-  re2::StringPiece rest = re2_text(code);
-  for (std::string name; RE2::FindAndConsume(&rest, kDefines, &name);) {
-    const std::size_t begin = code.size() - rest.size();
-    std::size_t end = begin;
-    while (end < code.size() && code[end] != '\n')
-      end = nesting_of({code[end]}) > 0 ? text.bracket_end(end) : end + 1;
-    out.emplace(name, TextSpan{begin, end});
-    rest.remove_prefix(end - begin);
+  for (const languages::Node* node : code.root().named_children()) {
+    if (std::string name; RE2::PartialMatch(re2_text(node->text), kDefines, &name))
+      out.emplace(name, TextSpan{node->begin, node->end});
   }
   return out;
 }
@@ -259,7 +244,7 @@ RewrittenTests::Reading RewrittenTests::reading_of(const TestCase& test) {
   std::map<std::string, CodeTokens> values;
   for (const Statement& statement : test.statements) {
     const CodeTokens tokens = code_tokens(statement.text);
-    if (statement.asserts) {
+    if (statement.may_assert()) {
       out.assertions.push_back({statement.text, with_values(tokens, values)});
       continue;
     }
@@ -283,7 +268,7 @@ RewrittenTests::Reading RewrittenTests::reading_of(const TestCase& test) {
 void RewrittenTests::read_written() {
   if (std::exchange(is_read_, true) || written_.empty()) return;
   if (written_.size() > kMaxWrittenTests) written_.erase(written_.begin() + kMaxWrittenTests, written_.end());
-  const CodeText text(language_of(file_.path), file_.text);
+  const TestCode text(languages::syntax_of(file_.path), file_.text);
   const std::map<std::string, TextSpan> tables = tables_in(text);
   for (Written& written : written_) {
     written.reading = reading_of(*written.test);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "checks/reading/assertion_search.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/rewritten_tests.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -56,10 +58,21 @@ bool has_new_mark(const TestCase& was, const TestCase& now) {
 
 // A program without cases is one test.
 bool is_test_program(const TestFile& file) {
-  static const RE2 kProgram(
-      R"((?i).*(?:test|spec).*\.(?:sh|bats|py|[cm]?[jt]sx?|go|rs|c|cc|cpp|java|rb|php))");
+  static const RE2 kNamesTests("(?i)test|spec");
   return file.host == TestHost::kTestFile && file.outline.cases.size() == 1 &&
-         RE2::FullMatch(re2_text(file_name(file.path)), kProgram);
+         languages::is_program(file.path) && RE2::PartialMatch(re2_text(file_name(file.path)), kNamesTests);
+}
+
+// A new line anywhere but at the end of text that was not parsed might disable what follows it.
+bool changes_unparsed_text(const TestCase& was, const TestCase& now) {
+  const auto unparsed = [](const TestCase& test) {
+    std::string text;
+    for (const Statement& statement : test.statements) {
+      if (statement.assertion == Assertion::kUnparsed) text.append(statement.text) += '\n';
+    }
+    return text;
+  };
+  return !unparsed(now).starts_with(unparsed(was));
 }
 
 class TestComparison {
@@ -87,7 +100,10 @@ class TestComparison {
         return has_left_its_region({&before_[i], &test});
       });
       for (const TestCase& test : before_[i].outline.cases) judge({&before_[i], &test}, after_[i], strays);
-      const AssertionSearch search(after_[i]);
+      if (const auto problem = std::max(before_[i].outline.problem, after_[i].outline.problem);
+          !problem.empty())
+        out_.unparsed.push_back(after_[i].path + " " + std::string(problem));
+      std::optional<AssertionSearch> search;
       for (const TestCase& test : after_[i].outline.cases) {
         const bool whole =
             test.kind == TestKind::kSupport && before_[i].text.empty() && is_test_program(after_[i]);
@@ -95,7 +111,8 @@ class TestComparison {
         const auto origin = origins_.find(&test);
         const bool is_new = origin == origins_.end();
         if (is_new && (named || whole)) out_.added.push_back(PlacedTest{&after_[i], &test}.title());
-        if (is_new && search.asserts_nothing(test)) out_.without_assertion.push_back(out_.added.back());
+        if (is_new && !search) search.emplace(after_[i]);
+        if (is_new && search->asserts_nothing(test)) out_.without_assertion.push_back(out_.added.back());
         if (named && after_[i].host == TestHost::kSource && (is_new || origin->second->body() != test.body()))
           out_.added_in_source = true;
       }
@@ -119,15 +136,31 @@ class TestComparison {
       for (const Statement& statement : now->statements) ++kept[statement.text];
     }
     return std::ranges::any_of(was.statements, [&](const Statement& statement) {
-      return (statement.asserts || !only_assertions) && --kept[statement.text] < 0 &&
+      return (statement.may_assert() || !only_assertions) && --kept[statement.text] < 0 &&
              fewer_.at(statement.text) > 0;
     });
+  }
+
+  // A call whose result is used may assert too: `button = getByText("Pay")`. It may change, but not just go.
+  [[nodiscard]] bool loses_call(const TestCase& was, const TestCase& now) const {
+    StatementCounts kept;
+    std::ptrdiff_t spare = 0;
+    for (const Statement& statement : now.statements) {
+      ++kept[statement.text];
+      spare += statement.calls;
+    }
+    for (const Statement& statement : was.statements) {
+      const bool has_moved = --kept[statement.text] < 0 && fewer_.at(statement.text) <= 0;
+      if (!has_moved) spare -= statement.calls;
+    }
+    return was.kind == TestKind::kCase && spare < 0;
   }
 
   bool is_part_of_another(const TestCase& was) {
     if (!has_assertion(was.statements) || ++searched_ > kMaxRegrouped) return false;
     // Its first statement is what is left of its head.
-    const std::string body = was.body().substr(was.statements[0].asserts ? 0 : was.statements[0].text.size());
+    const std::string body =
+        was.body().substr(was.statements[0].may_assert() ? 0 : was.statements[0].text.size());
     return !loses(was, nullptr, true) && std::ranges::any_of(written_, [&](const auto& other) {
       return contains(other.second, body) && !has_new_mark(was, *other.first);
     });
@@ -211,6 +244,8 @@ class TestComparison {
         list = &out_.weakened;
       }
     }
+    if (list == nullptr && now != nullptr && (loses_call(test, *now) || changes_unparsed_text(test, *now)))
+      list = &out_.weakened;
     if (list != nullptr && (list->empty() || list->back() != was.title())) list->push_back(was.title());
     if (list == nullptr ? loses(test, now, false) && !is_doctest : list != &out_.renamed)
       out_.changed_files.insert(was.file->path);

@@ -43,6 +43,7 @@ struct TestChanges {
   std::vector<std::string> deleted;
   std::vector<std::string> skipped;
   std::vector<std::string> weakened;    // lost an assertion, or had one changed
+  std::vector<std::string> unparsed;    // "a.lua is in a language that ez has no grammar for"
   std::set<std::string> changed_files;  // in which tests were not just added or moved
   std::set<std::string> moved_into;     // files that got tests out of a source file
   bool added_in_source = false;

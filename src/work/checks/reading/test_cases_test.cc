@@ -109,8 +109,6 @@ std::vector<TestForm> test_forms() {
        "doctest of f", "```", "```should_panic"},
       {"a.zig", "fn f() u8 { return 7; }\ntest \"a\" {\n    try std.testing.expectEqual(42, f());\n}\n", "a",
        "    try", "    if (true) return error.SkipZigTest;\n    try"},
-      {"a.d", "int f() { return 7; }\nunittest\n{\n    assert(f() == 42);\n}\n", "unittest", "unittest",
-       "version(none)\n  unittest"},
       {"a.ts", vitest, "a", "it(", "it.skip("},
       {"a.ts", vitest, "a", "if (", "if (false && "},
       {"a.js", "let n = 7\ntest.each([[1]])('a', (x) => {\n  expect(x).toBe(42);\n});\n", "a", "test.",
@@ -167,6 +165,57 @@ TEST(TestCases, NameWhatNoLongerRuns) {
             "deleted a.py::doctest.testmod");
   EXPECT_EQ(verdict_of("a.snap", "1\n", "2\n"), "weakened a.snap");
   EXPECT_EQ(verdict_of("a.snap", "1\n", ""), "deleted a.snap");
+}
+
+TEST(TestCases, AnUnknownCallMayBeAnAssertion) {
+  const std::string before = "test('a', () => {\n  const cart = make(1);\n  same(total(cart), 42);\n});\n";
+  for (const auto& [part, other] : {std::pair("42", "43"),
+                                    {"same", "log"},
+                                    {"same", "// same"},
+                                    {"same", "0 && same"},
+                                    {"same", "const later = () => 0 && same"},
+                                    {"make(1)", "1"}})
+    EXPECT_EQ(verdict_of("tests/a.js", before, with_part(before, part, other)), "weakened tests/a.js::a")
+        << other;
+  EXPECT_EQ(verdict_of("tests/a.js", before, with_part(before, "make(1)", "build(1, 2)")), "");
+  EXPECT_EQ(verdict_of("tests/a.js", before, with_new_names(before, {{"cart", "basket"}})), "");
+}
+
+TEST(UnparsedTests, MayOnlyGrowAtTheirEnd) {
+  const std::string before = "void main() {\n  test('a', () {\n    same(f(), 42);\n  });\n}\n";
+  for (const auto& [part, other] : {std::pair("42", "43"),
+                                    {"    same", "    return;\n    same"},
+                                    {"void", "@Skip()\nvoid"},
+                                    {"});", "}, skip: true);"}})
+    EXPECT_EQ(verdict_of("tests/a.dart", before, with_part(before, part, other)), "weakened tests/a.dart")
+        << other;
+  const TestChanges grown =
+      compare_tests({file_of_test("tests/a.dart", before)},
+                    {file_of_test("tests/a.dart", with_part(before, "\n}", "\n  test('b', g);\n}"))});
+  EXPECT_EQ(verdict_of(grown), "");
+  EXPECT_EQ(grown.unparsed, TestTitles{"tests/a.dart is in a language that ez has no grammar for"});
+}
+
+TEST(UnparsedTests, AreGuardedInsideASource) {
+  const std::string before = "int f() { return 7; }\nunittest\n{\n    assert(f() == 42);\n}\nint n = 9;\n";
+  EXPECT_EQ(verdict_of("a.d", before, with_part(with_part(before, "7", "8"), "9", "8")), "");
+  for (const std::string& after :
+       {with_part(before, "42", "43"), with_part(before, "unit", "version(none)\nunit"), std::string("\n")})
+    EXPECT_EQ(verdict_of("a.d", before, after), "weakened a.d") << after;
+}
+
+TEST(UnparsedTests, AreNamedWithTheReason) {
+  const std::string test = "it('a', () => {\n  same(f(), 42);\n});\n";
+  for (const auto& [head, reason] :
+       {std::pair<std::string, std::string>("a |> %% b;\n", "has a syntax error"),
+        {std::string(1 << 20, ' '), "is larger than 1 MiB"},
+        {std::string(500, '[') + std::string(500, ']') + ";\n", "is nested more than 400 levels deep"}}) {
+    const TestChanges changes =
+        compare_tests({file_of_test("tests/a.js", head + test)},
+                      {file_of_test("tests/a.js", head + with_part(test, "42", "43"))});
+    EXPECT_EQ(changes.weakened.size(), 1U) << reason;
+    EXPECT_EQ(changes.unparsed, TestTitles{"tests/a.js " + reason});
+  }
 }
 
 TEST(TestCases, CodeThatSpeaksOfTestsIsNone) {

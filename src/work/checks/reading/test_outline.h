@@ -1,4 +1,4 @@
-// The tests in one file, read from its text by the forms of common frameworks. Pure.
+// The tests in one file, read from its syntax tree. Pure.
 #pragma once
 
 #include <set>
@@ -6,9 +6,35 @@
 #include <string_view>
 #include <vector>
 
-#include "checks/reading/code_text.h"
-
 namespace ez::agents::checks {
+
+struct TextSpan {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+};
+
+enum class Assertion {
+  kNone,
+  kPossible,  // it is there for its effect, which may be to fail
+  kKnown,
+  kUnparsed,
+};
+
+struct Statement {
+  std::string text;  // without comments and layout
+  Assertion assertion = Assertion::kNone;
+  std::ptrdiff_t calls = 0;
+
+  [[nodiscard]] bool may_assert() const { return assertion != Assertion::kNone; }
+  [[nodiscard]] bool asserts() const { return assertion >= Assertion::kKnown; }
+};
+
+// A possible one counts.
+[[nodiscard]] bool has_assertion(const std::vector<Statement>& statements);
+// Of the statements that could lead past an assertion, or catch its failure.
+[[nodiscard]] std::ptrdiff_t count_branches(const std::vector<Statement>& statements);
+// Whether a bare `return` comes before the first assertion.
+[[nodiscard]] bool returns_early(const std::vector<Statement>& statements);
 
 enum class TestKind {
   kCase,
@@ -41,6 +67,7 @@ struct TestOutline {
   std::vector<TestCase> cases;
   std::vector<TestRegion> regions;  // in the order of the text
   bool only_tests = false;          // the file has tests and nothing that other code could use
+  std::string_view problem;         // why not all of its tests were parsed; empty: they were
 };
 
 // What is known of a file apart from its text.

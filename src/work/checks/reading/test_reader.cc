@@ -1,10 +1,13 @@
 #include "checks/reading/test_reader.h"
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
+#include <future>
 #include <map>
 
 #include "checks/reading/check_text.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -12,6 +15,8 @@ namespace {
 constexpr std::size_t kMaxTestFileBytes = 4 << 20;
 constexpr std::size_t kMaxTestBytes = 64 << 20;
 constexpr std::size_t kBatchLineBytes = 128;  // what git says of one object
+constexpr std::size_t kMaxReaders = 4;        // threads
+constexpr std::size_t kBytesPerReader = 64 << 10;
 
 Result<bool> commit_mentions(const Git& git, const std::string& commit, const std::string& pattern,
                              const std::vector<std::string>& where) {
@@ -27,6 +32,22 @@ Result<bool> runs_doctests(const Git& git, const ProtectedPaths& paths, const st
   if (paths.check_runs_doctests()) return true;
   return commit_mentions(git, commit, "[Dd]oc[Tt]est|[Ss]ybil|markdown-docs",
                          {":(exclude)*.md", ":(exclude)*.rst", ":(exclude)*.lock"});
+}
+
+std::vector<TestFile> read_versions(const FileVersions& file, const BlobTexts& texts, TestHost host,
+                                    bool doctests) {
+  // A new file of Rust is needed by the line that declares its module.
+  bool only_tests = host == TestHost::kSource && (!file.blobs[0].empty() || !file.path.ends_with(".rs"));
+  bool has_tests = false;
+  std::vector<TestFile> out;
+  for (const std::string& blob : file.blobs) {
+    const auto same = static_cast<std::size_t>(std::ranges::find(file.blobs, blob) - file.blobs.begin());
+    out.push_back(same < out.size() ? out[same] : TestFile(file.path, texts.at(blob), host, doctests));
+    only_tests = only_tests && (out.back().text.empty() || out.back().outline.only_tests);
+    has_tests = has_tests || out.back().outline.only_tests;
+  }
+  if (only_tests && has_tests) return read_versions(file, texts, TestHost::kTestFile, doctests);
+  return out;
 }
 
 }  // namespace
@@ -79,7 +100,8 @@ TestHost host_of(const ProtectedPaths& paths, std::string_view path) {
 
 bool may_hold_tests(const ProtectedPaths& paths, std::string_view path) {
   const FileRole role = paths.role_of(path);
-  return role == FileRole::kTest || (role != FileRole::kGenerated && language_of(path) != Language::kData);
+  return role == FileRole::kTest ||
+         (role != FileRole::kGenerated && (languages::is_program(path) || languages::is_prose(path)));
 }
 
 Result<std::optional<std::vector<TestFiles>>> read_tests(const Git& git, const ProtectedPaths& paths,
@@ -95,24 +117,24 @@ Result<std::optional<std::vector<TestFiles>>> read_tests(const Git& git, const P
       })) {
     EZ_ASSIGN(doctests, runs_doctests(git, paths, commit));
   }
-  std::vector<TestFiles> out(versions);
+  texts->try_emplace("");
   std::size_t bytes = 0;  // one blob may stand at many paths
   for (const FileVersions& file : files) {
-    const TestHost host = host_of(paths, file.path);
-    // A new file of Rust is needed by the line that declares its module.
-    bool only_tests = host == TestHost::kSource && (!file.blobs[0].empty() || !file.path.ends_with(".rs"));
-    bool has_tests = false;
-    for (std::size_t i = 0; i < versions; ++i) {
-      const TestFile& read = out[i].emplace_back(file.path, (*texts)[file.blobs[i]], host, doctests);
-      only_tests = only_tests && (read.text.empty() || read.outline.only_tests);
-      has_tests = has_tests || read.outline.only_tests;
-      bytes += read.text.size();
-    }
-    if (bytes > versions * kMaxTestBytes) return std::optional<std::vector<TestFiles>>();
-    if (!only_tests || !has_tests) continue;
-    for (TestFiles& version : out)
-      version.back() = TestFile(file.path, std::move(version.back().text), TestHost::kTestFile, doctests);
+    for (const std::string& blob : file.blobs) bytes += texts->at(blob).size();
   }
+  if (bytes > versions * kMaxTestBytes) return std::optional<std::vector<TestFiles>>();
+  std::vector<TestFiles> out(versions, TestFiles(files.size()));
+  std::atomic<std::size_t> next = 0;
+  const auto read_files = [&] {
+    for (std::size_t at = next++; at < files.size(); at = next++) {
+      std::vector<TestFile> read = read_versions(files[at], *texts, host_of(paths, files[at].path), doctests);
+      for (std::size_t i = 0; i < versions; ++i) out[i][at] = std::move(read[i]);
+    }
+  };
+  std::vector<std::future<void>> helpers(std::min(bytes / kBytesPerReader, kMaxReaders - 1));
+  for (std::future<void>& helper : helpers) helper = std::async(read_files);
+  read_files();
+  for (std::future<void>& helper : helpers) helper.get();
   return std::optional(std::move(out));
 }
 

@@ -11,6 +11,8 @@ class RE2;
 
 namespace ez::agents::checks {
 
+[[nodiscard]] bool is_word_byte(char c);
+
 using WordSet = std::set<std::string>;
 
 // What the first group of the pattern holds in each match.

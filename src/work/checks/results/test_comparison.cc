@@ -5,7 +5,7 @@
 #include "base/ascii.h"
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/code_text.h"
+#include "checks/reading/word_set.h"
 
 namespace ez::agents::checks {
 

@@ -8,6 +8,7 @@ std::span<const Syntax> syntaxes() {
        .extensions = "c cc cpp cxx cu h hh hpp hxx",
        .grammar = "cpp",
        .queries = "cpp/",
+       .test_signs = R"(TEST|SCENARIO)",
        .strings = "string_literal raw_string_literal char_literal"},
       {.name = "Objective-C", .extensions = "m mm"},
   };

@@ -8,6 +8,7 @@ std::span<const Syntax> syntaxes() {
        .extensions = "cs",
        .grammar = "c_sharp",
        .queries = "dotnet/",
+       .test_signs = R"(Test|Fact\b|Theory)",
        .strings = "string_literal verbatim_string_literal raw_string_literal character_literal "
                   "interpolated_string_expression"},
       {.name = "F#", .extensions = "fs", .indentation_matters = true},

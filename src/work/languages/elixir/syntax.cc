@@ -8,6 +8,8 @@ std::span<const Syntax> syntaxes() {
        .extensions = "ex exs",
        .grammar = "elixir",
        .queries = "elixir/",
+       .test_signs = R"(test|property)",
+       .doctests = Doctests::kPromptAbove,
        .strings = "string charlist sigil quoted_atom"},
   };
   return kAll;

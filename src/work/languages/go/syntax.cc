@@ -8,6 +8,8 @@ std::span<const Syntax> syntaxes() {
        .extensions = "go",
        .grammar = "go",
        .queries = "go/",
+       .test_signs = R"(\b[XPF]?(It|Specify)\()",
+       .assertions_have_common_names = true,
        .strings = "interpreted_string_literal raw_string_literal rune_literal",
        .refuses_unused_imports = true},
   };

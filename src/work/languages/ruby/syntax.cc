@@ -8,6 +8,8 @@ std::span<const Syntax> syntaxes() {
        .extensions = "rb",
        .grammar = "ruby",
        .queries = "ruby/",
+       .test_signs = R"((?m)def test_|^\s*[xf]?(it|test|specify|example|scenario)\b)",
+       .interpreters = "ruby",
        .strings = "string heredoc_body regex subshell delimited_symbol"},
   };
   return kAll;

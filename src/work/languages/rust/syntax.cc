@@ -8,6 +8,9 @@ std::span<const Syntax> syntaxes() {
        .extensions = "rs",
        .grammar = "rust",
        .queries = "rust/",
+       .test_signs = R"(#\[[^]]*(test|quickcheck)|\bmod\s)",
+       .doctests = Doctests::kFenced,
+       .assertions_have_common_names = true,
        .strings = "string_literal raw_string_literal char_literal"},
   };
   return kAll;

@@ -8,6 +8,8 @@ std::span<const Syntax> syntaxes() {
        .extensions = "sh bash bats zsh",
        .grammar = "bash",
        .queries = "shell/",
+       .test_signs = R"(@test)",
+       .interpreters = "sh bash dash bats",
        .strings = "string raw_string ansi_c_string heredoc_body"},
   };
   return kAll;

@@ -8,6 +8,7 @@ std::span<const Syntax> syntaxes() {
        .extensions = "swift",
        .grammar = "swift",
        .queries = "swift/",
+       .test_signs = R"(Test)",
        .strings = "line_string_literal multi_line_string_literal raw_string_literal regex_literal"},
   };
   return kAll;

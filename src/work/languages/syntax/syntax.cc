@@ -22,9 +22,15 @@ const std::vector<const Syntax*>& all_syntaxes() {
   return kAll;
 }
 
-const Syntax* syntax_of(std::string_view path) {
+const Syntax* syntax_of(std::string_view path, std::string_view text) {
   for (const Syntax* syntax : all_syntaxes()) {
     if (has_listed_extension(syntax->extensions, path)) return syntax;
+  }
+  if (!text.starts_with("#!")) return nullptr;
+  std::string_view command = text.substr(0, text.find_first_of("\r\n"));
+  command = command.substr(0, command.find(" -"));
+  for (const Syntax* syntax : all_syntaxes()) {
+    if (is_listed(syntax->interpreters, command.substr(command.find_last_of("/ ") + 1))) return syntax;
   }
   return nullptr;
 }

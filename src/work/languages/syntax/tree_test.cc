@@ -34,7 +34,7 @@ TEST(SyntaxTree, QueriesApplyTheirPredicates) {
   const Tree tree(syntax_of("a.go"), "package a\nfunc helper() {}\nfunc TestA(t *testing.T) {}\n");
   const auto matches = matches_of(tree, "tests");
   std::string names;
-  for (const Match& match : matches.value()) names += match["test"] ? match["name"]->text : "";
+  for (const Match& match : matches.value()) names += match["name"] ? match["name"]->text : "";
   EXPECT_EQ(names, "TestA");
 }
 

@@ -8,6 +8,7 @@ std::span<const Syntax> syntaxes() {
        .extensions = "zig",
        .grammar = "zig",
        .queries = "zig/",
+       .test_signs = R"(test)",
        .strings = "string multiline_string character"},
   };
   return kAll;
