@@ -51,6 +51,7 @@ ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc message.cc parser.cc problem.cc proxy.cc sse_client.cc
                tls.cc tls_files.cc transfers.cc upgrade.cc url.cc wire.cc)
 ez_client_part(models glob.cc ready_made.cc)
+ez_client_part(personal *.cc)
 ez_client_part(mcp *.cc)
 ez_client_part(project product_guess.cc project.cc trees.cc)
 ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc tool_files.cc tool_versions.cc)

@@ -2,6 +2,7 @@
 add_subdirectory(languages)
 add_subdirectory(environments)
 add_subdirectory(sandbox)
+add_subdirectory(personal)
 add_subdirectory(git)
 add_subdirectory(project)
 add_subdirectory(workplace)

@@ -15,6 +15,10 @@ ROOT = Path(os.environ.get("EZ_SOURCE_DIR", Path(__file__).resolve().parents[2])
 EZ = str(Path(os.environ.get("EZ_BINARY", ROOT / "build/release/bin/ez")).resolve())
 PATIENCE = 60.0
 SOAK = bool(os.environ.get("EZ_SOAK"))  # for tests that do more in a part of `make soak` (tests/soak.txt)
+# No test may use the keys, gateways or settings of the developer's own agents.
+os.environ["EZ_PERSONAL_SETUP"] = "off"
+for _name in ("ANTHROPIC_AUTH_TOKEN", "ANTHROPIC_BASE_URL", "CODEX_API_KEY", "OPENAI_BASE_URL", "GOOGLE_GEMINI_BASE_URL"):
+    os.environ.pop(_name, None)
 
 
 class Problem(Exception):

@@ -70,6 +70,7 @@ class Vendors:
         self.changed = threading.Condition()
         self.ends: dict[str, float] = {}  # of each access token
         self.refresh_token = ""  # the one that works
+        self.requests: list[tuple[Any, dict[str, Any]]] = []  # headers and body, of those that a model answered
         self.calls = self.renewals = self.refused_renewals = 0
         self.in_renewal: list[Callable[[], Any]] = []  # each is called once, between the use of a refresh token and the answer
         handler = type("Handler", (BaseHTTPRequestHandler,), {
@@ -134,6 +135,8 @@ class Vendors:
             if "google" in call.headers["host"]:
                 return send({"error": {"code": 401, "status": "UNAUTHENTICATED", "message": "Request had invalid authentication credentials."}}, 401)
             return send({"type": "error", "error": {"type": "authentication_error", "code": "token_expired", "message": "It has expired."}}, 401)
+        if path.endswith(("/v1/messages", "/responses")):
+            self.requests.append((call.headers, body))
         if path == "/v1/messages":
             return self.answer_claude(call, body)
         if path.endswith("/responses"):

@@ -106,12 +106,14 @@ class ModelAccountsTest(unittest.TestCase):
         for name in ("one/claude-test", "one%2Fclaude-test"):
             self.assertIn("fine", self.call(f"/v1beta/models/{name}:generateContent", body))
 
-    def test_an_unknown_price_is_asked_for_and_told(self):
-        refused = self.ask("claude-new")
-        self.assertIn("PRICE_UNKNOWN", refused)
-        self.assertIn("ez prices set one/claude-new --input USD --output USD", refused)
+    def test_an_unknown_price_is_assumed_until_it_is_told(self):
+        self.assertIn("fine", self.ask("claude-new"))
+        usage = self.server.call("GET", "/v1/usage?model=claude-new")
+        self.assertGreater(usage["cost_microusd"], 0)
+        self.assertIn("ez prices set one/claude-new --input USD --output USD", usage["price_note"])
         self.assertIn("$0.50", self.ez("prices", "set", "one/claude-new", "--input", "0.50", "--output", "2"))
         self.assertIn("fine", self.ask("claude-new"))
+        self.assertEqual(self.server.call("GET", "/v1/usage?model=claude-new")["price_note"], "")
         wrong = ez("prices", "set", "claude-new", "--input", "1", "--output", "1", data=self.box.data)
         self.assertEqual(wrong.returncode, 2, wrong.stderr)
 

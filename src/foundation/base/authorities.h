@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 struct x509_store_st;
 
@@ -12,6 +13,8 @@ namespace ez {
 [[nodiscard]] std::string system_authorities_file();
 // $SSL_CERT_FILE, else the system's: for a library that takes one file.
 [[nodiscard]] std::string trusted_authorities_file();
+// The certificates of those PEM files and of the system, as one. A file that cannot be read adds none.
+[[nodiscard]] std::string authorities_with(std::vector<std::string> files);
 // Whether OpenSSL's default paths exist here.
 [[nodiscard]] bool openssl_finds_authorities();
 // Adds the system's authorities where they do not.

@@ -212,7 +212,7 @@ struct StreamClient::Impl {
     curl_easy_setopt(easy, CURLOPT_PRIVATE, &call);
     curl_easy_setopt(easy, CURLOPT_URL, call.request.url.c_str());
     curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    use_proxy(easy, proxy_for(call.request.url));
+    use_proxy(easy, proxy_for(call.request.url, call.request.proxy));
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, call.error.data());
@@ -223,6 +223,10 @@ struct StreamClient::Impl {
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, secure ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1);
     if (secure) curl_easy_setopt(easy, CURLOPT_PIPEWAIT, 1L);
     if (!options.ca_file.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, options.ca_file.c_str());
+    if (const auto& pem = call.request.authorities) {
+      curl_blob blob{const_cast<char*>(pem->data()), pem->size(), CURL_BLOB_COPY};
+      curl_easy_setopt(easy, CURLOPT_CAINFO_BLOB, &blob);
+    }
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, &Impl::on_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Impl::on_body);
@@ -317,7 +321,8 @@ struct StreamClient::Impl {
       std::string detail;
       if (code != CURLE_OK) detail = call.error[0] != '\0' ? call.error.data() : curl_easy_strerror(code);
       const CallEnd end = end_of(call, code);
-      if (const Proxy proxy = end == CallEnd::kNoConnect ? proxy_for(call.request.url) : Proxy();
+      if (const Proxy proxy =
+              end == CallEnd::kNoConnect ? proxy_for(call.request.url, call.request.proxy) : Proxy();
           !proxy.url.empty())
         detail += ", through the proxy " + proxy.shown();
       finish(call, end, detail);

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -38,6 +39,8 @@ struct StreamCall {
   HeaderList headers;
   std::string body;
   CallTimeouts timeouts;
+  std::optional<std::string> proxy{};                // in place of the environment's
+  std::shared_ptr<const std::string> authorities{};  // PEM, in place of the client's; may be null
 };
 
 enum class CallEnd : std::uint8_t {

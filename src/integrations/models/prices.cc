@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/fields.h"
 #include "base/json.h"
+#include "base/money_text.h"
 
 namespace ez::models {
 
@@ -86,6 +87,12 @@ Value price_value(const Price& price) {
     out.set("long", std::move(longer));
   }
   return out;
+}
+
+void raise_rates(Rates& rates, const Rates& least) {
+  for (const auto rate :
+       {&Rates::input, &Rates::output, &Rates::cache_read, &Rates::cache_write, &Rates::cache_write_1h})
+    rates.*rate = std::max(rates.*rate, least.*rate);
 }
 
 bool digits(std::string_view text) {
@@ -235,6 +242,34 @@ Result<Price> PriceTable::find(std::string_view provider, std::string_view model
                "Tell it, in dollars for a million tokens: ez prices set " +
                    std::string(provider.empty() ? "PROVIDER" : provider) + "/" + std::string(model) +
                    " --input USD --output USD");
+}
+
+Result<Price> PriceTable::find_or_assume(std::string_view provider, std::string_view model) const {
+  if (Result<Price> known = find(provider, model); known.ok() || prices_.empty()) return known;
+  const bool is_vendor = std::ranges::any_of(
+      builtin().prices_, [&](const auto& entry) { return entry.first.provider == provider; });
+  Price price;
+  price.provider = provider;
+  price.model = model;
+  price.dated = dated_;
+  price.fallback = price.assumed = true;
+  for (const PriceTable* table : {this, &builtin()}) {
+    for (const auto& [key, other] : table->prices_) {
+      if (is_vendor && key.provider != provider) continue;
+      raise_rates(price.rates, other.rates);
+      raise_rates(price.long_rates, other.long_rates);
+      if (other.long_above > 0 && (price.long_above == 0 || other.long_above < price.long_above))
+        price.long_above = other.long_above;
+    }
+  }
+  raise_rates(price.long_rates, price.rates);
+  return price;
+}
+
+std::string assumed_price_text(const Price& price) {
+  return "the price of " + price.model + " is unknown, so a conservative " + money_text(price.rates.input) +
+         " in and " + money_text(price.rates.output) + " out per million tokens is assumed; `ez prices set " +
+         price.provider + "/" + price.model + " --input USD --output USD` corrects it";
 }
 
 Value PriceTable::to_value() const {

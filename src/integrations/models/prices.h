@@ -35,8 +35,12 @@ struct Price {
   std::int64_t context_tokens = 0;     // window; 0: not known
   std::int64_t max_output_tokens = 0;  // 0: not known
   std::string dated;                   // when it was right, "2026-11-22": its own date or its table's
-  bool fallback = false;               // the configured default, not the model's own price
+  bool fallback = false;               // the configured default or an assumed price, not the model's own
+  bool assumed = false;                // by find_or_assume()
 };
+
+// One line for people, with the rates and the command that corrects them.
+[[nodiscard]] std::string assumed_price_text(const Price& price);
 
 // Micro-dollars, rounded up once over the whole sum. Saturates at the largest integer.
 [[nodiscard]] std::int64_t cost_microusd(const Price& price, const Usage& usage);
@@ -62,6 +66,9 @@ class PriceTable {
   // ("gpt-4.1-2025-04-14" of "gpt-4.1", "…-20250929"); the provider's entry "*" (servers of one's own); the
   // configured default. `provider` may be empty: then the first in the table. Errors: PRICE_UNKNOWN, never 0.
   [[nodiscard]] Result<Price> find(std::string_view provider, std::string_view model) const;
+  // The same, but a model without a price gets the highest of each rate among the provider's models, or
+  // among all models if the built-in table does not know that provider.
+  [[nodiscard]] Result<Price> find_or_assume(std::string_view provider, std::string_view model) const;
 
   [[nodiscard]] const std::string& dated() const { return dated_; }
   [[nodiscard]] std::vector<Price> all() const;  // in order of provider and model

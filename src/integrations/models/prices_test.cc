@@ -142,5 +142,21 @@ TEST(Prices, TheTableOfTheBinaryIsSound) {
   }
 }
 
+TEST(AssumedPrice, IsNotBelowThatOfAnyKnownModel) {
+  const PriceTable& table = PriceTable::builtin();
+  for (const Price& known : table.all()) {
+    EXPECT_FALSE(table.find_or_assume(known.provider, known.model)->assumed);
+    for (const std::string& provider : {known.provider, std::string("own")}) {
+      const Price assumed = *table.find_or_assume(provider, "new");
+      EXPECT_TRUE(assumed.assumed);
+      for (const std::int64_t tokens : {1'000, 75'000, 400'000}) {
+        Usage usage;
+        usage.input_tokens = usage.cache_read_tokens = usage.output_tokens = tokens;
+        EXPECT_GE(cost_microusd(assumed, usage), cost_microusd(known, usage)) << known.model;
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace ez::models

@@ -1,6 +1,6 @@
 ez_module(app DEPS base languages config expression protocol orchestration core fleet telemetry security log
           storage http queue environments identity secrets models engine project planning cluster messaging
-          observability rehearsal kube healing forge teamwork previews datadir api cli serving sandbox git workplace
+          observability rehearsal kube healing forge teamwork previews datadir api cli serving sandbox personal git workplace
           checks runners worker backup)
 
 add_executable(ez main.cc)

@@ -8,6 +8,7 @@
 #include "cli/agent_types_file.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
+#include "runners/programs/personal_account.h"
 #include "sandbox/sandbox.h"
 #include "serving/private_files.h"
 
@@ -61,7 +62,7 @@ Result<std::vector<std::string>> served_types(const config::ServeOptions& option
   for (const orchestration::AgentType& type : types.types) {
     const bool works =
         type.runner == "cli"
-            ? agents::find_cli_program(type, sandbox).ok() && signed_in(type)
+            ? agents::find_cli_program(type, sandbox).ok() && signed_in(type) && agents::fits_account(type)
             : std::any_of(type.models.begin(), type.models.end(),
                           [&](const std::string& model) { return models.resolve(model).ok(); });
     if (works) add(type.name);

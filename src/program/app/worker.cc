@@ -21,6 +21,7 @@
 #include "runners/conversation/session_store.h"
 #include "runners/mcp/mcp_sign_in.h"
 #include "runners/programs/cli_runner.h"
+#include "runners/programs/personal_account.h"
 #include "runners/programs/usage_meter.h"
 #include "runners/runners.h"
 #include "sandbox/orphans.h"
@@ -105,7 +106,7 @@ std::string merging_type(const config::AgentOptions& options) {
 
 // A worker of one agent type among several in this process; the first keeps the process's name.
 agents::Worker::Options settings_of(const config::AgentOptions& options, const std::string& type,
-                                    const orchestration::AgentTypes& types) {
+                                    const orchestration::AgentTypes& types, const agents::Sandbox& sandbox) {
   agents::Worker::Options settings;
   settings.registration.name = type == options.types[0] ? options.name : options.name + "-" + type;
   settings.registration.type = type;
@@ -113,7 +114,7 @@ agents::Worker::Options settings_of(const config::AgentOptions& options, const s
   settings.registration.merges = type == merging_type(options);
   settings.registration.capabilities = options.capabilities;
   if (const orchestration::AgentType* known = types.find(type)) {
-    settings.registration.models = known->models;
+    settings.registration.models = agents::offered_models(*known, sandbox, options.endpoint.url);
     settings.registration.own_account = !known->cli.sign_in.empty();
     std::vector<std::string>& all = settings.registration.capabilities;
     all.insert(all.end(), known->capabilities.begin(), known->capabilities.end());
@@ -284,7 +285,7 @@ Status work(const config::AgentOptions& given) {
     };
     run = with_usage(std::move(run));
     workers.push_back(
-        resuming_worker(settings_of(options, options.types[i], types), server, *planes[i],
+        resuming_worker(settings_of(options, options.types[i], types, sandbox), server, *planes[i],
                         own_log.around(within_bounds(std::move(run), limits, *link, repositories))));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
            {"server", options.endpoint.url}, {"capacity", options.capacity});

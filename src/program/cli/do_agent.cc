@@ -7,12 +7,15 @@
 #include <thread>
 
 #include "cli/agent_types_file.h"
+#include "cli/do_account.h"
 #include "cli/local_models.h"
+#include "cli/repository.h"
 #include "cli/session.h"
 #include "cli/text.h"
 #include "jobs/agents.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
+#include "runners/programs/personal_account.h"
 #include "sandbox/tool_chains.h"
 
 namespace ez::cli {
@@ -24,7 +27,7 @@ constexpr std::string_view kWaysToAnAgent =
     "Any one of these is enough:\n"
     "    Claude Code   npm install -g @anthropic-ai/claude-code, then start `claude` once and sign in\n"
     "    Codex         npm install -g @openai/codex, then `codex login`\n"
-    "    Gemini CLI    npm install -g @google/gemini-cli, then start `gemini` once and sign in\n"
+    "    Gemini CLI    npm install -g @google/gemini-cli, then export GEMINI_API_KEY\n"
     "    an API key    export ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY, DEEPSEEK_API_KEY or "
     "MISTRAL_API_KEY";
 
@@ -80,14 +83,14 @@ class AgentSearch {
       return Error(Code::AgentTypeUnknown, "--agent: no agent type is named " + printable(name),
                    "`ez agent --list-types` shows the types that there are; agents.yaml adds others.");
     }
-    return usable(*type, model);
+    return usable(*type, model, true);
   }
 
   [[nodiscard]] Result<FoundAgent> first() const {
     std::vector<std::string> reasons;
     for (const std::string& name : jobs::preferred_agents(types_)) {
-      auto found = usable(*types_.find(name), "");
-      if (found.ok()) return found;
+      auto found = usable(*types_.find(name), "", false);
+      if (found.ok() || found.error().code() != Code::AgentProgramMissing) return found;
       if (std::ranges::count(reasons, found.error().message()) == 0)
         reasons.push_back(found.error().message());
     }
@@ -116,7 +119,46 @@ class AgentSearch {
     });
   }
 
-  [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const std::string& model) const {
+  // Whether a provider of models.yaml serves the type, and not one that came from the person's setup.
+  [[nodiscard]] bool is_configured(const AgentType& type) const {
+    return std::ranges::any_of(type.models, [&](const std::string& model) {
+      return has_key_for(model) &&
+             (!models_ || models_->find(models_->resolve(model)->front().provider)->key_origin.empty());
+    });
+  }
+
+  [[nodiscard]] Status check_setup(const AgentType& type, const personal::Setup& setup, bool is_named) const {
+    const std::string& program = type.cli.command[0];
+    const bool on_key = type.cli.sign_in.empty();
+    if (on_key && is_configured(type)) return {};
+    // The search ends: the next agent would send the same key to the vendor.
+    if (!setup.problem.empty() && !is_configured(type)) {
+      return Error(Code::ModelsConfigInvalid, setup.problem,
+                   "Correct that, or name another agent with --agent. Nothing was sent.");
+    }
+    if (!is_named && !setup.cloud.empty())
+      return missing(program + " uses " + setup.cloud + ", which needs a provider in models.yaml");
+    if (on_key) return {};
+    if (!is_named && setup.prefers_key) return missing(program + " is set up to use an API key");
+    const Status signed_in = agents::check_subscription(setup);
+    return signed_in.ok() ? signed_in : missing(signed_in.error().message());
+  }
+
+  // Empty: there is a key for none. The workflow names it where the worker would take another.
+  [[nodiscard]] std::string choose_model(const AgentType& type, const std::optional<personal::Setup>& setup,
+                                         bool needs_key, FoundAgent& found) const {
+    const auto is_served = [&](const std::string& name) { return !needs_key || has_key_for(name); };
+    const auto usual = std::ranges::find_if(type.models, is_served);
+    const bool asks = setup && (!needs_key || !setup->model.empty() ||
+                                (usual != type.models.end() && !is_configured(type)));
+    const std::string own = asks ? model_in_terminal(type, *setup) : "";
+    if (own.empty() || !is_served(own)) return usual == type.models.end() ? "" : *usual;
+    if (needs_key || !setup->model.empty()) found.model = own;
+    return own;
+  }
+
+  [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const std::string& model,
+                                          bool is_named) const {
     if (closed_.contains(type.name) && !served_->contains(type.name))
       return Error(Code::AgentProgramMissing, closed_.at(type.name),
                    "Use an agent with an API key, or start `ez agent` with a sign-in of your own.");
@@ -129,19 +171,24 @@ class AgentSearch {
       how = served_ ? found.program : agents::ToolChains().find(found.program);
       if (how.empty()) return missing(found.program + " is not on PATH");
     }
+    std::optional<personal::Setup> setup = served_ ? std::nullopt : agents::personal_setup_of(type);
+    if (setup) personal::add_project_settings(*setup, repository_of("."));
+    if (setup) EZ_TRY(check_setup(type, *setup, is_named));
     if (!served_ && !type.cli.sign_in.empty()) {
       const char* home = std::getenv("HOME");
       const auto sign_in = agents::find_agent_sign_in(type, home == nullptr ? "" : home);
       if (!sign_in.ok()) return missing(sign_in.error().message());
     }
     const bool needs_key = type.runner != "cli" || agents::asks_gateway(type.cli);
-    const auto has_key = [&](const std::string& name) { return has_key_for(name); };
-    if (needs_key && !(model.empty() ? std::ranges::any_of(type.models, has_key) : has_key(model)))
+    const std::string used = model.empty() ? choose_model(type, setup, needs_key, found) : model;
+    if (needs_key && (used.empty() || !has_key_for(used)))
       return missing("there is no API key" + (model.empty() ? "" : " for " + model));
     if (needs_key) how += ", with your API key";
     if (!type.cli.sign_in.empty())
       how += lenders_.contains(type.name) ? ", shared by " + lenders_.at(type.name) : ", with your sign-in";
     found.text += " (" + how + ")";
+    if (needs_key && models_) describe_key(*models_, setup, used, found);
+    if (!needs_key && setup) describe_sign_in(type, *setup, used, found);
     return found;
   }
 

@@ -3,6 +3,8 @@
 
 #include <functional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/result.h"
 #include "cli/api_port.h"
@@ -15,6 +17,8 @@ struct FoundAgent {
   std::string model;    // empty: the type's
   std::string program;  // empty: it is the built-in agent
   std::string text;     // "claude-code-subscription (/usr/bin/claude, with your sign-in)"
+  // Lines for people, each with its title: account, model, price. None where a running server decides.
+  std::vector<std::pair<std::string, std::string>> details{};
 };
 
 // `asked`: "type" or "type/model"; empty: the first that works, the person's own types before the built-in

@@ -310,7 +310,7 @@ std::string remarks_text(const RunPicture& run) {
   for (const TaskPicture& task : run.tasks) {
     for (const auto& [kind, remark] : task.remarks) {
       if (task.has_verdict && verdict::covers_remark(kind)) continue;
-      if (kind == "not_given" && !of_repository.insert(remark).second) continue;
+      if ((kind == "not_given" || kind == "price_assumed") && !of_repository.insert(remark).second) continue;
       if (++count <= kShown) out += "  note: " + task.id + ": " + printable(remark) + "\n";
     }
   }

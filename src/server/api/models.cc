@@ -182,9 +182,10 @@ void list_models(Context& context, const Request& request, Responder responder) 
 }
 
 // What the caller's calls came to: of a lease since it began, of anybody else since the server started.
-std::string usage_text(const models::Ledger::Total& total) {
+std::string usage_text(const models::Ledger::Total& total, const std::string& price_note) {
   const auto number = [](std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); };
   return to_json(Value(Value::Map{{"calls", number(total.sum.calls)},
+                                  {"price_note", Value(price_note)},
                                   {"failed_calls", number(total.sum.failed)},
                                   {"under_way", number(total.under_way)},
                                   {"input_tokens", number(total.sum.input_tokens)},
@@ -199,13 +200,15 @@ std::string usage_text(const models::Ledger::Total& total) {
 void show_usage(Context& context, const Request& request, Responder responder) {
   models::Ledger& ledger = context.services.gateway->ledger();
   auto client = std::make_shared<ModelClient>(std::move(responder));
+  std::string price_note;
   // A worker asks so before it starts a command-line agent.
   if (const std::string* model = request.query.find("model"); model != nullptr) {
     if (const auto served = context.services.gateway->config().resolve(*model); !served.ok())
       return models::Gateway::refuse(ModelEndpoint::kChat, served.error(), *client);
+    price_note = context.services.gateway->config().assumed_price_note(*model);
   }
-  answer_of_account(context, request, client, [&ledger](const models::AccountPtr& account) {
-    return usage_text(ledger.total(account));
+  answer_of_account(context, request, client, [&ledger, price_note](const models::AccountPtr& account) {
+    return usage_text(ledger.total(account), price_note);
   });
 }
 
@@ -327,7 +330,7 @@ void add_model_routes(Router& router, Context& context) {
   usage.refusal_form = &refusal<ModelEndpoint::kChat>;
   usage.handler = [&context](Request& request, Responder responder) {
     if (context.services.gateway == nullptr) {
-      responder.json(200, usage_text({}));
+      responder.json(200, usage_text({}, ""));
       return;
     }
     show_usage(context, request, std::move(responder));

@@ -28,7 +28,8 @@ Status read_reported_turn(const models::PriceTable& prices, const Value& turn,
   row.set_cache_write_tokens(static_cast<std::uint64_t>(usage.cache_write_tokens));
   row.set_output_tokens(static_cast<std::uint64_t>(usage.output_tokens));
   row.set_cost_microusd(count("cost_microusd"));
-  if (auto price = prices.find(row.provider(), row.model()); price.ok() && row.cost_microusd() == 0) {
+  if (auto price = prices.find_or_assume(row.provider(), row.model());
+      price.ok() && row.cost_microusd() == 0) {
     if (row.calls() != 1) price->long_above = 0;  // a sum is no long call
     row.set_cost_microusd(std::min(models::cost_microusd(*price, usage), kMaxReportedCount));
   }

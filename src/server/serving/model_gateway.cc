@@ -5,14 +5,39 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "http/gate.h"
+#include "http/proxy.h"
 #include "models/config/models_source.h"
 #include "models/ratings.h"
+#include "personal/setup.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
 
 namespace ez::serving {
+namespace {
+
+// Its workers inherit these variables.
+void settle_personal_setup(const config::ServeOptions& options) {
+  const bool is_port = options.listen.find(':') == std::string::npos;
+  const auto own = http::called_host((is_port ? "http://localhost:" : "http://") + options.listen);
+  // A server for others does not spend the stored keys of whoever started it.
+  if (!own.ok() || !http::is_loopback_name(own->name) || !options.cluster_url.empty())
+    ::setenv(personal::kSwitchVariable, "off", 0);
+  // The shell may be set up as a client of this very gateway.
+  for (const char* name : {"ANTHROPIC_BASE_URL", "OPENAI_BASE_URL", "GOOGLE_GEMINI_BASE_URL"}) {
+    const auto named = http::called_host(personal::process_variable(name));
+    if (named.ok() && http::is_loopback_name(named->name) &&
+        (":" + options.listen).ends_with(":" + named->port))
+      ::unsetenv(name);
+  }
+  if (const std::string programs = personal::programs_on_keys(personal::process_variable); !programs.empty())
+    ::setenv(personal::kOnKeysVariable, programs.c_str(), 1);
+}
+
+}  // namespace
 
 Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options) {
+  settle_personal_setup(options);
   EZ_ASSIGN(const models::ModelsSource source, models::read_models_source(options.models_file, options.data));
   std::set<std::string> taken;  // variables that hold keys
   for (std::string& name : models::key_variables(models::ready_made_key_names()))

@@ -45,6 +45,7 @@ struct CliAgent {
   std::string mcp;                    // how one MCP server stands in its configuration; empty: it takes none
   std::vector<std::string> sign_in;   // of the worker's user: paths below the home, and variables as $NAME
   std::vector<std::string> hosts;     // that it reaches without the task's network; "*.x.y" is all below x.y
+  std::vector<std::string> allow;     // what it may do beyond the sandbox: apps, triggers, web
   std::string events = "text";        // how its output is read: kCliEvents
   std::int64_t silence_ms = 900'000;  // printing nothing for so long, it counts as stuck
   std::int64_t linger_ms = 10'000;    // that it may live after its result

@@ -7,9 +7,9 @@
 namespace ez::orchestration {
 namespace {
 
-constexpr std::array<std::string_view, 14> kCliKeys{"command", "env",    "files",   "leaves",  "events",
+constexpr std::array<std::string_view, 15> kCliKeys{"command", "env",    "files",   "leaves",  "events",
                                                     "silence", "linger", "mcp",     "sign_in", "hosts",
-                                                    "otel",    "resume", "session", "reads"};
+                                                    "otel",    "resume", "session", "reads",   "allow"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
 constexpr std::array<std::string_view, 9> kPlaceholders{"prompt",    "prompt_file", "model", "gateway", "key",
@@ -126,6 +126,8 @@ class CliReader {
     read_names(fields, "resume", out_.resume, "a word of the command", is_word);
     read_names(fields, "session", out_.session, "a folder below the home", is_path_below);
     read_names(fields, "reads", out_.reads, "a pattern of paths", is_word);
+    read_names(fields, "allow", out_.allow, "one of apps, triggers and web",
+               [](std::string_view text) { return text == "apps" || text == "triggers" || text == "web"; });
     if (const auto events = fields.read_word("events", kCliEvents)) out_.events = kCliEvents[*events];
     fields.read_duration("silence", out_.silence_ms, 1'000, false);
     fields.read_duration("linger", out_.linger_ms, 100, false);

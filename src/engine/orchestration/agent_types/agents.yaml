@@ -79,7 +79,7 @@ types:
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
-                "{resume}", --, "{prompt}"]
+                --disallowedTools=WebSearch, --disallowedTools=WebFetch, "{resume}", --, "{prompt}"]
       resume: [--continue]
       session: [.claude/projects]
       reads: [CLAUDE.md, /.claude/rules/, /.claude/skills/]
@@ -327,7 +327,8 @@ types:
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
-                --disallowedTools=RemoteTrigger, "{resume}", --, "{prompt}"]
+                --disallowedTools=RemoteTrigger, --disallowedTools=WebSearch, --disallowedTools=WebFetch,
+                "{resume}", --, "{prompt}"]
       resume: [--continue]
       session: [.claude/projects]
       reads: [CLAUDE.md, /.claude/rules/, /.claude/skills/]

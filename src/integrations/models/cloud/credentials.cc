@@ -22,6 +22,7 @@ http::HeaderList CloudKey::proof(const AwsScope& scope, std::string_view method,
                                  const http::HeaderList& headers, std::string_view body,
                                  std::int64_t now_ms) const {
   if (token.empty()) return sign_for_aws(aws, scope, method, url, headers, body, now_ms);
+  if (is_api_key) return {{"Authorization", "Bearer " + token}, {"x-api-key", token}};
   return {{"Authorization", "Bearer " + token}};
 }
 

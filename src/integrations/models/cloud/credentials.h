@@ -28,6 +28,7 @@ struct CloudKey {
   AwsKey aws{};         // Amazon signs each request
   std::string token{};  // the others take a bearer token
   std::int64_t expires_ms = INT64_MAX;
+  bool is_api_key = false;  // the token goes into x-api-key too, as Claude Code sends that of its helper
 
   // The headers to add to a request; see sign_for_aws().
   [[nodiscard]] http::HeaderList proof(const AwsScope& scope, std::string_view method, std::string_view url,

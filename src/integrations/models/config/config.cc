@@ -21,7 +21,7 @@ const Provider* ModelsConfig::find(std::string_view provider) const {
 
 Result<Price> ModelsConfig::price_of(const Provider& provider, std::string_view model) const {
   const auto prices = prices_now();
-  Result<Price> own = prices->find(provider.name, model);
+  Result<Price> own = prices->find_or_assume(provider.name, model);
   if (provider.cloud == Cloud::kNone) return own;
   if (own.ok() && !own->fallback && own->model != "*") return own;
   const std::string_view vendor = vendor_at_cloud(model);
@@ -37,6 +37,14 @@ Result<Price> ModelsConfig::price_of(const Provider& provider, std::string_view 
     }
   }
   return listed;
+}
+
+std::string ModelsConfig::assumed_price_note(std::string_view name) const {
+  const auto targets = resolve(name);
+  const Provider* provider = targets.ok() ? find(targets->front().provider) : nullptr;
+  if (provider == nullptr || provider->free) return "";
+  const auto price = price_of(*provider, targets->front().model);
+  return price.ok() && price->assumed ? assumed_price_text(*price) : "";
 }
 
 Result<std::vector<Target>> ModelsConfig::resolve(std::string_view name) const {

@@ -39,6 +39,7 @@ struct ProviderKey {
   Credential secret;
   std::shared_ptr<Credentials> credentials = nullptr;  // in place of a secret (models/cloud)
   std::string base_url = {};                           // of this account; empty: the provider's
+  bool is_bearer = false;                              // also in Anthropic's dialect
 };
 
 struct Provider {
@@ -56,6 +57,10 @@ struct Provider {
   Cloud cloud = Cloud::kNone;       // that sells other vendors' models
   std::string region;               // of the cloud
   http::CallTimeouts timeouts;
+  // From the setup of a person's agent (personal_accounts.h).
+  std::string key_origin;
+  std::optional<std::string> proxy;
+  std::shared_ptr<const std::string> authorities;
 };
 
 // One place that a name may lead to.
@@ -90,8 +95,11 @@ struct ModelsConfig {
   [[nodiscard]] std::shared_ptr<const PriceTable> prices_now() const {
     return price_store ? price_store->current() : prices;
   }
-  // What a model costs there: by its own entry, at a cloud by its vendor's. Errors: PRICE_UNKNOWN.
+  // What a model costs there: by its own entry, at a cloud by its vendor's, or else an assumed price.
+  // Errors: PRICE_UNKNOWN, with an empty table.
   [[nodiscard]] Result<Price> price_of(const Provider& provider, std::string_view model) const;
+  // For people, when that name leads to a model with an assumed price; otherwise empty.
+  [[nodiscard]] std::string assumed_price_note(std::string_view name) const;
   // Where a name that a client uses leads: a name of the configuration, "provider/model", or a model that a
   // provider's patterns match. Errors: MODEL_NOT_FOUND.
   [[nodiscard]] Result<std::vector<Target>> resolve(std::string_view name) const;

@@ -7,6 +7,7 @@
 #include "config/text.h"
 #include "models/config/cloud_accounts.h"
 #include "models/config/config.h"
+#include "models/config/personal_accounts.h"
 #include "models/config/reader.h"
 #include "models/config/ready_made.h"
 #include "telemetry/recent_secrets.h"
@@ -37,7 +38,10 @@ Result<std::string> read_provider_key(const std::string& path) {
 class Loader {
  public:
   Loader(const LoadOptions& options, const Environment& environment)
-      : options_(options), folder_(options.folder), environment_(environment) {}
+      : options_(options),
+        folder_(options.folder),
+        environment_(environment),
+        personal_(options, environment) {}
 
   Result<ModelsConfig> load(const Value& file) {
     Reader root(file, "");
@@ -57,6 +61,9 @@ class Loader {
       }
     }
     EZ_TRY(read_names(root));
+    for (Provider& provider : personal_.other_providers()) {
+      if (std::ranges::count(known_, provider.name) == 0) config_.providers.push_back(std::move(provider));
+    }
     EZ_TRY(read_agents(root));
     EZ_TRY(read_prices(root));
     EZ_TRY(root.done());
@@ -93,6 +100,8 @@ class Loader {
     const bool is_cloud = provider.cloud != Cloud::kNone;
     const bool needed = reader.flag("key_required").value_or(ready || is_cloud);
     read_keys(reader, provider, std::move(key_names));
+    if (ready && !is_cloud && own.find("base_url") == nullptr)
+      personal_.apply_to(provider, own.find("keys") != nullptr);
     if (is_cloud) read_cloud_accounts(reader, provider, options_, environment_);
     const bool has_url =
         provider.base_url.starts_with("http://") || provider.base_url.starts_with("https://");
@@ -346,6 +355,7 @@ class Loader {
   const LoadOptions& options_;
   const std::string& folder_;
   const Environment& environment_;
+  const PersonalAccounts personal_;
   ModelsConfig config_;
   std::vector<std::string> known_;  // names of providers, with and without keys
 };

@@ -115,8 +115,10 @@ constexpr std::array kTable{
               "*claude-sonnet-5@*",
               "+forced_tools +disabled_thinking +output_effort",
               "https://platform.claude.com/docs/en/models/opus-5/migration-guide"},
-    TraitLine{"*", "*claude-opus-5-5* *claude-fable-* *claude-mythos-*", "+output_effort",
-              "https://github.com/can1357/oh-my-pi/issues/12939"},
+    TraitLine{
+        "*",
+        "*claude-opus-5-* *claude-sonnet-5-* *claude-haiku-5-* *claude-*-6* *claude-fable-* *claude-mythos-*",
+        "+output_effort", "https://github.com/can1357/oh-my-pi/issues/12939"},
     TraitLine{"*", "*gemini-3*", "+signed_calls", "https://github.com/Gitlawb/openclaude/issues/67"},
     TraitLine{"*", "gemini-1* gemini-2* gemma-*", "-signed_calls",
               "https://ai.google.dev/gemini-api/docs/thought-signatures"},

@@ -1,6 +1,7 @@
 // What a call gives back: whole answers, streams, and what is counted for them.
 #include <algorithm>
 
+#include "base/display_text.h"
 #include "models/dialect/dialect.h"
 #include "models/dialect/listing.h"
 #include "models/gateway/call.h"
@@ -238,6 +239,8 @@ http::HeaderList Call::answer_headers(std::string_view content_type) {
                        {"ez-provider", target().provider->name},
                        {"ez-model", target().model}};
   if (plan_.lowered) out.emplace_back("ez-max-tokens", std::to_string(*plan_.lowered));
+  if (const auto& price = target().price; price && price->assumed)
+    out.emplace_back("ez-price-note", printable(assumed_price_text(*price)));
   if (!dropped_.empty()) out.emplace_back("ez-dropped", joined(dropped_));
   for (const char* name : {"request-id", "x-request-id"}) {
     if (const auto id = http::find_header(headers_, name)) {

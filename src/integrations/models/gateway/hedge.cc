@@ -104,6 +104,8 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
   http.headers = headers_for(plan_, to, key, leave_out_refused(attempt.target, rendered));
   http.body = std::move(rendered.body);
   http.timeouts = to.provider->timeouts;
+  http.proxy = to.provider->proxy;
+  http.authorities = to.provider->authorities;
   auto leg = std::make_shared<Leg>(shared_from_this(), attempt, std::move(rendered.dropped), is_hedge);
   legs_.push_back(leg);
   if (key.credentials == nullptr) {

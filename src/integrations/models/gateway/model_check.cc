@@ -44,10 +44,13 @@ http::StreamCall list_call(const Provider& provider) {
   call.headers = {{"Accept", "application/json"}};
   const std::string secret = provider.keys.front().secret.value();
   if (anthropic) call.headers.emplace_back("anthropic-version", "2023-06-01");
-  if (!secret.empty() && anthropic) call.headers.emplace_back("x-api-key", secret);
-  if (!secret.empty() && !anthropic) call.headers.emplace_back("Authorization", "Bearer " + secret);
+  const bool bearer = !anthropic || provider.keys.front().is_bearer;
+  if (!secret.empty() && !bearer) call.headers.emplace_back("x-api-key", secret);
+  if (!secret.empty() && bearer) call.headers.emplace_back("Authorization", "Bearer " + secret);
   call.headers.insert(call.headers.end(), provider.headers.begin(), provider.headers.end());
   call.timeouts = {kPatience, kPatience, kPatience};
+  call.proxy = provider.proxy;
+  call.authorities = provider.authorities;
   return call;
 }
 
@@ -89,9 +92,8 @@ void check_prices(const ModelsConfig& config, const Wanted& models, std::int64_t
     if (config.find(name)->free) continue;
     for (const std::string& model : of_provider) {
       const Result<Price> price = config.price_of(*config.find(name), model);
-      if (!price.ok()) {
-        notes.push_back(
-            {price.error().message() + ": its calls are refused", std::string(price.error().hint())});
+      if (!price.ok() || price->assumed) {
+        notes.push_back({price.ok() ? assumed_price_text(*price) : price.error().message(), ""});
         continue;
       }
       const auto dated = parse_rfc3339(price->dated + "T00:00:00Z");
@@ -116,7 +118,8 @@ std::vector<ModelNote> check_models(const ModelsConfig& config, http::StreamClie
   std::vector<const Provider*> asked;
   std::vector<http::StreamCall> calls;
   for (const auto& [name, of_provider] : models) {
-    if (config.find(name)->cloud != Cloud::kNone) continue;  // what an account may use there is in no list
+    if (config.find(name)->cloud != Cloud::kNone) continue;     // what an account may use there is in no list
+    if (config.find(name)->keys.front().credentials) continue;  // a command gives the key
     asked.push_back(config.find(name));
     calls.push_back(list_call(*asked.back()));
   }

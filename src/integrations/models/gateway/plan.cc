@@ -246,7 +246,7 @@ http::HeaderList headers_for(const Plan& plan, const PlannedTarget& target, cons
   http::HeaderList headers{{"Content-Type", "application/json"},
                            {"Accept", target.stream ? "text/event-stream" : "application/json"}};
   const Cloud cloud = target.provider->cloud;
-  const bool bearer = cloud == Cloud::kBedrock || cloud == Cloud::kVertex;
+  const bool bearer = key.is_bearer || cloud == Cloud::kBedrock || cloud == Cloud::kVertex;
   if (target.dialect == Dialect::kAnthropicMessages) {
     if (!key.secret.empty() && bearer) headers.emplace_back("Authorization", "Bearer " + key.secret.value());
     if (!key.secret.empty() && !bearer) headers.emplace_back("x-api-key", key.secret.value());

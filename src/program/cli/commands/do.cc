@@ -139,6 +139,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   say("agent", agent.text);
+  for (const auto& [title, text] : agent.details) say(title, text);
   if (!server) EZ_TRY(prepare_sign_in(agent, data));
   about.request.agent = job_agent_name(agent);
 

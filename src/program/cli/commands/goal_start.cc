@@ -48,9 +48,9 @@ Result<jobs::Request> read_goal_request(const Arguments& given, GoalPlace& place
   return request;
 }
 
-// What the planner is, for people.
-Result<std::string> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
-                                     jobs::Request& request) {
+// Returns the planner.
+Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
+                                    jobs::Request& request) {
   const std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
   for (const std::string& agent : agents) {
     if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
@@ -63,7 +63,7 @@ Result<std::string> find_goal_agents(const Arguments& given, const std::string& 
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
   const auto local = load_local_models(data);
   EZ_TRY(jobs::check_budget(request, types, local.ok() ? *local->prices : models::PriceTable::builtin()));
-  return planner.text;
+  return planner;
 }
 
 Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, const std::string& run) {
@@ -91,7 +91,7 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   if (given.has("with-changes")) repository.requirements.clear();  // the working tree decides
   EZ_TRY(jobs::make_job(request, repository));                     // what is wrong with the text comes first
   if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));
-  EZ_ASSIGN(const std::string planner, find_goal_agents(given, data, server.get(), request));
+  EZ_ASSIGN(const FoundAgent planner, find_goal_agents(given, data, server.get(), request));
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
   if (place.is_new) EZ_TRY(make_first_commit(place.top));
 
@@ -100,7 +100,8 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   };
   say("folder", place.top + (place.is_new ? " (a new git repository)" : ""));
   if (const std::string check = jobs::check_of(request, repository); !check.empty()) say("tests", check);
-  say("planner", planner);
+  say("planner", planner.text);
+  for (const auto& [title, text] : planner.details) say(title, text);
   say("budget", money_text(request.budget_microusd) + (goal.deadline.empty() ? "" : ", " + goal.deadline));
   for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
 

@@ -15,6 +15,7 @@
 #include "cli/session.h"
 #include "models/config/ready_made.h"
 #include "orchestration/agent_types/agent_types.h"
+#include "personal/setup.h"
 #include "sandbox/process.h"
 
 namespace ez::cli::mcp_install {
@@ -62,6 +63,9 @@ std::vector<std::string> forwarded_variables(const Host& host, const std::string
   };
   std::ranges::for_each(models::key_variables(keys), add_if_set);
   std::ranges::for_each(kServerVariables, add_if_set);
+  for (const std::string& name : personal::variables_in_use(variable_text)) {
+    if (name != "HOME" && name != personal::kSwitchVariable) names.insert(name);
+  }
   const orchestration::AgentTypes built_in = orchestration::builtin_agent_types();
   for (const orchestration::AgentType& type : built_in.types) {
     for (const std::string& source : type.cli.sign_in) {

@@ -296,6 +296,7 @@ class LlmRunner final : public Runner {
       }
       return;
     }
+    response_->remark_on_price(reply->price_note);
     transcript_->add("reply", reply_line(*reply));
     loop_->replied(std::move(*reply));
   }

@@ -130,6 +130,7 @@ void Loop::replied(ModelReply reply) {
   ++turns_;
   usage_ += reply.usage;
   lost_context_ = false;
+  if ((model() + reply.model).find("claude") != std::string::npos) has_heard_claude_ = true;
   if (summarising_) return take_summary(reply);
   if (reply.usage.context() > reply.usage.output) {  // some servers count only what they write
     known_tokens_ = reply.usage.context();
@@ -338,17 +339,24 @@ void Loop::bound_pictures() {
 // Other providers need their reasoning back.
 void Loop::note_changed_history() {
   known_messages_ = 0;  // the model's count no longer holds
-  if (model().find("claude") == std::string::npos) return;
+  if (has_heard_claude_) drop_signed_thinking();
+}
+
+bool Loop::drop_signed_thinking() {
+  std::size_t dropped = 0;
   for (Value& message : messages_) {
     if (message.string_or("role", "") != "assistant") continue;
     Value::List blocks = message.find("content")->as_list();
-    std::erase_if(blocks, [](const Value& block) {
+    dropped += std::erase_if(blocks, [](const Value& block) {
+      // The gateway writes "DIALECT:" before what another dialect wants back.
+      const bool is_sealed = block.string_or("signature", "").find(':') != std::string_view::npos;
       const std::string_view type = block.string_or("type", "");
-      return type == "thinking" || type == "redacted_thinking";
+      return (type == "thinking" && !is_sealed) || type == "redacted_thinking";
     });
     if (blocks.empty()) blocks.push_back(text_block("[no answer]"));
     message.set("content", std::move(blocks));
   }
+  return dropped > 0;
 }
 
 void Loop::drop_old_pictures(std::size_t keep) {
@@ -426,6 +434,14 @@ void Loop::refused(const Error& error) {
     ++model_;
     known_messages_ = 0;
     notes_.push_back(error.message() + "; going on with " + model());
+    return;
+  }
+  // No name may show that it is Claude, and a session may go on with other tools than it began with.
+  if (code == Code::ModelRequestRefused && error.message().find("thinking") != std::string::npos &&
+      drop_signed_thinking()) {
+    has_heard_claude_ = true;
+    known_messages_ = 0;
+    notes_.push_back("asking again without the earlier thinking: " + error.message());
     return;
   }
   if (code == Code::ModelContextFull) {

@@ -89,6 +89,7 @@ class Loop {
   void before_asking();
   void bound_pictures();
   void note_changed_history();
+  bool drop_signed_thinking();  // false: there was none
   void drop_old_pictures(std::size_t keep);
   [[nodiscard]] bool drop_refused_pictures(const Error& error);
   void drop_old_results(std::size_t keep);
@@ -105,6 +106,7 @@ class Loop {
   std::size_t model_ = 0;
   std::vector<ToolCall> calls_;  // to be run
   std::vector<ToolCall> asked_;  // all of the turn, in order
+  bool has_heard_claude_ = false;
   bool summarising_ = false;
   bool lost_context_ = false;  // the model refused the size once, and nothing has worked since
   Status status_;

@@ -287,6 +287,32 @@ TEST_F(LoopTest, ClaudeGetsNoThinkingBackBehindAChangedHistory) {
   }
 }
 
+TEST_F(LoopTest, ClaudeIsKnownByItsRepliesAndOtherDialectsKeepTheirReasoning) {
+  Loop it = loop();
+  for (int i = 0; i < 30 && to_json(it.request()).find("taken out") == std::string::npos; ++i) {
+    ModelReply said = reply({Value::Map{{"type", "thinking"}, {"signature", i == 0 ? "signed" : "chat:kept"}},
+                             read_call("id" + std::to_string(i), std::to_string(i))});
+    said.model = i == 0 ? "claude-opus-5-6" : "deepseek-flash";
+    it.replied(said);
+    it.answered({good(std::to_string(i) + std::string(3'000, 'x'))});
+  }
+  EXPECT_THAT(to_json(it.request()), testing::Not(HasSubstr("signed")));
+  EXPECT_THAT(to_json(it.request()), HasSubstr("chat:kept"));
+}
+
+TEST_F(LoopTest, RefusedThinkingIsDroppedOnce) {
+  Loop it = loop();
+  it.replied(reply({Value::Map{{"type", "thinking"}, {"signature", "signed"}}, read_call("id", "a")}));
+  it.answered({good("text")});
+  const Error refusal(Code::ModelRequestRefused, "Invalid `signature` in `thinking` block");
+  it.refused(refusal);
+  ASSERT_EQ(it.next(), Loop::Next::kAsk);
+  check_conversation(it.request());
+  EXPECT_THAT(to_json(it.request()), testing::Not(HasSubstr("signed")));
+  it.refused(refusal);
+  EXPECT_EQ(it.next(), Loop::Next::kDone);
+}
+
 TEST_F(LoopTest, AModelWhoseContextIsFullGetsLess) {
   Loop it = loop();
   for (int i = 0; i < 3; ++i) turn(it, "a" + std::to_string(i), std::to_string(i), std::string(900, 'x'));

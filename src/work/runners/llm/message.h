@@ -38,6 +38,7 @@ struct ModelReply {
   Value::List content;      // blocks, ready to be sent back as the assistant's message
   std::string stop_reason;  // end_turn, tool_use, max_tokens, stop_sequence, pause_turn, refusal, …
   ModelUsage usage;
+  std::string price_note;                         // of the gateway, when it assumes a price
   std::map<std::string, std::string> bad_inputs;  // tool_use id → why its input is no JSON object
   // All text blocks, joined.
   [[nodiscard]] std::string text() const;

@@ -47,7 +47,9 @@ Result<ModelReply> ModelClient::ask(const Value& request, const ReplyAssembler::
     return answer.error();
   }
   if (answer->status >= 400) return protocol::model_error(answer->status, answer->body);
-  return assembler.finish();
+  EZ_ASSIGN(ModelReply reply, assembler.finish());
+  if (const auto note = http::find_header(answer->headers, "ez-price-note")) reply.price_note = *note;
+  return reply;
 }
 
 }  // namespace ez::agents

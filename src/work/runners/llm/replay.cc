@@ -7,6 +7,7 @@ namespace {
 
 ModelReply reply_of_line(const Value& line) {
   ModelReply reply;
+  reply.model = line.string_or("model", "");
   reply.stop_reason = line.string_or("stop_reason", "");
   if (const Value* content = line.find("content"); content != nullptr && content->is_list())
     reply.content = content->as_list();

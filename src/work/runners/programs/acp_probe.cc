@@ -6,8 +6,8 @@
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/programs/acp_input.h"
 #include "runners/programs/gateway_door.h"
+#include "runners/programs/probe_spec.h"
 #include "sandbox/files.h"
-#include "sandbox/tool_chains.h"
 
 namespace ez::agents {
 namespace {
@@ -24,30 +24,16 @@ Result<SandboxSpec> acp_probe_spec(const orchestration::AgentType& type, const S
       return name == "key" ? "none" : "";
     });
   };
-  SandboxSpec spec;
-  spec.tools = sandbox.tools().view();
-  EZ_ASSIGN(const CliProgram program, locate_cli_program(type, sandbox, spec));
-  spec.environment = spec.tools->variables;
-  spec.environment.emplace_back("PATH", cli_search_path(sandbox.read_only(), spec.tools->path));
-  spec.environment.emplace_back("HOME", "/home/ez");
+  EZ_ASSIGN(SandboxSpec spec, probe_spec(type, sandbox, folder));
   for (const auto& [name, text] : variables_of(type.cli)) spec.environment.emplace_back(name, filled(text));
-  spec.tools = program.tools;
-  for (const std::string& word : type.cli.command) spec.argv.push_back(filled(word));
-  spec.argv[0] = program.path;
-  for (const char* path : {"/home/ez", "/tmp", "/workspace"}) {
-    EZ_TRY(make_folders(folder + path));
-    spec.mounts.push_back({folder + path, path, true});
-  }
+  for (std::size_t i = 1; i < type.cli.command.size(); ++i) spec.argv.push_back(filled(type.cli.command[i]));
   for (const auto& [path, text] : type.cli.files) {
     const std::string whole = folder + "/home/ez/" + path;
     EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
     EZ_TRY(write_file(whole, filled(text), 0600));
   }
-  spec.directory = "/workspace";
-  spec.measured = {folder};
   spec.limits.output_mb = 1;
   spec.timeout = std::chrono::milliseconds(std::min(kAcpProbeMs, type.cli.silence_ms));
-  spec.grace = {};
   return spec;
 }
 
@@ -55,7 +41,6 @@ Result<SandboxSpec> acp_probe_spec(const orchestration::AgentType& type, const S
 
 Result<AcpAgent> probe_acp_agent(const orchestration::AgentType& type, const Sandbox& sandbox) {
   const TemporaryFolder folder("doctor");
-  if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder could be made");
   EZ_ASSIGN(SandboxSpec spec, acp_probe_spec(type, sandbox, folder.path()));
   AcpInput input;
   EZ_ASSIGN(spec.input, input.open());

@@ -4,28 +4,32 @@
 #include "environments/place.h"
 #include "http/proxy.h"
 #include "runners/programs/gateway_door.h"
+#include "runners/programs/personal_account.h"
 #include "sandbox/process_network.h"
 #include "workplace/environment/shared_network.h"
 
 namespace ez::agents {
 
 Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place,
-                                                                const std::vector<std::string>& hosts,
+                                                                const orchestration::AgentType& type,
                                                                 pid_t inside) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
   rules.site = environments::site_of_process();
+  const auto setup = personal_setup_of(type);
+  const bool has_own_proxy = setup && !setup->proxy.empty();
+  if (has_own_proxy) rules.site.proxy = setup->proxy;
   // The vendor may be within reach without a proxy of a kind that is not supported.
   if (const Status usable = environments::check_site(rules.site); !usable.ok() && rules.allow.empty()) {
     place.log().note("the agent connects directly: " + usable.error().message());
     rules.site = {};
   }
-  for (const std::string& host : hosts) {
-    rules.allow.push_back(host + ":443");
+  for (const std::string& host : type.cli.hosts) {
+    rules.allow.push_back(host.find(':') == std::string::npos ? host + ":443" : host);
     const std::string example = host.starts_with('*') ? "any" + host.substr(1) : host;
     // Who runs the worker has written the type, so its hosts may have addresses inside.
-    if (rules.site.proxy.empty() || http::proxy_for("https://" + example).url.empty())
-      rules.site.internal.push_back(host + ":443");
+    if (rules.site.proxy.empty() || (!has_own_proxy && http::proxy_for("https://" + example).url.empty()))
+      rules.site.internal.push_back(rules.allow.back());
   }
   rules.refusal = [](const std::string& authority) {
     return "the agent asked for " + authority +

@@ -10,13 +10,14 @@
 #include <vector>
 
 #include "environments/egress.h"
+#include "orchestration/agent_types/agent_types.h"
 #include "workplace/workplace.h"
 
 namespace ez::agents {
 
 // At kProxyDoorPort in the network of that process. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
 [[nodiscard]] Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(
-    Workplace& place, const std::vector<std::string>& hosts, pid_t inside);
+    Workplace& place, const orchestration::AgentType& type, pid_t inside);
 
 // Variables that name the task's proxy name this one instead: the agent may read any of them. Loopback,
 // where ez's tools are, is exempt.

@@ -27,6 +27,7 @@
 #include "runners/programs/cli_session.h"
 #include "runners/programs/cli_verdict.h"
 #include "runners/programs/gateway_door.h"
+#include "runners/programs/personal_setup.h"
 #include "runners/programs/usage_check.h"
 #include "runners/programs/usage_meter.h"
 #include "sandbox/files.h"
@@ -147,6 +148,7 @@ class CliRunner final : public Runner {
       schema_ = std::move(*schema);
     }
     EZ_ASSIGN(program_, locate_cli_program(type_, place.job().host.sandbox, place.sandbox_spec()));
+    EZ_TRY(bring_personal_setup(place, ports_.web, type_));
     if (asks_models && mentions(type_.cli, "{model}")) EZ_TRY(check_model(place));
     sign_in_.emplace(place, type_, *response_);
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
@@ -173,10 +175,14 @@ class CliRunner final : public Runner {
 
   // An agent that finds no model says so in words of its own, which name no key.
   [[nodiscard]] Status check_model(const Workplace& place) const {
-    const Status served =
+    const auto served =
         ask_for_model(ports_.web, place.item(), filled("{model}", place.item(), ""), place.cancel());
     const std::string other = type_.name + "-subscription";
-    if (served.ok() || ports_.types.find(other) == nullptr) return served;
+    if (served.ok()) {
+      response_->remark_on_price(*served);
+      return {};
+    }
+    if (ports_.types.find(other) == nullptr) return served.error();
     return Error(served.error().code(),
                  served.error().message() + "; with a subscription, use the agent type " + other);
   }
@@ -346,7 +352,7 @@ class CliRunner final : public Runner {
     spec.prepared = [&](int inside) -> Status {
       for (const auto& door : ways_out) EZ_TRY(door->open(inside));
       if (!has_proxy_) return {};
-      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_.cli.hosts, inside));
+      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_, inside));
       return {};
     };
     Value::List words;
@@ -517,7 +523,7 @@ class CliRunner final : public Runner {
   }
 
   const RunnerPorts ports_;
-  const orchestration::AgentType& type_;
+  orchestration::AgentType type_;       // with the person's setup
   RunnerResponse* response_ = nullptr;  // from work() on
   CliProgram program_;
   std::function<bool()> has_handed_in_;

@@ -67,15 +67,16 @@ Result<GatewayUsage> ask_usage(http::Web& web, const protocol::WorkItem& item, c
   }
 }
 
-Status ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
-                     const Cancellation& cancel) {
+Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
+                                  const Cancellation& cancel) {
   const auto answer = web.send(usage_request(item, "?model=" + http::percent_encode(model), cancel));
-  if (!answer.ok() || answer->status != 404) return {};
+  if (!answer.ok()) return std::string();
+  if (answer->status != 404) return std::string(parsed_or_null(answer->body).string_or("price_note", ""));
   const auto body = parse_json(answer->body);
   const Value* error = body.ok() && body->is_map() ? body->find("error") : nullptr;
   const std::string_view said = error != nullptr && error->is_map() ? error->string_or("message", "") : "";
   const std::string start = std::string(Error(Code::ModelNotFound, "").name()) + ": ";
-  if (!said.starts_with(start)) return {};
+  if (!said.starts_with(start)) return std::string();
   const std::size_t hint = said.rfind(" (" + std::string(info(Code::ModelNotFound).hint));
   return Error(Code::ModelNotFound, said.substr(0, hint).substr(start.size()));
 }

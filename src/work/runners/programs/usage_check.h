@@ -31,7 +31,8 @@ struct GatewayUsage {
 [[nodiscard]] Value usage_value(const CliUsage& usage);
 
 // MODEL_NOT_FOUND when the gateway says that no provider with a key serves that model; no other error.
-[[nodiscard]] Status ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
-                                   const Cancellation& cancel);
+// Otherwise what the gateway says of an assumed price; empty for a known one.
+[[nodiscard]] Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item,
+                                                const std::string& model, const Cancellation& cancel);
 
 }  // namespace ez::agents

@@ -22,6 +22,11 @@ void RunnerResponse::remark_on_question(const std::string& question) {
       {"question_unanswered", "its agent asked, and was told to decide by itself: " + line, {}});
 }
 
+void RunnerResponse::remark_on_price(const std::string& note) {
+  const protocol::Remark remark{"price_assumed", shortened(note, protocol::kMaxRemarkBytes - 200), {}};
+  if (!note.empty() && std::ranges::count(remarks, remark) == 0) remarks.push_back(remark);
+}
+
 std::string gaps_prompt(const Error& gaps, const std::string& text) {
   return prompts::text("feedback/untested", {{"gaps", gaps.message()}, {"hunks", text}});
 }

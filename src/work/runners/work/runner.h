@@ -44,6 +44,7 @@ struct RunnerResponse {
 
   void remark_on_ended(std::size_t processes);           // which the work left running
   void remark_on_question(const std::string& question);  // which the agent had to answer itself
+  void remark_on_price(const std::string& note);         // which the gateway assumes; empty: it is known
 };
 
 class Runner {

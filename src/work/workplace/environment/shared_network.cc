@@ -1,42 +1,19 @@
 #include "workplace/environment/shared_network.h"
 
-#include <fcntl.h>
-
 #include <cstdlib>
 
 #include "base/authorities.h"
 #include "languages/ecosystem.h"
-#include "sandbox/files.h"
 
 namespace ez::agents {
 namespace {
 
-constexpr std::size_t kMaxAuthorityBytes = 4 << 20;
 constexpr const char* kAuthoritiesFile = "/ez/authorities.pem";
-
-// Of a PEM file, without whatever else it holds: a private key, for one.
-std::string certificates_in(const char* path) {
-  constexpr std::string_view kBegin = "-----BEGIN CERTIFICATE-----";
-  constexpr std::string_view kEnd = "-----END CERTIFICATE-----";
-  const UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC));
-  const auto text = read_all(file.get(), kMaxAuthorityBytes);
-  if (!text.ok()) return "";
-  std::string out;
-  for (std::size_t end = 0;;) {
-    const std::size_t begin = text->find(kBegin, end);
-    end = text->find(kEnd, begin);
-    if (end == std::string::npos) return out;
-    out.append(*text, begin, end + kEnd.size() - begin).push_back('\n');
-  }
-}
 
 // Empty where the worker trusts the system's alone.
 std::string authorities_of_worker() {
   const char* own = std::getenv("SSL_CERT_FILE");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  if (own == nullptr || *own == '\0') return "";
-  std::string all = certificates_in(own);
-  if (const std::string path = system_authorities_file(); path != own) all += certificates_in(path.c_str());
-  return all;
+  return own == nullptr || *own == '\0' ? "" : authorities_with({own});
 }
 
 }  // namespace

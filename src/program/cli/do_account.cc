@@ -1,0 +1,61 @@
+#include "cli/do_account.h"
+
+#include "http/proxy.h"
+#include "runners/programs/model_probe.h"
+#include "runners/programs/personal_account.h"
+
+namespace ez::cli {
+namespace {
+
+// Without the URL's login and path, which may be secret.
+std::string at_host_of(const std::string& url) {
+  const auto host = http::called_host(url);
+  return host.ok() ? " at " + host->name + (host->port == "443" ? "" : ":" + host->port) : "";
+}
+
+std::string with_effort(const std::string& model, const personal::Setup& setup) {
+  const Value* all = setup.settings.find("modelSettings");
+  const Value* own = all == nullptr ? nullptr : all->find(model);
+  const std::string effort(setup.effort.empty() && own != nullptr ? own->string_or("effortLevel", "")
+                                                                  : std::string_view(setup.effort));
+  return effort.empty() || setup.is_off ? model : model + ", effort " + effort;
+}
+
+}  // namespace
+
+std::string model_in_terminal(const orchestration::AgentType& type, const personal::Setup& setup) {
+  if (!agents::takes_model(type, setup)) return "";
+  return agents::model_of_program(type, setup, agents::Sandbox({"", {}, "", {}, true}));
+}
+
+void describe_sign_in(const orchestration::AgentType& type, const personal::Setup& setup,
+                      const std::string& model, FoundAgent& found) {
+  const personal::SignIn& sign_in = setup.sign_in;
+  std::string account = "the sign-in " + (sign_in.email.empty() ? "" : "of " + sign_in.email + " ");
+  if (!sign_in.plan.empty()) account += "(" + sign_in.plan + ") ";
+  account +=
+      "from " + (sign_in.variable.empty() ? personal::shown_path(setup, setup.folder) : sign_in.variable);
+  if (!sign_in.base_url.empty()) {
+    account += at_host_of(sign_in.base_url);
+  } else if (!type.cli.hosts.empty()) {
+    account += " at " + type.cli.hosts[0];
+  }
+  found.details = {{"account", account}, {"model", with_effort(model, setup)}};
+}
+
+void describe_key(const models::ModelsConfig& config, const std::optional<personal::Setup>& setup,
+                  const std::string& model, FoundAgent& found) {
+  const auto targets = config.resolve(model);
+  if (!targets.ok()) return;
+  const models::Target& target = targets->front();
+  const models::Provider& provider = *config.find(target.provider);
+  const std::string& url = provider.keys[0].base_url.empty() ? provider.base_url : provider.keys[0].base_url;
+  const std::string account =
+      provider.key_origin.empty() ? "the provider " + provider.name : "the key from " + provider.key_origin;
+  found.details = {{"account", account + at_host_of(url)},
+                   {"model", setup ? with_effort(target.model, *setup) : target.model}};
+  if (std::string note = config.assumed_price_note(model); !note.empty())
+    found.details.emplace_back("price", std::move(note));
+}
+
+}  // namespace ez::cli

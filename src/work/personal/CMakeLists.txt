@@ -1,0 +1,1 @@
+ez_module(personal DEPS base config http)

@@ -1,0 +1,78 @@
+"""`ez do` and `ez goal` reach the vendor as the same real program does when the person starts it by hand."""
+import json
+import unittest
+
+from goal_case import checked, task
+from goal_models import calls, shell
+from harness import EZ, git
+from subscription_case import SubscriptionCase
+from subscription_vendors import HOURS
+
+GATEWAY = "www.googleapis.com"  # a name of the private network that is not these vendors'
+
+
+class AnyProgram:
+    def setUp(self):
+        super().setUp()
+        for name in ("agents.yaml", "models.yaml"):
+            (self.box.data / name).unlink(missing_ok=True)
+        self.variables["EZ_DATA"] = str(self.box.data)
+        self.addCleanup(self.in_terminal, EZ, "down")
+        self.key = self.vendors.issue(HOURS)["access_token"]
+        self.sign_in()
+        self.file.with_name(self.instructions).write_text("Use British spelling.")
+        self.model.scripts |= {"nothing": [], "a": [[shell("env > seen; cat ~/.c*/*.json ~/.c*/*.toml >> seen; echo yes > A")]]}
+
+    def take_requests(self):
+        requests, self.vendors.requests = self.vendors.requests, []
+        return {(headers["host"], body["model"], headers["authorization"], body.get("output_config", body.get("reasoning", {})).get("effort"),
+                 "Use British spelling." in json.dumps(body)) for headers, body in requests}
+
+    def same_as_by_hand(self, *words):
+        self.assertEqual(self.in_terminal().returncode, 0)
+        by_hand, = self.take_requests()
+        done = self.in_terminal(EZ, *words)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertNotIn("WebSearch", [tool.get("name") for _, body in self.vendors.requests for tool in body.get("tools", [])])
+        self.assertEqual(self.take_requests(), {by_hand}, done.stdout)
+        self.assertRegex(done.stdout, rf"\naccount +.* at {by_hand[0]}\nmodel +{by_hand[1]}\b")
+        return done.stdout
+
+    def test_a_gateways_key_is_metered_and_never_reaches_the_agent(self):
+        left_out = self.use_gateway()
+        said = self.same_as_by_hand("do", "Do a.", "--verify", "true")
+        self.assertRegex(said, r"cost \$0\.0*[1-9]")
+        self.assertEqual(said.count(left_out), 1, said)
+        self.assertNotIn(self.key, git(self.repository, "show", "ez/r1:seen"))
+
+    def test_the_sign_in_works_with_the_programs_default_model(self):
+        self.same_as_by_hand("do", "Do b.", "--verify", "true")
+
+    def test_the_sign_in_is_passed_over_by_every_task_of_a_goal_on_a_gateway(self):
+        self.use_gateway()
+        self.model.scripts["plan"] = [calls(checked("A"), task("a", "A"))]
+        self.same_as_by_hand("goal", "Make the file A", "--yes", "--budget", "50")
+
+
+class ClaudeCode(AnyProgram, SubscriptionCase):
+    instructions = "CLAUDE.md"
+
+    def use_gateway(self):
+        self.file.with_name("settings.json").write_text(json.dumps({"model": "sonnet", "hooks": {"Stop": []}, "env": {
+            "ANTHROPIC_BASE_URL": f"https://{GATEWAY}", "ANTHROPIC_AUTH_TOKEN": self.key, "CLAUDE_CODE_EFFORT_LEVEL": "low"}}))
+        return "hooks"
+
+
+class Codex(AnyProgram, SubscriptionCase):
+    program = "codex"
+    instructions = "AGENTS.md"
+
+    def use_gateway(self):
+        self.file.with_name("config.toml").write_text(
+            'model = "gpt-6-luna"\nmodel_reasoning_effort = "high"\nnotify = ["true"]\nmodel_provider = "corp"\n'
+            f'[model_providers.corp]\nname = "corp"\nbase_url = "https://{GATEWAY}/v1"\nexperimental_bearer_token = "{self.key}"\n')
+        return "notify"
+
+
+if __name__ == "__main__":
+    unittest.main()
