@@ -69,7 +69,7 @@ class Codex(AnyProgram, SubscriptionCase):
 
     def use_gateway(self):
         self.file.with_name("config.toml").write_text(
-            'model = "gpt-6-luna"\nmodel_reasoning_effort = "high"\nnotify = ["true"]\nmodel_provider = "corp"\n'
+            'model = "gpt-6-astra"\nmodel_reasoning_effort = "high"\nnotify = ["true"]\nmodel_provider = "corp"\n'
             f'[model_providers.corp]\nname = "corp"\nbase_url = "https://{GATEWAY}/v1"\nexperimental_bearer_token = "{self.key}"\n')
         return "notify"
 
