@@ -34,7 +34,7 @@ class SubscriptionBudgetsTest(unittest.TestCase):
         return done.stdout + done.stderr
 
     def account(self, name):
-        self.ez("account", "add", name, "--role", "maintainer,agent")
+        self.ez("account", "add", name, "--role", "maintainer@default,agent")
         return {"EZ_SERVER": self.server.url, "EZ_TOKEN": json.loads(self.ez("key", "create", name, "--json"))["key"]}
 
     def worker(self, name, *options, key=None):
@@ -88,6 +88,7 @@ class SubscriptionBudgetsTest(unittest.TestCase):
         run = self.start("forever")
         wait_until(lambda: self.server.run(run)["state"] == "paused", "the pause")
         self.server.kill()
+        self.assertIn("$1.20", self.ez("limit"))
         self.server.listen = self.server.url.removeprefix("http://")
         self.server.start()
         self.assertRegex(self.ez("limit"), r"token:local +- +\$1.00 +1d +\$1.20")

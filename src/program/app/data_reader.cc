@@ -66,7 +66,7 @@ class DataReader final : public cli::Api {
     std::string secret;
     for (int i = 0; i < 4; ++i) secret += std::to_string(system_random().next());
     security::Principal reader;
-    reader.id = "reader";
+    reader.id = "token:local";  // whoever can read the directory has its token
     reader.roles = {{security::Role::kViewer, "*"}};
     http::ServerOptions settings;
     settings.on_access = api_->on_access();

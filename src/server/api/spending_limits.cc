@@ -12,7 +12,7 @@ using security::Permission;
 // Of a limit for each person, the amounts are the caller's.
 void answer_spending_limits(Context& context, const DeferredPtr& answer) {
   context.services.engine.read([&context, answer](const core::State& state) {
-    const bool sees_all = answer->may(Permission::kAdminRead, "*");
+    const bool sees_all = answer->may(Permission::kRunRead, "*");  // as in the report of costs
     const std::int64_t now_ms = std::max(context.services.clock.now_ms(), state.now_ms);
     Value::List items;
     for (const auto& [who, limit] : state.spending.limits) {

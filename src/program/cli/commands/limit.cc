@@ -61,7 +61,7 @@ Command limit_command() {
           {{"USD", "the limit, or none to remove it", false}},
           true,
           run_limit,
-          WhenIdle::kStart};
+          WhenIdle::kCreate};
 }
 
 }  // namespace ez::cli
