@@ -145,6 +145,13 @@ class StoredWorkflow;  // stored_workflow.h, like the next
 class WorkflowArchive;
 using WorkflowVersions = std::vector<std::shared_ptr<const StoredWorkflow>>;
 
+// Limits which agent the leader proposes for a run. What apply() decides never depends on it.
+class Placement {
+ public:
+  virtual ~Placement() = default;
+  [[nodiscard]] virtual bool may_take(const State& state, const Agent& agent, const Run& run) const = 0;
+};
+
 class State {
  public:
   std::shared_ptr<WorkflowArchive> workflow_archive;  // null: all versions stay in memory
@@ -178,6 +185,7 @@ class State {
   std::vector<AgentType> agent_types;
   std::map<std::string, AgentTypeId> agent_type_ids;
   std::size_t live_runs = 0;
+  const Placement* placement = nullptr;  // null: any agent
   PauseBoard pause_board = std::make_shared<const std::vector<Pause>>();
   std::set<std::pair<std::int64_t, std::string>> rate_ends;
   std::set<TimerKey> timers;

@@ -31,4 +31,10 @@ struct Requester {
 // How many more leases the worker may get.
 [[nodiscard]] std::uint32_t free_places(const State& state, const Agent& agent);
 
+// may_serve(), and the state's placement. For the leader's choices only.
+[[nodiscard]] inline bool may_propose(const State& state, const Agent& agent, const Run& run) {
+  return may_serve(agent, run) &&
+         (state.placement == nullptr || state.placement->may_take(state, agent, run));
+}
+
 }  // namespace ez::core

@@ -215,7 +215,7 @@ DemandId Dispatcher::pick(const core::State& state, const Line& line, const core
     // They stand in the order of rounds, and fewer rounds always win.
     if (count == most || (count != 0 && rounds != fewest)) break;
     const core::Agent& agent = state.agents.at(demands_.at(id).agent);
-    if (!core::may_serve(agent, run)) continue;
+    if (!core::may_propose(state, agent, run)) continue;
     if (line.size() == 1) return id;
     fewest = rounds;
     const auto taken = given.find(agent.id);

@@ -77,6 +77,7 @@ Status Kernel::recover(LogIndex history_position, std::shared_ptr<core::Workflow
     EZ_TRY(core::decode_snapshot([&] { return snapshot->read(1024 * 1024); }, state_));
     state_.applied = snapshot->index();
   }
+  state_.placement = options_.placement;
   return log_.start(state_.applied, *this);
 }
 

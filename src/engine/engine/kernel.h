@@ -67,6 +67,7 @@ struct KernelOptions {
   std::int64_t retry_internal_ms = 500;             // after a refused proposal of the kernel's own
   std::uint32_t semantics = core::kSemantics;       // of what is written: in a cluster, what all members know
   bool follows = false;                             // it applies what another server writes, and never leads
+  const core::Placement* placement = nullptr;       // outlives the kernel
 };
 
 struct KernelCounters {

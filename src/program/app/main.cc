@@ -3,6 +3,7 @@
 #include "app/data_reader.h"
 #include "app/rehearse.h"
 #include "app/serve.h"
+#include "app/served_types.h"
 #include "app/worker.h"
 #include "backup/command.h"
 #include "base/credential.h"
@@ -27,6 +28,7 @@ int main(int argc, char** argv) {
   ports.backup = ez::backup::run_command;
   ports.formats = ez::datadir::data_formats();
   ports.serve = ez::app::serve;
+  ports.served_types = ez::app::types_served_here;
   ports.work = ez::app::work;
   ports.rehearse = ez::app::rehearse;
   ports.planner = ez::api::planner_model;

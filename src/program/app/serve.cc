@@ -14,7 +14,11 @@
 #include "api/knowledge.h"
 #include "api/repositories.h"
 #include "api/secrets.h"
+#include "app/agent_command.h"
+#include "app/ask_state.h"
+#include "app/idle_watch.h"
 #include "app/served_types.h"
+#include "app/shell_workers.h"
 #include "backup/command.h"
 #include "backup/service.h"
 #include "base/json.h"
@@ -62,6 +66,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kAgentPatience{20'000};  // stopping, its work is reported as interrupted
+constexpr milliseconds kUnusedShell{300'000};
+constexpr milliseconds kLookForIdle{1'000};
 constexpr milliseconds kServerGrace{5'000};
 
 struct Listen {
@@ -112,47 +118,16 @@ void report(int fd, const std::string& line) {
   ::close(fd);
 }
 
-std::vector<std::string> agent_command(const config::ServeOptions& options, const std::string& url) {
-  const std::int64_t cores = std::max<std::int64_t>(1, std::thread::hardware_concurrency());
-  const std::string name = options.node_name.empty() ? "local" : "local-" + options.node_name;
-  std::vector<std::string> argv{options.program,
-                                "agent",
-                                "--data",
-                                options.data,
-                                "--server",
-                                url,
-                                "--token-file",
-                                options.data + "/token",
-                                "--name",
-                                name,  // always the same: after a crash its old leases end at once
-                                "--capacity",
-                                std::to_string(options.agents < 0 ? cores : options.agents),
-                                "--workspaces",
-                                options.data + "/workspaces",
-                                "--log-level",
-                                options.log_level};
-  const auto add_list = [&argv](const std::string& option, const std::vector<std::string>& values) {
-    std::string list;
-    for (const std::string& value : values) list += (list.empty() ? "" : ",") + value;
-    if (!values.empty()) argv.insert(argv.end(), {option, list});
-  };
-  add_list("--capabilities", options.capabilities);
-  add_list("--type", options.agent_types);
-  add_list("--show", options.shown);
-  if (!options.security_file.empty()) argv.insert(argv.end(), {"--security", options.security_file});
-  if (options.tls) argv.insert(argv.end(), {"--ca-file", options.data + "/tls/ca.pem"});
-  std::error_code failed;
-  if (const std::string file = options.data + "/agents.yaml"; std::filesystem::exists(file, failed))
-    argv.insert(argv.end(), {"--agents-file", file});
-  return argv;
-}
-
 // Everything that runs, in the order in which it has to end.
 class Running final : public serving::Role {
  public:
   explicit Running(serving::Leadership* leadership = nullptr) : leadership_(leadership) {}
 
   Status start(const config::ServeOptions& options, StopSignals& signals) {
+    if (options.report_fd >= 0 && options.agents < 0 && !leadership_) {
+      shells_ = std::make_unique<ShellWorkers>();
+      idle_ = std::make_unique<IdleWatch>();
+    }
     EZ_ASSIGN(const Listen listen, parse_listen(options.listen));
     EZ_ASSIGN(const security::SecurityFile security_file, serving::load_security_file(options));
     EZ_ASSIGN(const serving::AbuseLimits limits, serving::read_abuse_limits(security_file, options.tls));
@@ -173,9 +148,10 @@ class Running final : public serving::Role {
     authorizer_ = access_.authorizer;
     EZ_TRY(open_identity(security_file, options.data));
     metrics_ = std::make_unique<telemetry::Registry>();
-    engine_ = std::make_unique<engine::Engine>(
-        leadership_ ? leadership_->kernel_options() : engine::KernelOptions{}, std::move(stores_.log),
-        *stores_.history, stores_.blobs.get(), system_clock(), jitter_);
+    engine::KernelOptions kernel = leadership_ ? leadership_->kernel_options() : engine::KernelOptions{};
+    if (shells_) kernel.placement = shells_.get();
+    engine_ = std::make_unique<engine::Engine>(kernel, std::move(stores_.log), *stores_.history,
+                                               stores_.blobs.get(), system_clock(), jitter_);
     if (leadership_) engine_->tell(leadership_->archive());
     engine_->on_failure([&signals](const Error&) { signals.wake(); });
     stores_.queue->on_failure([&signals](const Error&) { signals.wake(); });
@@ -259,6 +235,7 @@ class Running final : public serving::Role {
     services.observer = observer_.get();
     services.telemetry_store = telemetry_store_.get();
     EZ_TRY(start_previews(security_file));
+    services.shells = shells_.get();
     services.previews = previews_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
     http::Router router;
@@ -279,6 +256,12 @@ class Running final : public serving::Role {
     settings.io_threads = options.io_threads;
     settings.upload_dir = options.data + "/uploads";
     settings.on_access = api_->on_access();
+    if (idle_) {
+      settings.on_access = [this, count = api_->on_access()](const http::Access& access) {
+        count(access);
+        idle_->note_request(access.route);
+      };
+    }
     preview_gateway_ = std::make_unique<previews::Gateway>(*previews_, settings.limiter);
     settings.on_preview = std::bind_front(&previews::Gateway::take, preview_gateway_.get());
     if (leadership_) leadership_->configure(settings);
@@ -294,13 +277,13 @@ class Running final : public serving::Role {
     retain_days_ = options.retain_days;
     retain_runs_ = options.retain_runs;
     forges_.team().start(url_, [this](std::string_view url) { return previews_->settings().serves(url); });
+    if (options.agents != 0) EZ_TRY(start_agent(options));
     if (leadership_) {
       leadership_->start(*engine_, *stores_.blobs);
     } else {
       EZ_TRY(cli::write_server_file(data_, {url_, ::getpid(), cli::process_start(::getpid()), options.version,
-                                            options.report_fd >= 0}));
+                                            options.report_fd >= 0, shells_ ? shells_->key() : "", notice_}));
     }
-    if (options.agents != 0) EZ_TRY(start_agent(options));
     start_healer(options);
     housekeeping_ = std::make_unique<datadir::Housekeeping>(data_, *stores_.history, *stores_.blobs,
                                                             *stores_.logs, system_clock());
@@ -313,6 +296,7 @@ class Running final : public serving::Role {
   void stop() {
     if (healer_) healer_->stop();
     if (backups_) backups_->stop();
+    if (shells_) shells_->stop();
     if (agent_) agent_->stop(kAgentPatience);
     if (!url_.empty() && !leadership_) cli::remove_server_file(data_, ::getpid());
     if (leadership_) leadership_->stop();
@@ -351,6 +335,17 @@ class Running final : public serving::Role {
   [[nodiscard]] std::optional<Error> failure() const override {
     if (auto failed = engine_->failure()) return failed;
     return stores_.queue->failure();
+  }
+  // Whether it is a background server that nobody needs any more.
+  bool is_abandoned() {
+    if (!idle_) return false;
+    shells_->sweep(kUnusedShell);
+    const auto busy = ask_state<bool>(
+        *engine_, [](const core::State& state) { return state.live_runs > 0 || !state.schedules.empty(); });
+    const auto triggers = messaging::stored_triggers(*queue_manager_);
+    return idle_->may_end(!busy.ok() || *busy || !triggers.ok() || !triggers->empty() ||
+                          api_->has_followers() ||
+                          !previews_->list([](const auto&) { return true; }).empty());
   }
   bool keep_house() override {
     const auto removing = backups_->try_removing();
@@ -419,6 +414,9 @@ class Running final : public serving::Role {
 
   Status start_agent(config::ServeOptions options) {
     EZ_ASSIGN(options.agent_types, served_types(options, models_->gateway().config()));
+    if (shells_)
+      notice_ =
+          shells_->start(options, *engine_, models_->gateway(), std::bind_front(named_agent_command, url_));
     agent_ = std::make_unique<healing::ChildAgent>(agent_command(options, url_));
     return {};
   }
@@ -438,7 +436,9 @@ class Running final : public serving::Role {
   serving::Leadership* const leadership_;  // null: a single server
   std::int64_t retain_days_ = 0;
   std::int64_t retain_runs_ = 0;
-  std::string data_, url_;
+  std::string data_, url_, notice_;
+  std::unique_ptr<ShellWorkers> shells_;  // these two: of a background server only
+  std::unique_ptr<IdleWatch> idle_;
   std::unique_ptr<serving::ServerTls> tls_;
   datadir::Stores stores_;
   std::optional<storage::ReviewComments> comments_;
@@ -533,9 +533,9 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
   auto next = std::chrono::steady_clock::now() + serving::kFirstHousekeeping;
   while (true) {
     const auto left = std::chrono::duration_cast<milliseconds>(next - std::chrono::steady_clock::now());
-    const int signal = signals.wait_for(std::max(left, milliseconds(0)));
+    const int signal = signals.wait_for(std::clamp(left, milliseconds(0), kLookForIdle));
     if (auto failure = running.failure()) return *failure;
-    if (signal != 0) {
+    if (signal != 0 || running.is_abandoned()) {
       EZ_LOG(kInfo, "up", "stopping", {"signal", signal});
       break;
     }

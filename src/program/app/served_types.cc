@@ -6,6 +6,7 @@
 
 #include "base/fields.h"
 #include "cli/agent_types_file.h"
+#include "cli/local_models.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "runners/programs/personal_account.h"
@@ -71,6 +72,12 @@ Result<std::vector<std::string>> served_types(const config::ServeOptions& option
     if (type != config::kTypesThatWork) add(type);
   }
   return out;
+}
+
+Result<std::vector<std::string>> types_served_here(const config::ServeOptions& options) {
+  EZ_TRY(check_own_worker(options));
+  EZ_ASSIGN(const models::ModelsConfig models, cli::load_local_models(options.data));
+  return served_types(options, models);
 }
 
 }  // namespace ez::app

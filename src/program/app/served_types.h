@@ -19,6 +19,9 @@ namespace ez::app {
 [[nodiscard]] Result<std::vector<std::string>> served_types(const config::ServeOptions& options,
                                                             const models::ModelsConfig& models);
 
+// The same with the keys of this process.
+[[nodiscard]] Result<std::vector<std::string>> types_served_here(const config::ServeOptions& options);
+
 // What would end the server's own worker at each of its starts, as far as the options tell it.
 // INVALID_ARGUMENT, AGENT_TYPE_UNKNOWN, AGENT_TYPES_INVALID.
 [[nodiscard]] Status check_own_worker(const config::ServeOptions& options);

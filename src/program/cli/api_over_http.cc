@@ -1,6 +1,7 @@
 #include "cli/api_over_http.h"
 
 #include <cstdlib>
+#include "base/fields.h"
 #include "base/json.h"
 #include "base/trace_context.h"
 #include "http/endpoint.h"
@@ -15,6 +16,13 @@ constexpr std::chrono::milliseconds kTransferSilence{60'000};
 constexpr std::chrono::milliseconds kUploadTimeout{900'000};
 constexpr std::chrono::milliseconds kStartTimeout{7'200'000};  // a repository may be cloned first
 constexpr JsonLimits kAnswerLimits{64 * 1024 * 1024, 64, 10'000'000};
+
+bool starts_work(std::string_view target) {
+  const std::string_view path = target.substr(0, target.find('?'));
+  if (path.starts_with("/v1/runs/"))
+    return path.ends_with("/retry") || path.ends_with("/resume") || path.ends_with("/goal/changes");
+  return path == "/v1/runs" || path == "/v1/jobs" || path == "/v1/goals";
+}
 
 class HttpApi final : public Api {
  public:
@@ -32,6 +40,13 @@ class HttpApi final : public Api {
     request.method = http::Method::kPost;
     request.target = target;
     request.body = to_json(body);
+    if (shell_ && starts_work(target)) {
+      EZ_ASSIGN(const Value description, shell_());
+      EZ_ASSIGN(const Value attached, post("/v1/shells", description));
+      Fields fields(attached, "", false);
+      request.headers.emplace_back("X-Ez-Shell", fields.need_line("shell", 63));
+      EZ_TRY(fields.done());
+    }
     const char* given = std::getenv("TRACEPARENT");
     if (const auto caller = parse_traceparent(given != nullptr ? given : ""))
       request.headers.emplace_back("traceparent", traceparent_text(*caller));
@@ -74,6 +89,8 @@ class HttpApi final : public Api {
     });
   }
 
+  void describe_shell(const std::function<Result<Value>()>& body) override { shell_ = body; }
+  [[nodiscard]] bool has_own_shell() const override { return shell_ != nullptr; }
   void cancel() override { client_->cancel(); }
 
  private:
@@ -91,6 +108,7 @@ class HttpApi final : public Api {
 
   const std::unique_ptr<http::Client> client_;
   const std::string mcp_client_;
+  std::function<Result<Value>()> shell_;
 };
 
 }  // namespace

@@ -42,6 +42,10 @@ class Api {
                                       const std::function<bool(const ApiEvent&)>& on_event) = 0;
   // The namespace that is added to requests which name none; empty when none is.
   [[nodiscard]] virtual Result<std::string> name_space() { return std::string(); }
+  // Before the first call. Requests that start work are then preceded by POST /v1/shells with that body.
+  virtual void describe_shell(const std::function<Result<Value>()>&) {}
+  // Whether work that it starts has the environment of this process.
+  [[nodiscard]] virtual bool has_own_shell() const { return false; }
   // Breaks off all calls, now and later, with CALL_CANCELLED.
   virtual void cancel() = 0;
 };

@@ -14,7 +14,8 @@ namespace ez::cli {
 struct StartedServer {
   std::string url;
   std::int64_t pid = 0;
-  bool ours = false;  // this call started it; otherwise another one did meanwhile
+  bool ours = false;        // this call started it; otherwise another one did meanwhile
+  std::string notice = {};  // lines for the person
 };
 
 // Starts it on a free port and returns when it is ready. It is a session of its own, so the terminal's

@@ -99,7 +99,10 @@ Result<StartedServer> spawn_server(const std::string& data, const std::vector<st
   ::close(report[1]);
   const std::string line = read_report(report[0]);
   ::close(report[0]);
-  if (line.rfind("ready ", 0) == 0) return StartedServer{line.substr(6), child, true};
+  if (line.rfind("ready ", 0) == 0) {
+    const auto file = find_server(data);
+    return StartedServer{line.substr(6), child, true, file.ok() ? file->value_or(ServerFile()).notice : ""};
+  }
   ::kill(child, SIGTERM);
   ::waitpid(child, nullptr, 0);
   if (line.rfind("failed ", 0) != 0) {

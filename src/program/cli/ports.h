@@ -55,6 +55,8 @@ struct Ports {
       recover_data;
   // What `ez backup` and `ez restore` do without a server; returns what --json prints.
   std::function<Result<Value>(const config::BackupCommand&)> backup;
+  // The agent types that a worker with these options would serve in the environment of this process.
+  std::function<Result<std::vector<std::string>>(const config::ServeOptions&)> served_types;
   // Both return when a signal asked them to stop, or with the error that ended them.
   std::function<Status(const config::ServeOptions&)> serve;
   std::function<Status(const config::AgentOptions&)> work;

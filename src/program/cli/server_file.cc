@@ -66,6 +66,8 @@ Status write_server_file(const std::string& data, const ServerFile& file) {
                                                      {"directory", Value(directory_identity(data))},
                                                      {"started", Value(file.started)},
                                                      {"version", Value(file.version)},
+                                                     {"shell_key", Value(file.shell_key)},
+                                                     {"notice", Value(file.notice)},
                                                      {"background", Value(file.background)}})) +
                                 "\n");
 }
@@ -84,9 +86,10 @@ Result<std::optional<ServerFile>> find_server(const std::string& data) {
   if (!json.ok())
     return Error(Code::IoFailed, path + " is not a server file: " + json.error().message(),
                  "Remove the file; the next `ez up` writes it again.");
-  ServerFile file{std::string(json->string_or("url", "")), json->int_or("pid", 0),
+  ServerFile file{std::string(json->string_or("url", "")),     json->int_or("pid", 0),
                   std::string(json->string_or("started", "")), std::string(json->string_or("version", "")),
-                  json->bool_or("background", false)};
+                  json->bool_or("background", false),          std::string(json->string_or("shell_key", "")),
+                  std::string(json->string_or("notice", ""))};
   const std::string here = directory_identity(data);
   if (json->string_or("directory", here) != here) return std::optional<ServerFile>();
   const std::string started = process_start(file.pid);

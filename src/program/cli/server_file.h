@@ -18,7 +18,9 @@ struct ServerFile {
   std::int64_t pid = 0;
   std::string started;
   std::string version;
-  bool background = false;  // a command started it for itself: it makes room for `ez up`
+  bool background = false;     // a command started it for itself: it makes room for `ez up`
+  std::string shell_key = {};  // for POST /v1/shells; empty: it has no such route
+  std::string notice = {};     // for the command that started it
 };
 
 [[nodiscard]] std::string server_file_path(const std::string& data);

@@ -49,6 +49,7 @@ class NamespacedApi final : public Api {
     EZ_ASSIGN(const std::string whole, named(target));
     return api_->stream(whole, last_id, on_event);
   }
+  [[nodiscard]] bool has_own_shell() const override { return api_->has_own_shell(); }
   void cancel() override { api_->cancel(); }
 
   Result<std::string> name_space() override {
@@ -152,7 +153,7 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
                                               const std::vector<std::string>& agent_types,
                                               const std::vector<std::string>& shown) {
   auto found = endpoint(arguments);
-  if (found.ok()) return connect(*found);
+  if (found.ok()) return connect(*found, {agent_types, shown});
   if (found.error().code() != Code::ServerUnreachable || when_idle == WhenIdle::kRefuse) return found.error();
   EZ_ASSIGN(const std::string data, data_dir(arguments));
   std::error_code failed;
@@ -163,8 +164,9 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
   }
   if (when_idle != WhenIdle::kRead) {
     EZ_ASSIGN(started_, start_server(data, agent_types, shown));
+    err << started_.notice;
     EZ_ASSIGN(found, endpoint(arguments));
-    return connect(*found);
+    return connect(*found, {agent_types, shown});
   }
   auto reader = ports.read_data ? ports.read_data(data) : Result<std::unique_ptr<Api>>(found.error());
   if (!reader.ok() && reader.error().code() == Code::DataDirLocked) {
@@ -176,9 +178,11 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
   return in_namespace(std::move(reader).value(), name_space(arguments));
 }
 
-Result<std::unique_ptr<Api>> Session::connect(const config::Endpoint& endpoint) const {
+Result<std::unique_ptr<Api>> Session::connect(const config::Endpoint& endpoint,
+                                              const WorkerNeeds& needs) const {
   EZ_ASSIGN(const config::Endpoint current, refreshed(endpoint, ports));
   auto api = ports.connect(current);
+  if (api.ok()) use_own_shell(**api, current, ports, needs);
   if (api.ok() && endpoint.name_space.empty() && may_be_account(current))
     return std::unique_ptr<Api>(std::make_unique<NamespacedApi>(std::move(api).value(), std::nullopt));
   if (api.ok()) return in_namespace(std::move(api).value(), endpoint.name_space);

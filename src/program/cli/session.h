@@ -15,6 +15,7 @@
 #include "base/value.h"
 #include "cli/arguments.h"
 #include "cli/embedded_server.h"
+#include "cli/own_shell.h"
 #include "cli/ports.h"
 
 namespace ez::cli {
@@ -51,7 +52,8 @@ class Session {
   // Null when no server is named and none runs on the data directory.
   [[nodiscard]] Result<std::unique_ptr<Api>> connect_if_running(const Arguments& arguments) const;
   // All requests are in the endpoint's namespace.
-  [[nodiscard]] Result<std::unique_ptr<Api>> connect(const config::Endpoint& endpoint) const;
+  [[nodiscard]] Result<std::unique_ptr<Api>> connect(const config::Endpoint& endpoint,
+                                                     const WorkerNeeds& needs = {}) const;
 
   // For --json: each writes one line and gives kExitOk.
   int print_json(const Value& value);

@@ -113,12 +113,15 @@ void Api::add_routes(Router& router) {
   add_action_routes(router, context);
   add_waiting_routes(router, context);
   add_openapi_routes(router, context, first_route);
+  add_shell_routes(router, context);
   context.http_metrics = std::make_unique<HttpMetrics>(context.services.metrics, router);
 }
 
 std::function<void(const Access&)> Api::on_access() {
   return [metrics = context_->http_metrics.get()](const Access& access) { metrics->observe(access); };
 }
+
+bool Api::has_followers() const { return context_->followers > 0; }
 
 void Api::observe(const Server* server) {
   std::lock_guard lock(context_->server_mutex);

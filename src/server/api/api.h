@@ -71,6 +71,8 @@ class Teamwork;
 
 namespace ez::api {
 
+class Shells;
+
 // The words of the transport, which every endpoint speaks.
 using http::Access;
 using http::BodyMode;
@@ -125,6 +127,7 @@ struct Services {
   queue::Manager* queue_manager = nullptr;
   messaging::Triggers* triggers = nullptr;      // likewise
   teamwork::Teamwork* teamwork = nullptr;       // likewise
+  Shells* shells = nullptr;                     // likewise
   previews::Previews* previews = nullptr;       // likewise
   storage::ReviewComments* comments = nullptr;  // likewise
   Backups* backups = nullptr;                   // likewise
@@ -150,6 +153,7 @@ class Api {
   void stop();
   // Counts requests and their latencies by route; after add_routes(). Valid as long as the Api.
   [[nodiscard]] std::function<void(const Access&)> on_access();
+  [[nodiscard]] bool has_followers() const;  // open event streams
   // The figures of that server enter the metrics; it must be told nullptr before the server goes.
   void observe(const Server* server);
 

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/json.h"
+#include "identity/records.h"
 
 namespace ez::api {
 namespace {
@@ -69,6 +70,9 @@ Deferred::Deferred(Context& context, const Request& request, Responder responder
       name_space_(request.name_space()),
       address_(request.peer_address),
       request_id_(request.id),
+      shell_(principal_ && principal_->id == identity::kTokenFilePrincipal
+                 ? request.headers.find("x-ez-shell").value_or("")
+                 : ""),
       received_us_(context.services.clock.monotonic_us()) {}
 
 Deferred::~Deferred() {
@@ -178,12 +182,14 @@ void with_run(Context& context, const DeferredPtr& answer, RunId run, security::
 
 void propose(Context& context, const DeferredPtr& answer, core::pb::Command command,
              std::function<void(const core::Reply&)> done) {
-  context.services.engine.propose(std::move(command), [answer, done](Result<core::Reply> reply) {
+  const bool starts = command.has_start_run();
+  context.services.engine.propose(std::move(command), [answer, done, starts](Result<core::Reply> reply) {
     if (!reply.ok()) {
       answer->problem(reply.error());
     } else if (reply->error) {
       answer->problem(*reply->error);
     } else {
+      if (starts) answer->bind_to_shell(reply->run);
       done(*reply);
     }
   });

@@ -107,6 +107,9 @@ class Deferred {
   [[nodiscard]] const std::string& principal() const { return principal_->id; }
   [[nodiscard]] const security::Principal& caller() const { return *principal_; }
   [[nodiscard]] const std::string& name_space() const { return name_space_; }
+  // The caller's shell (api/shells.h); empty: the server's own.
+  [[nodiscard]] const std::string& shell() const { return shell_; }
+  void bind_to_shell(RunId run) const;
   // Asks the Authorizer about a namespace, or a run or workflow in it, that the handler learned of.
   [[nodiscard]] Status permit(security::Permission permission, std::string_view name_space,
                               std::optional<security::Object> object = {}, std::string_view role = {}) const;
@@ -132,7 +135,7 @@ class Deferred {
   Responder responder_;
   std::shared_ptr<const security::Principal> principal_;
   const Method method_;
-  const std::string path_, name_space_, address_, request_id_;
+  const std::string path_, name_space_, address_, request_id_, shell_;
   const std::int64_t received_us_;
   std::optional<std::pair<RunId, security::Permission>> admitted_;  // decided and recorded once
 };
@@ -238,6 +241,7 @@ void add_run_start_routes(Router& router, Context& context);
 void add_model_routes(Router& router, Context& context);
 void add_plan_routes(Router& router, Context& context);
 void add_provider_routes(Router& router, Context& context);
+void add_shell_routes(Router& router, Context& context);
 void add_cost_routes(Router& router, Context& context);
 void add_tls_routes(Router& router, Context& context);
 void add_cluster_routes(Router& router, Context& context);

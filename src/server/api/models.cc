@@ -163,15 +163,17 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
 
 // Answers with what `text` says about the caller's account.
 void answer_of_account(Context& context, const Request& request, const std::shared_ptr<ModelClient>& client,
-                       const std::function<std::string(const models::AccountPtr&)>& text) {
+                       const std::function<Result<std::string>(const models::AccountPtr&)>& text) {
   models::Ledger& ledger = context.services.gateway->ledger();
   const security::Principal& principal = *request.principal;
+  const auto answer = [client, text](const Result<models::AccountPtr>& opened) {
+    const Result<std::string> said = opened.ok() ? text(*opened) : Result<std::string>(opened.error());
+    if (!said.ok()) return models::Gateway::refuse(ModelEndpoint::kChat, said.error(), *client);
+    client->answer(200, {}, *said);
+  };
   if (!principal.lease.valid())
-    return client->answer(200, {}, text(ledger.open_free(principal.id, std::string(request.name_space()))));
-  ledger.open(principal.lease, [client, text](Result<models::AccountPtr> opened) {
-    if (!opened.ok()) return models::Gateway::refuse(ModelEndpoint::kChat, opened.error(), *client);
-    client->answer(200, {}, text(*opened));
-  });
+    return answer(ledger.open_free(principal.id, std::string(request.name_space())));
+  ledger.open(principal.lease, answer);
 }
 
 void list_models(Context& context, const Request& request, Responder responder) {
@@ -198,18 +200,17 @@ std::string usage_text(const models::Ledger::Total& total, const std::string& pr
 }
 
 void show_usage(Context& context, const Request& request, Responder responder) {
-  models::Ledger& ledger = context.services.gateway->ledger();
+  models::Gateway& gateway = *context.services.gateway;
   auto client = std::make_shared<ModelClient>(std::move(responder));
-  std::string price_note;
-  // A worker asks so before it starts a command-line agent.
-  if (const std::string* model = request.query.find("model"); model != nullptr) {
-    if (const auto served = context.services.gateway->config().resolve(*model); !served.ok())
-      return models::Gateway::refuse(ModelEndpoint::kChat, served.error(), *client);
-    price_note = context.services.gateway->config().assumed_price_note(*model);
-  }
-  answer_of_account(context, request, client, [&ledger, price_note](const models::AccountPtr& account) {
-    return usage_text(ledger.total(account), price_note);
-  });
+  // A worker names the model before it starts a command-line agent.
+  const std::string* named = request.query.find("model");
+  const auto model = named == nullptr ? std::nullopt : std::optional(*named);
+  answer_of_account(
+      context, request, client, [&gateway, model](const models::AccountPtr& account) -> Result<std::string> {
+        const auto config = gateway.config_of(account->info.agent);
+        if (model) EZ_TRY(config->resolve(*model));
+        return usage_text(gateway.ledger().total(account), model ? config->assumed_price_note(*model) : "");
+      });
 }
 
 template <ModelEndpoint endpoint>

@@ -11,10 +11,10 @@ namespace ez::api {
 // Called at most once, on any thread; not at all when the engine stops.
 using StartOutcome = std::function<void(const Result<core::Reply>&)>;
 
-// Starts the run that `body` describes. `answer` is only asked for permissions. With an error, `started` is
+// Starts the run that `body` describes. `answer` is only asked for permissions. With an error, `outcome` is
 // not called.
 [[nodiscard]] Status begin_start(Context& context, const Request& request, const Value& body,
-                                 const DeferredPtr& answer, const StartOutcome& started);
+                                 const DeferredPtr& answer, const StartOutcome& outcome);
 
 // {"created":true,"run":"r12"}
 [[nodiscard]] std::string started_json(const core::Reply& reply);

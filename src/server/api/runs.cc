@@ -84,6 +84,13 @@ void fetch_and_start(Context& context, const StartOutcome& started,
   if (!taken) started(overloaded("too many runs wait for their repositories"));
 }
 
+StartOutcome in_callers_shell(const DeferredPtr& answer, const StartOutcome& then) {
+  return [answer, then](const Result<core::Reply>& reply) {
+    if (reply.ok() && reply->created) answer->bind_to_shell(reply->run);
+    then(reply);
+  };
+}
+
 StartOutcome answer_start(const DeferredPtr& answer) {
   return [answer](const Result<core::Reply>& reply) {
     if (!reply.ok()) return answer->problem(reply.error());
@@ -95,7 +102,7 @@ StartOutcome answer_start(const DeferredPtr& answer) {
 }  // namespace
 
 Status begin_start(Context& context, const Request& request, const Value& body, const DeferredPtr& answer,
-                   const StartOutcome& started) {
+                   const StartOutcome& outcome) {
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
@@ -132,7 +139,7 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
 
   // Shared by the steps, which copy what they hold; the last one takes it.
   const auto shared = std::make_shared<core::pb::StartRun>(std::move(start));
-  context.services.engine.read([&context, answer, started, shared, inputs,
+  context.services.engine.read([&context, answer, started = in_callers_shell(answer, outcome), shared, inputs,
                                 with_changes](const core::State& state) {
     const core::pb::StartRun& wanted = *shared;
     // A repeated request is answered with its run even when the repository has gone meanwhile.
@@ -215,8 +222,10 @@ void propose_control(Context& context, const DeferredPtr& answer, RunId run, Con
   control.set_action(action);
   control.set_principal(answer->principal());
   control.set_comment(comment);
-  propose(context, answer, std::move(command),
-          [&context, answer, run](const core::Reply&) { answer_summary(context, answer, run); });
+  propose(context, answer, std::move(command), [&context, answer, run, action](const core::Reply&) {
+    if (action == ControlRun::RESUME || action == ControlRun::RETRY) answer->bind_to_shell(run);
+    answer_summary(context, answer, run);
+  });
 }
 
 template <ControlRun::Action action>
@@ -271,7 +280,7 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
              engine::add_comment(*start, *found, tasks, comment);
              start->set_idempotency_key(key);
              start->set_principal(answer->principal());
-             propose_start(context, answer_start(answer), std::move(start).value());
+             propose_start(context, in_callers_shell(answer, answer_start(answer)), std::move(start).value());
            });
   return {};
 }

@@ -176,7 +176,8 @@ void read_offers(const Context& context, Fields& fields, core::pb::RegisterAgent
     EZ_LOG(kError, "api", "only the built-in ratings count", {"error", ratings.error().to_string()});
   for (const std::string& name : names) {
     const Result<ServedModel> served =
-        own_account ? ServedModel{{"account", name}} : served_model(gateway->config(), agent.type(), name);
+        own_account ? ServedModel{{"account", name}}
+                    : served_model(*gateway->config_of(agent.name()), agent.type(), name);
     if (name.empty() || !served.ok()) continue;
     const models::Rating rating =
         (ratings.ok() ? *ratings : models::Ratings::builtin()).of(served->target.model, kUnknownPercent);

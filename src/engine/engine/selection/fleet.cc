@@ -37,7 +37,8 @@ bool task_allows(const orchestration::AgentNeed& need, const std::string& model)
 Fleet::Fleet(const core::State& state, std::int64_t now_ms) : state_(state), now_ms_(now_ms) {
   for (auto at = state.agents.rbegin(); at != state.agents.rend(); ++at) {
     workers_[at->second.type].push_back(&at->second);
-    if (at->second.subscription_agents != 0) restricted_[at->second.type].push_back(&at->second);
+    if (at->second.subscription_agents != 0 || state.placement != nullptr)
+      restricted_[at->second.type].push_back(&at->second);
   }
 }
 
@@ -49,8 +50,8 @@ bool Fleet::is_gathering(std::int64_t ready_ms) const {
 
 Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capabilities,
                   const core::Run* run) {
-  const auto is_closed = [run](const core::Agent& worker) {
-    return run != nullptr && !core::may_serve(worker, *run);
+  const auto is_closed = [this, run](const core::Agent& worker) {
+    return run != nullptr && !core::may_propose(state_, worker, *run);
   };
   std::string key = core::class_key(type, capabilities);
   for (const core::Agent* worker : restricted_[type]) {

@@ -291,7 +291,7 @@ void Call::settle_stream(const StreamSummary& seen) {
 void Call::ended(http::CallEnd end, const std::string& detail) {
   http_ = 0;
   legs_.clear();
-  KeyPool& pool = core_.pool(*target().provider);
+  KeyPool& pool = providers_->pool(*target().provider);
   pool.release(attempt_.key, request_.account->info.name_space);
   const StreamSummary* seen = summary();
   // A client may leave with the last event, before the provider ends its answer: nothing is missing then.
@@ -317,7 +317,7 @@ void Call::broken(http::CallEnd end, const std::string& detail) {
   ProviderError error =
       too_large_ ? invalid(provider, "it has more than " + std::to_string(kMaxAnswerBytes) + " bytes")
                  : error_of(end, detail, provider);
-  core_.pool(*target().provider).failed(attempt_.key, target().model, error, now_ms());
+  providers_->pool(*target().provider).failed(attempt_.key, target().model, error, now_ms());
   if (end != http::CallEnd::kNoConnect && end != http::CallEnd::kRefused) burn();
   retry(error);
 }
@@ -335,7 +335,7 @@ void Call::gathered(http::CallEnd end, const std::string& detail) {
   const ProviderError error = early_error_ ? *early_error_
                               : too_large_ ? invalid(provider, "the stream has no end")
                                            : error_of(end, detail, provider);
-  core_.pool(*target().provider).failed(attempt_.key, target().model, error, now_ms());
+  providers_->pool(*target().provider).failed(attempt_.key, target().model, error, now_ms());
   // An error in place of an answer costs nothing, as an error status does.
   if (!seen.failed || seen.output_bytes > 0) {
     ++burns_;
@@ -345,7 +345,7 @@ void Call::gathered(http::CallEnd end, const std::string& detail) {
 }
 
 void Call::streamed(http::CallEnd end, const std::string& detail) {
-  KeyPool& pool = core_.pool(*target().provider);
+  KeyPool& pool = providers_->pool(*target().provider);
   const std::string& provider = target().provider->name;
   if (reader_ && !early_error_ && end == http::CallEnd::kDone) {
     std::vector<ChatEvent> events;
@@ -416,7 +416,7 @@ void Call::finish_stream(std::string_view outcome) {
 }
 
 void Call::answered() {
-  KeyPool& pool = core_.pool(*target().provider);
+  KeyPool& pool = providers_->pool(*target().provider);
   if (status_ / 100 != 2) {
     ProviderError error = parse_error(target().dialect, status_, headers_, buffer_, now_ms());
     pool.failed(attempt_.key, target().model, error, now_ms());

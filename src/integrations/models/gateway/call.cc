@@ -33,13 +33,16 @@ bool is_providers_fault(ErrorKind kind) {
 }  // namespace
 
 Call::Call(Gateway::Core& core, CallRequest request, std::shared_ptr<CallClient> client)
-    : core_(core), request_(std::move(request)), client_(std::move(client)) {}
+    : core_(core),
+      providers_(core.providers_of(request.account->info.agent)),
+      request_(std::move(request)),
+      client_(std::move(client)) {}
 
 void Call::begin() {
   begin_us_ = core_.clock.monotonic_us();
   // An agent may cut a text in the middle of a character; providers refuse that.
   if (auto mended = mended_json(request_.body)) request_.body = std::move(*mended);
-  auto plan = make_plan(core_.config, request_.endpoint, request_.account->info, request_.body);
+  auto plan = make_plan(providers_->config, request_.endpoint, request_.account->info, request_.body);
   if (!plan.ok()) return Gateway::refuse(request_.endpoint, plan.error(), *client_);
   plan_ = std::move(plan).value();
   if (plan_.local_count) {
@@ -48,7 +51,7 @@ void Call::begin() {
   }
   if (core_.cassette && replayed()) return;
   for (const PlannedTarget& planned : plan_.targets) {
-    skip_.emplace_back(core_.pool(*planned.provider).size(), false);
+    skip_.emplace_back(providers_->pool(*planned.provider).size(), false);
   }
   reserve();
 }
@@ -92,7 +95,7 @@ void Call::next() {
   std::int64_t soonest_ms = 0;
   std::string why;
   for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
-    KeyPool& pool = core_.pool(*plan_.targets[i].provider);
+    KeyPool& pool = providers_->pool(*plan_.targets[i].provider);
     if (std::find(skip_[i].begin(), skip_[i].end(), false) == skip_[i].end()) continue;
     const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip_[i],
                                              request_.account->info.name_space);
@@ -102,7 +105,8 @@ void Call::next() {
     why += choice.why;
     if (choice.wait_ms > 0 && (soonest_ms == 0 || choice.wait_ms < soonest_ms)) soonest_ms = choice.wait_ms;
   }
-  if (soonest_ms > 0 && waited_ms_ + soonest_ms <= core_.config.max_wait.count()) return wait(soonest_ms);
+  if (soonest_ms > 0 && waited_ms_ + soonest_ms <= providers_->config.max_wait.count())
+    return wait(soonest_ms);
   ProviderError error = last_error_ ? *last_error_ : make_error(ErrorKind::kRateLimit, why);
   if (soonest_ms > 0) error.retry_after_ms = soonest_ms;
   fail(std::move(error));
@@ -122,7 +126,7 @@ void Call::send(std::size_t target_index, std::size_t key) {
   attempt_ = {target_index, key, core_.clock.monotonic_us()};
   if (++attempts_ == 1) recall_refused_images();
   const PlannedTarget& to = target();
-  KeyPool& pool = core_.pool(*to.provider);
+  KeyPool& pool = providers_->pool(*to.provider);
   Result<Rendered> body = body_for(plan_, to, request_.body);
   if (!body.ok()) {
     // This target cannot express the request; another may.
@@ -150,11 +154,11 @@ void Call::send(std::size_t target_index, std::size_t key) {
 void Call::retry(const ProviderError& error) {
   last_error_ = error;
   if (learn_refused_images(error) || learn_refusal(error)) return next();
-  const ProviderKey& used = core_.pool(*target().provider).key(attempt_.key);
+  const ProviderKey& used = providers_->pool(*target().provider).key(attempt_.key);
   // AWS answers an expired key with 403.
   if ((error.kind == ErrorKind::kAuthentication || error.kind == ErrorKind::kPermission) && used.credentials)
     used.credentials->refused();
-  if (attempts_ - refusals_ >= core_.config.max_attempts || broken_off()) return fail(error);
+  if (attempts_ - refusals_ >= providers_->config.max_attempts || broken_off()) return fail(error);
   std::vector<bool>& keys = skip_[attempt_.target];
   const auto give_up_target = [&] { keys.assign(keys.size(), true); };
   bool others = false;
@@ -191,8 +195,8 @@ void Call::retry(const ProviderError& error) {
 }
 
 UsageKey Call::usage_key() {
-  return {target().provider->name, target().model, core_.pool(*target().provider).key(attempt_.key).label,
-          false};
+  return {target().provider->name, target().model,
+          providers_->pool(*target().provider).key(attempt_.key).label, false};
 }
 
 void Call::settle(UsageSum sum) {

@@ -114,6 +114,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   void write_error(const ProviderError& error);
 
   Gateway::Core& core_;
+  const std::shared_ptr<const ProviderSet> providers_;
   CallRequest request_;
   const std::shared_ptr<CallClient> client_;
   Plan plan_;

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "http/stream_client.h"
@@ -14,10 +15,19 @@
 
 namespace ez::models {
 
+// A configuration with the state of its keys.
+struct ProviderSet {
+  ProviderSet(ModelsConfig given, telemetry::Redactor* redactor);
+  [[nodiscard]] KeyPool& pool(const Provider& provider) const { return *pools.at(provider.name); }
+
+  const ModelsConfig config;
+  std::map<std::string, std::unique_ptr<KeyPool>, std::less<>> pools;
+};
+
 struct Gateway::Core {
   Core(GatewayOptions given, Bank& bank, Clock& given_clock, Random& given_random,
        telemetry::Registry& registry, telemetry::Redactor* given_redactor)
-      : config(std::move(given.config)),
+      : own(std::make_shared<ProviderSet>(std::move(given.config), given_redactor)),
         longest_silence(given.longest_silence),
         clock(given_clock),
         random(given_random),
@@ -33,7 +43,7 @@ struct Gateway::Core {
   }
   static constexpr std::chrono::milliseconds kFlushEvery{200};
 
-  [[nodiscard]] KeyPool& pool(const Provider& provider) { return *pools.at(provider.name); }
+  [[nodiscard]] std::shared_ptr<const ProviderSet> providers_of(std::string_view agent);
 
   // Of the HTTP client's thread: thousandths of a hedge that may be sent, and calls that are watched for one.
   std::int64_t hedge_credit = 0;
@@ -42,14 +52,15 @@ struct Gateway::Core {
   RefusalMemory refusals;            // likewise
 
   std::atomic<bool> stopped{false};
-  const ModelsConfig config;
+  const std::shared_ptr<const ProviderSet> own;
+  std::mutex workers_mutex;
+  std::map<std::string, std::shared_ptr<const ProviderSet>, std::less<>> of_workers;  // calls share them
   const std::chrono::milliseconds longest_silence;
   Clock& clock;
   Random& random;
   telemetry::Redactor* const redactor;
   Ledger ledger;
   GatewayMetrics metrics;
-  std::map<std::string, std::unique_ptr<KeyPool>, std::less<>> pools;
   std::unique_ptr<CassetteFile> cassette;
   std::unique_ptr<http::StreamClient> http;  // last: its thread uses everything above
 };

@@ -18,6 +18,20 @@ constexpr std::size_t kMaxListed = 2'000;
 
 }  // namespace
 
+ProviderSet::ProviderSet(ModelsConfig given, telemetry::Redactor* redactor) : config(std::move(given)) {
+  for (const Provider& provider : config.providers) {
+    pools.emplace(provider.name, std::make_unique<KeyPool>(provider));
+    if (redactor == nullptr) continue;
+    for (const ProviderKey& key : provider.keys) (void)redactor->add_secret(key.secret.value());
+  }
+}
+
+std::shared_ptr<const ProviderSet> Gateway::Core::providers_of(std::string_view agent) {
+  const std::lock_guard lock(workers_mutex);
+  const auto found = of_workers.find(agent.substr(0, agent.find('-')));
+  return found == of_workers.end() ? own : found->second;
+}
+
 Gateway::Gateway(std::unique_ptr<Core> core) : core_(std::move(core)) {}
 Gateway::~Gateway() { stop(); }
 
@@ -26,20 +40,27 @@ Result<std::unique_ptr<Gateway>> Gateway::start(GatewayOptions options, Bank& ba
                                                 telemetry::Redactor* redactor) {
   EZ_ASSIGN(auto http, http::StreamClient::start(options.http));
   auto core = std::make_unique<Core>(std::move(options), bank, clock, random, metrics, redactor);
-  for (const Provider& provider : core->config.providers) {
-    core->pools.emplace(provider.name, std::make_unique<KeyPool>(provider));
-    if (redactor == nullptr) continue;
-    for (const ProviderKey& key : provider.keys) (void)redactor->add_secret(key.secret.value());
-  }
-  if (core->config.cassette_mode != CassetteMode::kOff) {
-    EZ_ASSIGN(core->cassette, CassetteFile::open(core->config.cassette_file, core->config.cassette_mode));
+  if (core->own->config.cassette_mode != CassetteMode::kOff) {
+    EZ_ASSIGN(core->cassette,
+              CassetteFile::open(core->own->config.cassette_file, core->own->config.cassette_mode));
   }
   core->http = std::move(http);
   return std::unique_ptr<Gateway>(new Gateway(std::move(core)));
 }
 
 Ledger& Gateway::ledger() { return core_->ledger; }
-const ModelsConfig& Gateway::config() const { return core_->config; }
+const ModelsConfig& Gateway::config() const { return core_->own->config; }
+
+void Gateway::set_config_of(const std::string& worker, ModelsConfig config) {
+  auto providers = std::make_shared<ProviderSet>(std::move(config), core_->redactor);
+  const std::lock_guard lock(core_->workers_mutex);
+  core_->of_workers[worker] = std::move(providers);
+}
+
+std::shared_ptr<const ModelsConfig> Gateway::config_of(std::string_view agent) const {
+  const auto providers = core_->providers_of(agent);
+  return {providers, &providers->config};
+}
 
 std::shared_ptr<CallHandle> Gateway::start(CallRequest request, std::shared_ptr<CallClient> client) {
   auto call = std::make_shared<Call>(*core_, std::move(request), std::move(client));
@@ -61,7 +82,8 @@ void Gateway::refuse(Endpoint endpoint, const Error& error, CallClient& client) 
 }
 
 std::string Gateway::list_models(const Account& account) const {
-  const ModelsConfig& config = core_->config;
+  const auto of_agent = config_of(account.info.agent);
+  const ModelsConfig& config = *of_agent;
   std::vector<ListedModel> models;
   std::set<std::string> seen;
   const auto add = [&](const std::string& id, const std::string& owner) {
@@ -86,20 +108,20 @@ std::string Gateway::list_models(const Account& account) const {
 std::vector<Gateway::ProviderFigures> Gateway::figures() const {
   std::vector<ProviderFigures> out;
   const std::int64_t now_ms = core_->clock.now_ms();
-  for (const Provider& provider : core_->config.providers) {
-    const KeyPool& pool = *core_->pools.at(provider.name);
+  for (const Provider& provider : core_->own->config.providers) {
+    const KeyPool& pool = *core_->own->pools.at(provider.name);
     out.push_back({provider.name, pool.provider_open(now_ms), pool.figures(now_ms)});
   }
   return out;
 }
 
 std::vector<ModelNote> Gateway::check(const std::vector<std::string>& models) const {
-  return check_models(core_->config, *core_->http, models, core_->clock.now_ms());
+  return check_models(core_->own->config, *core_->http, models, core_->clock.now_ms());
 }
 
 void Gateway::stop() {
   if (core_->stopped.exchange(true)) return;
-  for (const Provider& provider : core_->config.providers) {
+  for (const Provider& provider : core_->own->config.providers) {
     for (const ProviderKey& key : provider.keys) {
       if (key.credentials) key.credentials->stop();
     }

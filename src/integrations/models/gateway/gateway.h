@@ -105,6 +105,9 @@ class Gateway {
 
   [[nodiscard]] Ledger& ledger();
   [[nodiscard]] const ModelsConfig& config() const;
+  // The agents named WORKER and WORKER-TYPE use these providers and keys from now on, and not config().
+  void set_config_of(const std::string& worker, ModelsConfig config);
+  [[nodiscard]] std::shared_ptr<const ModelsConfig> config_of(std::string_view agent) const;
 
   std::shared_ptr<CallHandle> start(CallRequest request, std::shared_ptr<CallClient> client);
 

@@ -98,7 +98,7 @@ class Call::Leg final : public http::StreamSink, public std::enable_shared_from_
 
 void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
   const PlannedTarget& to = plan_.targets[attempt.target];
-  const ProviderKey& key = core_.pool(*to.provider).key(attempt.key);
+  const ProviderKey& key = providers_->pool(*to.provider).key(attempt.key);
   http::StreamCall http;
   http.url = url_for(plan_, to, key);
   http.headers = headers_for(plan_, to, key, leave_out_refused(attempt.target, rendered));
@@ -121,12 +121,12 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
     spoke_us_ = core_.clock.monotonic_us();
     watch_silence();
   }
-  const std::int64_t after_ms = core_.config.hedge_after.count();
+  const std::int64_t after_ms = providers_->config.hedge_after.count();
   if (is_hedge || after_ms <= 0 || plan_.endpoint == Endpoint::kCountTokens) return;
-  core_.hedge_credit = std::min(core_.hedge_credit + core_.config.hedge_max_permille, kMaxCredit);
+  core_.hedge_credit = std::min(core_.hedge_credit + providers_->config.hedge_max_permille, kMaxCredit);
   if (core_.hedge_timers >= kMaxHedgeTimers) return;
   ++core_.hedge_timers;
-  (void)core_.http->post_after(core_.config.hedge_after,
+  (void)core_.http->post_after(providers_->config.hedge_after,
                                [&core = core_, weak = weak_from_this(), number = attempts_] {
                                  --core.hedge_timers;
                                  if (const auto self = weak.lock()) self->hedge(number);
@@ -139,8 +139,8 @@ void Call::hedge(std::uint32_t attempt) {
   if (concluded_ || broken_off() || attempts_ != attempt || legs_.size() != 1) return;
   const Leg& first = *legs_.front();
   const bool early =  // the timers are full
-      core_.clock.monotonic_us() - first.attempt_.begin_us < core_.config.hedge_after.count() * 1'000;
-  if (first.state_ != Leg::State::kWaits || early || attempts_ - refusals_ >= core_.config.max_attempts)
+      core_.clock.monotonic_us() - first.attempt_.begin_us < providers_->config.hedge_after.count() * 1'000;
+  if (first.state_ != Leg::State::kWaits || early || attempts_ - refusals_ >= providers_->config.max_attempts)
     return;
   const auto not_sent = [&](std::string_view why) { core_.metrics.hedged(target().provider->name, why); };
   if (core_.hedge_credit < kOneHedge) return not_sent("over_share");
@@ -149,7 +149,7 @@ void Call::hedge(std::uint32_t attempt) {
   for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
     if (std::find(skip[i].begin(), skip[i].end(), false) == skip[i].end()) continue;
     const PlannedTarget& to = plan_.targets[i];
-    KeyPool& pool = core_.pool(*to.provider);
+    KeyPool& pool = providers_->pool(*to.provider);
     const KeyPool::Choice choice =
         pool.take(now_ms(), to.model, plan_.input_likely, skip[i], request_.account->info.name_space);
     if (!choice.key) continue;
@@ -191,7 +191,7 @@ void Call::lead(Leg& leg) {
 // One of two ended without an answer: the other goes on alone.
 void Call::drop(Leg& leg, http::CallEnd end, const std::string& detail) {
   const PlannedTarget& to = plan_.targets[leg.attempt_.target];
-  KeyPool& pool = core_.pool(*to.provider);
+  KeyPool& pool = providers_->pool(*to.provider);
   if (end != http::CallEnd::kCancelled) {
     const ProviderError error = leg.status_ != 0 && end == http::CallEnd::kDone
                                     ? parse_error(to.dialect, leg.status_, leg.headers_, leg.body_, now_ms())
@@ -210,7 +210,7 @@ void Call::drop(Leg& leg, http::CallEnd end, const std::string& detail) {
 // all.
 void Call::settle_leg(const Leg& leg, http::CallEnd end) {
   const PlannedTarget& to = plan_.targets[leg.attempt_.target];
-  KeyPool& pool = core_.pool(*to.provider);
+  KeyPool& pool = providers_->pool(*to.provider);
   if (end == http::CallEnd::kCancelled || end == http::CallEnd::kRefused) pool.forgotten(leg.attempt_.key);
   pool.release(leg.attempt_.key, request_.account->info.name_space);
   UsageSum sum;

@@ -33,14 +33,12 @@ struct Connection {
 Result<Connection> find_or_start(Session& session, const Arguments& arguments,
                                  const std::vector<std::string>& agent_types, bool quiet) {
   auto found = Session::endpoint(arguments);
-  if (found.ok() && arguments.has("show"))
-    session.err
-        << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   if (found.ok()) return Connection{std::move(found).value(), {}};
   if (found.error().code() != Code::ServerUnreachable) return found.error();
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Connection connection;
   EZ_ASSIGN(connection.started, start_server(data, agent_types, arguments.list("show")));
+  session.err << connection.started.notice;
   if (connection.started.ours && !quiet) {
     session.err << "Started a server at " << connection.started.url << " (data " << data << ").\n";
   }
@@ -207,7 +205,10 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
             find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
   if (file)
     connection.endpoint.name_space = Session::name_space(arguments, file->parsed.workflow->namespace_name);
-  EZ_ASSIGN(const auto api, session.connect(connection.endpoint));
+  EZ_ASSIGN(const auto api, session.connect(connection.endpoint, {types, arguments.list("show")}));
+  if (arguments.has("show") && !connection.started.ours && !api->has_own_shell())
+    session.err
+        << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   FollowChoice choice = follow_choice(arguments);
   const auto started = start_chosen(session, *api, connection.endpoint, file, arguments, choice.told_dangers);
   if (!started.ok()) {

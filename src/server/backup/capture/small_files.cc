@@ -25,9 +25,9 @@ constexpr std::string_view kPublicFiles[] = {
 constexpr std::string_view kGeneratedKeys[] = {"audit.key", "proof.key", "notices.key"};
 constexpr std::string_view kCapturedElsewhere[] = {"log/",   "queue/",   "blobs/",         "logs/",
                                                    "audit/", "mirrors/", "sealed-inputs/", "inventory.json"};
-constexpr std::string_view kTransientNames[] = {"workspaces/",   "environments/", "agents/",   "uploads/",
-                                                "snapshots/",    "set-aside/",    "answers/",  "server.json",
-                                                "private-paths", "restored-from", "login.json"};
+constexpr std::string_view kTransientNames[] = {
+    "workspaces/", "environments/", "agents/",       "uploads/",      "snapshots/", "set-aside/",
+    "answers/",    "server.json",   "private-paths", "restored-from", "login.json", "run-accounts/"};
 constexpr std::string_view kOtherSuffixes[] = {".db", "-wal", "-shm", "-journal", ".lock", ".log", ".tmp"};
 
 bool is_no_small_file(const std::string& name) {

@@ -1,0 +1,93 @@
+#include "app/run_accounts.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "app/ask_state.h"
+#include "base/input_file.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "cli/server_file.h"
+#include "telemetry/log.h"
+
+namespace ez::app {
+namespace {
+
+std::filesystem::path accounts_folder(const std::string& data) { return data + "/run-accounts"; }
+
+// Empty when none differs.
+std::string changed_account(const std::string& path, const Accounts& present) {
+  const auto text = read_input_file(path, kMaxSettingsFileBytes, Code::IoFailed);
+  const auto recorded = parse_json(text.ok() ? *text : "");
+  if (!recorded.ok() || !recorded->is_map()) return "";
+  for (const auto& [name, digest] : present) {
+    if (recorded->string_or(name, digest) != digest) return name;
+  }
+  return "";
+}
+
+bool may_use_agents(const orchestration::Workflow& workflow) {
+  return workflow.starts_runs || !workflow.goal.is_null() ||
+         std::ranges::any_of(workflow.tasks, [](const auto& task) {
+           return !task.agent.type.empty() && task.agent.type != "exec";
+         });
+}
+
+}  // namespace
+
+Accounts accounts_of(const models::ModelsConfig& models, const personal::Variables& variables) {
+  Accounts accounts;
+  for (const models::Provider& provider : models.providers) {
+    std::string secrets;
+    for (const models::ProviderKey& key : provider.keys) secrets += key.secret.value() + "\n";
+    accounts[provider.name + " key"] = sha256_hex(secrets).substr(0, 12);
+  }
+  for (const personal::Program program : personal::kPrograms)
+    accounts[name_of(program) + " sign-in"] =
+        sha256_hex(personal::read_setup(program, variables).folder).substr(0, 12);
+  return accounts;
+}
+
+void record_accounts(const std::string& data, RunId run, const Accounts& accounts) {
+  const std::string path = accounts_folder(data) / to_text(run);
+  std::error_code failed;
+  if (accounts.empty()) {
+    std::filesystem::remove(path, failed);
+    return;
+  }
+  std::filesystem::create_directory(accounts_folder(data), failed);
+  const Status written =
+      cli::write_private_file(path, to_json(Value(Value::Map(accounts.begin(), accounts.end()))));
+  if (!written.ok())
+    EZ_LOG(kWarning, "up", "a run's accounts were not recorded", {"error", written.error().to_string()});
+}
+
+std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::string& data,
+                                         const Accounts& present) {
+  constexpr std::size_t kMaxNoticeBytes = 4096;
+  std::string notice;
+  std::error_code failed;
+  for (const auto& file : std::filesystem::directory_iterator(accounts_folder(data), failed)) {
+    const RunId run = parse_run_id(file.path().filename().string()).value_or(RunId());
+    const auto matters = ask_state<bool>(engine, [run](const core::State& state) {
+      const core::Run* live = state.find_run(run);
+      return live != nullptr && may_use_agents(live->definition());
+    });
+    if (!matters.ok()) break;
+    if (!*matters) std::filesystem::remove(file.path(), failed);
+    const std::string changed = changed_account(file.path(), present);
+    if (changed.empty()) continue;
+    core::pb::Command command;
+    core::pb::ControlRun& pause = *command.mutable_control_run();
+    pause.set_run(run.value);
+    pause.set_action(core::pb::ControlRun::PAUSE);
+    pause.set_principal("ez");
+    if (notice.size() < kMaxNoticeBytes)
+      notice += to_text(run) + " is paused: it was started with another " + changed + ". `ez resume " +
+                to_text(run) + "` continues it with that of the terminal where you type it.\n";
+    future_of<core::Reply>([&](auto done) { engine.propose(command, std::move(done)); }).wait();
+  }
+  return notice;
+}
+
+}  // namespace ez::app

@@ -1,0 +1,26 @@
+// The environments of the commands that use a background server (docs/adr/0230-a-run-uses-its-terminal.md).
+// A request names its shell in the header X-Ez-Shell. Thread-safe.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "base/value.h"
+
+namespace ez::api {
+
+class Shells {
+ public:
+  virtual ~Shells() = default;
+  // The body of POST /v1/shells. Returns the shell's name when its worker is ready. Blocks.
+  [[nodiscard]] virtual Result<std::string> attach(const Value& request) = 0;
+  // On the engine's loop, before any task of the run is assigned. A run that has a shell keeps it.
+  // `shell`: empty for the server's own.
+  virtual void bind(RunId run, std::string_view shell) = 0;
+  // Whether the agent of that name works for the shell.
+  [[nodiscard]] virtual bool serves(std::string_view agent, std::string_view shell) const = 0;
+};
+
+}  // namespace ez::api

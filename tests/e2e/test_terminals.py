@@ -1,0 +1,106 @@
+"""Runs on a background server use the tools and keys of the command that started them."""
+import http.server
+import json
+import os
+import select
+import threading
+import unittest
+import urllib.error
+import urllib.request
+
+from test_do import DoCase
+
+WAIT = {"id": "wait", "wait": {"signal": "go"}}
+TOOL = {"id": "tool", "run": "node --version"}
+ASK = {"id": "ask", "agent": {"type": "asker"}, "prompt": "Hello", "retry": {"max_attempts": 1}, "on_failure": "fail"}
+
+
+class Vendor(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["content-length"]))
+        self.server.keys.append(self.headers["authorization"].removeprefix("Bearer "))
+        self.send_error(400)
+
+    def log_message(self, *_):
+        pass
+
+
+class Terminals(DoCase):
+    def setUp(self):
+        super().setUp()
+        vendor = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Vendor)
+        self.keys = vendor.keys = []
+        threading.Thread(target=vendor.serve_forever, daemon=True).start()
+        self.addCleanup(vendor.server_close)
+        self.addCleanup(vendor.shutdown)
+        self.vendor = f"http://127.0.0.1:{vendor.server_port}/v1"
+        types = json.loads((self.box.data / "agents.yaml").read_text())
+        types["types"]["asker"] = {"runner": "llm", "models": ["gpt-6.1-sol"]}
+        (self.box.data / "agents.yaml").write_text(json.dumps(types))
+
+    def terminal(self, number):
+        node = self.box.root / f"node{number}/bin/node"
+        if not node.exists():
+            node.parent.mkdir(parents=True)
+            node.write_text(f"#!/bin/sh\necho v{number}.0.0\n")
+            node.chmod(0o755)
+        return {"PATH": f"{node.parent}:/usr/bin:/bin", "OPENAI_API_KEY": f"key-of-terminal-{number}", "OPENAI_BASE_URL": self.vendor}
+
+    def workflow(self, *tasks):
+        chain = [task | {"dependencies": [before["id"] for before in tasks[:place]]} for place, task in enumerate(tasks)]
+        path = self.box.root / "flow.yaml"
+        path.write_text(json.dumps({"name": "flow", "tasks": chain}))
+        return str(path)
+
+    def server(self):
+        return json.loads((self.box.data / "server.json").read_text())
+
+    def test_each_run_keeps_its_own_tools_and_key(self):
+        flow = self.workflow(WAIT, TOOL, ASK)
+        for number in (1, 2, 3):
+            self.ez("run", flow, **self.terminal(number))
+        for number in (2, 1, 3):
+            self.keys.clear()
+            self.ez("signal", f"r{number}", "go")
+            self.ez("follow", f"r{number}", status=1)
+            self.assertIn(f"v{number}.0.0", self.ez("logs", f"r{number}", "tool"))
+            self.assertEqual(set(self.keys), {f"key-of-terminal-{number}"})
+        self.keys.clear()
+        self.ez("retry", "r1", **self.terminal(2))
+        self.ez("follow", "r4", status=1)
+        self.assertEqual(set(self.keys), {"key-of-terminal-2"})
+        self.assertNotIn("shell3", self.ez("agents"))
+        for path in self.box.data.rglob("*"):
+            self.assertFalse(path.is_file() and b"key-of-terminal" in path.read_bytes(), path)
+
+    def test_checks_and_merges_have_the_tools_of_the_second_terminal(self):
+        self.ez("run", self.workflow(WAIT), **self.terminal(1))
+        said = self.ez("do", "A by: touch a", "B by: touch b", "--agent", "mine", "--verify", "test $(node --version) = v2.0.0", **self.terminal(2))
+        self.assertIn("git merge ez/r2", said)
+
+    def test_a_revived_run_is_not_paid_with_another_key(self):
+        self.ez("run", self.workflow(WAIT, ASK), **self.terminal(1))
+        self.ez("down")
+        self.assertIn("r1 is paused: it was started with another openai key", self.ez("signal", "r1", "go", **self.terminal(2)))
+        self.ez("resume", "r1", **self.terminal(1))
+        self.ez("follow", "r1", status=1)
+        self.assertEqual(set(self.keys), {"key-of-terminal-1"})
+
+    def test_the_token_alone_starts_no_worker(self):
+        self.ez("run", self.workflow(WAIT))
+        self.assertNotIn("shell1", self.ez("agents"))
+        headers = {"Authorization": "Bearer " + (self.box.data / "token").read_text().strip(), "Content-Type": "application/json"}
+        with self.assertRaisesRegex(urllib.error.HTTPError, "403"):
+            urllib.request.urlopen(urllib.request.Request(self.server()["url"] + "/v1/shells", b"{}", headers))
+
+    def test_the_server_ends_after_its_last_run(self):
+        self.ez("run", self.workflow(WAIT, {"id": "slow", "wait": {"for": "3s"}}, TOOL), EZ_IDLE_SECONDS="1", **self.terminal(1))
+        process = os.pidfd_open(self.server()["pid"])
+        self.addCleanup(os.close, process)
+        self.ez("signal", "r1", "go")
+        self.assertTrue(select.select([process], [], [], 120)[0])
+        self.assertEqual(json.loads(self.ez("show", "r1", "--json"))["state"], "succeeded")
+
+
+if __name__ == "__main__":
+    unittest.main()
