@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "base/utf8.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/own_workflows.h"
 
 namespace ez::orchestration {
 namespace {
-
-bool is_start(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
 
 bool counts_as_label(std::string_view name) {
   return name != kOriginLabel && name != kIssueTitleLabel && name != kIssueAddressLabel &&
@@ -25,9 +24,8 @@ Labels::const_iterator place_of(const Labels& labels, std::string_view name) {
 }  // namespace
 
 bool is_label_name(std::string_view text) {
-  if (text.empty() || text.size() > kMaxLabelNameBytes || !is_start(text[0])) return false;
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return is_start(c) || c == '.' || c == '_' || c == '/' || c == '-'; });
+  if (text.empty() || text.size() > kMaxLabelNameBytes || !is_letter_or_digit(text[0])) return false;
+  return is_lower_alphanumeric_or(text, "._/-");
 }
 
 bool is_label_value(std::string_view text) {

@@ -18,5 +18,15 @@ TEST(Ascii, BlanksGoAtBothEndsOnly) {
   EXPECT_EQ(strip(" a\n", " "), "a\n");
 }
 
+TEST(Ascii, NamesHaveOnlyTheGivenCharacters) {
+  EXPECT_TRUE(is_alphanumeric_or("azAZ09_", "_"));
+  EXPECT_TRUE(is_alphanumeric_or("", ""));
+  for (const char c : {'/', ':', '@', '[', '`', '{', '\0', '\xC3'})
+    EXPECT_FALSE(is_alphanumeric_or(std::string(1, c), "_"));
+  EXPECT_TRUE(is_lower_alphanumeric_or("az-09", "-"));
+  EXPECT_FALSE(is_lower_alphanumeric_or("aZ", "-"));
+  EXPECT_EQ(upper("`az{ä"), "`AZ{ä");
+}
+
 }  // namespace
 }  // namespace ez

@@ -9,14 +9,13 @@
 #include <iterator>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/json_scan.h"
 #include "base/read_double.h"
 #include "base/utf8.h"
 
 namespace ez {
 namespace {
-
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 class Parser {
  public:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/ascii.h"
 #include "base/check.h"
 #include "base/json_scan.h"
 #include "base/utf8.h"
@@ -19,8 +20,7 @@ constexpr std::size_t kMostMembersToCompare = 64;  // of one map; of larger ones
 
 constexpr std::size_t kNodesAtFirst = 4096;
 
-constexpr bool is_decimal(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_hex(char c) { return is_decimal(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
+constexpr bool is_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
 
 // Notes where everything stands. False for what is wrong, and for what it cannot tell.
 class Scanner {
@@ -95,13 +95,13 @@ class Scanner {
     const char* start = at_;
     if (*at_ == '-') ++at_;
     const char* digits = at_;
-    while (at_ != end_ && is_decimal(*at_)) ++at_;
+    while (at_ != end_ && is_digit(*at_)) ++at_;
     const std::ptrdiff_t length = at_ - digits;
     const bool goes_on = at_ != end_ && (*at_ == '.' || *at_ == 'e' || *at_ == 'E');
     if (length > 0 && length <= kSureDigits && !goes_on)
       return (*digits != '0' || length == 1) && leaf(start, Kind::kInt);
     while (at_ != end_ &&
-           (is_decimal(*at_) || *at_ == '.' || *at_ == 'e' || *at_ == 'E' || *at_ == '+' || *at_ == '-'))
+           (is_digit(*at_) || *at_ == '.' || *at_ == 'e' || *at_ == 'E' || *at_ == '+' || *at_ == '-'))
       ++at_;
     const auto parsed = parse_json({start, static_cast<std::size_t>(at_ - start)});
     return parsed.ok() && leaf(start, parsed->kind());

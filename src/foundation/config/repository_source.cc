@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/ascii.h"
 #include "base/sha256.h"
 
 namespace ez::config {
@@ -15,13 +16,6 @@ constexpr std::size_t kNotInText = std::string_view::npos;
 Error wrong_address(const std::string& why) {
   return Error(Code::RepositoryInvalid, "the address " + why,
                "Write https://host/org/name or git@host:org/name, and #BRANCH or #BRANCH:FOLDER behind it.");
-}
-
-bool is_alphanumeric_or(std::string_view text, std::string_view others) {
-  return std::all_of(text.begin(), text.end(), [others](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           others.find(c) != kNotInText;
-  });
 }
 
 bool has_odd_segment(const std::string& path) {

@@ -16,7 +16,6 @@ struct Unit {
 constexpr std::array<Unit, 5> kUnits{
     {{"d", 86'400'000}, {"h", 3'600'000}, {"m", 60'000}, {"s", 1'000}, {"ms", 1}}};
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 // Digits with at most `decimals` behind the point, times 10^decimals.
 std::optional<std::int64_t> parse_decimal(std::string_view text, int decimals, std::int64_t limit) {
   const std::size_t point = text.find('.');
@@ -91,15 +90,12 @@ std::optional<std::int64_t> parse_permille(std::string_view text) {
 
 bool is_name(std::string_view text) {
   if (text.empty() || text.size() > kMaxNameLength || text[0] == '_' || text[0] == '-') return false;
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return is_digit(c) || (c >= 'a' && c <= 'z') || c == '_' || c == '-'; });
+  return is_lower_alphanumeric_or(text, "_-");
 }
 
 bool is_identifier(std::string_view text) {
   if (text.empty() || text.size() > kMaxNameLength || is_digit(text[0])) return false;
-  return std::all_of(text.begin(), text.end(), [](char c) {
-    return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-  });
+  return is_alphanumeric_or(text, "_");
 }
 
 std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t limit) {

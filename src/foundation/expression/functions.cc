@@ -8,6 +8,7 @@
 #include <iterator>
 #include <limits>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "base/utf8.h"
@@ -330,8 +331,8 @@ constexpr Function kFunctions[] = {
     {"contains", true, 1, 1, contains},
     {"startsWith", true, 1, 1, starts_with},
     {"endsWith", true, 1, 1, ends_with},
-    {"lowerAscii", true, 0, 0, converted<lower_ascii>},
-    {"upperAscii", true, 0, 0, converted<upper_ascii>},
+    {"lowerAscii", true, 0, 0, converted<lower>},
+    {"upperAscii", true, 0, 0, converted<upper>},
     {"trim", true, 0, 0, converted<trim_space>},
     {"split", true, 1, 2, split},
     {"join", true, 0, 1, join},

@@ -35,22 +35,6 @@ bool contains_text(std::string_view text, std::string_view part) {
   return find_text(text, part, 0) != kNowhere;
 }
 
-std::string lower_ascii(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
-
-std::string upper_ascii(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
-  return out;
-}
-
 std::string trim_space(std::string_view text) {
   while (!text.empty()) {
     std::string_view rest = text;

@@ -13,9 +13,6 @@ namespace ez::expression {
 // Linear in both texts together.
 [[nodiscard]] bool contains_text(std::string_view text, std::string_view part);
 
-[[nodiscard]] std::string lower_ascii(std::string_view text);
-[[nodiscard]] std::string upper_ascii(std::string_view text);
-
 // Without the Unicode white space at both ends.
 [[nodiscard]] std::string trim_space(std::string_view text);
 

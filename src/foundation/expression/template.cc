@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "expression/ast.h"
 #include "expression/expression.h"
@@ -21,12 +22,7 @@ void shift(expression::Node& node, std::size_t by) {
   for (expression::Node& child : node.children) shift(child, by);
 }
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\n\r\f";
-  const std::size_t first = text.find_first_not_of(kSpace);
-  return first == std::string_view::npos ? text.substr(text.size())
-                                         : text.substr(first, text.find_last_not_of(kSpace) - first + 1);
-}
+std::string_view trimmed(std::string_view text) { return strip(text, " \t\n\r\f"); }
 
 }  // namespace
 

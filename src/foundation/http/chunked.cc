@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "http/parser.h"
 
 namespace ez::http {
@@ -19,10 +20,7 @@ int hex_value(char byte) {
 bool is_text(char byte) { return byte == '\t' || (static_cast<unsigned char>(byte) >= 0x20 && byte != 0x7f); }
 
 bool is_token(char byte) {
-  const bool letter = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
-  const bool digit = byte >= '0' && byte <= '9';
-  return letter || digit ||
-         (byte != 0 && std::string_view("!#$%&'*+-.^_`|~").find(byte) != std::string_view::npos);
+  return is_letter_or_digit(byte) || std::string_view("!#$%&'*+-.^_`|~").find(byte) != std::string_view::npos;
 }
 
 }  // namespace

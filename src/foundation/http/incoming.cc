@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cerrno>
 
+#include "base/ascii.h"
 #include "base/file_io.h"
 #include "base/random.h"
 #include "http/problem.h"
@@ -17,13 +18,7 @@ constexpr std::uint64_t kWorthReadingBytes = 64 * 1024;
 constexpr std::size_t kMaxRequestIdBytes = 64;
 
 bool is_request_id(std::string_view text) {
-  if (text.empty() || text.size() > kMaxRequestIdBytes) return false;
-  for (const char c : text) {
-    const bool fine = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                      c == '-' || c == '_' || c == '.';
-    if (!fine) return false;
-  }
-  return true;
+  return !text.empty() && text.size() <= kMaxRequestIdBytes && is_alphanumeric_or(text, "-_.");
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/ascii.h"
 #include "base/check.h"
 #include "telemetry/text.h"
 
@@ -15,11 +16,7 @@ namespace {
 constexpr std::string_view kOther = "other";
 
 bool is_name(std::string_view name, bool colon) {
-  const auto letter = [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (colon && c == ':');
-  };
-  if (name.empty() || !letter(name[0])) return false;
-  return std::all_of(name.begin(), name.end(), [&](char c) { return letter(c) || (c >= '0' && c <= '9'); });
+  return !name.empty() && !is_digit(name[0]) && is_alphanumeric_or(name, colon ? "_:" : "_");
 }
 
 void append_number(std::string& out, double value) {

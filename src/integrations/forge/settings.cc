@@ -117,8 +117,7 @@ std::string project_key_on(const ForgeSettings& tracker, std::string_view addres
     const std::size_t at = address.find(before);
     if (at == address.npos) continue;
     const std::string_view rest = address.substr(at + before.size(), 100);
-    std::string key(rest.substr(0, rest.find_first_of("/-?#")));
-    for (char& c : key) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    const std::string key = upper(rest.substr(0, rest.find_first_of("/-?#")));
     return key.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == key.npos ? key : "";
   }
   return "";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii.h"
 #include "queue/topic.h"
 
 namespace ez::queue {
@@ -13,10 +14,6 @@ constexpr std::array<std::string_view, kPriorities> kNames = {"critical", "high"
 
 constexpr std::ptrdiff_t kMaxOwnHeaders = 8;
 constexpr std::size_t kMaxOwnHeaderBytes = 200;
-
-bool is_name_byte(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-}
 
 Error too_large(std::string_view what, std::size_t bytes, std::size_t limit) {
   return Error(Code::PayloadTooLarge, std::string(what) + " of the message has " + std::to_string(bytes) +
@@ -34,8 +31,7 @@ Status check_headers(const Headers& headers) {
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < headers.size(); ++i) {
     const auto& [name, value] = headers[i];
-    bool good = !name.empty() && name.size() <= 64;
-    for (const char c : name) good = good && is_name_byte(c);
+    const bool good = !name.empty() && name.size() <= 64 && is_alphanumeric_or(name, "_-");
     if (!good) {
       return Error(Code::InvalidArgument, "the name of a header has 1 to 64 letters, digits, _ and -");
     }

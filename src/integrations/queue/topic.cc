@@ -3,22 +3,13 @@
 #include <string>
 #include <vector>
 
+#include "base/ascii.h"
 #include "queue/message.h"
 
 namespace ez::queue {
 namespace {
 
-bool is_word_byte(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-}
-
-bool is_word(std::string_view word) {
-  if (word.empty()) return false;
-  for (const char c : word) {
-    if (!is_word_byte(c)) return false;
-  }
-  return true;
-}
+bool is_word(std::string_view word) { return !word.empty() && is_alphanumeric_or(word, "_-"); }
 
 struct Split {
   std::string_view space;  // namespace; empty: default
@@ -84,8 +75,7 @@ Status check_topic(std::string_view topic) { return check(topic, false); }
 Status check_pattern(std::string_view pattern) { return check(pattern, true); }
 
 Status check_group(std::string_view group) {
-  bool good = !group.empty() && group.size() <= 64;
-  for (const char c : group) good = good && (is_word_byte(c) || c == '.');
+  const bool good = !group.empty() && group.size() <= 64 && is_alphanumeric_or(group, "_-.");
   if (good) return {};
   return Error(Code::InvalidArgument, "a group has 1 to 64 letters, digits, _, - and dots");
 }

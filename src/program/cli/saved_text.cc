@@ -1,5 +1,6 @@
 #include "cli/saved_text.h"
 
+#include "base/ascii.h"
 #include "base/input_file.h"
 #include "base/utf8.h"
 
@@ -20,11 +21,7 @@ std::size_t first_line_without_text(std::string_view text) {
 
 }  // namespace
 
-std::string trimmed(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(" \t\r\n");
-  if (begin == std::string_view::npos) return {};
-  return std::string(text.substr(begin, text.find_last_not_of(" \t\r\n") - begin + 1));
-}
+std::string trimmed(std::string_view text) { return std::string(strip(text)); }
 
 Result<GivenText> read_given(std::string_view given, std::uint64_t most) {
   if (given.starts_with("@@")) return GivenText{std::string(given.substr(1)), false};

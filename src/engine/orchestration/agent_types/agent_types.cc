@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii.h"
 #include "base/check.h"
 #include "config/text.h"
 #include "orchestration/agent_types/agent_types_cli.h"
@@ -22,10 +23,7 @@ constexpr std::array<std::string_view, 3> kRunners{"llm", "cli", "acp"};
 constexpr std::size_t kMaxCapabilities = 32;
 
 bool is_model(std::string_view text) {
-  return !text.empty() && text.size() <= 200 && std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("-_./:@+").find(c) != std::string_view::npos;
-  });
+  return !text.empty() && text.size() <= 200 && is_alphanumeric_or(text, "-_./:@+");
 }
 
 class Reader {

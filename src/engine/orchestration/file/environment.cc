@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/ascii.h"
 #include "base/fields.h"
 #include "config/network_list.h"
 #include "config/source_tree.h"
@@ -15,10 +16,7 @@ constexpr std::size_t kMaxPathBytes = 1024;
 constexpr std::size_t kMaxVariableBytes = 16 * 1024;
 
 bool is_variable(std::string_view name) {
-  return !name.empty() && (name[0] < '0' || name[0] > '9') &&
-         std::all_of(name.begin(), name.end(), [](unsigned char c) {
-           return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-         });
+  return !name.empty() && !is_digit(name[0]) && is_alphanumeric_or(name, "_");
 }
 
 // Whether it names something below the repository's top.

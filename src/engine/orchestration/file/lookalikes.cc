@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "base/ascii.h"
 #include "base/utf8.h"
 
 namespace ez::orchestration {
@@ -41,9 +42,7 @@ const Sign* sign_at(const std::array<Sign, N>& signs, std::string_view text) {
   return found == signs.end() ? nullptr : &*found;
 }
 
-bool is_key_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-}
+bool is_key_letter(char c) { return is_letter_or_digit(c) || c == '_' || c == '-'; }
 
 // Where the value of `key: value` begins, behind the colon; npos: the line has no key.
 std::size_t after_key(std::string_view line, std::size_t at) {

@@ -76,8 +76,6 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
          "\n\n";
 }
 
-bool is_letter_or_digit(char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9'); }
-
 bool can_be_id(std::string_view word) {
   const auto fits = [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; };
   return !word.empty() && word.size() <= kMaxIdBytes && is_letter_or_digit(word[0]) &&

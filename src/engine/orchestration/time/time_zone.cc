@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/ascii.h"
+
 namespace ez::orchestration {
 namespace {
 
@@ -128,8 +130,7 @@ bool is_zone_name(std::string_view text) {
   if (text.empty() || text.size() > kMaxZoneName) return false;
   char before = '/';
   for (const char c : text) {
-    const bool word = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                      c == '_' || c == '+' || c == '-';
+    const bool word = is_letter_or_digit(c) || c == '_' || c == '+' || c == '-';
     if (!word && (c != '/' || before == '/')) return false;
     before = c;
   }

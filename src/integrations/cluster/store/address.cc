@@ -83,9 +83,7 @@ std::string Address::shown() const {
 }
 
 bool is_plain_name(std::string_view text, std::string_view also) {
-  return !text.empty() && text.size() <= 200 && std::ranges::all_of(text, [also](char c) {
-    return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') || also.find(c) != also.npos;
-  });
+  return !text.empty() && text.size() <= 200 && is_alphanumeric_or(text, also);
 }
 
 Result<std::string> read_secret_file(const std::string& path) {

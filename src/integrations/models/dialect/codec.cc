@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii.h"
 #include "base/foreign_json.h"
 #include "base/json.h"
 #include "base/sha256.h"
@@ -28,9 +29,7 @@ constexpr std::array<StopWord, 7> kStops{{
     {StopReason::kContextWindow, "model_context_window_exceeded", "length"},
 }};
 
-bool id_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-}
+bool id_character(char c) { return is_letter_or_digit(c) || c == '-' || c == '_'; }
 
 bool is_safe_id(std::string_view id) {
   return !id.empty() && id.size() <= kMaxIdBytes && std::all_of(id.begin(), id.end(), id_character);

@@ -18,8 +18,6 @@ namespace {
 constexpr std::int64_t kDayMs = 86'400'000;
 constexpr double kMaxWaitMs = 30.0 * 86'400'000.0;
 
-bool digit(char c) { return c >= '0' && c <= '9'; }
-
 bool take(std::string_view& text, std::string_view wanted) {
   if (!text.starts_with(wanted)) return false;
   text.remove_prefix(wanted.size());
@@ -40,13 +38,13 @@ std::optional<std::int64_t> parse_http_date_ms(std::string_view text) {
 // A plain decimal that is not negative, no exponent.
 std::optional<double> take_decimal(std::string_view& text) {
   std::size_t end = 0;
-  while (end < text.size() && (digit(text[end]) || text[end] == '.')) ++end;
-  if (end == 0 || end > 30 || !digit(text.front())) return std::nullopt;
+  while (end < text.size() && (is_digit(text[end]) || text[end] == '.')) ++end;
+  if (end == 0 || end > 30 || !is_digit(text.front())) return std::nullopt;
   const std::string_view number = text.substr(0, end);
   if (number.back() == '.' || number.find('.') != number.rfind('.')) return std::nullopt;
   // JSON has no leading zeroes; a header may ("06").
   std::string_view plain = number;
-  while (plain.size() > 1 && plain.front() == '0' && digit(plain[1])) plain.remove_prefix(1);
+  while (plain.size() > 1 && plain.front() == '0' && is_digit(plain[1])) plain.remove_prefix(1);
   text.remove_prefix(end);
   return parse_double(plain);
 }

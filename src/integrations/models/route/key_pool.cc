@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii.h"
+
 namespace ez::models {
 namespace {
 
@@ -42,9 +44,7 @@ std::int64_t exhausted_until_ms(const RateLimits& limits, std::int64_t now_ms) {
 
 // Whether a message is about that model, and not about one whose name only begins or ends like it.
 bool names(std::string_view message, std::string_view model) {
-  const auto goes_on = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
-  };
+  const auto goes_on = [](char c) { return is_letter_or_digit(c) || c == '-'; };
   if (model.empty()) return false;
   for (std::size_t at = message.find(model); at != std::string_view::npos; at = message.find(model, at + 1)) {
     const std::size_t end = at + model.size();

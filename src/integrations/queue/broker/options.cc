@@ -1,9 +1,9 @@
 #include "queue/broker/options.h"
 
-#include <algorithm>
 #include <charconv>
 #include <cstdio>
 
+#include "base/ascii.h"
 #include "base/random.h"
 
 namespace ez::queue::broker {
@@ -39,10 +39,8 @@ Status check_options(const BrokerOptions& options) {
   for (const std::string& address : options.addresses) {
     EZ_TRY(parse_address(address));
   }
-  const bool good_prefix = !options.prefix.empty() && options.prefix.size() <= 16 &&
-                           std::ranges::all_of(options.prefix, [](char c) {
-                             return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
-                           });
+  const bool good_prefix =
+      !options.prefix.empty() && options.prefix.size() <= 16 && is_lower_alphanumeric_or(options.prefix, "");
   if (!good_prefix) {
     return Error(Code::InvalidArgument, "the prefix `" + options.prefix + "` is not 1 to 16 of a-z and 0-9");
   }

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <set>
 
+#include "base/ascii.h"
 #include "queue/open.h"
 #include "queue/topic.h"
 
@@ -81,9 +82,7 @@ class ConfigMap {
 };
 
 bool is_backend_name(std::string_view name) {
-  return !name.empty() && name.size() <= 32 && name != kEmbedded &&
-         std::all_of(name.begin(), name.end(),
-                     [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
+  return !name.empty() && name.size() <= 32 && name != kEmbedded && is_lower_alphanumeric_or(name, "-");
 }
 
 Result<BackendConfig> read_backend(const std::string& name, const Value& value,
@@ -181,11 +180,8 @@ Status read_events(const Value& value, EventsConfig& out) {
 
 // As config::is_name(): what a workflow can ask for.
 bool is_agent_type(std::string_view name) {
-  const auto inside = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-  };
   return !name.empty() && name.size() <= 63 && name != "merge" && name[0] != '-' && name[0] != '_' &&
-         std::all_of(name.begin(), name.end(), inside);
+         is_lower_alphanumeric_or(name, "-_");
 }
 
 const RouteConfig* route_in(const ManagerConfig& config, std::string_view topic) {

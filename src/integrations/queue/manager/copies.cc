@@ -11,6 +11,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/ascii.h"
 #include "base/file_io.h"
 #include "base/sha256.h"
 #include "queue/manager/inlet.h"
@@ -54,10 +55,7 @@ Status write_durably(const std::string& path, std::string_view bytes) {
 Message normalized(Message message) {
   std::erase_if(message.headers, [](const auto& header) {
     return header.first == kJournalHeader || header.first.empty() || header.first.size() > 64 ||
-           !std::all_of(header.first.begin(), header.first.end(), [](char c) {
-             return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-                    c == '-';
-           });
+           !is_alphanumeric_or(header.first, "_-");
   });
   if (message.headers.size() > kMaxHeaders) message.headers.resize(kMaxHeaders);
   const bool plain =

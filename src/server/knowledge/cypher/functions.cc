@@ -107,12 +107,6 @@ Made call_split(Given in) {
   return Value(std::move(parts));
 }
 
-Made call_to_upper(Given in) {
-  std::string text = in[0].as_string();
-  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  return Value(std::move(text));
-}
-
 Made call_to_float(Given in) {
   if (in[0].is_bool()) return wrong_type("toFloat", in[0]);
   if (is_number(in[0])) return Value(as_real(in[0]));
@@ -160,7 +154,7 @@ constexpr Function kFunctions[] = {
     {"split", 2, "ss", call_split},
     {"trim", 1, "s", [](Given in) { return Made(strip(in[0].as_string())); }},
     {"tolower", 1, "s", [](Given in) { return Made(lower(in[0].as_string())); }},
-    {"toupper", 1, "s", call_to_upper},
+    {"toupper", 1, "s", [](Given in) { return Made(upper(in[0].as_string())); }},
     {"tostring", 1, "v", [](Given in) { return Made(in[0].is_string() ? in[0] : Value(to_json(in[0]))); }},
     {"tofloat", 1, "v", call_to_float},
     {"tointeger", 1, "v", call_to_integer},

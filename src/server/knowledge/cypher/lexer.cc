@@ -9,9 +9,8 @@
 namespace ez::knowledge::cypher {
 namespace {
 
-bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_name_byte(char c) {
-  return is_decimal_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z') || c == '_' || (c & 0x80) != 0;
+  return is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z') || c == '_' || (c & 0x80) != 0;
 }
 
 class Scanner {
@@ -53,8 +52,8 @@ class Scanner {
   }
 
   Token::Kind unquoted() {
-    const auto at_fraction = [this] { return peek() == '.' && is_decimal_digit(peek(1)); };
-    if (is_decimal_digit(peek()) || at_fraction()) {
+    const auto at_fraction = [this] { return peek() == '.' && is_digit(peek(1)); };
+    if (is_digit(peek()) || at_fraction()) {
       const bool hex = lower(peek(1)) == 'x';
       while (is_name_byte(peek()) || at_fraction())
         at_ += !hex && lower(peek()) == 'e' && (peek(1) == '-' || peek(1) == '+') ? 2 : 1;

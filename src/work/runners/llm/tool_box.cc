@@ -1,16 +1,13 @@
 #include "runners/llm/tool_box.h"
 
-#include <algorithm>
-
+#include "base/ascii.h"
 #include "sandbox/timed_step.h"
 
 namespace ez::agents {
 namespace {
 
 bool is_tool_name(const std::string& name) {
-  return !name.empty() && name.size() <= 64 && std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-  });
+  return !name.empty() && name.size() <= 64 && is_alphanumeric_or(name, "_-");
 }
 
 }  // namespace
