@@ -30,13 +30,7 @@ bool is_label_name(std::string_view text) {
 
 bool is_label_value(std::string_view text) {
   if (text.empty() || text.size() > kMaxLabelValueBytes) return false;
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
-    const auto first = static_cast<unsigned char>(text[0]);
-    if (length == 0 || first < 0x20 || first == 0x7f) return false;
-    text.remove_prefix(length);
-  }
-  return true;
+  return is_utf8(text) && std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
 }
 
 Status set_label(Labels& labels, std::string_view name, std::string_view value) {

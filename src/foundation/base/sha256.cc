@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 
 namespace ez {
 
@@ -26,13 +27,7 @@ std::string Sha256::finish_hex() {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned int length = 0;
   EZ_CHECK(EVP_DigestFinal_ex(state_->context, digest, &length) == 1, "SHA-256 finish failed");
-  static constexpr char kHex[] = "0123456789abcdef";
-  std::string text(std::size_t{length} * 2, '0');
-  for (std::size_t i = 0; i < length; ++i) {
-    text[2 * i] = kHex[digest[i] >> 4];
-    text[2 * i + 1] = kHex[digest[i] & 15];
-  }
-  return text;
+  return to_hex({reinterpret_cast<const char*>(digest), length});
 }
 
 std::string sha256_hex(std::string_view bytes) {

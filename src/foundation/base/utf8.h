@@ -28,4 +28,7 @@ void append_utf8(std::string& out, std::uint32_t code_point);
 // How many code points there are; each byte that is not part of a well-formed sequence counts as one.
 [[nodiscard]] std::size_t count_code_points(std::string_view text);
 
+// Whether all of the text is well formed.
+[[nodiscard]] bool is_utf8(std::string_view text);
+
 }  // namespace ez

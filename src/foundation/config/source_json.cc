@@ -1,6 +1,7 @@
 // JSON (RFC 8259) into a tree: strict, iterative, positions counted as it goes.
 #include <cstring>
 
+#include "base/hex.h"
 #include "base/utf8.h"
 #include "config/tree_builder.h"
 
@@ -194,15 +195,9 @@ class JsonReader {
     if (source_.size() - at_ < 6) return false;
     unit = 0;
     for (std::size_t i = 2; i < 6; ++i) {
-      const char c = source_[at_ + i];
-      const char lower = static_cast<char>(c | 0x20);
-      if (c >= '0' && c <= '9') {
-        unit = unit * 16 + static_cast<std::uint32_t>(c - '0');
-      } else if (lower >= 'a' && lower <= 'f') {
-        unit = unit * 16 + static_cast<std::uint32_t>(lower - 'a' + 10);
-      } else {
-        return false;
-      }
+      const int digit = hex_digit_value(source_[at_ + i]);
+      if (digit < 0) return false;
+      unit = unit * 16 + static_cast<std::uint32_t>(digit);
     }
     at_ += 6;
     return true;

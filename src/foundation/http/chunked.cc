@@ -3,19 +3,13 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/hex.h"
 #include "http/parser.h"
 
 namespace ez::http {
 namespace {
 
 constexpr std::uint32_t kMaxDigits = 16;
-
-int hex_value(char byte) {
-  if (byte >= '0' && byte <= '9') return byte - '0';
-  if (byte >= 'a' && byte <= 'f') return byte - 'a' + 10;
-  if (byte >= 'A' && byte <= 'F') return byte - 'A' + 10;
-  return -1;
-}
 
 bool is_text(char byte) { return byte == '\t' || (static_cast<unsigned char>(byte) >= 0x20 && byte != 0x7f); }
 
@@ -26,7 +20,7 @@ bool is_token(char byte) {
 }  // namespace
 
 bool ChunkedReader::size_digit(char byte) {
-  const int value = hex_value(byte);
+  const int value = hex_digit_value(byte);
   if (value < 0 || ++digits_ > kMaxDigits) return false;
   left_ = left_ << 4 | static_cast<std::uint64_t>(value);
   return true;

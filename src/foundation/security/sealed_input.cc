@@ -31,13 +31,7 @@ Result<Jwk> parse_key_text(const std::string& text) {
 }
 
 bool is_sealable(std::string_view text) {
-  if (text.size() > kMaxSealedValueBytes) return false;
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
-    if (length == 0 || text[0] == '\0') return false;
-    text.remove_prefix(length);
-  }
-  return true;
+  return text.size() <= kMaxSealedValueBytes && is_utf8(text) && text.find('\0') == text.npos;
 }
 
 }  // namespace

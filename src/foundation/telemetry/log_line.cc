@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/clock.h"
+#include "base/field_rules.h"
 #include "base/json.h"
 #include "telemetry/text.h"
 

@@ -8,6 +8,7 @@
 
 #include "base/ascii.h"
 #include "base/check.h"
+#include "base/field_rules.h"
 #include "telemetry/text.h"
 
 namespace ez::telemetry {

@@ -6,6 +6,7 @@
 #include <limits>
 #include <thread>
 
+#include "base/field_rules.h"
 #include "telemetry/text.h"
 
 namespace ez::telemetry {

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/hex.h"
 #include "base/json.h"
 
 namespace ez::telemetry {
@@ -17,23 +18,6 @@ namespace {
 constexpr std::string_view kSecretNames[] = {"password",    "passwd", "secret",        "api_key",
                                              "apikey",      "token",  "authorization", "credential",
                                              "private_key", "cookie"};
-
-std::string percent_encoded(std::string_view text) {
-  static constexpr char kHex[] = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '_' || c == '.' || c == '~';
-    if (plain) {
-      out += c;
-    } else {
-      out += '%';
-      out += kHex[static_cast<unsigned char>(c) >> 4];
-      out += kHex[static_cast<unsigned char>(c) & 15];
-    }
-  }
-  return out;
-}
 
 // The forms in which a value may stand in a text.
 std::set<std::string> forms_of(std::string_view value) {

@@ -4,6 +4,7 @@
 
 #include "base/base64.h"
 #include "base/foreign_json.h"
+#include "base/hex.h"
 #include "forge/connection.h"
 #include "security/crypto/primitives.h"
 #include "security/token_file.h"
@@ -14,11 +15,7 @@ namespace {
 constexpr std::string_view kBranchRefs = "refs/heads/";
 
 std::string hub_signature(const std::string& secret, std::string_view body) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string out = "sha256=";
-  for (const unsigned char byte : security::hmac_sha256(secret, body))
-    out += {kDigits[byte >> 4], kDigits[byte & 15]};
-  return out;
+  return "sha256=" + to_hex(security::hmac_sha256(secret, body));
 }
 
 // GitLab's signing token follows the Standard Webhooks specification.

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <map>
 
+#include "base/hex.h"
 #include "base/input_file.h"
 #include "queue/kafka/kafka_bus.h"
 #include "queue/rabbitmq/rabbitmq_bus.h"
@@ -17,12 +18,6 @@ Error wrong(const std::string& what) {
   return Error(Code::InvalidArgument, "the address of the broker: " + what);
 }
 
-int hex(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
 Result<std::string> decode(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -30,8 +25,8 @@ Result<std::string> decode(std::string_view text) {
       out.push_back(text[i]);
       continue;
     }
-    const int high = i + 2 < text.size() ? hex(text[i + 1]) : -1;
-    const int low = i + 2 < text.size() ? hex(text[i + 2]) : -1;
+    const int high = i + 2 < text.size() ? hex_digit_value(text[i + 1]) : -1;
+    const int low = i + 2 < text.size() ? hex_digit_value(text[i + 2]) : -1;
     if (high < 0 || low < 0) return wrong("a % is not followed by two hexadecimal digits");
     out.push_back(static_cast<char>(high * 16 + low));
     i += 2;

@@ -15,15 +15,6 @@ Result<queue::EmbeddedBus*> queue_of(Context& context) {
 
 namespace {
 
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
-  return true;
-}
-
 std::string in_namespace(const Request& request, std::string_view name) {
   const std::string_view space = request.name_space();
   return space == "default" ? std::string(name) : std::string(space) + "/" + std::string(name);

@@ -20,15 +20,6 @@ constexpr std::array<std::string_view, 3> kKeptHeaders{"content-type", "retry-af
 
 Error damaged(std::string_view what) { return {Code::CassetteDamaged, std::string(what)}; }
 
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
-  return true;
-}
-
 // A chunk is a JSON string; one that is no UTF-8 (a character cut in two) is {"base64": …}.
 Value chunk_value(const std::string& chunk) {
   return is_utf8(chunk) ? Value(chunk) : Value::Map{{"base64", to_base64(chunk)}};

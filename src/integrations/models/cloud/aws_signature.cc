@@ -1,43 +1,20 @@
 #include "models/cloud/aws_signature.h"
 
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-
 #include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
 
 #include "base/ascii.h"
-#include "base/check.h"
 #include "base/clock.h"
+#include "base/hex.h"
 #include "base/sha256.h"
+#include "security/crypto/primitives.h"
 
 namespace ez::models {
 namespace {
 
 constexpr std::string_view kAlgorithm = "AWS4-HMAC-SHA256";
-constexpr std::string_view kHex = "0123456789ABCDEF", kLowerHex = "0123456789abcdef";
-
-std::string hmac(std::string_view key, std::string_view text) {
-  unsigned char out[EVP_MAX_MD_SIZE];
-  unsigned int size = 0;
-  const unsigned char* made =
-      HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-           reinterpret_cast<const unsigned char*>(text.data()), text.size(), out, &size);
-  EZ_CHECK(made != nullptr, "OpenSSL has no HMAC");
-  return {reinterpret_cast<const char*>(out), size};
-}
-
-std::string hex(std::string_view bytes) {
-  std::string out;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    out += kLowerHex[byte >> 4];
-    out += kLowerHex[byte & 15];
-  }
-  return out;
-}
 
 // "2026-11-22T16:48:00.000Z" as "20261122T164800Z".
 std::string stamp(std::int64_t now_ms) {
@@ -50,20 +27,7 @@ std::string stamp(std::int64_t now_ms) {
 
 // Every service but S3 wants the path, which is encoded already, encoded once more.
 std::string encoded_path(std::string_view path) {
-  std::string out;
-  for (const char c : path) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '.' || c == '_' || c == '~' || c == '/';
-    if (plain) {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += '%';
-    out += kHex[byte >> 4];
-    out += kHex[byte & 15];
-  }
-  return out.empty() ? "/" : out;
+  return path.empty() ? "/" : percent_encoded(path, "-._~/");
 }
 
 std::string sorted_query(std::string_view query) {
@@ -122,14 +86,14 @@ http::HeaderList sign_for_aws(const AwsKey& key, const AwsScope& scope, std::str
   const std::string where = day + "/" + scope.region + "/" + scope.service + "/aws4_request";
   const std::string text =
       std::string(kAlgorithm) + "\n" + time + "\n" + where + "\n" + sha256_hex(canonical);
-  std::string signing = hmac("AWS4" + key.secret, day);
+  std::string signing = security::hmac_sha256("AWS4" + key.secret, day);
   for (const std::string_view part :
        {std::string_view(scope.region), std::string_view(scope.service), std::string_view("aws4_request")}) {
-    signing = hmac(signing, part);
+    signing = security::hmac_sha256(signing, part);
   }
   added.emplace_back("Authorization", std::string(kAlgorithm) + " Credential=" + key.id + "/" + where +
                                           ", SignedHeaders=" + names +
-                                          ", Signature=" + hex(hmac(signing, text)));
+                                          ", Signature=" + to_hex(security::hmac_sha256(signing, text)));
   return added;
 }
 
