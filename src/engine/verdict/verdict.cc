@@ -126,14 +126,6 @@ std::optional<TestCounts> test_counts_in(const Value& map) {
   return TestCounts{tests.int_or("passed", 0), tests.int_or("failed", 0), tests.int_or("skipped", 0)};
 }
 
-std::vector<std::string> texts_at(const Value& map, std::string_view key) {
-  std::vector<std::string> texts;
-  for (const Value& one : list_at(map, key)) {
-    if (one.is_string()) texts.push_back(one.as_string());
-  }
-  return texts;
-}
-
 Value to_value(const Verdict& verdict) {
   Value::List steps, findings;
   for (const Step& step : verdict.steps) steps.push_back(step_value(step));

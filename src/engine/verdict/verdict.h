@@ -84,7 +84,6 @@ struct Verdict {
 // Parts that evidence has in the same form as a verdict.
 [[nodiscard]] Location location_of(const Value& value);
 [[nodiscard]] std::optional<TestCounts> test_counts_in(const Value& map);
-[[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view key);
 
 [[nodiscard]] Value to_value(const Verdict& verdict);
 // The member `verdict` of a view or a proof. What a newer server names differently reads as not checked.

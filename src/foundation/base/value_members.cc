@@ -14,4 +14,12 @@ const Value::List& list_at(const Value& map, std::string_view key) {
   return found.is_list() ? found.as_list() : none;
 }
 
+std::vector<std::string> texts_at(const Value& map, std::string_view key, std::size_t most) {
+  std::vector<std::string> texts;
+  for (const Value& item : list_at(map, key)) {
+    if (item.is_string() && texts.size() < most) texts.push_back(item.as_string());
+  }
+  return texts;
+}
+
 }  // namespace ez

@@ -11,4 +11,8 @@ namespace ez {
 [[nodiscard]] const Value& member_at(const Value& map, std::string_view key);
 [[nodiscard]] const Value::List& list_at(const Value& map, std::string_view key);
 
+// The first `most` strings of that list; other elements are skipped.
+[[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view key,
+                                                std::size_t most = SIZE_MAX);
+
 }  // namespace ez

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "base/json.h"
+#include "base/value_members.h"
 
 namespace ez::secrets {
 namespace {
@@ -13,14 +14,9 @@ constexpr std::int64_t kLongestTokenSeconds = 86'400;  // one that lives longer 
 constexpr std::size_t kMaxReasonBytes = 400;
 constexpr const char* kServiceAccountToken = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
-Value member_of(const Value& object, std::string_view key) {
-  const Value* found = object.find(key);
-  return found == nullptr ? Value() : *found;
-}
-
 // What Vault says went wrong, on one line.
 std::string reasons_of(const Value& body) {
-  const Value errors = member_of(body, "errors");
+  const Value& errors = member_at(body, "errors");
   std::string text;
   if (!errors.is_list()) return text;
   for (const Value& error : errors.as_list()) {
@@ -47,7 +43,7 @@ Result<Value> body_of(const Result<http::WebAnswer>& answer, const std::string& 
 }
 
 std::chrono::seconds lifetime_of(const Value& body) {
-  const std::int64_t given = member_of(body, "auth").int_or("lease_duration", 0);
+  const std::int64_t given = member_at(body, "auth").int_or("lease_duration", 0);
   return std::chrono::seconds(given > 0 ? std::min(given, kLongestTokenSeconds) : kLongestTokenSeconds);
 }
 
@@ -64,7 +60,7 @@ std::string read_vault_path(security::Section& section, std::string_view key, co
   return path;
 }
 
-Value Vault::Answer::data() const { return member_of(body, "data"); }
+Value Vault::Answer::data() const { return member_at(body, "data"); }
 
 Result<std::shared_ptr<Vault>> Vault::configure(const security::SecurityFile& file) {
   security::Section section = file.section("vault");
@@ -140,7 +136,7 @@ Result<std::string> Vault::current_token(const std::string& refused) {
                                                 : Value::Map{{"role", role_}, {"jwt", proof}};
   const std::string path = "auth/" + auth_mount_ + "/login";
   EZ_ASSIGN(const Value body, body_of(send("POST", path, login, ""), path));
-  const std::string token(member_of(body, "auth").string_or("client_token", ""));
+  const std::string token(member_at(body, "auth").string_or("client_token", ""));
   if (token.empty()) return Error(Code::VaultRefused, "Vault answers " + path + " without a token");
   const std::lock_guard lock(mutex_);
   token_ = token;

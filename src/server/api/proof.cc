@@ -25,14 +25,9 @@ struct TaskSpending {
   std::set<std::string> models;
 };
 
-Value stored_evidence(const std::string& json) {
-  auto value = parse_json(json.empty() ? "null" : json);
-  return value.ok() ? std::move(*value) : Value();
-}
-
 // Scenarios have their own place, without what the product printed.
 Value proven_evidence(const std::string& json) {
-  Value evidence = stored_evidence(json);
+  Value evidence = parsed_or_null(json);
   if (evidence.find("acceptance") == nullptr) return evidence;
   Value rest;
   for (const auto& [key, member] : evidence.as_map()) {
@@ -85,8 +80,8 @@ Result<Value> proven_change(const core::Run& run, std::uint32_t index, const Tas
                           {"merge", detail.head},
                           {"verify", or_null(item.verify)},
                           {"evidence", proven_evidence(detail.evidence)},
-                          {"merge_check", stored_evidence(detail.merge_evidence)},
-                          {"final_check", stored_evidence(detail.final_evidence)},
+                          {"merge_check", parsed_or_null(detail.merge_evidence)},
+                          {"final_check", parsed_or_null(detail.final_evidence)},
                           {"agent_type", item.agent_type},
                           {"resolver", detail.resolution ? Value(detail.resolution->agent_type) : Value()},
                           {"models", Value::List(spent.models.begin(), spent.models.end())},

@@ -1,6 +1,7 @@
 #include "knowledge/facts.h"
 
 #include "base/clock.h"
+#include "base/value_members.h"
 #include "config/repository_source.h"
 #include "knowledge/text.h"
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/value_members.h"
 #include "knowledge/text.h"
 
 namespace ez::knowledge {

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/sha256.h"
+#include "base/value_members.h"
 #include "knowledge/similarity/hit.h"
 #include "knowledge/text.h"
 

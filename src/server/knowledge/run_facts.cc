@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "core/blame.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"

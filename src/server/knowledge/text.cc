@@ -45,12 +45,4 @@ std::string without_secrets(std::string_view text) {
   return without_credentials(telemetry::process_logger().redactor().redact(text, 16 * 1024));
 }
 
-std::vector<std::string> texts_at(const Value& map, std::string_view name, std::size_t most) {
-  std::vector<std::string> texts;
-  for (const Value& item : list_at(map, name)) {
-    if (item.is_string() && texts.size() < most) texts.push_back(item.as_string());
-  }
-  return texts;
-}
-
 }  // namespace ez::knowledge

@@ -15,8 +15,4 @@ namespace ez::knowledge {
 // Its first 16 KiB without the secrets that this process knows, and without what has the shape of one.
 [[nodiscard]] std::string without_secrets(std::string_view text);
 
-// The first texts of the list of that name in a map; empty when there is none.
-[[nodiscard]] std::vector<std::string> texts_at(const Value& map, std::string_view name,
-                                                std::size_t most = SIZE_MAX);
-
 }  // namespace ez::knowledge

@@ -214,7 +214,7 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
     data += prompt_line(definition, task);
     data += question.is_null() ? task_lines(task, detail, tasks.size()) : question_lines(question);
     if (detail == Detail::kEvidence)
-      data += field_line("new tests", name_list(verdict::texts_at(member_at(task, "evidence"), "new_tests")));
+      data += field_line("new tests", name_list(texts_at(member_at(task, "evidence"), "new_tests")));
   }
   if (tasks.size() > kMaxListedTasks)
     data += "and " + std::to_string(tasks.size() - kMaxListedTasks) + " more tasks\n";

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/shortened.h"
+#include "base/value_members.h"
 #include "checks/colleagues.h"
 #include "checks/run_check.h"
 #include "orchestration/file/scenarios.h"
@@ -33,9 +34,7 @@ std::string left_by_replay(const Workplace& place, const std::string& name, std:
 
 std::vector<std::string> reported_texts(const Value& result, std::string_view key) {
   std::vector<std::string> texts;
-  const Value* list = result.find(key);
-  if (list == nullptr || !list->is_list()) return texts;
-  for (const Value& text : list->as_list()) {
+  for (const Value& text : list_at(result, key)) {
     if (text.is_string()) texts.push_back(orchestration::plain_scenario(text.as_string()));
   }
   return texts;

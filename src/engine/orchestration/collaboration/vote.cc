@@ -2,20 +2,13 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
+
 namespace ez::orchestration::vote {
 namespace {
 
 constexpr std::size_t kTellingWording = 200;  // bytes; shorter texts are equal by chance
 constexpr std::int64_t kWeightStep = 50;
-
-std::vector<std::string> quorum_texts(const Value* list, std::size_t most) {
-  std::vector<std::string> texts;
-  if (list == nullptr || !list->is_list()) return texts;
-  for (const Value& each : list->as_list()) {
-    if (each.is_string() && texts.size() < most) texts.push_back(each.as_string());
-  }
-  return texts;
-}
 
 // One model may well say the same twice.
 bool is_copy(const Ballot& ballot, const Ballot& of) {
@@ -36,12 +29,12 @@ Value quorum_value(const Quorum& quorum) {
 
 Quorum quorum_of(const Value& value) {
   Quorum quorum;
-  quorum.agents = quorum_texts(value.find("agents"), kMaxVoters);
+  quorum.agents = texts_at(value, "agents", kMaxVoters);
   quorum.agree = static_cast<std::uint32_t>(
       std::clamp<std::int64_t>(value.int_or("agree", 0), std::ssize(quorum.agents) / 2 + 1, kMaxVoters));
   const auto* by = std::find(kByWords.begin(), kByWords.end(), value.string_or("by", ""));
   if (by != kByWords.end()) quorum.by = static_cast<By>(by - kByWords.begin());
-  quorum.compare = quorum_texts(value.find("compare"), kMaxComparedKeys);
+  quorum.compare = texts_at(value, "compare", kMaxComparedKeys);
   quorum.timeout_ms = value.int_or("timeout_ms", 0);
   return quorum;
 }

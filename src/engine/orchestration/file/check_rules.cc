@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
 #include "orchestration/file/definition.h"
 #include "orchestration/file/scenarios.h"
 
@@ -10,16 +11,6 @@ namespace {
 
 void set_rule_texts(Value& map, std::string_view key, const std::vector<std::string>& texts) {
   if (!texts.empty()) map.set(key, Value::List(texts.begin(), texts.end()));
-}
-
-std::vector<std::string> rule_texts(const Value& map, std::string_view key, std::size_t most) {
-  std::vector<std::string> texts;
-  const Value* list = map.find(key);
-  if (list == nullptr || !list->is_list()) return texts;
-  for (const Value& each : list->as_list()) {
-    if (each.is_string() && texts.size() < most) texts.push_back(each.as_string());
-  }
-  return texts;
 }
 
 }  // namespace
@@ -51,24 +42,24 @@ Value check_rules_value(const CheckRules& rules) {
 CheckRules check_rules_of(const Value& value) {
   CheckRules rules;
   rules.protect = value.bool_or("protect", true);
-  rules.patterns = rule_texts(value, "patterns", kMaxProtectPatterns);
+  rules.patterns = texts_at(value, "patterns", kMaxProtectPatterns);
   rules.red_green = value.bool_or("red_green", false);
   rules.strong = value.bool_or("strong", false);
   if (const Value* write = value.find("write"))
     rules.write = TestWriting{std::string(write->string_or("agent", "")), write->bool_or("approve", false)};
   if (const Value* given = value.find("review")) {
     ReviewRules& review = rules.review.emplace();
-    review.agents = rule_texts(*given, "agents", kMaxReviewers);
-    review.focus = rule_texts(*given, "focus", kMaxReviewFocus);
+    review.agents = texts_at(*given, "agents", kMaxReviewers);
+    review.focus = texts_at(*given, "focus", kMaxReviewFocus);
     review.rounds = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
   }
-  rules.scenarios = rule_texts(value, "scenarios", kMaxScenarios);
+  rules.scenarios = texts_at(value, "scenarios", kMaxScenarios);
   rules.accept_agent = value.string_or("accept_agent", "");
-  rules.candidates = rule_texts(value, "candidates", kMaxTaskCandidates);
+  rules.candidates = texts_at(value, "candidates", kMaxTaskCandidates);
   if (const std::string_view word = value.string_or("old_failures", ""); !word.empty())
     rules.old_failures = word == "accept" ? OldFailures::kAccept : OldFailures::kRefuse;
-  rules.race = rule_texts(value, "race", kMaxRacers);
+  rules.race = texts_at(value, "race", kMaxRacers);
   rules.test = value.string_or("test", "");
   return rules;
 }

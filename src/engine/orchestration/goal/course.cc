@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "base/value_members.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/plan_gaps.h"
 #include "orchestration/goal/reasons.h"
@@ -19,12 +20,6 @@ constexpr std::int64_t kMaxQuietRounds = 6;  // then the planner waits until not
 constexpr std::size_t kMaxVerifiers = 8;
 constexpr std::size_t kChecksPerVerifier = 10;
 constexpr std::string_view kUncheckable = "it cannot be checked: ";
-
-const Value& member_of(const Value& map, std::string_view key) {
-  static const Value kAbsent;
-  const Value* found = map.find(key);
-  return found == nullptr ? kAbsent : *found;
-}
 
 std::vector<std::string> first_lines(std::vector<std::string> lines) {
   if (lines.size() <= kMaxChangeLines) return lines;
@@ -166,7 +161,7 @@ void fail_round(Goal& goal, Index index, const Ending& ending) {
 void end_plan(Goal& goal, Index index, const Ending& ending, const Moment& moment) {
   if (Wish* wish = wish_at(goal, index)) wish->asked += ending.questions;
   if (ending.outcome != Outcome::kDone || goal.stop != Stop::kNot) return fail_round(goal, index, ending);
-  const Value& edits = member_of(ending.output, "edits");
+  const Value& edits = member_at(ending.output, "edits");
   auto tried = try_plan(goal, index, edits, moment);
   if (!tried.ok()) return fail_round(goal, index, ending);  // judge_output() lets none such through
   std::string summary = shortened(ending.output.string_or("summary", ""), kMaxSummaryBytes);
@@ -265,7 +260,7 @@ void end_verification(Goal& goal, Index index, const Ending& ending, const Momen
     Requirement& requirement = goal.requirements[checked];
     // A check that was accepted later is another one.
     if (!is_in_force(requirement) || !requirement.accepted || requirement.check_step > index) continue;
-    const Value& said = member_of(member_of(ending.output, "verdicts"), requirement.id);
+    const Value& said = member_at(member_at(ending.output, "verdicts"), requirement.id);
     const bool passed = said.bool_or("passed", false);
     if (passed && moment.merging && requirement.state != Standing::kHolds) continue;
     requirement.awaits_verdict = false;
@@ -429,7 +424,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   goal.due = true;
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
-  if (const Value& agents = member_of(rules, "agents"); agents.is_list()) {
+  if (const Value& agents = member_at(rules, "agents"); agents.is_list()) {
     for (const Value& agent : agents.as_list()) {
       if (agent.is_string()) goal.agents.push_back(agent.as_string());
     }
@@ -437,7 +432,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   if (goal.agents.empty()) goal.agents.push_back(goal.planner);
   if (const std::string suite(rules.string_or("suite", "")); !suite.empty())
     add_suite(goal, suite, moment.head);
-  EZ_ASSIGN(auto lines, apply_edits(goal, member_of(given, "plan"), {Authority::kPerson, "", moment.head}));
+  EZ_ASSIGN(auto lines, apply_edits(goal, member_at(given, "plan"), {Authority::kPerson, "", moment.head}));
   const bool complete = given.bool_or("complete", false) && !lines.empty();
   if (!lines.empty())
     add_change(goal, {moment.now_ms, "", "the goal was started with these", "", std::move(lines)});
@@ -449,7 +444,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   wish.first = true;
   wish.agreed = !rules.bool_or("approve", false);
   if (!complete) goal.wishes.push_back(wish);
-  const Value& wishes = member_of(earlier, "wishes");
+  const Value& wishes = member_at(earlier, "wishes");
   for (std::size_t i = 0; wishes.is_list() && i < wishes.as_list().size(); ++i) {
     wish.text = wishes.as_list()[i].string_or("text", "");
     wish.by = wishes.as_list()[i].string_or("by", "");
@@ -512,7 +507,7 @@ void stop_goal(Goal& goal, Stop stop, const std::string& note) {
 std::optional<Refusal> judge_output(const Goal& goal, Index step, const Value& output, const Moment& moment) {
   const Role role = goal.steps[step].role;
   if (role == Role::kPlan) {
-    const Value& edits = member_of(output, "edits");
+    const Value& edits = member_at(output, "edits");
     if (!edits.is_list())
       return Refusal{Error(Code::PlanInvalid, "the planner's output has no list `edits`")};
     const auto tried = try_plan(goal, step, edits, moment);

@@ -1,20 +1,11 @@
 #include "security/policy/recorded.h"
 
 #include "base/rfc3339.h"
+#include "base/value_members.h"
 #include "security/policy/policy.h"
 
 namespace ez::security {
 namespace {
-
-std::vector<std::string> recorded_texts(const Value& details, std::string_view key) {
-  std::vector<std::string> texts;
-  const Value* list = details.find(key);
-  if (list == nullptr || !list->is_list()) return texts;
-  for (const Value& item : list->as_list()) {
-    if (item.is_string()) texts.push_back(item.as_string());
-  }
-  return texts;
-}
 
 Principal recorded_principal(std::string_view id, const Value& details) {
   Principal who;
@@ -22,12 +13,12 @@ Principal recorded_principal(std::string_view id, const Value& details) {
   for (const PrincipalKind kind : {PrincipalKind::kAgent, PrincipalKind::kService}) {
     if (details.string_or("kind", "") == principal_kind_name(kind)) who.kind = kind;
   }
-  for (const std::string& text : recorded_texts(details, "roles")) {
+  for (const std::string& text : texts_at(details, "roles")) {
     if (const auto grant = parse_grant(text)) who.roles.push_back(*grant);
   }
   who.client = details.string_or("client", "");
-  who.groups = recorded_texts(details, "groups");
-  who.scopes = recorded_texts(details, "scopes");
+  who.groups = texts_at(details, "groups");
+  who.scopes = texts_at(details, "scopes");
   who.second_factor_ms = details.int_or("second_factor_ms", 0);
   return who;
 }

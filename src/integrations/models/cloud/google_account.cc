@@ -4,6 +4,7 @@
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
+#include "base/value_members.h"
 #include "models/cloud/token_client.h"
 #include "security/crypto/key.h"
 #include "security/jose/jws.h"
@@ -13,11 +14,6 @@ namespace {
 
 constexpr char kGoogleScope[] = "https://www.googleapis.com/auth/cloud-platform";
 constexpr char kImpersonationUrl[] = "service_account_impersonation_url";
-
-Value google_member(const Value& object, std::string_view name) {
-  const Value* found = object.find(name);
-  return found == nullptr ? Value() : *found;
-}
 
 std::string google_text(const Value& object, std::string_view name) {
   return std::string(object.string_or(name, ""));
@@ -38,7 +34,8 @@ bool may_carry_tokens(const std::string& url) {
 std::string fault_of_external_account(const Value& file) {
   if (google_text(file, "audience").empty() || google_text(file, "subject_token_type").empty())
     return "an external_account needs audience and subject_token_type";
-  const Value source = google_member(file, "credential_source"), format = google_member(source, "format");
+  const Value& source = member_at(file, "credential_source");
+  const Value& format = member_at(source, "format");
   if (source.find("environment_id") != nullptr)
     return "its credential_source needs a metadata service, which ez does not call";
   if (google_text(source, "file").empty() && google_text(source, "url").empty())
@@ -66,7 +63,7 @@ std::string fault_of_google_file(const Value& file) {
     return "its type must be service_account, authorized_user, external_account or "
            "impersonated_service_account";
   if (impersonation.empty()) return std::string("it has no ") + kImpersonationUrl;
-  return fault_of_google_file(google_member(file, "source_credentials"));
+  return fault_of_google_file(member_at(file, "source_credentials"));
 }
 
 Result<std::string> read_google_file(const std::string& path) {
@@ -98,7 +95,7 @@ Result<std::string> content_of_source(TokenClient& client, const Value& source) 
   http::WebRequest request;
   request.method = "GET";
   request.url = google_text(source, "url");
-  if (const Value headers = google_member(source, "headers"); headers.is_map()) {
+  if (const Value& headers = member_at(source, "headers"); headers.is_map()) {
     for (const auto& [name, value] : headers.as_map()) {
       if (!is_header_word(name) || !value.is_string() ||
           value.as_string().find_first_of("\r\n") != std::string::npos)
@@ -111,7 +108,8 @@ Result<std::string> content_of_source(TokenClient& client, const Value& source) 
 
 // RFC 8693: Google's token in exchange for that of another identity provider.
 Result<http::WebRequest> exchange_request(TokenClient& client, const Value& file) {
-  const Value source = google_member(file, "credential_source"), format = google_member(source, "format");
+  const Value& source = member_at(file, "credential_source");
+  const Value& format = member_at(source, "format");
   EZ_ASSIGN(const std::string content, content_of_source(client, source));
   std::string subject(strip(content));
   if (google_text(format, "type") == "json") {
@@ -149,7 +147,7 @@ Result<http::WebRequest> google_token_request(TokenClient& client, const Value& 
 
 Result<CloudKey> impersonate(TokenClient& client, const Value& file, const CloudKey& caller) {
   const std::int64_t seconds =
-      google_member(file, "service_account_impersonation").int_or("token_lifetime_seconds", 3'600);
+      member_at(file, "service_account_impersonation").int_or("token_lifetime_seconds", 3'600);
   Value scopes;
   scopes.push(Value(kGoogleScope));
   Value body(Value::Map{{"scope", scopes}, {"lifetime", std::to_string(seconds) + "s"}});
@@ -169,7 +167,7 @@ Result<CloudKey> impersonate(TokenClient& client, const Value& file, const Cloud
 Result<CloudKey> google_token(TokenClient& client, const Value& file) {
   CloudKey key;
   if (google_text(file, "type") == "impersonated_service_account") {
-    EZ_ASSIGN(key, google_token(client, google_member(file, "source_credentials")));
+    EZ_ASSIGN(key, google_token(client, member_at(file, "source_credentials")));
   } else {
     EZ_ASSIGN(http::WebRequest request, google_token_request(client, file));
     EZ_ASSIGN(key, client.access_token("Google's token service", std::move(request)));

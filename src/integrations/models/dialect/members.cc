@@ -3,6 +3,8 @@
 #include <cmath>
 #include <limits>
 
+#include "base/value_members.h"
+
 namespace ez::models {
 
 namespace {
@@ -36,10 +38,6 @@ std::int64_t add_counts(std::int64_t a, std::int64_t b) {
   return __builtin_add_overflow(a, b, &sum) ? std::numeric_limits<std::int64_t>::max() : sum;
 }
 
-std::span<const Value> elements_of(const Value& object, std::string_view key) {
-  const Value* list = object.find(key);
-  if (list == nullptr || !list->is_list()) return {};
-  return list->as_list();
-}
+std::span<const Value> elements_of(const Value& object, std::string_view key) { return list_at(object, key); }
 
 }  // namespace ez::models

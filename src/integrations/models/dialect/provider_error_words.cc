@@ -6,6 +6,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/value_members.h"
 
 namespace ez::models {
 namespace {
@@ -35,11 +36,9 @@ std::string place_text(const Value& item) {
   if (what.empty()) what = scalar_text(item.find("message"));
   if (what.empty()) return to_json(item);
   std::string place;
-  if (const Value* loc = item.find("loc"); loc != nullptr && loc->is_list()) {
-    for (const Value& step : loc->as_list()) {
-      if (!place.empty()) place += '.';
-      place += scalar_text(&step);
-    }
+  for (const Value& step : list_at(item, "loc")) {
+    if (!place.empty()) place += '.';
+    place += scalar_text(&step);
   }
   return place.empty() ? what : place + ": " + what;
 }
@@ -81,9 +80,7 @@ void add_raw(const Value& words, ProviderError& error) {
 
 // Google: details[] with {"@type": "…RetryInfo", "retryDelay": "4.2s"}.
 void read_details(const Value& words, ProviderError& error) {
-  const Value* details = words.find("details");
-  if (details == nullptr || !details->is_list()) return;
-  for (const Value& detail : details->as_list()) {
+  for (const Value& detail : list_at(words, "details")) {
     if (!detail.is_map()) continue;
     if (const Value* delay = detail.find("retryDelay"); delay != nullptr && delay->is_string())
       error.retry_after_ms = parse_go_duration_ms(delay->as_string());

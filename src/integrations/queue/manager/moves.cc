@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "queue/topic.h"
 
 namespace ez::queue {
@@ -146,9 +147,7 @@ MoveRecord read_moves(const std::string& text) {
   MoveRecord out;
   const auto parsed = parse_json(text);
   if (!parsed.ok() || !parsed->is_map()) return out;
-  if (const Value* made = parsed->find("made"); made != nullptr && made->is_list()) {
-    for (const Value& one : made->as_list()) out.made.push_back(read_move(one));
-  }
+  for (const Value& one : list_at(*parsed, "made")) out.made.push_back(read_move(one));
   const std::string phase(parsed->string_or("phase", ""));
   const Value* current = parsed->find("current");
   if (current == nullptr || (phase != "copying" && phase != "removing")) return out;

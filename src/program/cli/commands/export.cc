@@ -6,6 +6,7 @@
 
 #include "base/base64.h"
 #include "base/clock.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/export_file.h"
 #include "cli/export_settings.h"
@@ -31,9 +32,7 @@ class Exporter {
     if (run.bool_or("live", false)) ++live;
     versions_.insert({std::string(run.string_or("namespace", "default")),
                       std::string(run.string_or("workflow", "")), run.int_or("version", 0)});
-    if (const Value* blobs = run.find("blobs"); blobs != nullptr && blobs->is_list()) {
-      for (const Value& blob : blobs->as_list()) note_blob(blob);
-    }
+    for (const Value& blob : list_at(run, "blobs")) note_blob(blob);
     const Value* attempts = run.find("attempts");
     if (!logs_ || run.bool_or("live", false) || attempts == nullptr || !attempts->is_list()) return {};
     for (const Value& attempt : attempts->as_list())

@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/ids.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 
@@ -18,11 +19,6 @@ Result<std::string> previews_target(const Arguments& arguments) {
   if (!parse_run_id(run))
     return Error(Code::InvalidArgument, "'" + printable(run) + "' is no run", "A run is named like r12.");
   return run_target(run, "/previews");
-}
-
-Value::List previews_in(const Value& answer) {
-  const Value* items = answer.find("items");
-  return items != nullptr && items->is_list() ? items->as_list() : Value::List();
 }
 
 std::string preview_field(const Value& preview, std::string_view name) {
@@ -67,7 +63,7 @@ Status await_preview(Session& session, Api& api, const std::string& target, Valu
     std::this_thread::sleep_for(kPreviewLook * (looks < kQuietPreviewLooks ? 1 : 10));
     EZ_ASSIGN(const Value answer, api.get(target));
     preview.set("state", "stopped");
-    for (const Value& now : previews_in(answer)) {
+    for (const Value& now : list_at(answer, "items")) {
       if (now.string_or("name", "") == name) preview = now;
     }
   }
@@ -95,7 +91,7 @@ Result<int> open_run_preview(Session& session, const Arguments& arguments) {
 Result<int> list_run_previews(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/previews"));
-  const Value::List previews = previews_in(answer);
+  const Value::List& previews = list_at(answer, "items");
   if (arguments.has("json")) return session.print_items(previews);
   if (previews.empty()) {
     session.out << "No preview is open.\n";
@@ -115,7 +111,7 @@ Result<int> stop_run_previews(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string target, previews_target(arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->post(target + "/stop", Value::Map{{"task", arguments.text("TASK")}}));
-  const Value::List stopped = previews_in(answer);
+  const Value::List& stopped = list_at(answer, "items");
   if (arguments.has("json")) return session.print_items(stopped);
   for (const Value& one : stopped) session.out << "stopped " << preview_field(one, "url") << "\n";
   if (stopped.empty()) session.out << "No such preview is open.\n";

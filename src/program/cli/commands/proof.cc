@@ -6,6 +6,7 @@
 #include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/proof_pictures.h"
 #include "cli/run_checks.h"
@@ -23,19 +24,9 @@ namespace {
 
 constexpr std::size_t kMaxProofKeyBytes = 64 * 1024;
 
-Value proof_part(const Value& map, std::string_view key) {
-  const Value* found = map.find(key);
-  return found == nullptr ? Value() : *found;
-}
-
-Value::List proof_items(const Value& map, std::string_view key) {
-  const Value list = proof_part(map, key);
-  return list.is_list() ? list.as_list() : Value::List();
-}
-
 std::string proof_names(const Value& map, std::string_view key) {
   std::string out;
-  for (const Value& name : proof_items(map, key)) {
+  for (const Value& name : list_at(map, key)) {
     if (name.is_string()) out += (out.empty() ? "" : ", ") + name.as_string();
   }
   return out;
@@ -92,11 +83,11 @@ std::string check_results_text(const Value& change) {
     if (part != last) out += (out.empty() ? "" : ", ") + part;
     last = part;
   };
-  for (const Value& run : proof_items(proof_part(change, "evidence"), "runs"))
+  for (const Value& run : list_at(member_at(change, "evidence"), "runs"))
     add(std::string(run.string_or("tree", "")) + (run.bool_or("passed", false) ? ": passed" : ": failed") +
         (run.find("excused") == nullptr ? ""
                                         : " with " + std::to_string(run.int_or("excused", 0)) + " excused"));
-  if (proof_part(change, "merge_check").bool_or("passed", false)) add("merge: passed");
+  if (member_at(change, "merge_check").bool_or("passed", false)) add("merge: passed");
   return out;
 }
 
@@ -125,7 +116,7 @@ void print_proven_goal(std::ostream& out, const Value& goal, std::string_view he
   const auto line = [&](std::string_view title, std::string_view text) {
     print_proof_line(out, title, text);
   };
-  const Value::List requirements = proof_items(goal, "requirements");
+  const Value::List& requirements = list_at(goal, "requirements");
   out << (goal.bool_or("met", false) ? "The goal is met: " : "The goal is not met: ")
       << orchestration::goals::tally_text(requirements) << "\n";
   for (const Value& requirement : requirements) {
@@ -145,8 +136,8 @@ void print_proven_change(std::ostream& out, const Value& change) {
   const auto line = [&](std::string_view title, std::string_view text) {
     print_proof_line(out, title, text);
   };
-  const Value plan = proof_part(change, "plan");
-  const Value evidence = proof_part(change, "evidence");
+  const Value& plan = member_at(change, "plan");
+  const Value& evidence = member_at(change, "evidence");
   out << "\n" << printable(change.string_or("task", "")) << "\n";
   line("merged as", change.string_or("merge", "").substr(0, 12));
   line("by", std::string(evidence.string_or("author", change.string_or("agent_type", ""))) + " for " +
@@ -162,13 +153,13 @@ void print_proven_change(std::ostream& out, const Value& change) {
   if (evidence.bool_or("protected", false))
     line("as of", evidence.string_or("checks_as_of", "").substr(0, 12));
   if (has_results) line("results", check_results_text(change));
-  const Value landed = proof_part(change, "merge_check");
+  const Value& landed = member_at(change, "merge_check");
   if (has_results) line("checked on", checked_tree_text(landed));
   line("conflict", landed.string_or("settled", "").empty()
                        ? ""
                        : "settled without a model: " + std::string(landed.string_or("settled", "")));
   line("resolver", change.string_or("resolver", ""));
-  if (has_results) line("final tree", final_check_text(proof_part(change, "final_check")));
+  if (has_results) line("final tree", final_check_text(member_at(change, "final_check")));
   line("environment", landed.string_or("environment", ""));
   if (!evidence.is_null() && has_results) {
     const std::string skipped(evidence.string_or("red_before_skipped", ""));
@@ -215,7 +206,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
   }
   line("no assertion", proof_names(evidence, "tests_without_assertion"));
   line("doubts", proof_names(evidence, "doubts"));
-  for (const Value& review : proof_items(evidence, "reviews"))
+  for (const Value& review : list_at(evidence, "reviews"))
     line("review", std::string(review.string_or("agent_type", "")) + ": " +
                        std::string(review.string_or("verdict", "")));
   line("decided by", change.string_or("decided_by", ""));
@@ -223,7 +214,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
 
 void print_proven_scenarios(std::ostream& out, const Value& predicate) {
   std::size_t number = 0;
-  for (const Value& scenario : proof_items(predicate, "acceptance")) {
+  for (const Value& scenario : list_at(predicate, "acceptance")) {
     const std::string_view verdict = scenario.string_or("verdict", "");
     out << "\nscenario " << ++number << ": "
         << (verdict == "holds" || verdict == "fails" ? verdict : "could not be tried")
@@ -265,15 +256,15 @@ void print_proof(std::ostream& out, const Value& predicate, const security::Key&
   }
   if (const Value* goal = predicate.find("goal"))
     print_proven_goal(out, *goal, predicate.string_or("head", ""));
-  for (const Value& change : proof_items(predicate, "changes")) print_proven_change(out, change);
+  for (const Value& change : list_at(predicate, "changes")) print_proven_change(out, change);
   print_proven_scenarios(out, predicate);
 }
 
 // A requirement in the form of a change, of which checks_of_proof() makes an item.
 Value::List requirements_as_changes(const Value& predicate) {
   Value::List changes;
-  const Value head = proof_part(predicate, "head");
-  for (const Value& requirement : proof_items(proof_part(predicate, "goal"), "requirements")) {
+  const Value& head = member_at(predicate, "head");
+  for (const Value& requirement : list_at(member_at(predicate, "goal"), "requirements")) {
     const std::string_view state = requirement.string_or("state", "");
     if (state != "holds" && state != "waived" && !orchestration::goals::evidence_words(requirement, "").unmet)
       continue;
@@ -286,7 +277,7 @@ Value::List requirements_as_changes(const Value& predicate) {
                    {"attempt", 1},
                    {"merge", head},
                    {"verify", checked.check.empty() ? Value() : Value(check_script(checked))},
-                   {"repeat", proof_part(requirement, "repeat")}});
+                   {"repeat", member_at(requirement, "repeat")}});
   }
   return changes;
 }
@@ -295,27 +286,26 @@ Value::List requirements_as_changes(const Value& predicate) {
 Value::List checks_of_proof(const Value& predicate) {
   Value::List items;
   const bool of_goal = predicate.find("goal") != nullptr;
-  for (const Value& change :
-       of_goal ? requirements_as_changes(predicate) : proof_items(predicate, "changes")) {
-    Value work = proof_part(change, "repeat");
+  for (const Value& change : of_goal ? requirements_as_changes(predicate) : list_at(predicate, "changes")) {
+    Value work = member_at(change, "repeat");
     const bool incomplete = !work.is_map();
     if (incomplete) work = {};
-    work.set("run", proof_part(predicate, "run"));
-    for (const std::string_view key : {"task", "attempt"}) work.set(key, proof_part(change, key));
+    work.set("run", member_at(predicate, "run"));
+    for (const std::string_view key : {"task", "attempt"}) work.set(key, member_at(change, key));
     if (of_goal) work.set("task", "requirement");  // its id may be no name of a task
     work.set("kind", "merge");
-    work.set("verify", proof_part(change, "verify"));
-    const Value tests = proof_part(proof_part(change, "evidence"), "tests");
-    work.set("checks", Value::Map{{"test_terms", proof_part(tests, "terms")}});
+    work.set("verify", member_at(change, "verify"));
+    const Value& tests = member_at(member_at(change, "evidence"), "tests");
+    work.set("checks", Value::Map{{"test_terms", member_at(tests, "terms")}});
     work.set("workspace", Value::Map{{"mode", "write"}, {"repository", "."}});
-    work.set("merge", Value::Map{{"commit", proof_part(change, "merge")},
-                                 {"into", proof_part(predicate, "branch")},
-                                 {"verify", proof_part(change, "verify")}});
-    items.emplace_back(Value::Map{{"task", proof_part(change, "task")},
-                                  {"requirement", proof_part(change, "requirement")},
-                                  {"commit", proof_part(change, "commit")},
-                                  {"merged_head", proof_part(change, "merge")},
-                                  {"merge_check", proof_part(change, "merge_check")},
+    work.set("merge", Value::Map{{"commit", member_at(change, "merge")},
+                                 {"into", member_at(predicate, "branch")},
+                                 {"verify", member_at(change, "verify")}});
+    items.emplace_back(Value::Map{{"task", member_at(change, "task")},
+                                  {"requirement", member_at(change, "requirement")},
+                                  {"commit", member_at(change, "commit")},
+                                  {"merged_head", member_at(change, "merge")},
+                                  {"merge_check", member_at(change, "merge_check")},
                                   {"incomplete", incomplete},
                                   {"work", std::move(work)}});
   }
@@ -329,11 +319,11 @@ Result<int> run_proof(Session& session, const Arguments& arguments) {
                  "--save-pictures needs a run: the file of a proof has only their hashes");
   EZ_ASSIGN(const Value proof, fetch_proof(session, arguments, name));
   EZ_ASSIGN(const security::Key key, trusted_key(arguments, proof));
-  const Value envelope = proof_part(proof, "envelope");
+  const Value& envelope = member_at(proof, "envelope");
   EZ_ASSIGN(const Value statement, verified_statement(key, envelope, name));
   if (arguments.has("output")) EZ_TRY(save_proof_file(arguments.text("output"), to_json(envelope) + "\n"));
   if (arguments.has("save-key")) EZ_TRY(save_proof_file(arguments.text("save-key"), key.public_pem()));
-  const Value predicate = proof_part(statement, "predicate");
+  const Value& predicate = member_at(statement, "predicate");
   EZ_ASSIGN(const std::string pictures, verify_pictures(session, arguments, predicate));
   if (!arguments.has("json")) print_proof(session.out, predicate, key);
   if (!arguments.has("json") && !pictures.empty()) session.out << "\n" << pictures;

@@ -24,17 +24,12 @@ struct ReportShare {
   bool (*counts)(const Value& evidence);
 };
 
-bool lists_any(const Value& evidence, std::string_view key) {
-  const Value* list = evidence.find(key);
-  return list != nullptr && list->is_list() && !list->as_list().empty();
-}
-
 constexpr ReportShare kShares[] = {
     {"red_before", "check was red before the work", 80,
      [](const Value& of) { return of.bool_or("red_before", false); }},
     {"protected", "check was protected", 0, [](const Value& of) { return of.bool_or("protected", false); }},
-    {"new_tests", "brought new tests", 0, [](const Value& of) { return lists_any(of, "new_tests"); }},
-    {"reviewed", "read by reviewers", 0, [](const Value& of) { return lists_any(of, "reviews"); }},
+    {"new_tests", "brought new tests", 0, [](const Value& of) { return !list_at(of, "new_tests").empty(); }},
+    {"reviewed", "read by reviewers", 0, [](const Value& of) { return !list_at(of, "reviews").empty(); }},
     {"flaky", "check was flaky", 0, [](const Value& of) { return of.bool_or("flaky", false); }}};
 
 struct ReportTally {

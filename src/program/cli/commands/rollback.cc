@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/ids.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
@@ -62,12 +63,10 @@ Result<agents::UndoRequest> undo_request(Session& session, const Value& view, co
   request.into = arguments.text("into");
   request.since_s = parse_time(view.string_or("created_at", "")) / 1000;
   request.dry_run = arguments.has("dry-run");
-  if (const Value* tasks = view.find("tasks"); tasks != nullptr && tasks->is_list()) {
-    for (const Value& task : tasks->as_list()) {
-      const std::string head(task.string_or("merged_head", ""));
-      const std::string commit(task.string_or("commit", ""));
-      if (!head.empty()) request.tasks.push_back({std::string(task.string_or("id", "")), commit, head});
-    }
+  for (const Value& task : list_at(view, "tasks")) {
+    const std::string head(task.string_or("merged_head", ""));
+    const std::string commit(task.string_or("commit", ""));
+    if (!head.empty()) request.tasks.push_back({std::string(task.string_or("id", "")), commit, head});
   }
   if (request.repository.empty() || request.tasks.empty())
     return Error(Code::RollbackRefused, request.run + " merged no work: there is nothing to undo",

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
 #include "knowledge/text.h"
 
 namespace ez::knowledge::bolt {

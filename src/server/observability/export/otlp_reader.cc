@@ -6,6 +6,7 @@
 #include <charconv>
 #include <span>
 #include "base/json.h"
+#include "base/value_members.h"
 
 namespace ez::observability {
 namespace {
@@ -134,12 +135,6 @@ Result<Value> otlp_document(Encoding encoding, std::string_view body, std::span<
   return read;
 }
 
-std::span<const Value> otlp_list(const Value& message, std::string_view key) {
-  const Value* list = message.find(key);
-  if (list == nullptr || !list->is_list()) return {};
-  return list->as_list();
-}
-
 // JSON has them as texts or as numbers.
 std::int64_t otlp_integer(const Value& message, std::string_view key) {
   std::int64_t number = message.int_or(key, 0);
@@ -160,7 +155,7 @@ Span otlp_span(const Value& given) {
     const std::string_view message = status->string_or("message", "");
     span.error = message.empty() ? "error" : message;
   }
-  for (const Value& attribute : otlp_list(given, "attributes")) {
+  for (const Value& attribute : list_at(given, "attributes")) {
     const std::string_view key = attribute.string_or("key", "");
     const Value* any = attribute.find("value");
     if (any == nullptr || !any->is_map() || any->as_map().size() != 1 || key == "error.type") continue;
@@ -176,9 +171,9 @@ Span otlp_span(const Value& given) {
 Result<std::vector<Span>> read_otlp_spans(Encoding encoding, std::string_view body) {
   EZ_ASSIGN(const Value request, otlp_document(encoding, body, kTraceRequest));
   std::vector<Span> out;
-  for (const Value& resource : otlp_list(request, "resourceSpans")) {
-    for (const Value& scope : otlp_list(resource, "scopeSpans")) {
-      for (const Value& span : otlp_list(scope, "spans")) {
+  for (const Value& resource : list_at(request, "resourceSpans")) {
+    for (const Value& scope : list_at(resource, "scopeSpans")) {
+      for (const Value& span : list_at(scope, "spans")) {
         out.push_back(otlp_span(span));
         if (out.back().id == 0) return Error(Code::RequestInvalid, "spanId: must be 8 bytes, not all zero");
       }

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/untrusted.h"
+#include "base/value_members.h"
 #include "prompts/prompts.h"
 
 namespace ez::agents {
@@ -51,9 +52,7 @@ Conversation::Conversation(const RunnerRequest& request, RunnerResponse& respons
       transcript_(path_) {
   read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
   inbox_.emplace(request.conversations, place_.item().model_gateway.key, received_, role);
-  if (const Value* said = place_.item().conversation.find("said"); said != nullptr && said->is_list()) {
-    for (const Value& message : said->as_list()) inbox_->put(message);
-  }
+  for (const Value& message : list_at(place_.item().conversation, "said")) inbox_->put(message);
 }
 
 Conversation& Conversation::of(const RunnerRequest& request, RunnerResponse& response,

@@ -1,6 +1,7 @@
 #include "runners/conversation/inbox.h"
 
 #include "base/shortened.h"
+#include "base/value_members.h"
 
 namespace ez::agents {
 namespace {
@@ -62,11 +63,9 @@ Inbox::Server Inbox::exchange() {
   const std::lock_guard one_at_a_time(exchange_mutex_);
   const Result<Value> answer = port_->exchange(report(), closed_);
   const Value news = answer.ok() ? *answer : Value();
-  if (const Value* said = news.find("said"); said != nullptr && said->is_list()) {
-    for (const Value& message : said->as_list()) {
-      if (!guest_ || (message.string_or("kind", "") == "tell" && message.string_or("by", "") != "ez"))
-        put(message);
-    }
+  for (const Value& message : list_at(news, "said")) {
+    if (!guest_ || (message.string_or("kind", "") == "tell" && message.string_or("by", "") != "ez"))
+      put(message);
   }
   const std::lock_guard lock(mutex_);
   const std::int64_t id = news.int_or("server", server_id_);

@@ -6,6 +6,7 @@
 #include "base/as_text.h"
 #include "base/ascii.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "checks/reading/protected_paths.h"
 #include "sandbox/files.h"
 
@@ -74,13 +75,7 @@ Result<InstructionFile> read_instruction_file(const std::string& tree, const std
 }
 
 std::vector<std::string> instruction_paths_in(const Value& rules, std::string_view key) {
-  std::vector<std::string> paths;
-  const Value* list = rules.find(key);
-  if (list == nullptr || !list->is_list()) return paths;
-  for (const Value& path : list->as_list()) {
-    if (path.is_string()) paths.push_back(path.as_string());
-  }
-  return paths;
+  return texts_at(rules, key);
 }
 
 bool is_among_paths(const std::vector<std::string>& patterns, const std::string& path) {

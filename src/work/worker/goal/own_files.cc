@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "base/value_members.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/goal.h"
 #include "sandbox/files.h"
@@ -68,9 +69,7 @@ Status restore_boxes(const Workplace& place, const std::string& path) {
 Status restore_own_files(const Workplace& place) {
   if (place.workspace().git() == nullptr) return {};
   EZ_TRY(restore_requirements(place));
-  const Value* paths = place.item().goal.find("specifications");
-  if (paths == nullptr || !paths->is_list()) return {};
-  for (const Value& path : paths->as_list()) {
+  for (const Value& path : list_at(place.item().goal, "specifications")) {
     if (path.is_string()) EZ_TRY(restore_boxes(place, path.as_string()));
   }
   return {};

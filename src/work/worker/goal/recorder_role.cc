@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 
+#include "base/value_members.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/goal.h"
@@ -92,11 +93,9 @@ class RecorderRole final : public Runner {
       EZ_TRY(remove_outdated_scripts(place, scripts->as_list()));
     EZ_TRY(write_requirements(place.workspace(), asked.string_or("text", ""), response));
     std::map<std::string, std::vector<goals::Box>> files;
-    if (const Value* boxes = asked.find("boxes"); boxes != nullptr && boxes->is_list()) {
-      for (const Value& box : boxes->as_list()) {
-        files[std::string(box.string_or("file", ""))].push_back(
-            {box.int_or("line", 0), std::string(box.string_or("text", "")), box.bool_or("ticked", false)});
-      }
+    for (const Value& box : list_at(asked, "boxes")) {
+      files[std::string(box.string_or("file", ""))].push_back(
+          {box.int_or("line", 0), std::string(box.string_or("text", "")), box.bool_or("ticked", false)});
     }
     for (const auto& [path, boxes] : files) EZ_TRY(write_boxes(place, path, boxes));
     response.output = Value::Map{{"summary", "Record the requirements of the goal"}};
