@@ -1,6 +1,7 @@
 // A text in parts. `Part` is std::string, or std::string_view where the text outlives them.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,21 @@ template <typename Part = std::string>
   std::vector<Part> parts = split_between<Part>(text, end);
   if (parts.back().empty()) parts.pop_back();
   return parts;
+}
+
+// What stands before the first `end`, or all of the text. Removes it and `end` from the text.
+inline std::string_view take_until(std::string_view& text, char end) {
+  const std::string_view part = text.substr(0, text.find(end));
+  text.remove_prefix(std::min(part.size() + 1, text.size()));
+  return part;
+}
+
+// The parts with `separator` between them. Empty parts at the start are left out.
+[[nodiscard]] inline std::string join_texts(const std::vector<std::string>& parts,
+                                            std::string_view separator) {
+  std::string text;
+  for (const std::string& part : parts) text.append(text.empty() ? "" : separator).append(part);
+  return text;
 }
 
 }  // namespace ez

@@ -19,5 +19,16 @@ TEST(Split, AnEndBeginsNoPart) {
   EXPECT_THAT(split_ended("", '\n'), ElementsAre());
 }
 
+TEST(Split, TakesOnePartAtATime) {
+  std::string_view text = "a,,b";
+  for (const std::string_view part : {"a", "", "b", ""}) EXPECT_EQ(take_until(text, ','), part);
+  EXPECT_TRUE(text.empty());
+}
+
+TEST(Split, JoinsParts) {
+  EXPECT_EQ(join_texts({}, ", "), "");
+  EXPECT_EQ(join_texts({"", "a", "", "b"}, ","), "a,,b");
+}
+
 }  // namespace
 }  // namespace ez

@@ -1,7 +1,6 @@
 #include "http/session_cookie.h"
 
-#include <algorithm>
-
+#include "base/split.h"
 #include "http/url.h"
 
 namespace ez::http {
@@ -25,9 +24,7 @@ std::optional<std::string_view> session_of_cookie(const Headers& headers, std::s
   const std::string start = cookie_name(*origin, prefix) + "=";
   std::optional<std::string_view> found;
   for (std::string_view rest = headers.find("cookie").value_or(""); !rest.empty();) {
-    const std::size_t end = std::min(rest.find(';'), rest.size());
-    const std::string_view cookie = trimmed(rest.substr(0, end));
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+    const std::string_view cookie = trimmed(take_until(rest, ';'));
     if (!cookie.starts_with(start)) continue;
     if (found) return std::nullopt;
     found = cookie.substr(start.size());

@@ -2,6 +2,7 @@
 
 #include "base/base64.h"
 #include "base/json.h"
+#include "base/split.h"
 #include "http/url.h"
 #include "identity/issuers.h"
 #include "identity/oidc_claims.h"
@@ -22,12 +23,6 @@ std::string form_text(const Form& form) {
     if (!text.empty()) text += '&';
     text += name + "=" + http::percent_encode(value);
   }
-  return text;
-}
-
-std::string with_spaces(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
   return text;
 }
 
@@ -137,13 +132,13 @@ Form OidcClient::authorization(const std::string& verifier, bool step_up) const 
       !claim_has(metadata_, "scopes_supported", "offline_access"))
     std::erase(scopes, "offline_access");
   Form form{{"client_id", provider_.client_id},
-            {"scope", with_spaces(scopes)},
+            {"scope", join_texts(scopes, " ")},
             {"code_challenge", to_base64url(security::sha256(verifier))},
             {"code_challenge_method", "S256"}};
   if (step_up) {
     form.emplace("prompt", "login");
     form.emplace("max_age", "1");  // obliges it to tell "auth_time"; some drop a 0 in the device flow
-    if (!provider_.mfa_acr.empty()) form.emplace("acr_values", with_spaces(provider_.mfa_acr));
+    if (!provider_.mfa_acr.empty()) form.emplace("acr_values", join_texts(provider_.mfa_acr, " "));
   }
   return form;
 }

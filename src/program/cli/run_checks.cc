@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "base/json.h"
+#include "base/split.h"
 #include "base/stop_signals.h"
 #include "cli/api_artifacts.h"
 #include "cli/frame.h"
@@ -168,11 +169,7 @@ class Checker {
     if (check.verdict == "failed" && !arguments_.has("verbose")) {
       LogFilter filter(limits_.color);
       const std::string text = filter.take(last_lines(check.output));
-      for (std::size_t at = 0; at < text.size();) {
-        const std::size_t end = std::min(text.find('\n', at), text.size());
-        session_.out << "    " << text.substr(at, end - at) << "\n";
-        at = end + 1;
-      }
+      for (const std::string& line : split_ended(text, '\n')) session_.out << "    " << line << "\n";
     }
     session_.out.flush();
   }

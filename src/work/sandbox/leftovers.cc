@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "base/split.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -37,9 +38,7 @@ std::vector<std::string> take_leftovers(const std::string& ez_dir) {
   const auto text = read_all(file->get(), kMaxBytes);
   std::string_view rest = text.ok() ? std::string_view(*text) : std::string_view();
   while (!rest.empty() && found.size() < kMaxLeftovers) {
-    const std::size_t end = std::min(rest.find('\n'), rest.size());
-    std::string_view line = rest.substr(0, end);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+    std::string_view line = take_until(rest, '\n');
     while (!line.empty() && line.back() == ' ') line.remove_suffix(1);
     std::string name = shortened(line.substr(0, kMaxNameBytes), kMaxNameBytes);
     if (line.size() > kMaxNameBytes) name += "…";
@@ -50,9 +49,7 @@ std::vector<std::string> take_leftovers(const std::string& ez_dir) {
 }
 
 std::string names_of_leftovers(const std::vector<std::string>& commands) {
-  std::string out;
-  for (const std::string& command : commands) out += (out.empty() ? "" : "; ") + command;
-  return out;
+  return join_texts(commands, "; ");
 }
 
 }  // namespace ez::agents

@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "base/descriptors.h"
+#include "base/split.h"
 #include "sandbox/process_system.h"
 
 namespace ez::agents {
@@ -350,9 +351,7 @@ Result<ProcessOutcome> run_process(const ProcessSpec& spec, ProcessHooks* hooks,
 
 std::string find_program(std::string_view name, std::string_view path) {
   while (!path.empty()) {
-    const std::size_t colon = std::min(path.find(':'), path.size());
-    std::string candidate(path.substr(0, colon));
-    path.remove_prefix(std::min(colon + 1, path.size()));
+    std::string candidate(take_until(path, ':'));
     candidate += '/';
     candidate += name;
     if (candidate[0] == '/' && ::access(candidate.c_str(), X_OK) == 0) return candidate;

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <string>
 
+#include "base/split.h"
+
 namespace ez::orchestration {
 namespace {
 
@@ -36,13 +38,6 @@ Error wrong(const Field& field, std::string_view text, const std::string& what) 
   return Error(Code::InvalidArgument,
                "cron: " + std::string(field.name) + " '" + std::string(text) + "': " + what,
                "Five fields: minute hour day-of-month month day-of-week, for example \"0 3 * * mon-fri\".");
-}
-
-std::string_view cut(std::string_view& rest, char at) {
-  const std::size_t end = rest.find(at);
-  const std::string_view part = rest.substr(0, end);
-  rest = end == std::string_view::npos ? std::string_view() : rest.substr(end + 1);
-  return part;
 }
 
 std::optional<int> number(std::string_view text) {
@@ -83,12 +78,12 @@ Result<int> value(const Field& field, std::string_view text, std::string_view wh
 
 Result<std::uint64_t> parse_part(const Field& field, std::string_view part, std::string_view whole) {
   std::string_view steps = part;
-  const std::string_view range = cut(steps, '/');
+  const std::string_view range = take_until(steps, '/');
   const bool stepped = range.size() < part.size();
   int low = field.least, high = field.most == 7 ? 6 : field.most;
   if (range != "*") {
     std::string_view last = range;
-    const std::string_view first = cut(last, '-');
+    const std::string_view first = take_until(last, '-');
     EZ_ASSIGN(low, value(field, first, whole));
     if (first.size() < range.size()) {
       EZ_ASSIGN(high, value(field, last, whole));
@@ -112,7 +107,7 @@ Result<std::uint64_t> parse_field(const Field& field, std::string_view text) {
   std::uint64_t bits = 0;
   std::string_view rest = text;
   do {
-    const std::string_view part = cut(rest, ',');
+    const std::string_view part = take_until(rest, ',');
     if (part.empty()) return wrong(field, text, "a part of the list is empty");
     EZ_ASSIGN(const std::uint64_t more, parse_part(field, part, text));
     bits |= more;

@@ -1,9 +1,9 @@
 #include "cluster/store/address.h"
 
-#include <algorithm>
 #include <cstdlib>
 
 #include "base/ascii.h"
+#include "base/split.h"
 #include "cluster/store/store.h"
 #include "http/url.h"
 #include "security/crypto/private_file.h"
@@ -11,13 +11,6 @@
 
 namespace ez::cluster {
 namespace {
-
-// Takes what stands before the first `mark` off the text, and the mark.
-std::string_view take_until(std::string_view& text, char mark) {
-  const std::string_view front = text.substr(0, text.find(mark));
-  text.remove_prefix(std::min(text.size(), front.size() + 1));
-  return front;
-}
 
 Result<std::string> decoded_part(std::string_view text) {
   if (auto plain = http::percent_decode(text, false)) return std::move(*plain);

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/sha256.h"
+#include "base/split.h"
 #include "security/crypto/primitives.h"
 
 namespace ez::models {
@@ -31,18 +32,12 @@ std::string encoded_path(std::string_view path) {
 }
 
 std::string sorted_query(std::string_view query) {
-  std::vector<std::string> parts;
-  while (!query.empty()) {
-    const std::size_t end = std::min(query.find('&'), query.size());
-    std::string part(query.substr(0, end));
+  std::vector<std::string> parts = split_ended(query, '&');
+  for (std::string& part : parts) {
     if (part.find('=') == std::string::npos) part += '=';
-    parts.push_back(std::move(part));
-    query.remove_prefix(std::min(end + 1, query.size()));
   }
   std::sort(parts.begin(), parts.end());
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : "&") + part;
-  return out;
+  return join_texts(parts, "&");
 }
 
 // Without spaces at its ends, and with one in place of several.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/split.h"
 #include "queue/topic.h"
 
 namespace ez::queue::broker {
@@ -10,13 +11,9 @@ namespace {
 constexpr char kSeparator = '\x1f';
 
 std::vector<std::string_view> pieces_of(std::string_view text, char separator) {
-  std::vector<std::string_view> out;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(separator), text.size());
-    if (end > 0) out.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out;
+  auto pieces = split_between<std::string_view>(text, separator);
+  std::erase(pieces, "");
+  return pieces;
 }
 
 }  // namespace

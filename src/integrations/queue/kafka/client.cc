@@ -9,6 +9,7 @@
 
 #include "base/authorities.h"
 #include "base/clock.h"
+#include "base/split.h"
 #include "queue/broker/stream.h"
 #include "telemetry/log.h"
 
@@ -20,12 +21,6 @@ constexpr int kStrictScram = 0x02060100;     // librdkafka 2.6.1
 constexpr std::int64_t kJoinUs = 1'000'000;  // at the end, for what was only begun
 
 std::int64_t client_now_us() { return system_clock().monotonic_us(); }
-
-std::string joined(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : ",") + part;
-  return out;
-}
 
 void on_log(const rd_kafka_t*, int, const char* facility, const char* text) {
   EZ_LOG(kDebug, "queue", "librdkafka", {"facility", facility}, {"text", text});
@@ -203,7 +198,7 @@ Status Client::Impl::configure(rd_kafka_conf_t* conf, Kind kind, const Settings&
     return std::to_string(std::clamp<std::int64_t>(ms, least, 300'000));
   };
   const bool login = !common.user.empty();
-  Settings all{{"bootstrap.servers", joined(common.addresses)},
+  Settings all{{"bootstrap.servers", join_texts(common.addresses, ",")},
                {"client.id", "ez"},
                {"security.protocol",
                 login ? (common.tls ? "sasl_ssl" : "sasl_plaintext") : (common.tls ? "ssl" : "plaintext")},

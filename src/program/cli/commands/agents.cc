@@ -1,3 +1,5 @@
+#include "base/split.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
@@ -28,10 +30,7 @@ Result<int> run_agents(Session& session, const Arguments& arguments) {
   std::vector<std::vector<std::string>> rows{
       {"AGENT", "NAME", "TYPE", "STATE", "RUNNING", "DONE", "FAILED", "MERGES", "CAPABILITIES"}};
   for (const Value& agent : agents) {
-    std::string capabilities;
-    for (const Value& one : view_items(agent, "capabilities")) {
-      if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
-    }
+    const std::string capabilities = join_texts(texts_at(agent, "capabilities"), ",");
     const Value* held = agent.find("held_by");
     rows.push_back(
         {std::string(agent.string_or("id", "")), printable(agent.string_or("name", "")),

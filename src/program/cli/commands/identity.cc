@@ -1,5 +1,7 @@
 #include "cli/commands/identity.h"
 
+#include "base/split.h"
+#include "base/value_members.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 
@@ -23,10 +25,7 @@ std::string shown_member(const Value& view, std::string_view key) {
 }
 
 std::string shown_members(const Value& view, std::string_view key, std::string_view if_empty) {
-  std::string text;
-  for (const Value& item : view_items(view, key)) {
-    if (item.is_string()) text += (text.empty() ? "" : ",") + item.as_string();
-  }
+  const std::string text = join_texts(texts_at(view, key), ",");
   return printable(text.empty() ? if_empty : text);
 }
 

@@ -6,6 +6,7 @@
 #include "base/input_file.h"
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/proof_pictures.h"
@@ -25,11 +26,7 @@ namespace {
 constexpr std::size_t kMaxProofKeyBytes = 64 * 1024;
 
 std::string proof_names(const Value& map, std::string_view key) {
-  std::string out;
-  for (const Value& name : list_at(map, key)) {
-    if (name.is_string()) out += (out.empty() ? "" : ", ") + name.as_string();
-  }
-  return out;
+  return join_texts(texts_at(map, key), ", ");
 }
 
 // {envelope, public_key}. A file never brings the key that it is verified with.

@@ -1,5 +1,7 @@
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/split.h"
+#include "base/value_members.h"
 #include "cli/agent_advice.h"
 #include "cli/commands/commands.h"
 #include "cli/conflict_text.h"
@@ -57,10 +59,7 @@ void print_owners(Session& session, const Value& view) {
 void print_given(Session& session, const Value& view) {
   for (const Value& task : view_items(view, "tasks")) {
     for (const Value& attempt : view_items(task, "knowledge")) {
-      std::string names;
-      for (const Value& name : view_items(attempt, "given")) {
-        if (name.is_string()) names += (names.empty() ? "" : ", ") + name.as_string();
-      }
+      const std::string names = join_texts(texts_at(attempt, "given"), ", ");
       session.out << "given  " << printable(task.string_or("id", "")) << ", attempt "
                   << attempt.int_or("attempt", 0) << ": " << printable(names) << "\n";
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/split.h"
 #include "knowledge/cypher/lexer.h"
 
 namespace ez::knowledge::cypher {
@@ -15,12 +16,6 @@ std::string similarity_text(const std::string& a, const std::string& b) {
 
 std::string slot_name(std::size_t slot) { return "v" + std::to_string(slot); }
 std::string in_backticks(const std::string& name) { return "`" + name + "`"; }
-
-std::string with_commas(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : ", ") + part;
-  return out;
-}
 
 class Printer {
  public:
@@ -37,10 +32,10 @@ class Printer {
     for (const Column& column : given.columns)
       parts.push_back(text(column.expr) + " AS " + slot_name(column.slot));
     std::string out =
-        std::string(kKeywords[given.kind]) + (given.distinct ? "DISTINCT " : "") + with_commas(parts);
+        std::string(kKeywords[given.kind]) + (given.distinct ? "DISTINCT " : "") + join_texts(parts, ", ");
     parts.clear();
     for (const SortKey& key : given.order) parts.push_back(text(key.expr) + (key.descending ? " DESC" : ""));
-    if (!parts.empty()) out += " ORDER BY " + with_commas(parts);
+    if (!parts.empty()) out += " ORDER BY " + join_texts(parts, ", ");
     if (given.skip) out += " SKIP " + text(*given.skip);
     if (given.limit) out += " LIMIT " + text(*given.limit);
     if (given.where) out += " WHERE " + text(*given.where);
@@ -94,11 +89,11 @@ class Printer {
       case Expr::kHasLabel:
         return in[0] + ":" + in_backticks(expr.name);
       case Expr::kList:
-        return "[" + with_commas(in) + "]";
+        return "[" + join_texts(in, ", ") + "]";
       case Expr::kMap:
         for (std::size_t i = 0; i < in.size(); ++i)
           in[i] = in_backticks(expr.value.as_list()[i].as_string()) + ": " + in[i];
-        return "{" + with_commas(in) + "}";
+        return "{" + join_texts(in, ", ") + "}";
       case Expr::kIndex:
         return in[0] + "[" + in[1] + "]";
       case Expr::kSlice:
@@ -115,7 +110,7 @@ class Printer {
         return expr.name.empty() ? "[" + out + " | " + in[2] + "]" : expr.name + "(" + out + ")";
       default:
         if (expr.name == "similarity") return similarity_text(in[0], in[1]);
-        return expr.name + (expr.value == true ? "(DISTINCT " : "(") + with_commas(in) + ")";
+        return expr.name + (expr.value == true ? "(DISTINCT " : "(") + join_texts(in, ", ") + ")";
     }
   }
 

@@ -1,9 +1,10 @@
 #include "git/workspace/changes.h"
 
-#include <algorithm>
 #include <charconv>
 #include <string_view>
 #include <utility>
+
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -28,13 +29,6 @@ GitCall diff_call(std::vector<std::string> options, const std::string& from, con
   return call;
 }
 
-std::string take_field(std::string_view& text, char end) {
-  const std::size_t at = std::min(text.find(end), text.size());
-  std::string field(text.substr(0, at));
-  text.remove_prefix(std::min(at + 1, text.size()));
-  return field;
-}
-
 // "12", or "-" for what has no lines.
 std::int64_t lines_of(const std::string& text) {
   std::int64_t number = 0;
@@ -47,23 +41,23 @@ std::int64_t lines_of(const std::string& text) {
 std::vector<FileChange> files_of(std::string_view text) {
   std::vector<FileChange> files;
   while (text.starts_with(':')) {
-    const std::string head = take_field(text, '\0');
+    const std::string head(take_until(text, '\0'));
     FileChange file;
     file.status = head[head.rfind(' ') + 1];
-    file.path = take_field(text, '\0');
+    file.path = take_until(text, '\0');
     if (file.status == 'R' || file.status == 'C')
-      file.old_path = std::exchange(file.path, take_field(text, '\0'));
+      file.old_path = std::exchange(file.path, take_until(text, '\0'));
     files.push_back(std::move(file));
   }
   for (FileChange& file : files) {
-    const std::string added = take_field(text, '\t');
-    const std::string removed = take_field(text, '\t');
+    const std::string added(take_until(text, '\t'));
+    const std::string removed(take_until(text, '\t'));
     file.binary = added == "-";
     file.added = lines_of(added);
     file.removed = lines_of(removed);
-    if (take_field(text, '\0').empty()) {
-      take_field(text, '\0');
-      take_field(text, '\0');
+    if (take_until(text, '\0').empty()) {
+      take_until(text, '\0');
+      take_until(text, '\0');
     }
   }
   return files;

@@ -297,10 +297,8 @@ Status Git::read_settings() {
   EZ_ASSIGN(const std::string settings, text(list));
   settings_.clear();
   std::string_view scope;
-  for (std::size_t at = 0; at < settings.size();) {  // a scope, NUL, "key\nvalue", NUL
-    const std::size_t end = std::min(settings.find('\0', at), settings.size());
-    const std::string_view part = std::string_view(settings).substr(at, end - at);
-    at = end + 1;
+  // A scope, NUL, "key\nvalue", NUL.
+  for (const std::string_view part : split_ended<std::string_view>(settings, '\0')) {
     if (scope.empty()) {
       scope = part;
       continue;

@@ -1,11 +1,11 @@
 #include "git/workspace/git_run_branch.h"
 
-#include <algorithm>
 #include <ctime>
 #include <map>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/split.h"
 #include "git/workspace/git_start.h"
 #include "git/workspace/packed_refs.h"
 
@@ -33,13 +33,10 @@ Result<Refs> read_refs(const Git& git, const std::vector<std::string>& names) {
   call.max_output_bytes = 64 * 1024 * 1024;
   EZ_ASSIGN(const std::string text, git.text(call));
   Refs refs;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    const std::string line = text.substr(at, end - at);
+  for (const std::string& line : split_ended(text, '\n')) {
     const std::size_t blank = line.find(' ');
     if (blank != std::string::npos && line.substr(blank + 1).starts_with(kHeads))
       refs.heads[line.substr(blank + 1 + kHeads.size())] = line.substr(0, blank);
-    at = end + 1;
   }
   return refs;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/split.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/merge_problem.h"
 #include "sandbox/files.h"
@@ -20,9 +21,7 @@ template <typename Each>
 void each_line(std::string_view text, const Each& each) {
   std::size_t number = 0;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    std::string_view line = take_until(text, '\n');
     if (line.ends_with('\r')) line.remove_suffix(1);
     if (!each(line, ++number)) return;
   }

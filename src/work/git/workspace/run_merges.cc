@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/split.h"
 
 namespace ez::agents {
 namespace {
@@ -20,20 +21,11 @@ bool is_object_name(std::string_view text) {
 std::string trailer_of(std::string_view message, std::string_view name) {
   std::string found;
   while (!message.empty()) {
-    const std::size_t end = std::min(message.find('\n'), message.size());
-    const std::string_view line = message.substr(0, end);
+    const std::string_view line = take_until(message, '\n');
     if (line.size() > name.size() + 2 && line.starts_with(name) && line.substr(name.size(), 2) == ": ")
       found = line.substr(name.size() + 2);
-    message.remove_prefix(std::min(end + 1, message.size()));
   }
   return found;
-}
-
-std::string_view take_field(std::string_view& text) {
-  const std::size_t end = std::min(text.find('\0'), text.size());
-  const std::string_view field = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return field;
 }
 
 // Of the commits, those that the repository has.
@@ -43,11 +35,8 @@ Result<std::vector<std::string>> present_commits(const Git& git, const std::set<
   for (const std::string& name : wanted) call.input += name + "\n";
   EZ_ASSIGN(const std::string text, git.text(call));
   std::vector<std::string> out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    const std::string_view line = std::string_view(text).substr(at, end - at);
+  for (const std::string_view line : split_ended<std::string_view>(text, '\n')) {
     if (line.ends_with(" commit")) out.emplace_back(line.substr(0, line.find(' ')));
-    at = end + 1;
   }
   return out;
 }
@@ -82,10 +71,10 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
     EZ_ASSIGN(const std::string text, git.text(list));
     std::string_view rest = text;
     while (!rest.empty()) {
-      const std::string_view id = take_field(rest);
-      const std::string_view parents = take_field(rest);
-      const std::string_view time = take_field(rest);
-      const std::string_view message = take_field(rest);
+      const std::string_view id = take_until(rest, '\0');
+      const std::string_view parents = take_until(rest, '\0');
+      const std::string_view time = take_until(rest, '\0');
+      const std::string_view message = take_until(rest, '\0');
       const std::size_t blank = parents.find(' ');
       if (blank == std::string_view::npos || trailer_of(message, "Ez-Run") != run) continue;
       const std::string work(parents.substr(blank + 1));

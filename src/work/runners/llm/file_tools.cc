@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/split.h"
 #include "runners/llm/patch.h"
 #include "runners/llm/pictures.h"
 #include "runners/llm/search.h"
@@ -59,9 +60,7 @@ ToolAnswer read_file_tool(const Desk& desk, const Value& input) {
   std::size_t shown = 0;
   std::string_view rest = *text;
   while (!rest.empty()) {
-    const std::size_t end = std::min(rest.find('\n'), rest.size());
-    std::string_view line = rest.substr(0, end);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+    std::string_view line = take_until(rest, '\n');
     if (++number < first) continue;
     if (shown == most || out.size() > kMaxReadBytes) {
       const auto left = static_cast<std::size_t>(std::count(rest.begin(), rest.end(), '\n')) + 1;

@@ -2,9 +2,8 @@
 
 #include <re2/re2.h>
 
-#include <algorithm>
-
 #include "base/re2_text.h"
+#include "base/split.h"
 #include "runners/llm/file_tools.h"
 
 namespace ez::agents {
@@ -37,9 +36,7 @@ ToolAnswer search_tree(const TreeFiles& files, const SearchRequest& request,
     std::size_t number = 0;
     std::string_view rest = *text;
     while (!rest.empty() && matches < kMaxMatches) {
-      const std::size_t end = std::min(rest.find('\n'), rest.size());
-      const std::string_view line = rest.substr(0, end);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      const std::string_view line = take_until(rest, '\n');
       ++number;
       if (!RE2::PartialMatch(re2_text(line), pattern)) continue;
       ++matches;

@@ -13,6 +13,7 @@
 
 #include "base/file_io.h"
 #include "base/path_glob.h"
+#include "base/split.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
@@ -72,9 +73,7 @@ Result<UniqueFd> TreeFiles::open_folder(const std::string& folder, bool create) 
   if (!at.valid()) return system_error(Code::IoFailed, Code::DiskFull, "open of the workspace", errno);
   std::string_view rest = folder;
   while (!rest.empty()) {
-    const std::size_t slash = std::min(rest.find('/'), rest.size());
-    const std::string part(rest.substr(0, slash));
-    rest.remove_prefix(std::min(slash + 1, rest.size()));
+    const std::string part(take_until(rest, '/'));
     if (create && ::mkdirat(at.get(), part.c_str(), 0755) != 0 && errno != EEXIST)
       return open_error(folder, errno);
     UniqueFd next(open_at(at.get(), part, O_RDONLY | O_DIRECTORY));
