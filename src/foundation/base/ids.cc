@@ -3,6 +3,8 @@
 #include <charconv>
 #include <iterator>
 
+#include "base/read_integer.h"
+
 namespace ez {
 namespace {
 
@@ -10,8 +12,7 @@ constexpr int kShardShift = 48;
 
 std::optional<std::uint64_t> parse_number(std::string_view text) {
   std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value == 0) return std::nullopt;
+  if (!read_integer(text, value) || value == 0) return std::nullopt;
   return value;
 }
 

@@ -1,11 +1,11 @@
 #include "base/json_view.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/ascii.h"
 #include "base/check.h"
 #include "base/json_scan.h"
+#include "base/read_integer.h"
 #include "base/utf8.h"
 
 namespace ez {
@@ -235,12 +235,7 @@ Result<JsonDocument> JsonDocument::read(std::string_view text, const JsonLimits&
   return out;
 }
 
-std::int64_t JsonView::as_int() const {
-  const std::string_view digits = json();
-  std::int64_t number = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  return number;
-}
+std::int64_t JsonView::as_int() const { return leading_integer<std::int64_t>(json()); }
 
 std::optional<std::string_view> JsonView::plain_string() const {
   if (node().escaped) return std::nullopt;

@@ -1,7 +1,8 @@
 #include "base/sse.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/read_integer.h"
 
 namespace ez {
 namespace {
@@ -60,8 +61,7 @@ bool SseReader::take_line(std::string_view line) {
     if (value.size() <= kMaxIdBytes && value.find('\0') == std::string_view::npos) next_id_ = value;
   } else if (field == "retry") {
     std::int64_t wait_ms = 0;
-    const auto [stop, failure] = std::from_chars(value.data(), value.data() + value.size(), wait_ms);
-    if (failure == std::errc() && stop == value.data() + value.size() && wait_ms >= 0)
+    if (read_integer(value, wait_ms) && wait_ms >= 0)
       retry_ = std::min(std::chrono::milliseconds(wait_ms), kLongestRetry);
   }
   return false;

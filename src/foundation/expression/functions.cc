@@ -3,13 +3,13 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <iterator>
 #include <limits>
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "base/untrusted.h"
 #include "base/utf8.h"
 #include "expression/evaluator.h"
@@ -64,8 +64,7 @@ bool to_int(const Call& call, Value& out) {
   const std::string& text = value.as_string();
   if (!call.evaluator.charge_bytes(call.node, text.size())) return false;
   std::int64_t number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) {
+  if (!read_integer(text, number)) {
     return call.evaluator.fail(call.node, in_quotes(text) + " is no int");
   }
   out = number;

@@ -1,10 +1,10 @@
 #include "http/url.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/ascii.h"
 #include "base/hex.h"
+#include "base/read_integer.h"
 #include "base/utf8.h"
 
 namespace ez::http {
@@ -89,9 +89,7 @@ Result<std::int64_t> Query::number(std::string_view name, std::int64_t fallback,
   const std::string* text = find(name);
   if (text == nullptr) return fallback;
   std::int64_t value = 0;
-  const char* end = text->data() + text->size();
-  const auto [stop, failure] = std::from_chars(text->data(), end, value);
-  if (failure != std::errc() || stop != end || value < least || value > most) {
+  if (!read_integer(*text, value) || value < least || value > most) {
     return bad_parameter(name,
                          "must be an integer from " + std::to_string(least) + " to " + std::to_string(most));
   }
@@ -164,9 +162,7 @@ Result<ServerAddress> parse_server_address(std::string_view url) {
   }
   if (address.host.empty()) return bad("names no host");
   if (!port.empty()) {
-    const auto [stop, failure] = std::from_chars(port.data(), port.data() + port.size(), address.port);
-    if (failure != std::errc() || stop != port.data() + port.size() || address.port == 0)
-      return bad("has a bad port");
+    if (!read_integer(port, address.port) || address.port == 0) return bad("has a bad port");
   }
   return address;
 }

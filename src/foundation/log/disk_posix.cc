@@ -11,9 +11,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 
+#include "base/read_integer.h"
 #include "base/unique_fd.h"
 
 namespace ez::log {
@@ -121,8 +121,7 @@ std::string holder_of(int fd) {
 // until that runs its program.
 bool is_orphaned(int fd) {
   const std::string holder = holder_of(fd);
-  int pid = 0;
-  std::from_chars(holder.data(), holder.data() + holder.size(), pid);
+  const auto pid = leading_integer<int>(holder);
   return pid > 0 && ::kill(pid, 0) != 0 && errno == ESRCH;
 }
 

@@ -1,11 +1,11 @@
 #include "log/format.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <cstring>
 
 #include "base/check.h"
+#include "base/read_integer.h"
 #include "log/crc32c.h"
 
 namespace ez::log::format {
@@ -114,8 +114,7 @@ std::optional<std::uint64_t> parse_segment_name(std::string_view name) {
   const std::string_view digits =
       name.substr(kNamePrefix.size(), name.size() - kNamePrefix.size() - kNameSuffix.size());
   std::uint64_t sequence = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), sequence);
-  if (error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
+  if (!read_integer(digits, sequence)) return std::nullopt;
   if (segment_name(sequence) != name) return std::nullopt;
   return sequence;
 }

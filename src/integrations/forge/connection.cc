@@ -1,11 +1,11 @@
 #include "forge/connection.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/ascii.h"
 #include "base/base64.h"
 #include "base/foreign_json.h"
+#include "base/read_integer.h"
 #include "base/rfc3339.h"
 #include "base/sha256.h"
 #include "forge/answers.h"
@@ -377,9 +377,7 @@ std::int64_t time_at(const Value& value, std::string_view path) {
 }
 
 std::int64_t leading_number(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::max<std::int64_t>(number, 0);
+  return std::max<std::int64_t>(leading_integer<std::int64_t>(text), 0);
 }
 
 }  // namespace ez::forge

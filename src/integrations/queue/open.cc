@@ -1,10 +1,10 @@
 #include "queue/open.h"
 
-#include <charconv>
 #include <map>
 
 #include "base/hex.h"
 #include "base/input_file.h"
+#include "base/read_integer.h"
 #include "queue/kafka/kafka_bus.h"
 #include "queue/rabbitmq/rabbitmq_bus.h"
 #include "queue/redis/redis_bus.h"
@@ -100,8 +100,7 @@ class Settings {
     const auto found = all_.extract(name);
     if (!found) return {};
     const std::string& value = found.mapped();
-    const auto read = std::from_chars(value.data(), value.data() + value.size(), out);
-    if (read.ec == std::errc() && read.ptr == value.data() + value.size()) return {};
+    if (read_integer(value, out)) return {};
     return wrong(std::string(name) + "=" + value + " is not a number that is possible there");
   }
   // The first line of the file that the setting names.

@@ -1,6 +1,6 @@
 #include "cli/arguments.h"
 
-#include <charconv>
+#include "base/read_integer.h"
 
 namespace ez::cli {
 
@@ -39,8 +39,7 @@ Result<std::int64_t> Arguments::number(std::string_view name, std::int64_t fallb
   if (!has(name)) return fallback;
   const std::string value = text(name);
   std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error != std::errc() || end != value.data() + value.size() || number < least || number > most) {
+  if (!read_integer(value, number) || number < least || number > most) {
     return Error(Code::InvalidArgument, std::string(name) + ": '" + value + "' is not a whole number from " +
                                             std::to_string(least) + " to " + std::to_string(most));
   }

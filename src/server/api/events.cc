@@ -6,13 +6,13 @@
 //   run       {state, at}
 //   notice    {kind, at}: cost_warning, deadline_warning or budget_exceeded
 //   end       {state}: the run is over and the stream closes
-#include <charconv>
 #include <deque>
 
 #include "api/context.h"
 #include "api/follower.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "core/view.h"
 
 namespace ez::api {
@@ -234,8 +234,7 @@ Status follow_run(Context& context, Request& request, const DeferredPtr& answer)
   const bool had_end = last == kEndId;
   if (last && !last->empty() && !had_end) {
     std::uint64_t id = 0;
-    const auto [end, error] = std::from_chars(last->data(), last->data() + last->size(), id);
-    if (error != std::errc() || end != last->data() + last->size()) {
+    if (!read_integer(*last, id)) {
       return Error(Code::RequestInvalid, "Last-Event-ID: must be the id of an event of this stream");
     }
     after = id;

@@ -1,11 +1,11 @@
 // Logs of attempts: agents append, people read and follow.
-#include <charconv>
 
 #include "api/context.h"
 #include "api/follower.h"
 #include "api/own_worker.h"
 #include "api/task_control.h"
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "base/utf8.h"
 #include "http/problem.h"
 
@@ -139,8 +139,7 @@ Result<std::int64_t> offset_of(const Request& request) {
   const auto last = http::last_event_id(request);
   if (!last) return request.query.number("offset", 0, 0, INT64_MAX);
   std::int64_t offset = 0;
-  const auto [end, error] = std::from_chars(last->data(), last->data() + last->size(), offset);
-  if (error != std::errc() || end != last->data() + last->size() || offset < 0) {
+  if (!read_integer(*last, offset) || offset < 0) {
     return Error(Code::RequestInvalid, "Last-Event-ID: must be the byte offset of an event of this stream");
   }
   return offset;

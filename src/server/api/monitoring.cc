@@ -1,8 +1,8 @@
 #include "api/monitoring.h"
 
-#include <charconv>
 #include "api/own_worker.h"
 #include "api/run_filter.h"
+#include "base/read_integer.h"
 #include "cluster/member/member.h"
 #include "core/snapshot.h"
 #include "observability/observer.h"
@@ -64,8 +64,7 @@ Status add_silence(Context& context, Request& request, const DeferredPtr& answer
 
 Status remove_silence(Context& context, Request& request, const DeferredPtr& answer) {
   const std::string& text = request.parameter("silence");
-  std::int64_t id = 0;
-  std::from_chars(text.data(), text.data() + text.size(), id);
+  const auto id = leading_integer<std::int64_t>(text);
   if (std::to_string(id) != text) return Error(Code::RequestInvalid, "silence: must be a number");
   return with_telemetry(context, answer, [id](observability::Store& store) -> Result<Value> {
     EZ_ASSIGN(const bool removed, store.remove_silence(id));

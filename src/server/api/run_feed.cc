@@ -3,13 +3,13 @@
 //   reset  {}: changes up to here are not told; look up the runs that matter
 //   runs   {runs: [{run, namespace, workflow, state, at}]}, in the order of the log; each also has
 //          started_by and the present digest of its run (core/run_digest.h)
-#include <charconv>
 #include <deque>
 
 #include "api/context.h"
 #include "api/follower.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "core/run_digest.h"
 #include "orchestration/preview.h"
 
@@ -155,8 +155,7 @@ Status follow_all_runs(Context& context, Request& request, const DeferredPtr& an
   if (state != nullptr && *state != "finished") return Error(Code::RequestInvalid, "state: must be finished");
   std::uint64_t after = UINT64_MAX;
   if (const auto last = http::last_event_id(request); last && !last->empty()) {
-    const auto [end, error] = std::from_chars(last->data(), last->data() + last->size(), after);
-    if (error != std::errc() || end != last->data() + last->size())
+    if (!read_integer(*last, after))
       return Error(Code::RequestInvalid, "Last-Event-ID: must be the id of an event of this stream");
   }
   const auto feed =

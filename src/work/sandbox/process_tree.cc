@@ -6,10 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <set>
 #include <string>
 #include <string_view>
+
+#include "base/read_integer.h"
 
 namespace ez::agents {
 namespace {
@@ -32,9 +33,7 @@ std::string read_proc(pid_t pid, const char* name) {
 
 std::uint64_t number_at(std::string_view text) {
   while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  std::uint64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+  return leading_integer<std::uint64_t>(text);
 }
 
 // The kB figure of a "Name:  123 kB" line, in bytes.

@@ -1,8 +1,8 @@
 #include "orchestration/file/decoder.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/read_integer.h"
 #include "base/utf8.h"
 #include "config/text.h"
 #include "orchestration/file/line_ends.h"
@@ -143,8 +143,7 @@ void Fields::read_uint(std::string_view key, std::uint32_t& out, std::uint32_t m
   const auto text = scalar(key, "a whole number");
   if (!text) return;
   std::uint32_t number = 0;
-  const auto [end, failure] = std::from_chars(text->data(), text->data() + text->size(), number);
-  if (failure == std::errc() && end == text->data() + text->size() && number >= min && number <= max) {
+  if (read_integer(*text, number) && number >= min && number <= max) {
     out = number;
     return;
   }

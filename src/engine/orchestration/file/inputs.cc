@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/parse.h"
 
@@ -39,8 +39,7 @@ std::optional<Value> convert_int(const Value& value) {
   if (!value.is_string()) return std::nullopt;
   const std::string& text = value.as_string();
   std::int64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  if (!read_integer(text, number)) return std::nullopt;
   return Value(number);
 }
 

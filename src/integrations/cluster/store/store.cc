@@ -1,6 +1,6 @@
 #include "cluster/store/store.h"
 
-#include <charconv>
+#include "base/read_integer.h"
 
 namespace ez::cluster {
 
@@ -26,10 +26,6 @@ std::string sortable(std::uint64_t number) {
   return std::string(20 - digits.size(), '0') + digits;
 }
 
-std::uint64_t leading_number(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
+std::uint64_t leading_number(std::string_view text) { return leading_integer<std::uint64_t>(text); }
 
 }  // namespace ez::cluster

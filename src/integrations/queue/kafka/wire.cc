@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "base/clock.h"
+#include "base/read_integer.h"
 
 namespace ez::queue::kafka {
 namespace {
@@ -23,9 +24,7 @@ void add_number(rd_kafka_headers_t* headers, std::string_view name, std::int64_t
 }
 
 std::int64_t number_of(std::string_view text) {
-  std::int64_t out = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-  return read.ec == std::errc() && out > 0 ? out : 0;
+  return std::max<std::int64_t>(leading_integer<std::int64_t>(text), 0);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "base/read_integer.h"
 #include "queue/rabbitmq/names.h"
 
 namespace ez::queue::rabbitmq {
@@ -129,11 +130,7 @@ Status Holder::end() {
 
 namespace registry_text {
 
-std::uint64_t count(const std::string& text) {
-  std::uint64_t out = 0;
-  std::from_chars(text.data(), text.data() + text.size(), out);
-  return out;
-}
+std::uint64_t count(const std::string& text) { return leading_integer<std::uint64_t>(text); }
 
 std::vector<std::string> events(const std::string& text) {
   std::vector<std::string> out;

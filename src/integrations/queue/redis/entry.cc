@@ -1,20 +1,14 @@
 #include "queue/redis/entry.h"
 
-#include <charconv>
+#include "base/read_integer.h"
 
 namespace ez::queue::redis {
 namespace {
 
-template <typename Number>
-bool read_number(std::string_view text, Number& out) {
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size();
-}
-
 bool read_id(std::string_view text, broker::Place& place) {
   const std::size_t dash = text.find('-');
-  return dash != std::string_view::npos && read_number(text.substr(0, dash), place.a) &&
-         read_number(text.substr(dash + 1), place.b);
+  return dash != std::string_view::npos && read_integer(text.substr(0, dash), place.a) &&
+         read_integer(text.substr(dash + 1), place.b);
 }
 
 std::string_view number_text(std::int64_t value, std::vector<std::string>& numbers) {
@@ -89,15 +83,15 @@ std::optional<broker::Entry> read_entry(Reply& reply, const std::string& topic, 
     } else if (name == "data") {
       message.payload = std::move(value);
     } else if (name == "published") {
-      (void)read_number(value, entry.published_ms);
+      (void)read_integer(value, entry.published_ms);
     } else if (name == "priority") {
-      (void)read_number(value, priority);
+      (void)read_integer(value, priority);
     } else if (name == "key") {
       message.key = std::move(value);
     } else if (name == "ttl") {
-      (void)read_number(value, message.ttl_ms);
+      (void)read_integer(value, message.ttl_ms);
     } else if (name == "delay") {
-      (void)read_number(value, message.delay_ms);
+      (void)read_integer(value, message.delay_ms);
     } else if (name.size() > 2 && name[0] == 'h' && name[1] == ':') {
       message.headers.emplace_back(name.substr(2), std::move(value));
     }

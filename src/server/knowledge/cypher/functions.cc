@@ -1,12 +1,12 @@
 #include "knowledge/cypher/functions.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstring>
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/read_integer.h"
 #include "base/utf8.h"
 #include "knowledge/cypher/values.h"
 #include "knowledge/similarity/vectors.h"
@@ -120,8 +120,7 @@ Made call_to_integer(Given in) {
   if (in[0].is_string()) {
     const std::string& text = in[0].as_string();
     std::int64_t whole = 0;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), whole);
-    if (read.ec == std::errc() && read.ptr == text.data() + text.size()) return Value(whole);
+    if (read_integer(text, whole)) return Value(whole);
   }
   EZ_ASSIGN(const Value real, call_to_float(in));
   const bool fits = real.is_double() && std::abs(real.as_double()) < 0x1p63;

@@ -1,9 +1,9 @@
 #include "teamwork/intake/issue_comments.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/ascii.h"
+#include "base/read_integer.h"
 #include "base/untrusted.h"
 #include "teamwork/intake/issue_pictures.h"
 #include "teamwork/markdown.h"
@@ -18,8 +18,7 @@ constexpr std::size_t kIssueCommentBytes = 3'300;
 // The time serves when the comment with that id has been deleted.
 std::size_t first_comment_after(const std::vector<forge::Comment>& all, std::string_view end) {
   if (end.empty()) return 0;
-  std::int64_t end_ms = 0;
-  std::from_chars(end.data(), end.data() + end.size(), end_ms);
+  const auto end_ms = leading_integer<std::int64_t>(end);
   const auto last = std::ranges::find(all, end.substr(end.find(' ') + 1), &forge::Comment::id);
   const auto is_older = [&](const forge::Comment& each) { return each.created_ms < end_ms; };
   return static_cast<std::size_t>(last == all.end() ? std::ranges::count_if(all, is_older)

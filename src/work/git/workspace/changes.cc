@@ -1,9 +1,9 @@
 #include "git/workspace/changes.h"
 
-#include <charconv>
 #include <string_view>
 #include <utility>
 
+#include "base/read_integer.h"
 #include "base/split.h"
 
 namespace ez::agents {
@@ -29,13 +29,6 @@ GitCall diff_call(std::vector<std::string> options, const std::string& from, con
   return call;
 }
 
-// "12", or "-" for what has no lines.
-std::int64_t lines_of(const std::string& text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 // Of `git diff --raw --numstat -z`: first ":modes names status" NUL path [NUL path] for each file, then
 // "added TAB removed TAB path" NUL, where a renamed file has an empty path and two more.
 std::vector<FileChange> files_of(std::string_view text) {
@@ -53,8 +46,8 @@ std::vector<FileChange> files_of(std::string_view text) {
     const std::string added(take_until(text, '\t'));
     const std::string removed(take_until(text, '\t'));
     file.binary = added == "-";
-    file.added = lines_of(added);
-    file.removed = lines_of(removed);
+    file.added = leading_integer<std::int64_t>(added);
+    file.removed = leading_integer<std::int64_t>(removed);
     if (take_until(text, '\0').empty()) {
       take_until(text, '\0');
       take_until(text, '\0');

@@ -1,11 +1,11 @@
 #include "git/workspace/run_merges.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/read_integer.h"
 #include "base/split.h"
 
 namespace ez::agents {
@@ -78,8 +78,7 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
       const std::size_t blank = parents.find(' ');
       if (blank == std::string_view::npos || trailer_of(message, "Ez-Run") != run) continue;
       const std::string work(parents.substr(blank + 1));
-      std::int64_t committed_s = 0;
-      std::from_chars(time.data(), time.data() + time.size(), committed_s);
+      const auto committed_s = leading_integer<std::int64_t>(time);
       if (!works.contains(work) && committed_s < since_s) continue;
       seen.insert(work);
       seen_tasks.insert(trailer_of(message, "Ez-Task"));

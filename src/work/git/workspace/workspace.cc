@@ -9,12 +9,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <climits>
 #include <cstdlib>
 #include <sstream>
 
 #include "base/random.h"
+#include "base/read_integer.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/moved_record.h"
 #include "git/workspace/secret_mark.h"
@@ -81,12 +81,6 @@ std::map<std::string, std::string> parse_owner(const std::string& text) {
   return fields;
 }
 
-std::uint64_t to_number(const std::string& text) {
-  std::uint64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
-
 std::vector<std::string> owner_ids(const std::string& root) {
   std::vector<std::string> ids;
   constexpr std::string_view kSuffix = ".owner";
@@ -145,7 +139,7 @@ std::uint64_t WorkspaceManager::used_bytes() const {
   std::uint64_t used = 0;
   for (const std::string& id : owner_ids(options_.root)) {
     auto text = read_file(options_.root + "/" + id + ".owner", kMaxOwnerBytes);
-    if (text.ok()) used += to_number(parse_owner(*text)["bytes"]);
+    if (text.ok()) used += leading_integer<std::uint64_t>(parse_owner(*text)["bytes"]);
   }
   return used;
 }
@@ -507,14 +501,14 @@ Result<std::size_t> WorkspaceManager::recover() {
     request.mode = fields["mode"] == "write" ? WorkspaceMode::kWrite : WorkspaceMode::kRead;
     request.run = fields["run"];
     request.task = fields["task"];
-    request.attempt = to_number(fields["attempt"]);
+    request.attempt = leading_integer<std::uint64_t>(fields["attempt"]);
     request.repository = fields["repository"];
     request.run_branch = fields["run_branch"];
     workspace.branch_ = fields["branch"];
     workspace.start_ = fields["start"];
     workspace.begin_ = fields["begin"];
     request.run_head = fields["run_head"];
-    request.run_created_ms = static_cast<std::int64_t>(to_number(fields["run_created"]));
+    request.run_created_ms = static_cast<std::int64_t>(leading_integer<std::uint64_t>(fields["run_created"]));
     workspace.git_dir_ = fields["git_dir"];
     follow_moved_record(workspace.root_, request.repository, workspace.git_dir_);
     if (fields["mode"] != "none" && !request.repository.empty()) {
