@@ -7,6 +7,7 @@
 #include <deque>
 #include <set>
 
+#include "base/environment_text.h"
 #include "cluster/log/replicated_log.h"
 #include "cluster/objects/store_objects.h"
 #include "cluster/store/address.h"

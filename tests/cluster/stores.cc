@@ -2,6 +2,7 @@
 // store that EZ_TEST_STORE names, with objects in EZ_TEST_BLOBS or else in that store.
 
 #include "base/call_guard.h"
+#include "base/environment_text.h"
 #include "cluster/log/replicated_log.h"
 #include "cluster/member/guarded_store.h"
 #include "cluster/member/shared_files.h"

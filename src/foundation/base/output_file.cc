@@ -134,4 +134,10 @@ Status OutputFile::finish() {
   return {};
 }
 
+Status write_output_file(const std::string& path, std::string_view bytes, OutputFile::Existing existing) {
+  EZ_ASSIGN(const auto file, OutputFile::create(path, existing));
+  EZ_TRY(file->write(bytes));
+  return file->finish();
+}
+
 }  // namespace ez

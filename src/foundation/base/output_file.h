@@ -59,4 +59,8 @@ class OutputFile {
   std::uint64_t size_ = 0;
 };
 
+// Creates, writes and finishes one.
+[[nodiscard]] Status write_output_file(const std::string& path, std::string_view bytes,
+                                       OutputFile::Existing existing = OutputFile::Existing::kReplace);
+
 }  // namespace ez

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 
 #include "base/clock.h"
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "base/unique_fd.h"
 #include "security/crypto/private_file.h"
@@ -16,11 +16,6 @@ namespace ez::cli {
 namespace {
 
 std::string login_path(const std::string& data) { return data + "/login.json"; }
-
-bool has_variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value != nullptr && *value != '\0';
-}
 
 std::string_view without_last_slashes(std::string_view url) {
   return url.substr(0, url.find_last_not_of('/') + 1);
@@ -91,10 +86,13 @@ bool may_be_account(const config::Endpoint& endpoint) {
   return !endpoint.token_file.empty() && endpoint.token_file != endpoint.data + "/token";
 }
 
-bool names_server(const Arguments& arguments) { return arguments.has("server") || has_variable("EZ_SERVER"); }
+bool names_server(const Arguments& arguments) {
+  return arguments.has("server") || !environment_text("EZ_SERVER").empty();
+}
 
 Result<config::Endpoint> personal_endpoint(const Arguments& arguments) {
-  if (arguments.has("token-file") || has_variable("EZ_TOKEN")) return machine_endpoint(arguments);
+  if (arguments.has("token-file") || !environment_text("EZ_TOKEN").empty())
+    return machine_endpoint(arguments);
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   EZ_ASSIGN(const auto login, read_login(data));
   if (!login) return machine_endpoint(arguments);

@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <string_view>
 
+#include "base/environment_text.h"
 #include "base/file_io.h"
 
 namespace ez::cli {
@@ -17,15 +17,11 @@ constexpr std::string_view kBeginUpdate = "\x1b[?2026h", kEndUpdate = "\x1b[?202
 constexpr std::string_view kHideCursor = "\x1b[?25l", kShowCursor = "\x1b[?25h";
 constexpr std::string_view kClearLine = "\x1b[K", kClearBelow = "\x1b[J";
 
-std::string_view variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? std::string_view() : value;
-}
-
 }  // namespace
 
 bool is_live_terminal() {
-  return ::isatty(STDOUT_FILENO) == 1 && variable("TERM") != "dumb" && !variable("TERM").empty();
+  return ::isatty(STDOUT_FILENO) == 1 && environment_text("TERM") != "dumb" &&
+         !environment_text("TERM").empty();
 }
 
 bool somebody_is_there() {
@@ -33,12 +29,13 @@ bool somebody_is_there() {
 }
 
 bool wants_color() {
-  return ::isatty(STDOUT_FILENO) == 1 && variable("NO_COLOR").empty() && variable("TERM") != "dumb";
+  return ::isatty(STDOUT_FILENO) == 1 && environment_text("NO_COLOR").empty() &&
+         environment_text("TERM") != "dumb";
 }
 
 bool writes_utf8() {
   for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
-    const std::string_view value = variable(name);
+    const std::string value = environment_text(name);
     if (value.empty()) continue;
     return value.find("UTF-8") != std::string_view::npos || value.find("utf8") != std::string_view::npos;
   }

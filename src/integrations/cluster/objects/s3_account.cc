@@ -1,5 +1,6 @@
 #include "cluster/objects/s3_account.h"
 
+#include "base/environment_text.h"
 #include "models/cloud/aws_account.h"
 #include "models/cloud/google_account.h"
 

@@ -1,7 +1,5 @@
 #include "cluster/store/address.h"
 
-#include <cstdlib>
-
 #include "base/ascii.h"
 #include "base/split.h"
 #include "cluster/store/store.h"
@@ -83,11 +81,6 @@ Result<std::string> read_secret_file(const std::string& path) {
   EZ_ASSIGN(std::string text, security::read_private_file(path, 4096));
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
   return std::string(strip(text));
-}
-
-std::string environment_text(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
 }
 
 }  // namespace ez::cluster

@@ -36,7 +36,5 @@ struct Address {
 [[nodiscard]] bool is_plain_name(std::string_view text, std::string_view also);
 // Without a byte order mark and blanks around it.
 [[nodiscard]] Result<std::string> read_secret_file(const std::string& path);
-// Empty when it is not set.
-[[nodiscard]] std::string environment_text(const char* name);
 
 }  // namespace ez::cluster

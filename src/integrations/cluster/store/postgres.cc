@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/environment_text.h"
 #include "cluster/store/postgres_link.h"
 #include "security/crypto/big_endian.h"
 

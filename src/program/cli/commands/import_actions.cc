@@ -16,9 +16,7 @@ Result<int> import_actions_file(Session& session, const Arguments& arguments) {
   const auto imported = orchestration::import_github_actions(source);
   if (!imported.ok()) return imported.error().in(path);
   if (arguments.has("output") && !imported->workflow.empty()) {
-    EZ_ASSIGN(const auto file, OutputFile::create(arguments.text("output"), OutputFile::Existing::kKeep));
-    EZ_TRY(file->write(imported->workflow));
-    EZ_TRY(file->finish());
+    EZ_TRY(write_output_file(arguments.text("output"), imported->workflow, OutputFile::Existing::kKeep));
   }
   if (arguments.has("json")) {
     const auto list = [](const std::vector<std::string>& texts) {

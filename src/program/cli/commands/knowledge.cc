@@ -174,9 +174,7 @@ Result<int> export_lessons(Session& session, const Arguments& arguments) {
   const Result<std::string> after = with_lessons(before, texts);
   if (!after.ok()) return after.error().in(file);
   if (!file.empty()) {
-    EZ_ASSIGN(const auto output, OutputFile::create(file));
-    EZ_TRY(output->write(*after));
-    EZ_TRY(output->finish());
+    EZ_TRY(write_output_file(file, *after));
   }
   return session.print_answer(
       arguments, Value::Map{{"items", items}},

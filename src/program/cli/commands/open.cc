@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "base/environment_text.h"
 #include "cli/background_child.h"
 #include "cli/commands/commands.h"
 #include "cli/server_file.h"
@@ -56,23 +57,17 @@ std::string page_to(const std::string& address) {
          "\">Open the console</a>\n";
 }
 
-bool is_set(const char* name) {
-  const char* value = std::getenv(name);
-  return value != nullptr && *value != '\0';
-}
-
 // The program that shows a page to the person who typed this; empty where there is no screen.
 std::string browser() {
   const char* path = std::getenv("PATH");
   const std::string_view where = path == nullptr ? "/usr/local/bin:/usr/bin:/bin" : path;
-  if (is_set("BROWSER")) {
-    const std::string wanted = std::getenv("BROWSER");
+  if (const std::string wanted = environment_text("BROWSER"); !wanted.empty()) {
     return wanted.starts_with('/') ? wanted : agents::find_program(wanted, where);
   }
 #ifdef __APPLE__
-  if (!is_set("SSH_CONNECTION")) return "/usr/bin/open";
+  if (environment_text("SSH_CONNECTION").empty()) return "/usr/bin/open";
 #endif
-  if (!is_set("DISPLAY") && !is_set("WAYLAND_DISPLAY")) return "";
+  if (environment_text("DISPLAY").empty() && environment_text("WAYLAND_DISPLAY").empty()) return "";
   for (const std::string_view name : {"xdg-open", "wslview", "x-www-browser", "firefox", "chromium"}) {
     if (std::string found = agents::find_program(name, where); !found.empty()) return found;
   }

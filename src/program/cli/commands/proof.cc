@@ -68,12 +68,6 @@ Result<Value> verified_statement(const security::Key& key, const Value& envelope
   return statement;
 }
 
-Status save_proof_file(const std::string& path, const std::string& text) {
-  EZ_ASSIGN(const auto file, OutputFile::create(path));
-  EZ_TRY(file->write(text));
-  return file->finish();
-}
-
 std::string check_results_text(const Value& change) {
   std::string out, last;
   const auto add = [&](const std::string& part) {
@@ -318,8 +312,8 @@ Result<int> run_proof(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const security::Key key, trusted_key(arguments, proof));
   const Value& envelope = member_at(proof, "envelope");
   EZ_ASSIGN(const Value statement, verified_statement(key, envelope, name));
-  if (arguments.has("output")) EZ_TRY(save_proof_file(arguments.text("output"), to_json(envelope) + "\n"));
-  if (arguments.has("save-key")) EZ_TRY(save_proof_file(arguments.text("save-key"), key.public_pem()));
+  if (arguments.has("output")) EZ_TRY(write_output_file(arguments.text("output"), to_json(envelope) + "\n"));
+  if (arguments.has("save-key")) EZ_TRY(write_output_file(arguments.text("save-key"), key.public_pem()));
   const Value& predicate = member_at(statement, "predicate");
   EZ_ASSIGN(const std::string pictures, verify_pictures(session, arguments, predicate));
   if (!arguments.has("json")) print_proof(session.out, predicate, key);

@@ -116,9 +116,7 @@ Result<TestedFile> test_file(Session& session, const std::string& path, const st
 }
 
 Status write_junit(const std::string& path, const std::vector<TestedFile>& files) {
-  EZ_ASSIGN(const auto file, OutputFile::create(path));
-  EZ_TRY(file->write(tests_junit(files)));
-  return file->finish();
+  return write_output_file(path, tests_junit(files));
 }
 
 constexpr std::string_view kOfFiles[] = {"only", "timeline", "junit"};

@@ -32,9 +32,7 @@ Status exchange_content(const std::string& path, const std::optional<std::string
     return system_error(Code::IoFailed, Code::DiskFull, "remove " + path, errno);
   }
   if (!from) return security::replace_private_file(place.path, *to);
-  EZ_ASSIGN(const auto file, OutputFile::create(path));
-  EZ_TRY(file->write(*to));
-  return file->finish();
+  return write_output_file(path, *to);
 }
 
 }  // namespace

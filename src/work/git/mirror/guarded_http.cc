@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/environment_text.h"
 #include "environments/address.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/spool.h"
@@ -224,11 +225,7 @@ Result<std::string> pin_allowed_host(const http::AddressGuard& guard, const std:
 }
 
 bool has_https_proxy() {
-  return std::ranges::any_of(std::initializer_list<const char*>{"https_proxy", "HTTPS_PROXY"},
-                             [](const char* name) {
-                               const char* value = std::getenv(name);
-                               return value != nullptr && *value != '\0';
-                             });
+  return !environment_text("https_proxy").empty() || !environment_text("HTTPS_PROXY").empty();
 }
 
 Result<GuardedHosts::Host> GuardedHosts::admit(const std::string& url, const std::string& origin,

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/environment_text.h"
 #include "base/sha256.h"
 #include "environments/address.h"
 #include "git/mirror/bare.h"
@@ -45,17 +46,12 @@ constexpr std::string_view kWordsOfRefusal[] = {"Authentication failed",
                                                 "[404]",
                                                 "denied to"};
 
-std::string variable_or_empty(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
 // The variables that the forges' own tools read, each for its host alone.
 std::string token_of_environment(const std::string& origin) {
-  if (origin == "https://gitlab.com:443") return variable_or_empty("GITLAB_TOKEN");
+  if (origin == "https://gitlab.com:443") return environment_text("GITLAB_TOKEN");
   if (origin != "https://github.com:443") return "";
-  const std::string first = variable_or_empty("GH_TOKEN");
-  return first.empty() ? variable_or_empty("GITHUB_TOKEN") : first;
+  const std::string first = environment_text("GH_TOKEN");
+  return first.empty() ? environment_text("GITHUB_TOKEN") : first;
 }
 
 // Only on the same host, which has passed the guard and may have the token.
