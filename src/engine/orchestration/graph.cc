@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "base/display_text.h"
 #include "base/utf8.h"
 #include "orchestration/dag.h"
 
@@ -155,11 +156,6 @@ std::string to_dot(const Workflow& workflow, const Annotate& annotate) {
 
 namespace {
 
-void pad_to(std::string& text, std::size_t width) {
-  const std::size_t length = count_code_points(text);
-  if (length < width) text.append(width - length, ' ');
-}
-
 // "build, lint, test" or "build, +2 more".
 std::string dependency_list(const Workflow& workflow, const Task& task, std::size_t limit,
                             std::string_view more) {
@@ -236,12 +232,12 @@ std::string draw_layers(const Workflow& workflow, const Annotate& annotate, cons
     const Task& task = workflow.tasks[line.task];
     std::string text = line.left;
     if (!line.annotation.empty()) {
-      pad_to(text, left_width + 2);
+      text = padded(text, left_width + 2);
       text += line.annotation;
     }
     const std::size_t column = left_width + (annotation_width == 0 ? 0 : annotation_width + 2) + 2;
     if (!task.dependencies.empty() && column + 6 < width) {
-      pad_to(text, column);
+      text = padded(text, column);
       text += limits.unicode ? "← " : "<- ";
       const std::size_t room = width - column - (limits.unicode ? 2 : 3);
       text += dependency_list(workflow, task, room, more);

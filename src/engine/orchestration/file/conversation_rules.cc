@@ -11,16 +11,6 @@ constexpr std::size_t kMaxInstructionPaths = 50;
 constexpr std::size_t kMaxInstructionPathBytes = 500;
 constexpr std::size_t kMaxInstructionText = 16 * 1024;
 
-std::optional<Fields> fields_below(Decoder& decoder, const Fields& fields, std::string_view key,
-                                   const std::string& example) {
-  const auto node = fields.get(key);
-  if (!node) return std::nullopt;
-  if (decoder.tree.kind(*node) == SourceTree::Kind::kMap)
-    return Fields(decoder, *node, in_quotes(key), schema_keys(key));
-  decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + example + "`.");
-  return std::nullopt;
-}
-
 void read_conversation_rules(const Fields& fields, Value& out) {
   for (const std::string_view key : {"questions", "restarts"}) {
     std::uint32_t count = 0;
@@ -68,9 +58,11 @@ ConversationRules conversation_rules_of(const Value& given) {
 }
 
 void read_conversation(Decoder& decoder, const Fields& fields, Task& task) {
-  if (const auto rules = fields_below(decoder, fields, "conversation", "conversation: {wait: 8h}"))
+  if (const auto rules =
+          submap(decoder, fields, "conversation", schema_keys("conversation"), "conversation: {wait: 8h}"))
     read_conversation_rules(*rules, task.conversation);
-  if (const auto named = fields_below(decoder, fields, "instructions", "instructions: {add: [STYLE.md]}"))
+  if (const auto named = submap(decoder, fields, "instructions", schema_keys("instructions"),
+                                "instructions: {add: [STYLE.md]}"))
     read_instructions(decoder, *named, task.instructions);
   if (task.id.empty() || fields.get("prompt")) return;  // `defaults` have no id
   task.conversation = task.instructions = {};

@@ -15,8 +15,6 @@
 namespace ez::orchestration {
 namespace {
 
-using Names = std::span<const std::string_view>;
-
 // What a task that only waits for a person has no use for.
 constexpr std::array<std::string_view, 18> kRunOnlyKeys{
     "for_each",  "max_parallel",  "agent",      "env",      "verify",   "workspace",
@@ -48,18 +46,6 @@ struct Settings {
   Task values;
   bool has_max_backoff = false;
 };
-
-// The map of a key, or nullopt (after a report when it is something else).
-std::optional<Fields> submap(Decoder& decoder, const Fields& fields, std::string_view key, Names known,
-                             std::string_view example) {
-  const auto node = fields.get(key);
-  if (!node) return std::nullopt;
-  if (decoder.tree.kind(*node) != SourceTree::Kind::kMap) {
-    decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + std::string(example) + "`.");
-    return std::nullopt;
-  }
-  return Fields(decoder, *node, "`" + std::string(key) + "`", known);
-}
 
 void read_retry(Decoder& decoder, const Fields& fields, Settings& settings) {
   const auto retry =

@@ -256,4 +256,15 @@ std::vector<NodeId> Fields::read_list(std::string_view key, std::size_t max_item
   return items;
 }
 
+std::optional<Fields> submap(Decoder& decoder, const Fields& fields, std::string_view key,
+                             std::span<const std::string_view> known, std::string_view example) {
+  const auto node = fields.get(key);
+  if (!node) return std::nullopt;
+  if (decoder.tree.kind(*node) != SourceTree::Kind::kMap) {
+    decoder.error(*node, in_quotes(key) + " must be a map", "Write `" + std::string(example) + "`.");
+    return std::nullopt;
+  }
+  return Fields(decoder, *node, "`" + std::string(key) + "`", known);
+}
+
 }  // namespace ez::orchestration

@@ -194,4 +194,8 @@ void read_supersedes(Decoder& decoder, NodeId list, Workflow& workflow);
 // Where in `text` the source of each of its expressions begins.
 [[nodiscard]] std::vector<std::size_t> insert_places(std::string_view text, const Template& read);
 
+// The fields of the map under `key`. Nothing when it is absent, or no map, which is reported.
+[[nodiscard]] std::optional<Fields> submap(Decoder& decoder, const Fields& fields, std::string_view key,
+                                           std::span<const std::string_view> known, std::string_view example);
+
 }  // namespace ez::orchestration

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/read_integer.h"
+#include "queue/now.h"
 #include "queue/rabbitmq/names.h"
 
 namespace ez::queue::rabbitmq {
@@ -18,8 +19,6 @@ constexpr int kLockHeartbeatS = 5;  // the broker ends the lock of a process tha
 constexpr int kLookAgainMs = 20;
 // A message that somebody holds who has died comes back within this time.
 constexpr std::int64_t kComesBackUs = 3'000'000LL * kLockHeartbeatS;
-
-std::int64_t log_now_us() { return system_clock().monotonic_us(); }
 
 Error locked() { return Error(Code::QueueUnreachable, "another handle holds RabbitMQ's registry"); }
 
@@ -54,11 +53,11 @@ Status Holder::open() {
 }
 
 Status Holder::lock() {
-  const std::int64_t end = log_now_us() + options_.broker.request_timeout_ms * 1000;
+  const std::int64_t end = now_us() + options_.broker.request_timeout_ms * 1000;
   while (true) {
     EZ_ASSIGN(const bool mine, link_->lock(names_.registry_lock()));
     if (mine) return {};
-    if (log_now_us() > end) return locked();
+    if (now_us() > end) return locked();
     ::poll(nullptr, 0, kLookAgainMs);
   }
 }
@@ -72,7 +71,7 @@ Status Holder::load() {
     written_ = 0;
     EZ_TRY(write("", queue, registry_text::write({})));
   }
-  const std::int64_t end = log_now_us() + kComesBackUs;
+  const std::int64_t end = now_us() + kComesBackUs;
   while (true) {
     while (true) {
       EZ_ASSIGN(auto event, link_->get(queue));
@@ -87,7 +86,7 @@ Status Holder::load() {
     }
     if (tag_) return {};
     // Nobody else may hold it, so it is on its way back, or was never written.
-    if (log_now_us() > end) {
+    if (now_us() > end) {
       EZ_TRY(write("", queue, registry_text::write({})));
       continue;
     }
@@ -99,11 +98,11 @@ Status Holder::load() {
 Status Holder::write(const std::string& exchange, const std::string& key, const std::string& text) {
   EZ_TRY(link_->publish_text(exchange, key, "registry", text));
   ++written_;
-  const std::int64_t end = log_now_us() + options_.broker.request_timeout_ms * 1000;
+  const std::int64_t end = now_us() + options_.broker.request_timeout_ms * 1000;
   while (true) {
-    EZ_ASSIGN(const Event event, link_->next(end - log_now_us()));
+    EZ_ASSIGN(const Event event, link_->next(end - now_us()));
     if (event.kind == Event::Kind::kConfirm && event.tag >= written_ && !event.refused) return {};
-    if (event.refused || log_now_us() >= end) {
+    if (event.refused || now_us() >= end) {
       return Error(Code::QueueUnreachable, "RabbitMQ did not confirm in time");
     }
   }

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/clock.h"
+#include "queue/now.h"
 #include "queue/rabbitmq/names.h"
 #include "queue/rabbitmq/registry_log.h"
 
@@ -16,8 +17,6 @@ using broker::TopicQueue;
 constexpr std::int64_t kScanWaitUs = 100'000;
 // So long readers that are just leaving may take to be gone.
 constexpr std::int64_t kLeavingUs = 5'000'000;
-
-std::int64_t scan_now_us() { return system_clock().monotonic_us(); }
 
 // Everything of a queue is taken and held, and given back, or acknowledged, when all of it was shown: AMQP
 // has no other way to see the messages with keys, whose queue has one reader at a time.
@@ -75,7 +74,7 @@ Status RabbitScan::look(const std::string& topic, const std::vector<TopicQueue>&
 }
 
 Result<bool> RabbitScan::wait_for_readers(const std::string& queue) {
-  const std::int64_t end = scan_now_us() + kLeavingUs;
+  const std::int64_t end = now_us() + kLeavingUs;
   while (true) {
     auto readers = link_->readers(queue);
     if (!readers.ok()) {
@@ -85,7 +84,7 @@ Result<bool> RabbitScan::wait_for_readers(const std::string& queue) {
       return false;
     }
     if (*readers == 0) return true;
-    if (scan_now_us() > end) {
+    if (now_us() > end) {
       return Error(Code::WrongState,
                    std::to_string(*readers) + " consumers read the queue " + queue + " at RabbitMQ",
                    "Stop who consumes there; what they hold cannot be moved.");
@@ -102,16 +101,16 @@ Status RabbitScan::look_queue(const std::string& queue, const std::string& topic
   EZ_TRY(link_->consume(queue, consumer, {}));
   std::uint64_t last = 0;
   bool kept = false;
-  std::int64_t patience_us = scan_now_us() + options_.broker.request_timeout_ms * 1000;
+  std::int64_t patience_us = now_us() + options_.broker.request_timeout_ms * 1000;
   while (true) {
     EZ_ASSIGN(Event event, link_->next(kScanWaitUs));
     if (event.kind == Event::Kind::kNone) {
       EZ_ASSIGN(const std::uint64_t left, link_->count(queue));
       if (left == 0 && !link_->buffered()) break;
-      if (scan_now_us() < patience_us) continue;
+      if (now_us() < patience_us) continue;
       return Error(Code::QueueUnreachable, "RabbitMQ does not give what lies in " + queue);
     }
-    patience_us = scan_now_us() + options_.broker.request_timeout_ms * 1000;
+    patience_us = now_us() + options_.broker.request_timeout_ms * 1000;
     if (event.kind != Event::Kind::kDelivery || event.consumer != consumer) continue;
     last = event.tag;
     broker::Entry entry = read_message(std::move(event.content), topic);

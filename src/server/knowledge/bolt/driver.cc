@@ -13,11 +13,6 @@ constexpr std::int64_t kConnectionLifeUs = 300'000'000;
 constexpr std::size_t kMaxIdleConnections = 8;
 constexpr std::size_t kMaxServersOfRole = 16;
 
-std::string host_and_port(const http::ServerAddress& address) {
-  const bool ipv6 = address.host.find(':') != std::string::npos;
-  return (ipv6 ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
-}
-
 Message about_rows(Message::Tag tag, std::int64_t count) {
   return {tag, Value::List(1, Value::Map{{"n", count}})};
 }
@@ -26,7 +21,7 @@ Message about_rows(Message::Tag tag, std::int64_t count) {
 
 Driver::Driver(Options options)
     : options_(std::move(options)),
-      first_server_(host_and_port(options_.address)),
+      first_server_(options_.address.authority()),
       routing_(options_.routes ? Value(Value::Map{{"address", first_server_}}) : Value()),
       guard_({.kind = "neo4j",
               .name = first_server_,

@@ -1,6 +1,5 @@
 #include "git/workspace/run_merges.h"
 
-#include <algorithm>
 #include <set>
 #include <string_view>
 
@@ -10,12 +9,6 @@
 
 namespace ez::agents {
 namespace {
-
-bool is_object_name(std::string_view text) {
-  return (text.size() == 40 || text.size() == 64) && std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-         });
-}
 
 // The value of the last line "name: value" of a message; empty when there is none.
 std::string trailer_of(std::string_view message, std::string_view name) {
@@ -49,7 +42,7 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
   std::set<std::string> heads;
   std::set<std::string> works;
   for (const MergedTask& task : tasks) {
-    if (!is_object_name(task.head) || !(task.commit.empty() || is_object_name(task.commit)))
+    if (!is_object_id(task.head) || !(task.commit.empty() || is_object_id(task.commit)))
       return Error(Code::InvalidArgument, "the record of task " + task.task + " names no commits");
     heads.insert(task.head);
     if (!task.commit.empty()) works.insert(task.commit);
