@@ -150,7 +150,6 @@ void request(Dialect dialect, std::string_view bytes) {
 
 void answer(Dialect dialect, std::string_view bytes) {
   const Result<ChatAnswer> parsed = parse_answer(dialect, bytes);
-  static_cast<void>(parse_models(bytes).ok());
   static_cast<void>(parse_embeddings_usage(bytes).ok());
   if (!parsed.ok()) return;
   check_usage(parsed->usage);

@@ -54,8 +54,6 @@ Fields::Fields(ReadContext& context, const Value& object, const FieldPath& path)
   if (!object.is_map()) context.fail(path, "must be an object");
 }
 
-std::string Fields::name_of(std::string_view key) const { return path_.at(key).text(); }
-
 void Fields::fail(std::string_view key, std::string_view what) { context_.fail(path_.at(key), what); }
 
 void Fields::fail(Error error) {

@@ -89,8 +89,6 @@ class Fields {
   [[nodiscard]] Value rest() const;
 
   [[nodiscard]] const FieldPath& path() const { return path_; }
-  // "results[2].output".
-  [[nodiscard]] std::string name_of(std::string_view key) const;
   void fail(std::string_view key, std::string_view what);
   void fail(Error error);
 

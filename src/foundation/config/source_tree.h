@@ -83,8 +83,6 @@ class SourceTree {
   // double.
   [[nodiscard]] Value to_value(NodeId node) const;
 
-  [[nodiscard]] std::size_t node_count() const { return nodes_.size(); }
-
  private:
   friend class TreeBuilder;
   struct Node {

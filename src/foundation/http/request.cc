@@ -24,8 +24,6 @@ UploadedFile& UploadedFile::operator=(UploadedFile&& other) noexcept {
   return *this;
 }
 
-std::filesystem::path UploadedFile::keep() { return std::exchange(path_, {}); }
-
 const std::string& Request::parameter(std::string_view name) const {
   for (const auto& parameter : parameters) {
     if (parameter.first == name) return parameter.second;

@@ -20,7 +20,7 @@ namespace ez::http {
 struct Route;
 
 // A request body that was written to a file of its own. Owns the file: it is removed when this goes, unless
-// keep() or a rename took it away. Move-only.
+// a rename took it away. Move-only.
 class UploadedFile {
  public:
   UploadedFile() = default;
@@ -32,8 +32,6 @@ class UploadedFile {
   [[nodiscard]] explicit operator bool() const { return !path_.empty(); }
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   [[nodiscard]] std::uint64_t size() const { return size_; }
-  // From now on the caller owns the file.
-  std::filesystem::path keep();
 
  private:
   std::filesystem::path path_;

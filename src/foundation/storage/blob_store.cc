@@ -137,19 +137,6 @@ Result<BlobInfo> BlobStore::put(std::string_view bytes) {
   return writer.commit();
 }
 
-Result<BlobInfo> BlobStore::put_file(const std::string& path) {
-  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.valid()) return file_error("open", path, errno);
-  EZ_ASSIGN(BlobWriter writer, begin_put(std::nullopt));
-  for (std::uint64_t offset = 0;;) {
-    EZ_ASSIGN(const std::string bytes, read_at(file.get(), offset, 4 * kBlobChunkBytes, path));
-    if (bytes.empty()) break;
-    EZ_TRY(writer.write(bytes));
-    offset += bytes.size();
-  }
-  return writer.commit();
-}
-
 Result<BlobInfo> BlobStore::stat(std::string_view sha256) const {
   if (!is_sha256_hex(sha256)) {
     return Error(Code::InvalidArgument, "not a SHA-256 in lower-case hexadecimal digits");

@@ -114,7 +114,6 @@ class BlobStore {
 
   // Puts are idempotent: the same bytes again are not written again.
   [[nodiscard]] Result<BlobInfo> put(std::string_view bytes);
-  [[nodiscard]] Result<BlobInfo> put_file(const std::string& path);
   // `expected` is checked in commit(). INVALID_ARGUMENT when it does not have the form of a hash.
   [[nodiscard]] Result<BlobWriter> begin_put(std::optional<std::string> expected_sha256);
 

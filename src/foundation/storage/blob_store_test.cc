@@ -129,14 +129,6 @@ TEST_F(BlobStoreTest, HashesThatAreNoHashesReachNoFile) {
   }
 }
 
-TEST_F(BlobStoreTest, PutFromFile) {
-  write_file(folder / "source", text_bytes(3, 700'000));
-  auto put = store->put_file(folder / "source");
-  EZ_ASSERT_OK(put);
-  EXPECT_TRUE(*store->get(put->sha256, 700'000) == text_bytes(3, 700'000));
-  EZ_EXPECT_CODE(store->put_file(folder / "absent"), IoFailed);
-}
-
 TEST_F(BlobStoreTest, SameBytesTakeSpaceOnce) {
   auto first = store->put(text_bytes(1, 100'000));
   EZ_ASSERT_OK(first);

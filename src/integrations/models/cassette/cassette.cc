@@ -195,8 +195,6 @@ std::optional<CassetteMode> find_cassette_mode(std::string_view name) {
   return std::nullopt;
 }
 
-std::string_view cassette_mode_name(CassetteMode mode) { return kModes.at(static_cast<std::size_t>(mode)); }
-
 Result<std::unique_ptr<Cassette>> Cassette::create(const Value& rules, const CassetteLimits& limits) {
   EZ_ASSIGN(MatchRules parsed, MatchRules::parse(rules));
   return std::unique_ptr<Cassette>(std::make_unique<MemoryCassette>(std::move(parsed), limits));

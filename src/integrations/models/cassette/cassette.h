@@ -31,7 +31,6 @@ enum class CassetteMode : std::uint8_t {
   kStrict,  // what is not known is an error: no provider is ever called
 };
 [[nodiscard]] std::optional<CassetteMode> find_cassette_mode(std::string_view name);  // off, record …
-[[nodiscard]] std::string_view cassette_mode_name(CassetteMode mode);
 
 struct CassetteLimits {
   std::size_t max_entries = 100'000;

@@ -304,10 +304,10 @@ TEST_F(CassetteOnDisk, APipeIsRefusedAtOnce) {
 }
 
 TEST(CassetteMode, Names) {
-  for (const CassetteMode mode :
-       {CassetteMode::kOff, CassetteMode::kRecord, CassetteMode::kReplay, CassetteMode::kStrict}) {
-    EXPECT_EQ(find_cassette_mode(cassette_mode_name(mode)), mode);
-  }
+  EXPECT_EQ(find_cassette_mode("off"), CassetteMode::kOff);
+  EXPECT_EQ(find_cassette_mode("record"), CassetteMode::kRecord);
+  EXPECT_EQ(find_cassette_mode("replay"), CassetteMode::kReplay);
+  EXPECT_EQ(find_cassette_mode("strict"), CassetteMode::kStrict);
   EXPECT_EQ(find_cassette_mode("auto"), std::nullopt);
 }
 

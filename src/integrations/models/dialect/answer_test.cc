@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "models/dialect/dialect.h"
 #include "models/dialect/estimate.h"
 #include "models/dialect/listing.h"
@@ -197,11 +198,10 @@ TEST(Listing, ModelsOfBothVendorsAndOfOurs) {
   const std::string body = render_models(models);
   EXPECT_THAT(body, HasSubstr(R"("first_id":"a")"));
   EXPECT_THAT(body, HasSubstr(R"("created_at":"2023-11-14T22:13:20.000Z")"));
-  const std::vector<ListedModel> back = *parse_models(body);
+  const Value::List back = list_at(parsed_or_null(body), "data");
   ASSERT_EQ(back.size(), 2U);
-  EXPECT_EQ(back[0].owner, "anthropic");
-  EXPECT_EQ(back[1].display_name, "b");
-  EXPECT_FALSE(parse_models(R"({"data":[{}]})").ok());
+  EXPECT_EQ(back[0].string_or("owned_by", ""), "anthropic");
+  EXPECT_EQ(back[1].string_or("display_name", ""), "b");
   EXPECT_THAT(render_models({}), HasSubstr(R"("first_id":null)"));
 }
 

@@ -10,8 +10,6 @@ namespace ez::models {
 
 namespace {
 
-constexpr std::size_t kMaxModels = 10'000;
-
 Error wrong(std::string_view what) {
   return {Code::ProviderAnswerInvalid, "the provider's answer: " + std::string(what)};
 }
@@ -53,25 +51,6 @@ std::string render_models(const std::vector<ListedModel>& models) {
   out.set("first_id", models.empty() ? Value() : Value(models.front().id));
   out.set("last_id", models.empty() ? Value() : Value(models.back().id));
   return to_json(out);
-}
-
-Result<std::vector<ListedModel>> parse_models(std::string_view body) {
-  const Result<Value> parsed = parse_json(body, kBodyLimits);
-  if (!parsed.ok()) return wrong(parsed.error().message());
-  const Value* data = parsed->find("data");
-  if (data == nullptr || !data->is_list()) return wrong("data: a list is wanted");
-  if (data->as_list().size() > kMaxModels) return wrong("it lists too many models");
-  std::vector<ListedModel> out;
-  for (const Value& entry : data->as_list()) {
-    ListedModel model;
-    model.id = entry.string_or("id", "");
-    if (model.id.empty()) return wrong("a model without an id");
-    model.owner = entry.string_or("owned_by", "");
-    model.display_name = entry.string_or("display_name", "");
-    model.created_s = count_of(entry.find("created")).value_or(0);
-    out.push_back(std::move(model));
-  }
-  return out;
 }
 
 Result<EmbeddingsRequest> parse_embeddings_request(std::string_view body) {

@@ -26,8 +26,6 @@ struct ListedModel {
 // GET /v1/models. One body that both vendors' SDKs read: {"object":"list","data":[…],"has_more":false,
 // "first_id":…,"last_id":…}.
 [[nodiscard]] std::string render_models(const std::vector<ListedModel>& models);
-// Either vendor's. At most 10,000. Errors: PROVIDER_ANSWER_INVALID.
-[[nodiscard]] Result<std::vector<ListedModel>> parse_models(std::string_view body);
 
 struct EmbeddingsRequest {
   std::string model;

@@ -29,7 +29,6 @@ class Resolver final : public MergeResolver {
   Resolver(const AttemptRequest& attempt, const EnvironmentResponse& environment);
 
   [[nodiscard]] bool may_try() const override;
-  [[nodiscard]] bool has_tried() const { return !tries_.empty(); }
   [[nodiscard]] Result<bool> settle(Workspace& place, const MergeProblem& problem) override;
   void refused(const Error& why) override;
   // The check failed on a merged tree; `printed` is the end of its output.
