@@ -204,6 +204,11 @@ class AgentSearch {
 
 Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server,
                               bool for_issues) {
+  if (server != nullptr && server->has_own_shell() && !for_issues) {
+    // A type that is unknown here may be that of a worker which somebody has started.
+    auto here = find_agent(asked, data, nullptr, for_issues);
+    if (here.ok() || here.error().code() != Code::AgentTypeUnknown) return here;
+  }
   for (int tries = 1;; ++tries) {
     AgentSearch search;
     EZ_TRY(search.read(data, server, for_issues));

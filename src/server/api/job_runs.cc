@@ -4,6 +4,7 @@
 
 #include "api/mcp_calls.h"
 #include "api/run_starts.h"
+#include "api/shells.h"
 #include "config/repository_source.h"
 #include "config/text.h"
 #include "core/stored_workflow.h"
@@ -29,13 +30,17 @@ struct JobStart {
   Value view;        // the answer, without the run
   // From read_job_state():
   core::WorkflowVersions versions;
+  std::string shell;
   std::set<std::string> served;  // the types of the workers that serve the caller
   std::int64_t last_worker_ms = 0;
 };
 using JobStartPtr = std::shared_ptr<JobStart>;
 
-void read_job_state(const core::State& state, const std::string& principal, JobStart& job) {
+void read_job_state(const core::State& state, const Shells* shells, const Deferred& caller, JobStart& job) {
+  const std::string& principal = caller.principal();
+  job.shell = caller.shell();
   for (const auto& [id, agent] : state.agents) {
+    if (shells != nullptr && !shells->serves(agent.name, job.shell)) continue;
     if (core::may_serve(agent, core::Requester{principal, job.request.name_space()}))
       job.served.insert(agent.type);
     job.last_worker_ms = std::max(job.last_worker_ms, agent.registered_ms);
@@ -85,7 +90,7 @@ Status choose_job_agent(const Context& context, JobStart& job) {
   EZ_ASSIGN(const orchestration::AgentTypes types,
             services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
   const auto chosen = jobs::choose_agent(wanted, types, job.served, [&](const std::string& model) {
-    return services.gateway != nullptr && services.gateway->config().resolve(model).ok();
+    return services.gateway != nullptr && services.gateway->config_of(job.shell)->resolve(model).ok();
   });
   const std::int64_t now_ms = services.clock.now_ms();
   const bool more_may_come = wanted.agent.empty() && now_ms - job.last_worker_ms < kWorkersSettleMs;
@@ -174,7 +179,7 @@ Status start_job(Context& context, const Request& request, const DeferredPtr& an
                           {"with_changes", order.with_changes}};
   job->order = std::move(order);
   context.services.engine.read([&context, answer, job](const core::State& state) {
-    read_job_state(state, answer->principal(), *job);
+    read_job_state(state, context.services.shells, *answer, *job);
     const bool is_keyed = !job->order.key.empty() && !job->order.dry_run;
     const RunId repeated = is_keyed && !job->request.headers.find("idempotency-key")
                                ? find_repeated_job(state, context.services.clock.now_ms(), *job)

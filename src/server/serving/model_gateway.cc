@@ -34,29 +34,49 @@ void settle_personal_setup(const config::ServeOptions& options) {
     ::setenv(personal::kOnKeysVariable, programs.c_str(), 1);
 }
 
-}  // namespace
-
-Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options) {
-  settle_personal_setup(options);
+// `taken` gets the variables that hold keys.
+Result<models::ModelsConfig> read_models_config(const config::ServeOptions& options,
+                                                const models::Environment& variables,
+                                                std::set<std::string>& taken) {
   EZ_ASSIGN(const models::ModelsSource source, models::read_models_source(options.models_file, options.data));
-  std::set<std::string> taken;  // variables that hold keys
   for (std::string& name : models::key_variables(models::ready_made_key_names()))
     taken.insert(std::move(name));
-  const auto environment = [&taken](const std::string& name) -> std::optional<std::string> {
+  const auto environment = [&](const std::string& name) {
     taken.insert(name);
-    const char* value = std::getenv(name.c_str());
-    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+    return variables(name);
   };
   models::LoadOptions load;
   load.folder = source.folder;
   load.data = options.data;
   load.cassette_file = options.cassette_file;
   load.cassette_mode = options.cassette_mode;
-  load.settings = [](const std::string& name) -> std::optional<std::string> {
+  load.settings = variables;
+  return models::load_models(source.text, load, environment);
+}
+
+}  // namespace
+
+Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options,
+                                                std::map<std::string, std::string>& variables) {
+  const auto given = [variables](const std::string& name) {
+    return variables.contains(name) ? std::optional(variables.at(name)) : std::nullopt;
+  };
+  std::set<std::string> taken;
+  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, given, taken));
+  variables[personal::kOnKeysVariable] =
+      personal::programs_on_keys([&](const std::string& name) { return given(name).value_or(""); });
+  for (const std::string& name : taken) variables.erase(name);
+  return config;
+}
+
+Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options) {
+  settle_personal_setup(options);
+  const auto own = [](const std::string& name) -> std::optional<std::string> {
     const char* value = std::getenv(name.c_str());
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
-  EZ_ASSIGN(models::ModelsConfig config, models::load_models(source.text, load, environment));
+  std::set<std::string> taken;
+  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, own, taken));
   EZ_TRY(models::Ratings::load(options.data));  // read again whenever a worker registers
   for (const std::string& name : taken) ::unsetenv(name.c_str());
   return config;

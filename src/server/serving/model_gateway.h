@@ -17,6 +17,9 @@ namespace ez::serving {
 
 // Reads it, and takes the variables that hold keys out of the environment.
 [[nodiscard]] Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options);
+// The same for another environment.
+[[nodiscard]] Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options,
+                                                              std::map<std::string, std::string>& variables);
 
 class ModelGateway {
  public:

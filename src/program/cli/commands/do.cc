@@ -140,7 +140,8 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   say("agent", agent.text);
   for (const auto& [title, text] : agent.details) say(title, text);
-  if (!server) EZ_TRY(prepare_sign_in(agent, data));
+  const bool is_local = !server || server->has_own_shell();
+  if (is_local) EZ_TRY(prepare_sign_in(agent, data));
   about.request.agent = job_agent_name(agent);
 
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(about.request, about.repository));
@@ -149,7 +150,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   made.sum_up = [&](Api& api, const std::string& run) {
     return sum_up(session, given, api, run, about, apply);
   };
-  return run_job(session, given, made, top, server != nullptr);
+  return run_job(session, given, made, top, !is_local);
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& d
   const bool first_plans = !agents.empty() && agents[0] != orchestration::kAutoType;
   EZ_ASSIGN(const FoundAgent planner,
             find_agent(given.text("agent", first_plans ? agents[0] : ""), data, server));
-  if (server == nullptr) EZ_TRY(prepare_sign_in(planner, data));
+  if (server == nullptr || server->has_own_shell()) EZ_TRY(prepare_sign_in(planner, data));
   request.agent = job_agent_name(planner);
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
   const auto local = load_local_models(data);
@@ -110,7 +110,7 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
   if (!goal.yes)
     made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
-  return run_job(session, given, made, place.top, server != nullptr);
+  return run_job(session, given, made, place.top, server && !server->has_own_shell());
 }
 
 }  // namespace
