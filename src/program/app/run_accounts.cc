@@ -33,12 +33,27 @@ bool may_use_agents(const orchestration::Workflow& workflow) {
          });
 }
 
+// The new server's worker would otherwise go on with the attempts of a killed one.
+void end_leases_of(engine::Engine& engine, RunId run) {
+  const auto command = ask_state<core::pb::Command>(engine, [run](const core::State& state) {
+    core::pb::Command made;
+    core::pb::ExpireLeases& expire = *made.mutable_expire_leases();
+    expire.set_reason("the server was started again with another account");
+    for (const auto& [fence, lease] : state.leases) {
+      if (lease.run == run) expire.add_fences(lease.fence.value);
+    }
+    return made;
+  });
+  if (command.ok() && command->expire_leases().fences_size() > 0)
+    future_of<core::Reply>([&](auto done) { engine.propose(*command, std::move(done)); }).wait();
+}
+
 }  // namespace
 
 Accounts accounts_of(const models::ModelsConfig& models, const personal::Variables& variables) {
   Accounts accounts;
   for (const models::Provider& provider : models.providers) {
-    std::string secrets;
+    std::string secrets = provider.base_url;
     for (const models::ProviderKey& key : provider.keys) secrets += key.secret.value() + "\n";
     accounts[provider.name + " key"] = sha256_hex(secrets).substr(0, 12);
   }
@@ -86,6 +101,7 @@ std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::stri
       notice += to_text(run) + " is paused: it was started with another " + changed + ". `ez resume " +
                 to_text(run) + "` continues it with that of the terminal where you type it.\n";
     future_of<core::Reply>([&](auto done) { engine.propose(command, std::move(done)); }).wait();
+    end_leases_of(engine, run);
   }
   return notice;
 }

@@ -177,8 +177,9 @@ Status ShellWorkers::await_worker(const std::string& name, const Shell& shell, s
 void ShellWorkers::bind(RunId run, std::string_view shell) {
   const std::lock_guard lock(mutex_);
   const auto found = shells_.find(shell.empty() ? kOwn : shell);
-  if (found != shells_.end() && runs_.emplace(run, found->first).second)
-    record_accounts(options_.data, run, found->second.accounts);
+  if (found == shells_.end() || (shell.empty() && runs_.contains(run))) return;
+  runs_[run] = found->first;
+  record_accounts(options_.data, run, found->second.accounts);
 }
 
 bool ShellWorkers::works_for(std::string_view agent, std::string_view shell) const {

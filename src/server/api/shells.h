@@ -16,8 +16,8 @@ class Shells {
   virtual ~Shells() = default;
   // The body of POST /v1/shells. Returns the shell's name when its worker is ready. Blocks.
   [[nodiscard]] virtual Result<std::string> attach(const Value& request) = 0;
-  // On the engine's loop, before any task of the run is assigned. A run that has a shell keeps it.
-  // `shell`: empty for the server's own.
+  // On the engine's loop, before any task of the run is assigned.
+  // `shell`: empty for the one that the run has, or else the server's own.
   virtual void bind(RunId run, std::string_view shell) = 0;
   // Whether the agent of that name works for the shell.
   [[nodiscard]] virtual bool serves(std::string_view agent, std::string_view shell) const = 0;

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/credential.h"
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "base/private_mode.h"
 #include "cluster/store/address.h"
@@ -94,7 +95,7 @@ std::vector<std::string> private_files_of(const config::ServeOptions& options) {
   for (const std::string& file :
        {options.tls_key, options.cluster_key_file, options.log_file, options.backup.key_file})
     list.add(file);
-  const models::CloudVariables variables = cluster::environment_text;
+  const models::CloudVariables variables = environment_text;
   for (const std::string& file : models::AwsAccount("", variables, variables).profiles().token_files())
     list.add(file);
   list.add_google_file(variables("GOOGLE_APPLICATION_CREDENTIALS"));

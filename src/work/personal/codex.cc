@@ -40,6 +40,13 @@ void read_codex_sign_in(Setup& setup, const Variables& shell, const Value& setti
   setup.sign_in.email = text_at(claims, {"email"});
   setup.sign_in.plan = text_at(claims, {"https://api.openai.com/auth", "chatgpt_plan_type"});
 
+  // OPENAI_BASE_URL belongs to the key beside it: a stored key must not go there.
+  if (setup.sign_in.base_url.empty() && !other_address(shell("OPENAI_BASE_URL"), kOpenAiAddress).empty() &&
+      setup.key.origin.empty() && offer_key(setup, "OPENAI_API_KEY", shell("OPENAI_API_KEY"))) {
+    if (!stored.empty()) setup.secrets.push_back(stored);
+    setup.prefers_key = is_key;
+    return;
+  }
   offer_key(setup, "CODEX_API_KEY", shell("CODEX_API_KEY"));
   if (is_key && !setup.is_off) offer_key(setup, shown_path(setup, path), stored);
   setup.prefers_key = !setup.key.origin.empty();
@@ -93,8 +100,9 @@ void read_codex(Setup& setup, const Variables& shell) {
     read_codex_provider(setup, shell, name, value_at(settings, {"model_providers", name}));
   read_codex_sign_in(setup, shell, settings);
   // Codex no longer reads that variable, but the key beside it belongs to that address.
-  setup.key.base_url =
-      first_set({setup.sign_in.base_url, other_address(shell("OPENAI_BASE_URL"), kOpenAiAddress)});
+  const bool is_stored = setup.key.origin == shown_path(setup, setup.folder + "/auth.json");
+  setup.key.base_url = first_set(
+      {setup.sign_in.base_url, is_stored ? "" : other_address(shell("OPENAI_BASE_URL"), kOpenAiAddress)});
   setup.model = text_at(settings, {"model"});
   setup.effort = text_at(settings, {"model_reasoning_effort"});
   bring_authorities(setup, shell, {"CODEX_CA_CERTIFICATE", "SSL_CERT_FILE"});

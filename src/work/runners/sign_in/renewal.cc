@@ -11,6 +11,7 @@
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/shortened.h"
+#include "personal/setup.h"
 #include "sandbox/files.h"
 #include "workplace/job/secret_mask.h"
 
@@ -81,10 +82,13 @@ Result<UniqueFd> lock_renewals(const SignInFile& file, const Cancellation& cance
 std::vector<std::string> renewal_environment(const SignInFile& file, const std::string& search_path) {
   std::vector<std::string> all{"PATH=" + search_path + ":/usr/bin:/bin", "DISABLE_AUTOUPDATER=1",
                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1", "CLAUDE_CODE_MAX_RETRIES=2"};
+  // Such an address is that of a key, and must not get the sign-in's token.
+  const bool is_on_key = personal::read_setup(personal::Program::kClaude).excludes_sign_in;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::string name(text.substr(0, text.find('=')));
     const auto sets_it = [&](const std::string& one) { return one.starts_with(name + "="); };
+    if (is_on_key && (name.starts_with("ANTHROPIC_") || name.starts_with("CLAUDE_CODE_USE_"))) continue;
     if (name.ends_with("_API_KEY") || name.ends_with("_TOKEN") || name.starts_with("EZ_") ||
         name == "CLAUDECODE" || text == name + "=" || std::ranges::any_of(all, sets_it))
       continue;
