@@ -11,7 +11,7 @@ namespace ez::jobs {
 
 struct Repository {
   std::optional<project::Project> project;  // none: its files cannot be read here
-  std::string requirements;                  // .ez/requirements.md of its last commit; empty: none
+  std::string requirements;                 // .ez/requirements.md of its last commit; empty: none
 };
 
 // Of a folder on this machine, which need not be a repository yet.

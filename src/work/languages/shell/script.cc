@@ -152,6 +152,7 @@ class ScriptReader {
 
   void add_word(const Node& node, std::vector<Word>& words) const {
     const std::string_view source = between(node.begin, node.end);
+    // cppcheck-suppress mismatchingContainerExpression ; both are views of one script
     if (words.empty() || words.back().source.end() != source.begin()) words.push_back({source});
     words.back().source = {words.back().source.begin(), source.end()};
     unquote(node, words.back());
