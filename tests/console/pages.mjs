@@ -135,7 +135,8 @@ test("a description becomes a plan, which is edited and started", async () => {
   await page.getByLabel(/^repo/).fill(world.repository);
   await page.getByRole("button", { name: "Start the run" }).click();
   await page.waitForURL(/\/runs\/r\d+$/);
-  await page.getByRole("heading", { name: /bakery/ }).waitFor();
+  await page.getByRole("heading", { name: /a shop/ }).first().waitFor();
+  await see("bakery");
 });
 
 test("health shows its checks, and an alert is silenced and heard again", async () => {
