@@ -27,7 +27,7 @@ void Deferred::bind_to_shell(RunId run) const {
 void add_shell_routes(Router& router, Context& context) {
   if (context.services.shells == nullptr) return;
   add_route(router, context,
-            {Method::kPost, "/v1/shells", security::Permission::kAdminWrite,
+            {Method::kPost, "/v1/shells", security::Permission::kRunStart,
              "Start a worker with a command's environment", attach_shell, kMaxShellBytes});
 }
 
