@@ -97,8 +97,7 @@ void PersonalAccounts::apply_to(Provider& provider, bool has_own_keys) const {
   const auto setup = std::ranges::find(setups_, provider.name, &personal::Setup::vendor);
   if (setup == setups_.end() || is_separate_provider(*setup)) return;
   if (!setup->problem.empty()) {
-    // They may be those of an address that is not known.
-    if (!has_own_keys && !setup->key.is_other_provider) provider.keys.clear();
+    if (!has_own_keys) provider.keys.clear();  // they may be those of an address that is not known
     return;
   }
   const personal::Key& key = setup->key;
