@@ -47,9 +47,7 @@ function(ez_module name)
   endforeach()
 
   file(MAKE_DIRECTORY "${EZ_ROOTS}/${name}" "${EZ_ROOTS}/${name}.gen/${name}")
-  if(NOT EXISTS "${EZ_ROOTS}/${name}/${name}")
-    file(CREATE_LINK "${CMAKE_CURRENT_SOURCE_DIR}" "${EZ_ROOTS}/${name}/${name}" SYMBOLIC)
-  endif()
+  file(CREATE_LINK "${CMAKE_CURRENT_SOURCE_DIR}" "${EZ_ROOTS}/${name}/${name}" SYMBOLIC)
 
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cc")
   set(tests ${sources})
