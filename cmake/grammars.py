@@ -60,8 +60,18 @@ def download(pin: dict, folder: Path) -> Path:
     return archive
 
 
+def correct(pin: dict, package: Path) -> None:
+    for correction in pin.get("corrections", []):
+        file = package / correction["file"]
+        text = file.read_text()
+        if text.count(correction["from"]) != 1:
+            sys.exit(f"build: the correction of {correction['file']} in grammars.json does not fit {archive_name(pin)}")
+        file.write_text(text.replace(correction["from"], correction["to"]))
+
+
 def unpacked(pin: dict) -> Path:
-    folder = CACHE / f"{archive_name(pin).removesuffix('.tgz')}-{digest_of(pin)[:16]}"
+    digest = hashlib.sha256(json.dumps(pin).encode()).hexdigest() if "corrections" in pin else digest_of(pin)
+    folder = CACHE / f"{archive_name(pin).removesuffix('.tgz')}-{digest[:16]}"
     if folder.is_dir():
         return folder
     print(f"build: fetching {pin['package']}@{pin['version']}", file=sys.stderr)
@@ -76,6 +86,7 @@ def unpacked(pin: dict) -> Path:
                     file = Path(temporary, member.name)
                     file.parent.mkdir(parents=True, exist_ok=True)
                     file.write_bytes(files.extractfile(member).read())
+        correct(pin, Path(temporary, "package"))
         try:
             Path(temporary, "package").rename(folder)
         except OSError:
