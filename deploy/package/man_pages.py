@@ -28,7 +28,7 @@ def body(lines: list[str]) -> Iterator[str]:
 
 def man_pages(ez: Callable[..., str], *command: str) -> Iterator[tuple[str, str]]:
     """Names and texts. `ez` gives what the binary prints for some words."""
-    text = ez(*command, "--help")
+    text = ez(*command, "--help") if command else ez("help", "--all")
     about, *lines = text.splitlines()
     name = "-".join(["ez", *command])
     listing = text.partition("Subcommands:\n")[2].partition("\n\n")[0] if command else text.partition("\n`")[0]

@@ -101,7 +101,7 @@ class Client(SecureCase):
         def names(text: str) -> list[str]:
             return re.findall(r"(?m)^  (\S+)  ", text)
 
-        self.assertEqual(names(self.client("--help")), names(ez("--help").stdout))
+        self.assertEqual(names(self.client("help", "--all")), names(ez("help", "--all").stdout))
 
 
 if __name__ == "__main__":

@@ -123,7 +123,7 @@ class Readme(unittest.TestCase):
 @functools.cache
 def help_of(*command: str) -> str:
     """Empty when there is no such command."""
-    done = ez(*command, "--help")
+    done = ez(*command, "--help") if command else ez("help", "--all")
     return done.stdout if done.returncode == 0 else ""
 
 

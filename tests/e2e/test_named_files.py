@@ -110,7 +110,7 @@ CALLS = {
 
 def files_to_read(*command: str) -> dict[str, str]:
     """The call for each option and argument below that command whose help says that it names a file."""
-    text = ez(*command, "--help").stdout.partition("\nExamples:")[0]
+    text = ez("help", *(command or ["--all"])).stdout.partition("\nExamples:")[0]
     if not command or "\nSubcommands:" in text:
         names = re.findall(r"^  ([a-z][-a-z]*)  ", text.rpartition("\nSubcommands:")[2], re.M)
         return {key: call for name in names for key, call in files_to_read(*command, name).items()}

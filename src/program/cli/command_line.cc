@@ -56,6 +56,27 @@ void bind_option(Bound& bound, const OptionSpec& spec, const std::string& group)
   bound.options.emplace_back(long_name(spec.names), option);
 }
 
+// `ez goal TEXT` is `ez goal start TEXT`, and likewise `ez preview RUN` and `ez backup`.
+bool starts_by_default(std::string_view group) {
+  return group == "goal" || group == "preview" || group == "backup";
+}
+
+// The help of a group has an example of each of its commands, and all that its default command takes.
+void describe_in_group(CLI::App& group, const Command& command) {
+  std::string_view examples = command.examples;
+  if (starts_by_default(group.get_name()) && command.path.ends_with(" start")) {
+    Bound shown{&command, &group, {}};
+    for (const OptionSpec& spec : command.options) bind_option(shown, spec, "Options");
+  } else {
+    std::size_t end = examples.find('\n');
+    while (end != std::string_view::npos && examples.substr(0, end).ends_with('\\'))
+      end = examples.find('\n', end + 1);
+    examples = examples.substr(0, end + 1);
+  }
+  if (!examples.empty())
+    group.footer((group.get_footer().empty() ? "Examples:\n" : group.get_footer()) + std::string(examples));
+}
+
 Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, const Command& command) {
   Bound bound;
   bound.command = &command;
@@ -69,11 +90,12 @@ Bound bind_command(CLI::App& root, std::map<std::string, CLI::App*>& groups, con
       app = root.add_subcommand(group, group_summary(group));
       app->require_subcommand(1);
     }
+    describe_in_group(*app, command);
     parent = app;
   }
   bound.app = parent->add_subcommand(name, std::string(command.summary));
   if (command.run == nullptr) bound.app->allow_extras()->set_help_flag();
-  if (!command.examples.empty()) bound.app->footer("Examples:\n" + std::string(command.examples));
+  bound.app->footer(command.examples.empty() ? "" : "Examples:\n" + std::string(command.examples));
   for (const OptionSpec& spec : command.options) bind_option(bound, spec, "Options");
   for (const OperandSpec& spec : command.operands) {
     const std::string help(spec.help);
@@ -188,13 +210,14 @@ std::vector<std::string> with_help(std::vector<std::string> given) {
   if (given.empty()) return {"--help"};
   if (given.front() != "help") return given;
   given.erase(given.begin());
+  if (given.size() == 1 && (given[0] == "--all" || given[0] == "-a" || given[0] == "all"))
+    return {"--help", "--all"};
   given.emplace_back("--help");
   return given;
 }
 
-// `ez goal TEXT` is `ez goal start TEXT`, and likewise `ez preview RUN` and `ez backup`.
 std::vector<std::string> with_start(std::vector<std::string> given) {
-  if (given.front() != "goal" && given.front() != "preview" && given.front() != "backup") return given;
+  if (!starts_by_default(given.front())) return given;
   const std::string word = given.size() > 1 ? given[1] : "";
   const auto is_named = [&](const Command& command) { return command.path == given[0] + " " + word; };
   if (word != "--help" && word != "-h" && std::ranges::none_of(all_commands(), is_named))
@@ -220,7 +243,7 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
   Session session(ports, out, err);
   const std::vector<std::string> given = with_start(with_help(typed));
   if (given.front() == "--help" || given.front() == "-h") {
-    out << help_text(all_commands());
+    out << (given.back() == "--all" ? help_text(all_commands()) : std::string(short_help()));
     return kExitOk;
   }
   CLI::App root{"", "ez"};

@@ -113,14 +113,29 @@ TEST_F(CommandLine, EveryCommandHasHelpWithExamples) {
     EXPECT_EQ(ez(words), 0) << command.path;
     EXPECT_THAT(out_.str(), HasSubstr("Examples:")) << command.path;
     EXPECT_THAT(out_.str(), HasSubstr("ez " + std::string(command.path))) << command.path;
+    EXPECT_EQ(ez({words.front(), "--help"}), 0);
+    EXPECT_THAT(out_.str(), HasSubstr("Examples:")) << words.front();
   }
+  EXPECT_EQ(ez({"goal", "--help"}), 0);
+  EXPECT_THAT(out_.str(), testing::AllOf(HasSubstr("\n  --budget"), HasSubstr("@"), HasSubstr("\n  waive")));
 }
 
 TEST_F(CommandLine, HelpBeginsWithWhatANewcomerNeeds) {
   EXPECT_EQ(ez({}), 0);
   const std::string help = out_.str();
   EXPECT_LT(help.find("ez COMMAND --help"), help.size());
-  EXPECT_LT(help.find("\n  init "), help.find("\n  queue "));
+  EXPECT_LE(std::ranges::count(help, '\n'), 22);
+  std::istringstream lines(help);
+  for (std::string line; std::getline(lines, line);) {
+    EXPECT_LE(line.size(), 80U) << line;
+    if (!line.starts_with("  ")) continue;
+    EXPECT_EQ(ez({line.substr(2, line.find(' ', 2) - 2), "--help"}), 0) << line;
+  }
+  EXPECT_THAT(help, HasSubstr("`ez help --all`"));
+  EXPECT_EQ(ez({"help", "--all"}), 0);
+  for (const Command& command : all_commands())
+    EXPECT_THAT(out_.str(),
+                HasSubstr("\n  " + std::string(command.path.substr(0, command.path.find(' '))) + " "));
   for (const std::vector<std::string>& asked : {std::vector<std::string>{"help"}, {"--help"}, {"-h"}}) {
     EXPECT_EQ(ez(asked), 0);
     EXPECT_EQ(out_.str(), help);
@@ -146,8 +161,8 @@ TEST_F(CommandLine, NamesTheWordThatIsNoCommand) {
 TEST_F(CommandLine, MistakesAreUsageErrors) {
   EXPECT_EQ(ez({"fly"}), 2);
   EXPECT_THAT(err_.str(), HasSubstr("ez: INVALID_ARGUMENT: "));
-  EXPECT_EQ(ez({"show"}), 2);
-  EXPECT_THAT(err_.str(), HasSubstr("hint: `ez show --help`"));
+  EXPECT_EQ(ez({"cancel"}), 2);
+  EXPECT_THAT(err_.str(), HasSubstr("hint: `ez cancel --help`"));
   EXPECT_EQ(ez({"ps", "--no-such-option"}), 2);
   EXPECT_EQ(remote({"ps", "--limit", "many"}), 2);
   EXPECT_EQ(remote({"show", "r1", "r2"}), 2);

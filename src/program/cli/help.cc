@@ -57,6 +57,31 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 24> kElsewhe
 
 }  // namespace
 
+std::string_view short_help() {
+  return R"(Ez Aigent runs AI coding agents on your repository and checks their work.
+Usage: ez COMMAND [OPTIONS]
+
+  do        Make a change, or ask a question: ez do 'Fix the rounding bug'
+  goal      Build a product or a large change: ez goal @SPEC.md
+  run       Run a workflow file
+  init      Write a first workflow for this repository
+  ps        List runs
+  show      Show a run and its verdict
+  follow    Watch a run until it ends
+  logs      Print the output of agents and checks
+  open      Open the web console
+  preview   Start the application that a run built
+  approve   Accept work that needs review
+  retry     Try a failed or paused run again
+  cancel    Stop a run
+  pr        Open a pull request for a run
+  doctor    Check this machine and its agents
+
+`ez COMMAND --help` has options and examples.
+`ez help --all` lists every command: costs, teams, servers, schedules and more.
+)";
+}
+
 std::string group_summary(std::string_view group) {
   static const std::map<std::string_view, std::string_view> kSummaries = {
       {"audit", "Who did what: tail, search, verify, export, report"},
@@ -118,8 +143,7 @@ std::string help_text(const std::vector<Command>& commands) {
   if (!others.empty()) out += "\nOthers\n" + others;
   out +=
       "\n`ez COMMAND --help` has options and examples. A first run, in a folder with a git repository:\n"
-      "  ez init\n"
-      "  ez run ez.yaml --follow\n";
+      "  ez do 'Fix the rounding bug'\n";
   return out;
 }
 

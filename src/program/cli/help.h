@@ -1,4 +1,4 @@
-// `ez --help`: all commands, in the groups in which people look for them, and what somebody may have meant
+// The lists of commands, and what somebody may have meant
 // who typed something else. Pure.
 #pragma once
 
@@ -10,7 +10,10 @@
 
 namespace ez::cli {
 
-// The whole text. Each command, or group of commands such as `queue`, is on one line.
+// `ez --help`: the everyday commands, within 24 lines of 80 columns.
+[[nodiscard]] std::string_view short_help();
+
+// `ez help --all`. Each command, or group of commands such as `queue`, is on one line.
 [[nodiscard]] std::string help_text(const std::vector<Command>& commands);
 
 // What a group of commands is for: "Messages: publish, take, watch, and topics".

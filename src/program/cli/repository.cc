@@ -69,6 +69,13 @@ std::string repository_of(const std::string& folder) {
   return *top;
 }
 
+std::vector<std::string> remote_addresses(const std::string& repository) {
+  const auto listed = ask_git(repository, {"config", "--null", "--get-regexp", R"(^remote\..*\.url$)"});
+  std::vector<std::string> addresses = split_ended(listed.value_or(""), '\0');
+  for (std::string& entry : addresses) entry.erase(0, entry.find('\n') + 1);  // the key
+  return addresses;
+}
+
 bool has_commit(const std::string& repository) {
   return ask_git(repository, {"rev-parse", "--verify", "--quiet", "HEAD^{commit}"}).has_value();
 }

@@ -13,6 +13,8 @@ namespace ez::cli {
 // The top folder of the repository that holds `folder`; empty: there is none, or no git.
 [[nodiscard]] std::string repository_of(const std::string& folder);
 
+[[nodiscard]] std::vector<std::string> remote_addresses(const std::string& repository);
+
 // Whether it has a commit to work on.
 [[nodiscard]] bool has_commit(const std::string& repository);
 // False for a file that is changed, new or ignored.

@@ -2,6 +2,7 @@
 #include "base/output_file.h"
 #include "base/sha256.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -91,9 +92,9 @@ Command artifacts_command() {
           {{"--get", "NAME", "the artifact, or TASK/NAME"},
            {"-o,--out", "FILE", "where to write it; - is standard output"},
            {"--json", "", "as JSON"}},
-          {{"RUN", "the run, for example r12"}},
+          {kRunOrLatest},
           true,
-          run_artifacts,
+          on_latest_run<run_artifacts>,
           WhenIdle::kRead};
 }
 

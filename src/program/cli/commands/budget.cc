@@ -1,6 +1,7 @@
 #include "base/clock.h"
 #include "base/cost_text.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/text.h"
 #include "config/text.h"
 
@@ -28,8 +29,11 @@ Result<int> run_budget(Session& session, const Arguments& arguments) {
   const bool changes = arguments.has("add") || arguments.has("extend");
   if (arguments.has("comment")) body.set("comment", Value(arguments.text("comment")));
   if (!changes) session.when_idle = WhenIdle::kRead;
+  if (changes && !arguments.has("RUN"))
+    return Error(Code::InvalidArgument, "RUN is required", "`ez ps` lists runs.");
+  EZ_ASSIGN(const Arguments with_run, with_latest_run(session, arguments));
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  const std::string id = arguments.text("RUN");
+  const std::string id = with_run.text("RUN");
   EZ_ASSIGN(const Value view,
             changes ? api->post(run_target(id, "/budget"), body) : api->get(run_target(id, "?tasks=false")));
   if (arguments.has("json")) return session.print_json(view);
@@ -58,7 +62,7 @@ Command budget_command() {
            {"--extend", "DURATION", "so much more time before the deadline"},
            {"-m,--comment", "TEXT", "why, for the record"},
            {"--json", "", "the run as JSON"}},
-          {{"RUN", "the run, for example r12"}},
+          {{"RUN", "the run, for example r12 (only to show it: this repository's latest)", false}},
           true,
           run_budget,
           WhenIdle::kStart};

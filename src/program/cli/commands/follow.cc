@@ -1,6 +1,7 @@
 #include "cli/follow.h"
 
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/run_picture.h"
 
 namespace ez::cli {
@@ -30,9 +31,9 @@ Command follow_command() {
           {{"--approve", "", "answer approvals with yes, without asking"},
            {"--plain", "", "one line a change instead of the live view"},
            {"--json", "", "nothing until the end, then the run as JSON"}},
-          {{"RUN", "the run, for example r12"}},
+          {kRunOrLatest},
           true,
-          run_follow,
+          on_latest_run<run_follow>,
           WhenIdle::kRead};
 }
 

@@ -6,6 +6,7 @@
 #include "cli/commands/commands.h"
 #include "cli/goal_dialogue.h"
 #include "cli/goal_text.h"
+#include "cli/latest_run.h"
 #include "cli/run_picture.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
@@ -15,7 +16,9 @@
 namespace ez::cli {
 namespace {
 
-Result<int> show_goal(Session& session, const Arguments& arguments) {
+Result<int> show_goal(Session& session, const Arguments& given) {
+  const auto is_goal = [](const Value& run) { return run.find("goal") != nullptr; };
+  EZ_ASSIGN(const Arguments arguments, with_latest_run(session, given, "RUN", is_goal));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "/goal")));
   if (!arguments.has("json") && !is_over(view.find("run")->string_or("state", "")))
@@ -119,7 +122,7 @@ std::vector<Command> goal_commands() {
            "Show a goal: requirements, milestones, money, time, and how its plan changed",
            "  ez goal show r12\n  ez goal show r12 --json\n",
            {{"--json", "", "the API's view as JSON"}},
-           {run},
+           {kRunOrLatest},
            true,
            show_goal,
            WhenIdle::kRead},

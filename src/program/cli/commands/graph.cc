@@ -5,6 +5,7 @@
 #include "base/ids.h"
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/run_picture.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -76,7 +77,8 @@ Result<Subject> subject_of_run(Session& session, const Arguments& arguments) {
                  }};
 }
 
-Result<Subject> subject_of(Session& session, const Arguments& arguments) {
+Result<Subject> subject_of(Session& session, const Arguments& given) {
+  EZ_ASSIGN(const Arguments arguments, with_latest_run(session, given, "WHAT"));
   const std::string what = arguments.text("WHAT");
   std::error_code failed;
   if (parse_run_id(what) && !std::filesystem::exists(what, failed)) return subject_of_run(session, arguments);
@@ -113,7 +115,7 @@ Command graph_command() {
           "  ez graph nightly.yaml\n  ez graph r12\n  ez graph nightly.yaml --format dot | dot -Tsvg > "
           "nightly.svg\n",
           {{"--format", "FORMAT", "text, mermaid or dot (text)"}},
-          {{"WHAT", "a workflow file, or a run"}},
+          {{"WHAT", "a workflow file, or a run (this repository's latest)", false}},
           true,
           run_graph,
           WhenIdle::kRead};

@@ -70,7 +70,7 @@ Result<int> explain_scale(Session& session, const Arguments& arguments, const st
 
 Command health_command() {
   return {"health",
-          "Say what is unwell and what is done about it",
+          "Show failing health checks and their repairs",
           "  ez health\n  ez health --events\n",
           {{"--events", "", "what has changed, oldest first"}, {"--json", "", "as JSON"}},
           {},

@@ -1,5 +1,6 @@
 #include "cli/attempt_log.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/log_filter.h"
 #include "cli/log_search.h"
 #include "cli/queue_text.h"
@@ -95,9 +96,9 @@ Result<int> change_log_level(Session& session, const Arguments& arguments) {
 Result<int> run_logs(Session& session, const Arguments& arguments) {
   if (arguments.has("set-level")) return change_log_level(session, arguments);
   if (!arguments.has("search")) {
-    if (!arguments.has("RUN")) return Error(Code::InvalidArgument, "RUN is required", "`ez ps` lists runs.");
     if (arguments.has("json") || arguments.has("runs"))
       return Error(Code::InvalidArgument, "--json and --runs belong to --search");
+    if (!arguments.has("RUN")) return on_latest_run<run_logs>(session, arguments);
   }
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (arguments.has("search")) return search_logs(session, *api, arguments);
@@ -129,23 +130,23 @@ Result<int> run_logs(Session& session, const Arguments& arguments) {
 }  // namespace
 
 Command logs_command() {
-  return {
-      "logs",
-      "Print what a task's command printed",
-      "  ez logs r12                what each task printed last\n"
-      "  ez logs r12 build\n  ez logs -f r12 build.3\n  ez logs r12 build --attempt 1\n"
-      "  ez logs --search 'out of memory'\n",
-      {{"-f,--follow", "", "go on until the attempt is over"},
-       {"--attempt", "N", "which attempt (the newest)"},
-       {"--all", "", "all of a long log, on a terminal too"},
-       {"--search", "TEXT", "the lines of attempts and of the server that hold TEXT; RUN may be left out"},
-       {"--runs", "N", "search the newest N runs (100)"},
-       {"--json", "", "each line that was found as JSON"},
-       {"--set-level", "LEVEL", "change what the running server logs: debug, info, warning, error, off"}},
-      {{"RUN", "the run, for example r12", false}, {"TASK", "the task, for example build or build.3", false}},
-      true,
-      run_logs,
-      WhenIdle::kRead};
+  return {"logs",
+          "Print what a task's command printed",
+          "  ez logs                    what each task of the latest run printed last\n"
+          "  ez logs r12 build\n  ez logs -f r12 build.3\n  ez logs r12 build --attempt 1\n"
+          "  ez logs --search 'out of memory'\n",
+          {{"-f,--follow", "", "go on until the attempt is over"},
+           {"--attempt", "N", "which attempt (the newest)"},
+           {"--all", "", "all of a long log, on a terminal too"},
+           {"--search", "TEXT",
+            "the lines of attempts and of the server that hold TEXT; without RUN, in all runs"},
+           {"--runs", "N", "search the newest N runs (100)"},
+           {"--json", "", "each line that was found as JSON"},
+           {"--set-level", "LEVEL", "change what the running server logs: debug, info, warning, error, off"}},
+          {kRunOrLatest, {"TASK", "the task, for example build or build.3", false}},
+          true,
+          run_logs,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

@@ -95,6 +95,7 @@ Result<int> run_open(Session& session, const Arguments& arguments) {
   const std::string address =
       address_of(endpoint, run.empty() ? "" : std::string(found.string_or("id", run)));
   const std::string signed_in = address + "#token=" + encode(token_of(endpoint));
+  session.keep_started();
   if (arguments.has("print")) {
     session.out << signed_in << "\n";
     return kExitOk;
@@ -123,7 +124,8 @@ Command open_command() {
           {{"--print", "", "print the address that signs in, and open nothing"}},
           {{"RUN", "the run to show; without it, everything", false}},
           true,
-          run_open};
+          run_open,
+          WhenIdle::kCreate};
 }
 
 }  // namespace ez::cli

@@ -6,6 +6,7 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -127,9 +128,9 @@ std::vector<Command> preview_commands() {
            "Start the product of a run or a task, and print an address for the browser",
            "  ez preview r12\n  ez preview r12 signup      # the work of one task\n",
            {{"--no-wait", "", "only print the address; the first request starts the product"}, json},
-           {run, {"TASK", "whose work is shown; without it, all that the run has merged", false}},
+           {kRunOrLatest, {"TASK", "whose work is shown; without it, all that the run has merged", false}},
            true,
-           open_run_preview,
+           on_latest_run<open_run_preview>,
            WhenIdle::kStart},
           {"preview list",
            "List the previews that are open",

@@ -9,6 +9,7 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/proof_pictures.h"
 #include "cli/run_checks.h"
 #include "cli/terminal.h"
@@ -346,9 +347,9 @@ Command proof_command() {
           "  ez proof r12\n  ez proof r12 --output r12.proof.json --save-key ez.pub\n"
           "  ez proof r12.proof.json --key ez.pub --rerun\n",
           std::move(options),
-          {{"RUN", "the run, for example r12, or a file with its proof"}},
+          {{"RUN", "the run, for example r12, or a file with its proof (this repository's latest)", false}},
           true,
-          run_proof,
+          on_latest_run<run_proof>,
           WhenIdle::kRead};
 }
 

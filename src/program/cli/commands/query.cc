@@ -1,6 +1,7 @@
 // ez query: what a workflow shows of its run under a name.
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 
@@ -45,9 +46,9 @@ Command query_command() {
           "Ask for a value that a workflow shows of its run, or list them",
           "  ez query r12\n  ez query r12 progress\n",
           {{"--json", "", "the answer as JSON, with the state of the run"}},
-          {{"RUN", "the run, for example r12"}, {"NAME", "a name under `queries` in the workflow", false}},
+          {kRunOrLatest, {"NAME", "a name under `queries` in the workflow", false}},
           true,
-          run_query,
+          on_latest_run<run_query>,
           WhenIdle::kRead};
 }
 

@@ -7,6 +7,7 @@
 #include "cli/conflict_text.h"
 #include "cli/frame.h"
 #include "cli/goal_text.h"
+#include "cli/latest_run.h"
 #include "cli/queue_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -150,9 +151,9 @@ Command show_command() {
           "Show a run with its tasks",
           "  ez show r12\n  ez show r12 --json\n",
           {{"--json", "", "the API's view as JSON"}},
-          {{"RUN", "the run, for example r12"}},
+          {kRunOrLatest},
           true,
-          run_show,
+          on_latest_run<run_show>,
           WhenIdle::kRead};
 }
 

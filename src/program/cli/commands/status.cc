@@ -97,7 +97,7 @@ Result<int> show_alerts(Session& session, const Arguments& arguments) {
 
 Command status_command() {
   return {"status",
-          "Say how the server and its telemetry do",
+          "Show the status of the server and its telemetry",
           "  ez status\n",
           {{"--json", "", "as JSON"}},
           {},

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include "base/json.h"
 #include "cli/commands/commands.h"
+#include "cli/latest_run.h"
 #include "cli/queue_text.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
@@ -106,9 +107,9 @@ Command trace_command() {
           "Show a run's critical path, and where time and money went",
           "  ez trace r12\n  ez trace r12 --spans\n",
           {{"--spans", "", "every span too, as a tree"}, {"--json", "", "as JSON"}},
-          {{"RUN", "the run, for example r12"}},
+          {kRunOrLatest},
           true,
-          show_run_trace,
+          on_latest_run<show_run_trace>,
           WhenIdle::kRead};
 }
 
