@@ -2,6 +2,7 @@
 // subscription. Its attempt counts as none, and the run waits for a person.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "core/progress.h"
@@ -11,6 +12,10 @@ namespace ez::core {
 namespace pb {
 class ReportResult;
 }  // namespace pb
+
+// What is free of the budgets of the run and those above it in which a subscription has been used. Reserves
+// know only money. Nothing: there is no such budget.
+[[nodiscard]] std::optional<std::int64_t> room_beside_subscriptions(const State& state, const Run& run);
 
 // Why an agent on a subscription must not begin another turn; empty: it may. The lease remembers a refusal.
 [[nodiscard]] std::string refuse_next_turn(const State& state, const Run& run, Lease& lease);

@@ -173,6 +173,42 @@ TEST_F(Subscribers, ChildrenCountInTheirParentsBudget) {
   EXPECT_EQ(run(id).state, core::RunState::kPaused);
 }
 
+TEST_F(Subscribers, AKeyGetsOnlyWhatTheSubscriptionHasLeftOfTheBudget) {
+  workflow(std::string("name: mixed\nbudget: {cost_usd: 1}\n") + kOnPlan +
+           "  - {id: b, dependencies: [a], prompt: x, agent: {type: plan}, retry: {max_attempts: 1}}\n");
+  const RunId id = ask("mixed").run;
+  const core::Lease first = hand_out().at(0);
+  EXPECT_TRUE(use(first, 8 * kDime));
+  end(first, "");
+  const core::Lease second = hand_out().at(0);
+  EXPECT_EQ(draw(second, 3 * kDime), 0);
+  reread();
+  end(second, "BUDGET_EXCEEDED");
+  EXPECT_EQ(run(id).state, core::RunState::kPaused);
+  add_budget(id, kDime);
+  pass(600'000);
+  const core::Lease third = hand_out().at(0);
+  EXPECT_EQ(draw(third, 3 * kDime), 3 * kDime);
+  EXPECT_EQ(draw(third, 1), 0);
+}
+
+TEST_F(Subscribers, ChildrenSideBySideShareWhatTheSubscriptionHasLeft) {
+  workflow(std::string("name: mixed\nbudget: {cost_usd: 1}\n") + kOnPlan +
+           "  - {id: b, dependencies: [a], workflow: {name: w}, budget: {cost_usd: 0.5}}\n"
+           "  - {id: c, dependencies: [a], workflow: {name: w}, budget: {cost_usd: 0.5}}\n");
+  const RunId id = ask("mixed").run;
+  const core::Lease first = hand_out().at(0);
+  EXPECT_TRUE(use(first, 6 * kDime));
+  end(first, "");
+  const auto leases = hand_out();
+  EXPECT_EQ(draw(leases.at(0), 3 * kDime), 3 * kDime);
+  EXPECT_EQ(draw(leases.at(1), 2 * kDime), 0);
+  EXPECT_FALSE(use(leases[1], kDime));
+  end(leases[1], "BUDGET_EXCEEDED");
+  EXPECT_EQ(run(id).state, core::RunState::kRunning);  // the other may give it back
+  EXPECT_EQ(state_of(leases[1].run, "a"), core::TaskState::kBackoff);
+}
+
 TEST_F(Subscribers, ALimitCountsRunningWorkAndFreesWithTime) {
   limit("user:ada", "*", 10 * kDime);
   ask("w", "user:ada", "one");

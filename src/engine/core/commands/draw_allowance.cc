@@ -1,5 +1,6 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/limit_stop.h"
 #include "core/spending.h"
 
 namespace ez::core {
@@ -15,20 +16,26 @@ Status apply_draw_allowance(Context& context, const pb::DrawAllowance& command) 
   reply.run = lease.run;
   Run& run = *state.write_run(lease.run);
   if (command.fresh()) forfeit_allowance(context, run, lease);
-  const auto room = spending_room(state, run);
-  lease.refused_microusd = room && *room < command.need_microusd()
+  const std::int64_t of_limits = spending_room(state, run).value_or(INT64_MAX);
+  const std::int64_t of_budget = room_beside_subscriptions(state, run).value_or(INT64_MAX);
+  const std::int64_t room = std::min(of_limits, of_budget);
+  lease.refused_microusd = room < command.need_microusd()
                                ? std::min(command.need_microusd(), INT64_MAX / 2) + lease.open_microusd
                                : 0;
   if (lease.refused_microusd != 0) {
     const Status within = check_spending(state, run, lease.refused_microusd);
     settle(context, run);
     // The gateway and the agents know this code as the end of their money.
-    return Error(Code::BudgetExceeded,
-                 within.ok() ? "other calls hold the rest of the spending limit" : within.error().message());
+    if (!within.ok()) return Error(Code::BudgetExceeded, within.error().message());
+    if (of_limits < of_budget)
+      return Error(Code::BudgetExceeded, "other calls hold the rest of the spending limit");
+    return Error(Code::BudgetExceeded, "the next call may cost " + dollars(command.need_microusd()) +
+                                           ", but only " + dollars(std::max<std::int64_t>(room, 0)) +
+                                           " of the budget is free; a subscription counts at list price");
   }
-  constexpr std::int64_t kSharesOfRoom = 16;  // all runs of the person draw from it
+  constexpr std::int64_t kSharesOfRoom = 16;  // other tasks and runs draw from it too
   const std::int64_t want =
-      room ? std::min(command.want_microusd(), *room / kSharesOfRoom) : command.want_microusd();
+      room == INT64_MAX ? command.want_microusd() : std::min(command.want_microusd(), room / kSharesOfRoom);
   restore_reserve(context, run, lease, command.need_microusd());
   reply.microusd = draw_allowance(state, run, lease, command.need_microusd(), want);
   Status drawn;
