@@ -174,7 +174,8 @@ class Vendors:
                    for group in request.get("tools", []) for tool in group.get("functionDeclarations", [])}
         text, calls = self.model.reply(offered, 0, json.dumps(request["contents"]))
         parts = [{"text": text}, *({"functionCall": {"name": name, "args": arguments}} for name, arguments in calls)]
-        answer = {"response": {"candidates": [{"content": {"role": "model", "parts": parts}, "finishReason": "STOP"}]}}
+        answer = {"response": {"candidates": [{"content": {"role": "model", "parts": parts}, "finishReason": "STOP"}],
+                               "usageMetadata": {"promptTokenCount": 100, "candidatesTokenCount": 20, "totalTokenCount": 120}}}
         if streams:
             self.model.send_events(call, [("", answer)])
         else:
